@@ -60,25 +60,25 @@ linters:
           list-mode: lax
           files: ["**/pkg/apis/**", "**/pkg/generated/**", "!$test"]
           deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/pki, desc: "layer 0 knows nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/etcd, desc: "layer 0 knows nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "layer 0 knows nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/admission, desc: "layer 0 knows nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authn, desc: "layer 0 knows nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authz, desc: "layer 0 knows nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/controllers, desc: "layer 0 knows nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "layer 0 knows nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/pki, desc: "API types know nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/etcd, desc: "API types know nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "API types know nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/admission, desc: "API types know nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/authn, desc: "API types know nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/authz, desc: "API types know nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/controllers, desc: "API types know nothing of servers: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "API types know nothing of servers: imports point down"}
         pki-and-etcd:
           list-mode: lax
           files: ["**/pkg/pki/**", "**/pkg/etcd/**", "!$test"]
           deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "layer 1 is below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/admission, desc: "layer 1 is below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authn, desc: "layer 1 is below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authz, desc: "layer 1 is below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/controllers, desc: "layer 1 is below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "layer 1 is below what is served: imports point down"}
-            - {pkg: k8s.io/client-go/kubernetes, desc: "layer 1 has no Kubernetes clients"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "pki and etcd are below what is served: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/admission, desc: "pki and etcd are below what is served: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/authn, desc: "pki and etcd are below what is served: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/authz, desc: "pki and etcd are below what is served: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/controllers, desc: "pki and etcd are below what is served: imports point down"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "pki and etcd are below what is served: imports point down"}
+            - {pkg: k8s.io/client-go/kubernetes, desc: "pki and etcd have no Kubernetes clients"}
         registry:
           list-mode: lax
           files: ["**/pkg/registry/**", "!$test"]
@@ -95,14 +95,19 @@ linters:
             - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "admission never sees a registry: it decides from the request"}
         server:
           list-mode: lax
-          files: ["!**/cmd/**", "!**/pkg/server/**", "!**/pkg/envtest/**", "!**/pkg/integration/**", "!$test"]
+          files: ["!**/cmd/**", "!**/pkg/server/**", "!**/pkg/envtest/**", "!**/pkg/integration/**", "!**/internal/testserver/**", "!$test"]
           deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "only cmd, envtest and integration know the composition root"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/server$, desc: "only cmd, envtest and integration know the composition root"}
+            - {pkg: github.com/pinnace-io/pinnace/pkg/server/options, desc: "a component takes its own config struct"}
         tests-only:
           list-mode: lax
-          files: ["!$test", "!**/internal/**", "!**/hack/parity/**", "!**/hack/conformance/**", "!**/hack/bench/**"]
+          files: ["!$test", "!**/internal/{gen,issuer,kube,parity,testserver}/**", "!**/hack/**"]
           deny:
-            - {pkg: github.com/pinnace-io/pinnace/internal, desc: "these packages are for tests"}
+            - {pkg: github.com/pinnace-io/pinnace/internal/gen, desc: "this package is for tests"}
+            - {pkg: github.com/pinnace-io/pinnace/internal/issuer, desc: "this package is for tests"}
+            - {pkg: github.com/pinnace-io/pinnace/internal/kube, desc: "this package is for tests"}
+            - {pkg: github.com/pinnace-io/pinnace/internal/parity, desc: "this package is for tests"}
+            - {pkg: github.com/pinnace-io/pinnace/internal/testserver, desc: "this package is for tests"}
 
     forbidigo:
       forbid:

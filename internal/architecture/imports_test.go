@@ -107,7 +107,7 @@ func TestTheServerLinksNoTestingCode(t *testing.T) {
 	}
 	for path := range strings.Lines(string(output)) {
 		path = strings.TrimSpace(path)
-		if path == "testing" || strings.HasPrefix(path, modulePath+"/internal/") || strings.HasPrefix(path, modulePath+"/pkg/envtest") {
+		if path == "testing" || isTestSupport(strings.TrimPrefix(path, modulePath+"/")) || strings.HasPrefix(path, modulePath+"/pkg/envtest") {
 			t.Errorf("cmd/pinnace depends on %s", path)
 		}
 	}
@@ -126,11 +126,11 @@ func TestCheckImport(t *testing.T) {
 		"others' imports":          {"!k8s.io/apiserver", "!k8s.io/kubernetes/pkg/apis/core", ""},
 		"up": {
 			"pkg/apis/core", "pkg/registry/table",
-			"pkg/apis/core imports pkg/registry/table, but pkg/apis (layer 0) is below pkg/registry (layer 2): imports point down",
+			"pkg/apis/core imports pkg/registry/table, but pkg/apis (layer 1) is below pkg/registry (layer 3): imports point down",
 		},
 		"the server, from below": {
 			"pkg/controllers/namespace", "pkg/server/options",
-			"pkg/controllers/namespace imports pkg/server/options, but pkg/controllers (layer 3) is below pkg/server (layer 4): imports point down",
+			"pkg/controllers/namespace imports pkg/server/options, but pkg/controllers (layer 4) is below pkg/server (layer 9): imports point down",
 		},
 		"sideways": {
 			"pkg/registry/core/namespace", "pkg/admission/lifecycle",

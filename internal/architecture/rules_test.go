@@ -24,30 +24,37 @@ type room struct {
 func rooms() []room {
 	return []room{
 		{"pkg/version", 0}, {"pkg/pages", 0}, {"pkg/stack", 0},
-		{"pkg/apis", 0},
-		{"pkg/generated", 1}, {"pkg/pki", 1}, {"pkg/etcd", 1}, {"pkg/follow", 1},
-		{"pkg/registry", 2}, {"pkg/admission", 2}, {"pkg/authn", 2}, {"pkg/authz", 2},
-		{"pkg/controllers", 3}, {"pkg/doctor", 3},
-		{"pkg/server", 4},
-		{"pkg/envtest", 5}, {"pkg/integration", 5},
-		{"cmd", 6},
-		{"hack", 7},
-		{"internal", 7},
+		{"internal/userfile", 0}, {"internal/datadir", 0}, {"internal/gctuner", 0}, {"internal/x509name", 0}, {"internal/staging", 0},
+		{"pkg/apis", 1}, {"internal/etcd", 1},
+		{"pkg/generated", 2}, {"pkg/pki", 2}, {"pkg/etcd", 2}, {"pkg/follow", 2},
+		{"pkg/registry", 3}, {"pkg/admission", 3}, {"pkg/authn", 3}, {"pkg/authz", 3},
+		{"pkg/server/listcache", 3}, {"pkg/server/patchcost", 3},
+		{"pkg/controllers", 4}, {"pkg/doctor", 4}, {"pkg/server/sharedwatch", 4},
+		{"internal/storage", 5},
+		{"internal/fieldmanager", 6},
+		{"internal/patch", 7},
+		{"internal/endpoints", 8}, {"internal/controllermanager", 8}, {"internal/serving", 8}, {"internal/filters", 8},
+		{"internal/audit", 8}, {"internal/delegatedauth", 8}, {"internal/localpki", 8},
+		{"pkg/server", 9},
+		{"pkg/envtest", 10}, {"pkg/integration", 10},
+		{"cmd", 11},
+		{"hack", 12},
 	}
+}
+
+// isTestSupport reports whether a package exists only for tests and for the tools in hack. It may import any layer.
+func isTestSupport(path string) bool {
+	return slices.ContainsFunc([]string{"architecture", "gen", "issuer", "kube", "parity", "testserver"}, func(name string) bool {
+		return strings.HasPrefix(path+"/", "internal/"+name+"/")
+	})
 }
 
 // exceptions are imports within a layer that are meant, with their reasons.
 func exceptions() map[[2]string]string {
 	signers := "who may use a signer is for authz to say, and the plugins ask"
-	command := "the command plays what the tests play"
 	return map[[2]string]string{
 		{"pkg/admission/certificateapproval", "pkg/authz"}: signers,
 		{"pkg/admission/certificatesigning", "pkg/authz"}:  signers,
-		{"hack/parity", "internal/parity"}:                 command,
-		{"hack/parity", "internal/parity/fuzz"}:            command,
-		{"hack/parity", "internal/parity/servers"}:         command,
-		{"hack/parity", "internal/kube"}:                   command,
-		{"hack/conformance", "internal/kube"}:              command,
 	}
 }
 
@@ -75,14 +82,16 @@ func checkImport(from, to string) string {
 	}
 	fromRoom, toRoom := roomOf(source), roomOf(target)
 	switch {
+	case isTestSupport(source), isTestSupport(target) && strings.HasPrefix(source, "hack/"):
+		return ""
+	case isTestSupport(target):
+		return fmt.Sprintf("%s imports %s, which is for tests", source, target)
 	case fromRoom == nil:
 		return fmt.Sprintf("%s has no place in the house; give it one in rooms()", source)
 	case toRoom == nil:
 		return fmt.Sprintf("%s has no place in the house; give it one in rooms()", target)
 	case fromRoom.path == toRoom.path, exceptions()[[2]string{source, target}] != "":
 		return ""
-	case toRoom.path == "internal":
-		return fmt.Sprintf("%s imports %s, which is for tests", source, target)
 	case fromRoom.layer == toRoom.layer:
 		return fmt.Sprintf("%s imports %s, but %s and %s don't know of each other: what they share belongs below them", source, target, fromRoom.path, toRoom.path)
 	case fromRoom.layer < toRoom.layer:
