@@ -60,8 +60,8 @@ func needHost(t *testing.T) *host {
 }
 
 func hostArgs() []string {
-	// Without the second one, kube-apiserver would wait a minute for watches that it has passed on.
-	return []string{"--runtime-config=certificates.k8s.io/v1=false", "--shutdown-send-retry-after=true"}
+	// Without this flag, kube-apiserver would wait a minute for watches that it has passed on.
+	return kube.TakeoverArgs("--shutdown-send-retry-after=true")
 }
 
 func (h *host) start(ctx context.Context) (err error) {
@@ -87,7 +87,7 @@ func (h *host) start(ctx context.Context) (err error) {
 	if err := h.awaitDiscovery(ctx); err != nil {
 		return err
 	}
-	return h.cluster.StartControllerManager(ctx, "--use-service-account-credentials=true")
+	return h.cluster.StartControllerManager(ctx, "--use-service-account-credentials=true", kube.TakeoverControllers)
 }
 
 // awaitDiscovery waits until the replicas are asked, and everybody finds their groups: controllers look for new ones every half minute

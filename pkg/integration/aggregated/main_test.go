@@ -52,7 +52,7 @@ func run(m *testing.M) (code int) {
 }
 
 func startShared(ctx context.Context) (err error) {
-	shared.cluster = &kube.Cluster{}
+	shared.cluster = &kube.Cluster{Args: kube.HostArgs()}
 	if err := shared.cluster.Start(ctx); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func startShared(ctx context.Context) (err error) {
 
 // start starts a kube-apiserver with further flags, and a server with renamed groups behind it.
 func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Cluster, *envtest.Environment, error) {
-	cluster := &kube.Cluster{Args: clusterArgs}
+	cluster := &kube.Cluster{Args: kube.HostArgs(clusterArgs...)}
 	if err := cluster.Start(ctx); err != nil {
 		return nil, nil, err
 	}

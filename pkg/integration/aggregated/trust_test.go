@@ -239,7 +239,7 @@ func TestTrust(t *testing.T) {
 		t.Fatal(err)
 	}
 	cluster := &kube.Cluster{Args: []string{"--requestheader-allowed-names=",
-		"--authorization-mode=Webhook,RBAC", "--authorization-webhook-version=v1", "--authorization-webhook-config-file=" + webhookConfig}}
+		"--authorization-mode=Node,Webhook,RBAC", "--authorization-webhook-version=v1", "--authorization-webhook-config-file=" + webhookConfig}}
 	if err := cluster.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}

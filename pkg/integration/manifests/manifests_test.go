@@ -46,11 +46,10 @@ func newTools(t *testing.T) tools {
 	if _, err := kube.Assets(); err != nil {
 		t.Skip(err)
 	}
-	out := tools{cluster: &kube.Cluster{Dir: t.TempDir(), Args: []string{
-		"--runtime-config=certificates.k8s.io/v1=false",
+	out := tools{cluster: &kube.Cluster{Dir: t.TempDir(), Args: kube.TakeoverArgs(
 		// The plugin for service accounts is off by default here, and pods must be able to have theirs.
 		"--disable-admission-plugins=",
-	}}}
+	)}}
 	if err := out.cluster.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -203,7 +202,7 @@ func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
 	return err
 }
 
-// letsRead adds the container to a pod by which docs/kind.md gets the administrator's kubeconfig.
+// letsRead adds the container to a pod by which docs/tutorials/kind.md gets the administrator's kubeconfig.
 func letsRead(t *testing.T, k tools) {
 	pod := containerOf(t, k.install(t, filepath.Join(artifacts, "standalone")), "pinnace").pod
 	pod.Name = "pinnace-0"
