@@ -41,6 +41,7 @@ func TestOnKubeAPIServer(t *testing.T) {
 	if _, err := kube.Assets(); err != nil {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)
 	}
+	// Not kube.TakeoverArgs: testNative creates a pod that needs the PodCertificateRequest feature gate.
 	l := &lab{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
 	must(t, l.cluster.Start(t.Context()))
 	t.Cleanup(func() { must(t, l.cluster.Stop(context.WithoutCancel(t.Context()))) })
@@ -129,6 +130,7 @@ func lines(of ...string) string { return `^` + strings.Join(of, `\n`) + `\n$` }
 func (l *lab) testNone(t *testing.T) {
 	l.expect(t, question{}, lines(
 		`ok       cluster       kube-apiserver v1\.37\.2 answers`,
+		`ok       host          kube-apiserver is ready`,
 		`problem  registration  there is no APIService v1\.certificates\.k8s\.io, so that no request reaches Pinnace → apply it .*`,
 		`ok       front-proxy   Pinnace takes the word of front-proxy-client for who asks`,
 		`ok       namespaces    no other API holds up the deletion of namespaces`,
@@ -152,6 +154,7 @@ func (l *lab) testRenamed(t *testing.T) {
 	healthy := func(permissions ...string) string {
 		return lines(append(append([]string{
 			`ok       cluster       kube-apiserver v1\.37\.2 answers`,
+			`ok       host          kube-apiserver is ready`,
 			`ok       registration  Service pinnace-system/pinnace gets the requests for v1\.apps\.pinnace\.dev and v1\.certificates\.pinnace\.dev`,
 			`ok       availability  kube-apiserver reaches Pinnace`,
 			`ok       certificate   trusted, for pinnace\.pinnace-system\.svc, and valid for another \d\d days`,
@@ -197,6 +200,8 @@ func (l *lab) testRenamed(t *testing.T) {
 		must(t, err)
 		l.expect(t, question{as: stranger}, lines(
 			`ok       cluster       kube-apiserver v1\.37\.2 answers`,
+			`ok       host          kube-apiserver is ready`,
+			`skipped  takeover      you cannot list resource "apiservices" .*`,
 			`skipped  registration  you cannot list resource "apiservices" in API group "apiregistration\.k8s\.io" at the cluster scope`,
 			`skipped  availability  you cannot list resource "apiservices" .*`,
 			`skipped  certificate   you cannot list resource "apiservices" .*`,
@@ -243,5 +248,5 @@ func (l *lab) testNative(t *testing.T) {
 	must(t, err)
 	l.expect(t, question{}, `\n`+
 		`warning  kinds         certificates\.k8s\.io/v1 comes without ClusterTrustBundle, and pods that have volumes of it can't start: default/user → start kube-apiserver with .*\n`+
-		`warning  kinds         certificates\.k8s\.io/v1 comes without PodCertificateRequest, and pods that have volumes of it can't start: default/user → give the group back .*\n$`)
+		`warning  kinds         certificates\.k8s\.io/v1 comes without PodCertificateRequest, and pods that have volumes of it can't start: default/user → return the group .*\n$`)
 }

@@ -94,6 +94,8 @@ type check struct {
 // checks are in the order in which one fault leads to the next.
 func checks() []check {
 	return []check{
+		{"host", hostReadiness},
+		{"takeover", takeover},
 		{"registration", registration},
 		{"availability", availability},
 		{"certificate", certificate},

@@ -49,6 +49,9 @@ func (s *scene) Get(_ context.Context, path string) (*doctor.Answer, error) {
 	now := time.Now()
 	answer := &doctor.Answer{Code: http.StatusOK, Date: now.Truncate(time.Second), Asked: now.Add(-s.took), Answered: now}
 	content, found := s.paths[path]
+	if verbatim, ok := content.(*doctor.Answer); ok {
+		return verbatim, nil
+	}
 	if !found {
 		answer.Code = http.StatusNotFound
 	}
@@ -292,7 +295,7 @@ func TestExamine(t *testing.T) {
 
 		"a native group whose other kinds somebody uses for certain": {
 			scene: with([]any{works("apps")}, map[string]any{"/apis/apps/v1": kinds("DaemonSet", "ControllerRevision")}),
-			want:  []string{`warning  kinds         nobody serves Deployment, ReplicaSet and StatefulSet of apps/v1 → give the group back to kube-apiserver, `},
+			want:  []string{`problem  kinds         nobody serves Deployment, ReplicaSet and StatefulSet of apps/v1 → return the group to kube-apiserver, `},
 		},
 		"trust bundles of an older version": {
 			scene: with([]any{works("certificates.k8s.io")}, map[string]any{

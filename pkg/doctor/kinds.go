@@ -93,9 +93,8 @@ func (v *visit) missed(ctx context.Context, gv schema.GroupVersion, lacking []st
 	if len(lacking) == 0 {
 		return []Finding{{Status: OK, Message: fmt.Sprintf("%s has all its kinds", gv)}}, nil
 	}
-	const giveBack = "give the group back to kube-apiserver, and have Pinnace serve groups of other names (--api-group-suffix)"
 	if gv.Group != certificatesv1beta1.GroupName {
-		return []Finding{{Status: Warning, Message: fmt.Sprintf("nobody serves %s of %s", list(lacking), gv), Remedy: giveBack}}, nil
+		return []Finding{{Status: Problem, Message: fmt.Sprintf("nobody serves %s of %s", list(lacking), gv), Remedy: useRenamedGroups}}, nil
 	}
 	used, err := v.volumes(ctx)
 	if err != nil {
@@ -104,7 +103,7 @@ func (v *visit) missed(ctx context.Context, gv schema.GroupVersion, lacking []st
 	remedies := map[string]string{
 		trustBundle: "start kube-apiserver with --runtime-config=certificates.k8s.io/v1=false,certificates.k8s.io/v1beta1/clustertrustbundles=true: " +
 			"kubelets make do with that version",
-		podCertificate: giveBack,
+		podCertificate: useRenamedGroups,
 	}
 	var out []Finding
 	for _, kind := range lacking {

@@ -1,0 +1,111 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"context"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// hostReadiness checks that kube-apiserver is ready. An unready one serves requests, but publishes no endpoint for the
+// "kubernetes" Service, so pods cannot reach it.
+func hostReadiness(ctx context.Context, v *visit) ([]Finding, error) {
+	response, err := v.Paths.Get(ctx, "/readyz")
+	if err != nil {
+		return nil, err
+	}
+	if response.Code == http.StatusOK {
+		return []Finding{{Status: OK, Message: "kube-apiserver is ready"}}, nil
+	}
+	if response.Code < http.StatusInternalServerError {
+		return nil, response.err()
+	}
+	finding := Finding{
+		Status: Problem, Message: "kube-apiserver is not ready",
+		Remedy: "check its log and its readiness checks", Command: "kubectl get --raw '/readyz?verbose'",
+	}
+	var failed []string
+	for _, match := range regexp.MustCompile(`\[-\]([\w/.-]+) failed`).FindAllSubmatch(response.Body, -1) {
+		failed = append(failed, string(match[1]))
+	}
+	if len(failed) > 0 {
+		finding.Message += ": " + some(failed) + " failed"
+	}
+	if slices.Contains(failed, "informer-sync") {
+		// Only the path of a single check reveals the reason.
+		detail, err := v.Paths.Get(ctx, "/readyz/informer-sync")
+		if err == nil && strings.Contains(string(detail.Body), podCertificate) {
+			finding.Message += "; it waits for PodCertificateRequests, which are not served after a takeover"
+			finding.Remedy, finding.Command = "restart every kube-apiserver with --feature-gates=PodCertificateRequest=false", ""
+		}
+	}
+	return []Finding{finding}, nil
+}
+
+// useRenamedGroups is the remedy for a takeover that removes a kind which the cluster needs.
+const useRenamedGroups = "return the group to kube-apiserver, and run Pinnace with renamed groups (--api-group-suffix)"
+
+// takeover checks that the control plane can work without the native groups that Pinnace has taken over. It does not need
+// Pinnace to be available, because these faults keep Pinnace's pods from starting.
+func takeover(ctx context.Context, v *visit) ([]Finding, error) {
+	services, err := v.ours(ctx)
+	if err != nil {
+		return nil, err
+	}
+	takenOver := func(group string) bool {
+		return slices.ContainsFunc(services, func(s apiService) bool { return s.Spec.Group == group })
+	}
+	var out []Finding
+	if takenOver(appsv1.GroupName) {
+		out = append(out, Finding{
+			Status: Problem, Remedy: useRenamedGroups,
+			Message: "Pinnace has taken over apps/v1: the cluster has no Deployments, ReplicaSets or StatefulSets, " +
+				"and kube-scheduler schedules nothing after a restart",
+		})
+	}
+	if !takenOver(certificatesv1.GroupName) {
+		return out, nil
+	}
+	// kubeadm's static pods have this label. The flags of other control planes are not visible.
+	pods, err := v.Kube.CoreV1().Pods(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: "component=kube-controller-manager"})
+	if err != nil {
+		return out, err
+	}
+	for _, pod := range pods.Items {
+		if runsTrustBundlePublisher(&pod) {
+			out = append(out, Finding{
+				Status: Problem, Message: pod.Name + " exits if it starts while Pinnace is unavailable, and then cannot create Pinnace's pods",
+				Remedy: "add -" + trustBundlePublisher + " to its --controllers flag",
+			})
+		}
+	}
+	return out, nil
+}
+
+const trustBundlePublisher = "kube-apiserver-serving-clustertrustbundle-publisher-controller"
+
+// runsTrustBundlePublisher evaluates --controllers as kube-controller-manager does: the first mention of a name wins over "*".
+func runsTrustBundlePublisher(pod *corev1.Pod) bool {
+	var args, controllers []string
+	for _, c := range pod.Spec.Containers {
+		args = slices.Concat(args, c.Command, c.Args)
+	}
+	for _, match := range regexp.MustCompile(`--controllers[= ]["']?([\w*,-]+)`).FindAllStringSubmatch(strings.Join(args, " "), -1) {
+		controllers = append(controllers, strings.Split(match[1], ",")...)
+	}
+	for _, entry := range controllers {
+		if name, disabled := strings.CutPrefix(entry, "-"); name == trustBundlePublisher {
+			return !disabled
+		}
+	}
+	return len(controllers) == 0 || slices.Contains(controllers, "*")
+}
