@@ -24,13 +24,13 @@ func availability(ctx context.Context, v *visit) ([]Finding, error) {
 	stale := v.stale(ctx, services)
 	if len(stale) > 0 {
 		out = append(out, Finding{
-			Status: Warning, Message: fmt.Sprintf("Pinnace has just started, and kube-apiserver has not looked again whether it can use %s", list(stale)),
-			Remedy: "look again in a minute",
+			Status: Warning, Message: fmt.Sprintf("Pinnace has just started, and kube-apiserver has not yet rechecked %s", list(stale)),
+			Remedy: "try again in a minute",
 		})
 	}
 	for _, o := range outages(slices.DeleteFunc(slices.Clone(services), func(s apiService) bool { return slices.Contains(stale, s.Name) })) {
 		out = append(out, Finding{
-			Status: Problem, Message: fmt.Sprintf("%s can't be used, and no namespace can be deleted meanwhile: %s", list(o.names), o.what),
+			Status: Problem, Message: fmt.Sprintf("%s cannot be reached, which blocks namespace deletion: %s", list(o.names), o.what),
 			Remedy: o.remedy, Command: o.command,
 		})
 	}
@@ -93,12 +93,12 @@ func namespaces(ctx context.Context, v *visit) ([]Finding, error) {
 	var out []Finding
 	for _, o := range outages(slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return v.leadsHere(&s) })) {
 		out = append(out, Finding{
-			Status: Warning, Message: fmt.Sprintf("no namespace can be deleted while %s can't be used: %s", list(o.names), o.what),
-			Remedy: "bring its server back, or remove what leads to it", Command: removal(o.names),
+			Status: Warning, Message: fmt.Sprintf("namespace deletion is blocked while %s cannot be reached: %s", list(o.names), o.what),
+			Remedy: "restore its server, or delete the APIService", Command: removal(o.names),
 		})
 	}
 	if len(out) == 0 {
-		out = append(out, Finding{Status: OK, Message: "no other API holds up the deletion of namespaces"})
+		out = append(out, Finding{Status: OK, Message: "no other APIService blocks namespace deletion"})
 	}
 	return out, nil
 }
@@ -168,18 +168,18 @@ func removal(apiServices []string) string {
 func diagnose(s *apiService) cause {
 	switch c := s.available(); c.Reason {
 	case "ServiceNotFound":
-		return cause{"there is no Service " + s.destination(), "bring it back, or remove what leads to it", remove}
+		return cause{"there is no Service " + s.destination(), "restore the Service, or delete the APIServices", remove}
 	case "ServicePortError":
 		return cause{
 			fmt.Sprintf("Service %s has no port %d", s.destination(), s.Spec.Service.Port),
-			"name one of its ports in spec.service.port of the APIService", nothing,
+			"set one of its ports in spec.service.port of the APIService", nothing,
 		}
 	case "EndpointsNotFound", "MissingEndpoints":
-		return cause{fmt.Sprintf("no pod behind Service %s is ready", s.destination()), "see why", look}
+		return cause{fmt.Sprintf("no pod behind Service %s is ready", s.destination()), "check the pods", look}
 	case "FailedDiscoveryCheck":
 		return failed(c.Message)
 	default:
-		return cause{c.Message, "look again in a minute", nothing}
+		return cause{c.Message, "try again in a minute", nothing}
 	}
 }
 
@@ -191,20 +191,20 @@ func failed(message string) cause {
 		pattern string
 		cause
 	}{
-		{`unknown authority`, cause{"kube-apiserver does not trust the certificate", "see the check of the certificate", nothing}},
-		{`valid for`, cause{"the certificate is for another name", "see the check of the certificate", nothing}},
-		{`expired or is not yet valid`, cause{"the certificate has expired, or is not valid yet", "see the check of the certificate", nothing}},
-		{`connection refused`, cause{"nothing listens there", "see whether the server runs", look}},
-		{`timeout|timed out|deadline exceeded`, cause{"there is no answer in time", "let kube-apiserver through firewalls and NetworkPolicies to the pods", nothing}},
-		{`bad status 40[13]`, cause{"the server does not take kube-apiserver's word for who asks", "see the check of the front proxy", nothing}},
-		{`bad status 404`, cause{"the server answers, but does not serve this", "start it with the --api-group-suffix of these names, or remove them", remove}},
+		{`unknown authority`, cause{"kube-apiserver does not trust the certificate", "see the certificate check", nothing}},
+		{`valid for`, cause{"the certificate is for another name", "see the certificate check", nothing}},
+		{`expired or is not yet valid`, cause{"the certificate has expired, or is not valid yet", "see the certificate check", nothing}},
+		{`connection refused`, cause{"the connection is refused", "check that the server is running", look}},
+		{`timeout|timed out|deadline exceeded`, cause{"the request timed out", "allow traffic from kube-apiserver to the pods in firewalls and NetworkPolicies", nothing}},
+		{`bad status 40[13]`, cause{"the server does not trust kube-apiserver as its front proxy", "see the front-proxy check", nothing}},
+		{`bad status 404`, cause{"the server does not serve this API group", "start it with the matching --api-group-suffix, or delete the APIServices", remove}},
 	} {
 		if regexp.MustCompile(f.pattern).MatchString(message) {
 			f.what += " (" + message + ")"
 			return f.cause
 		}
 	}
-	return cause{message, "see whether the server runs", look}
+	return cause{message, "check that the server is running", look}
 }
 
 // plain leaves out what crypto/x509 guesses.

@@ -45,14 +45,14 @@ func certificate(ctx context.Context, v *visit) ([]Finding, error) {
 	var out []Finding
 	if len(blind) > 0 {
 		out = append(out, Finding{
-			Status: Problem, Message: "insecureSkipTLSVerify is set in " + list(blind) + ", so that anybody on the way can pose as Pinnace",
-			Remedy:  "turn it off; Pinnace writes the caBundle at once",
+			Status: Problem, Message: "insecureSkipTLSVerify is set in " + list(blind) + ", so kube-apiserver does not verify Pinnace's identity",
+			Remedy:  "turn it off; Pinnace then sets the caBundle",
 			Command: "kubectl patch apiservice " + strings.Join(blind, " ") + ` --type=merge --patch='{"spec":{"insecureSkipTLSVerify":false}}'`,
 		})
 	}
 	if len(bare) > 0 {
 		out = append(out, Finding{
-			Status: Problem, Message: "there is no caBundle in " + list(bare) + ", so that kube-apiserver trusts public authorities only",
+			Status: Problem, Message: "there is no caBundle in " + list(bare) + ", so kube-apiserver trusts only the system CAs",
 			Remedy: written,
 		})
 	}
@@ -65,8 +65,8 @@ func certificate(ctx context.Context, v *visit) ([]Finding, error) {
 	}
 	if errors.Is(err, errDamaged) {
 		return append(out, Finding{
-			Status: Problem, Message: "Pinnace won't start again with its certificate: " + err.Error(),
-			Remedy: fmt.Sprintf(`have it make another one: kubectl patch secret %s -n %s --type=merge --patch='{"data":{"tls.crt":"","tls.key":""}}'`,
+			Status: Problem, Message: "Pinnace cannot restart with its serving certificate: " + err.Error(),
+			Remedy: fmt.Sprintf(`clear it so that Pinnace generates a new one: kubectl patch secret %s -n %s --type=merge --patch='{"data":{"tls.crt":"","tls.key":""}}'`,
 				v.ServingSecret, v.Service.Namespace),
 		}), nil
 	}
@@ -79,7 +79,7 @@ func certificate(ctx context.Context, v *visit) ([]Finding, error) {
 var errDamaged = errors.New("damaged")
 
 // written says who writes a caBundle.
-const written = "Pinnace writes it at once if it may; with --tls-cert-file it is for you to write"
+const written = "allow Pinnace to patch its APIServices; with --tls-cert-file, set the caBundle yourself"
 
 // judge looks at a certificate as kube-apiserver does, by its clock.
 func (v *visit) judge(chain []*x509.Certificate, from string, services []apiService) Finding {
@@ -103,14 +103,14 @@ func (v *visit) judge(chain []*x509.Certificate, from string, services []apiServ
 		case errors.As(err, &names):
 			return Finding{
 				Status:  Problem,
-				Message: fmt.Sprintf("the one %s is for %s, and kube-apiserver asks for %s", from, cmp.Or(some(names.Certificate.DNSNames), "no name"), names.Host),
-				Remedy:  "start Pinnace with --service=" + v.Service.String() + ", or have the name in the files of --tls-cert-file",
+				Message: fmt.Sprintf("the serving certificate %s is for %s, but kube-apiserver expects %s", from, cmp.Or(some(names.Certificate.DNSNames), "no name"), names.Host),
+				Remedy:  "start Pinnace with --service=" + v.Service.String() + ", or add the name to the certificate in --tls-cert-file",
 			}
 		case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 			return Finding{
 				Status:  Problem,
-				Message: fmt.Sprintf("the one %s is valid from %s to %s only", from, stamp(invalid.Cert.NotBefore), stamp(invalid.Cert.NotAfter)),
-				Remedy:  "Pinnace renews its own in time: see whether it runs, and whether its clock is right",
+				Message: fmt.Sprintf("the serving certificate %s is valid from %s to %s only", from, stamp(invalid.Cert.NotBefore), stamp(invalid.Cert.NotAfter)),
+				Remedy:  "check that Pinnace is running and that its clock is correct; it renews the certificate that it generates",
 			}
 		default:
 			strange, reason = append(strange, s.Name), plain(err.Error())
@@ -118,7 +118,7 @@ func (v *visit) judge(chain []*x509.Certificate, from string, services []apiServ
 	}
 	if len(strange) > 0 {
 		return Finding{
-			Status: Problem, Message: fmt.Sprintf("the authority that has signed the one %s is not in the caBundle of %s (%s)", from, list(strange), reason),
+			Status: Problem, Message: fmt.Sprintf("the CA that signed the serving certificate %s is not in the caBundle of %s (%s)", from, list(strange), reason),
 			Remedy: written,
 		}
 	}
@@ -133,11 +133,11 @@ func (v *visit) life(verified []*x509.Certificate, now time.Time) Finding {
 	if left < 48*time.Hour {
 		lasts = left.Round(time.Minute).String()
 	}
-	out := Finding{Status: OK, Message: fmt.Sprintf("trusted, for %s, and valid for another %s", v.serverName(), lasts)}
+	out := Finding{Status: OK, Message: fmt.Sprintf("trusted for %s, expires in %s", v.serverName(), lasts)}
 	// Pinnace and cert-manager renew when a third is left.
 	if left < first.NotAfter.Sub(first.NotBefore)/4 {
 		out.Status, out.Message = Warning, out.Message+": it should have been renewed"
-		out.Remedy = "see in the log of Pinnace what keeps it from that; with --tls-cert-file, look at what makes the files"
+		out.Remedy = "check Pinnace's log for renewal errors; with --tls-cert-file, check the tool that renews the files"
 	}
 	return out
 }
@@ -170,7 +170,7 @@ func (v *visit) shown(ctx context.Context, s *apiService) (chain []*x509.Certifi
 	case kept != nil:
 		return kept, in, nil
 	default:
-		return nil, "", fmt.Errorf("%w, and no way to the Service from here: %w", lacking, err)
+		return nil, "", fmt.Errorf("%w, and the Service is unreachable from here: %w", lacking, err)
 	}
 }
 
@@ -202,7 +202,7 @@ func (v *visit) handshake(ctx context.Context, host string, s *apiService) ([]*x
 	address := net.JoinHostPort(host, strconv.Itoa(int(s.Spec.Service.Port)))
 	dialer := tls.Dialer{Config: &tls.Config{RootCAs: roots, ServerName: v.serverName(), MinVersion: tls.VersionTLS12}}
 	connection, err := dialer.DialContext(ctx, "tcp", address)
-	from := "that " + address + " shows"
+	from := "at " + address
 	var refused *tls.CertificateVerificationError
 	if errors.As(err, &refused) {
 		return refused.UnverifiedCertificates, from, nil

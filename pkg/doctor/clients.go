@@ -18,12 +18,12 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Getter asks kube-apiserver, and through it Pinnace, for a path. The error says that there was no answer.
+// Getter sends a GET request to kube-apiserver. It returns an error only if there was no response.
 type Getter interface {
 	Get(ctx context.Context, path string) (*Answer, error)
 }
 
-// Answer is one of any code.
+// Answer is an HTTP response with any status code.
 type Answer struct {
 	Code int
 	Body []byte
@@ -46,7 +46,7 @@ func (a *Answer) err() error {
 	return &apierrors.StatusError{ErrStatus: status}
 }
 
-// NewClients returns clients for a configuration. Clients of the cluster are many, so that one more needs no limits here.
+// NewClients returns clients for a configuration. They have no client-side rate limit.
 func NewClients(config *rest.Config) (Clients, error) {
 	config = rest.CopyConfig(config)
 	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}

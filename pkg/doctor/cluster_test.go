@@ -129,11 +129,11 @@ func lines(of ...string) string { return `^` + strings.Join(of, `\n`) + `\n$` }
 
 func (l *lab) testNone(t *testing.T) {
 	l.expect(t, question{}, lines(
-		`ok       cluster       kube-apiserver v1\.37\.2 answers`,
+		`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 		`ok       host          kube-apiserver is ready`,
-		`problem  registration  there is no APIService v1\.certificates\.k8s\.io, so that no request reaches Pinnace → apply it .*`,
-		`ok       front-proxy   Pinnace takes the word of front-proxy-client for who asks`,
-		`ok       namespaces    no other API holds up the deletion of namespaces`,
+		`problem  registration  there is no APIService v1\.certificates\.k8s\.io, so no request reaches Pinnace → apply it .*`,
+		`ok       front-proxy   Pinnace trusts front-proxy-client as the front proxy`,
+		`ok       namespaces    no other APIService blocks namespace deletion`,
 	))
 }
 
@@ -153,24 +153,24 @@ func (l *lab) testRenamed(t *testing.T) {
 	l.start(t)
 	healthy := func(permissions ...string) string {
 		return lines(append(append([]string{
-			`ok       cluster       kube-apiserver v1\.37\.2 answers`,
+			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 			`ok       host          kube-apiserver is ready`,
-			`ok       registration  Service pinnace-system/pinnace gets the requests for v1\.apps\.pinnace\.dev and v1\.certificates\.pinnace\.dev`,
+			`ok       registration  Service pinnace-system/pinnace is registered for v1\.apps\.pinnace\.dev and v1\.certificates\.pinnace\.dev`,
 			`ok       availability  kube-apiserver reaches Pinnace`,
-			`ok       certificate   trusted, for pinnace\.pinnace-system\.svc, and valid for another \d\d days`,
-			`ok       front-proxy   Pinnace takes the word of front-proxy-client for who asks`},
+			`ok       certificate   trusted for pinnace\.pinnace-system\.svc, expires in \d\d days`,
+			`ok       front-proxy   Pinnace trusts front-proxy-client as the front proxy`},
 			permissions...),
 			`\w+ +discovery     Pinnace .*`, // slow on a busy machine
 			`ok       storage       Pinnace reads from its etcd within .* m?s`,
 			`ok       clock         the clocks of Pinnace and kube-apiserver agree`,
-			`ok       namespaces    no other API holds up the deletion of namespaces`,
-			`ok       kinds         Pinnace has taken over no native group, so that no kind of one is missing`,
+			`ok       namespaces    no other APIService blocks namespace deletion`,
+			`ok       kinds         no native API group is taken over`,
 		)...)
 	}
 	// envtest has the server ask as an administrator.
 	report := l.expect(t, question{}, healthy(
-		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it can't ask .* → .*: kubectl create clusterrolebinding .*`,
-		`problem  permissions   .* may not get, list, watch configmaps/extension-apiserver-authentication: it can't read .* → .*: kubectl --namespace kube-system create rolebinding .*`,
+		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it cannot delegate .* → .*: kubectl create clusterrolebinding .*`,
+		`problem  permissions   .* may not get, list, watch configmaps/extension-apiserver-authentication: it cannot read .* → .*: kubectl --namespace kube-system create rolebinding .*`,
 		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, mutatingadmissionpolicybindings and 6 more: .* → .*`,
 		`warning  permissions   .* may not patch flowschemas/status: .* → .*`,
 		`problem  permissions   .* may not get, create, update, patch secrets/pinnace-serving: .*, and does not start → .*`,
@@ -199,7 +199,7 @@ func (l *lab) testRenamed(t *testing.T) {
 		stranger, err := l.cluster.User("stranger")
 		must(t, err)
 		l.expect(t, question{as: stranger}, lines(
-			`ok       cluster       kube-apiserver v1\.37\.2 answers`,
+			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 			`ok       host          kube-apiserver is ready`,
 			`skipped  takeover      you cannot list resource "apiservices" .*`,
 			`skipped  registration  you cannot list resource "apiservices" in API group "apiregistration\.k8s\.io" at the cluster scope`,
@@ -232,10 +232,10 @@ func (l *lab) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
 func (l *lab) testNative(t *testing.T) {
 	l.start(t, "--api-group-suffix=")
 	l.expect(t, question{}, `\n`+strings.Join([]string{
-		`ok       registration  Service pinnace-system/pinnace gets the requests for v1\.certificates\.k8s\.io`,
+		`ok       registration  Service pinnace-system/pinnace is registered for v1\.certificates\.k8s\.io`,
 		`ok       availability  .*`,
 		`(?s).*`,
-		`ok       kinds         certificates\.k8s\.io/v1 comes without ClusterTrustBundle and PodCertificateRequest, and no pod uses them`,
+		`ok       kinds         certificates\.k8s\.io/v1 does not serve ClusterTrustBundle and PodCertificateRequest, and no pod uses them`,
 	}, `\n`)+`\n$`)
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "user"}, Spec: corev1.PodSpec{
 		Containers: []corev1.Container{{Name: "main", Image: "none.example/main"}},
@@ -247,6 +247,6 @@ func (l *lab) testNative(t *testing.T) {
 	_, err := l.client.CoreV1().Pods("default").Create(t.Context(), pod, metav1.CreateOptions{})
 	must(t, err)
 	l.expect(t, question{}, `\n`+
-		`warning  kinds         certificates\.k8s\.io/v1 comes without ClusterTrustBundle, and pods that have volumes of it can't start: default/user → start kube-apiserver with .*\n`+
-		`warning  kinds         certificates\.k8s\.io/v1 comes without PodCertificateRequest, and pods that have volumes of it can't start: default/user → return the group .*\n$`)
+		`warning  kinds         certificates\.k8s\.io/v1 does not serve ClusterTrustBundle, so pods that use it in a projected volume cannot start: default/user → start kube-apiserver with .*\n`+
+		`warning  kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, so pods that use it in a projected volume cannot start: default/user → return the group .*\n$`)
 }

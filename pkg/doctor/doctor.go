@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package doctor looks at a Pinnace behind a kube-apiserver from outside, as any client, and says what is wrong and how to mend
-// it. It changes nothing. A check is a function in the list that checks returns.
+// Package doctor diagnoses an aggregated Pinnace installation through the host's API, and reports each problem with a remedy.
+// It changes nothing in the cluster.
 package doctor
 
 import (
@@ -17,10 +17,10 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// Status says how a check went.
+// Status is the result of a check.
 type Status string
 
-// All that a check can come to. Skipped means that it could not look, most often because the user may not.
+// The results of a check. Skipped means that it could not run, usually for lack of permission.
 const (
 	OK      Status = "ok"
 	Warning Status = "warning"
@@ -28,7 +28,7 @@ const (
 	Skipped Status = "skipped"
 )
 
-// Finding is what a check has to say: one line.
+// Finding is one line of a report.
 type Finding struct {
 	Check   string `json:"check"`
 	Status  Status `json:"status"`
@@ -38,9 +38,9 @@ type Finding struct {
 	Command string `json:"command,omitempty"`
 }
 
-// Report is all that was found.
+// Report holds the findings of all checks.
 type Report struct {
-	// Service is the one that was looked at, namespace/name.
+	// Service is the namespace/name of Pinnace's Service.
 	Service string `json:"service"`
 	// Problems, Warnings and Skipped are how many findings there are of each.
 	Problems int       `json:"problems"`
@@ -65,7 +65,7 @@ func newReport(service string, findings []Finding) Report {
 	return out
 }
 
-// Config says which installation is looked at.
+// Config identifies the installation to check.
 type Config struct {
 	// Service is the one by which kube-apiserver reaches Pinnace.
 	Service types.NamespacedName
@@ -78,7 +78,7 @@ type Config struct {
 	Timeout time.Duration
 }
 
-// Clients are how the checks ask.
+// Clients are the API clients that the checks use.
 type Clients struct {
 	Kube  kubernetes.Interface
 	Paths Getter
@@ -109,7 +109,7 @@ func checks() []check {
 	}
 }
 
-// Examine does all checks, one after the other. Without an answer of kube-apiserver there is only the one that says so.
+// Examine runs all checks in order. If kube-apiserver is unreachable, the report has only that finding.
 func Examine(ctx context.Context, clients Clients, config Config) Report {
 	v := &visit{Clients: clients, Config: config}
 	out := check{"cluster", cluster}.do(ctx, v)
@@ -134,9 +134,9 @@ func (c check) do(ctx context.Context, v *visit) []Finding {
 		}
 		out = append(out, Finding{Status: Skipped, Message: message})
 	case errors.Is(err, context.DeadlineExceeded):
-		out = append(out, Finding{Status: Skipped, Message: fmt.Sprintf("no answer within %s: %v", v.Timeout, err), Remedy: "try again with a longer --timeout"})
+		out = append(out, Finding{Status: Skipped, Message: fmt.Sprintf("no response within %s: %v", v.Timeout, err), Remedy: "try again with a longer --timeout"})
 	case err != nil:
-		out = append(out, Finding{Status: Skipped, Message: "could not look: " + err.Error()})
+		out = append(out, Finding{Status: Skipped, Message: "check failed: " + err.Error()})
 	}
 	for i := range out {
 		out[i].Check = c.name
@@ -149,14 +149,14 @@ func cluster(ctx context.Context, v *visit) ([]Finding, error) {
 	var version struct{ GitVersion string }
 	answer, err := v.read(ctx, "/version", &version)
 	if err != nil {
-		return []Finding{{Status: Problem, Message: "kube-apiserver can't be asked: " + err.Error(), Remedy: "see whether the kubeconfig is the right one"}}, nil
+		return []Finding{{Status: Problem, Message: "cannot reach kube-apiserver: " + err.Error(), Remedy: "check the kubeconfig and its current context"}}, nil
 	}
 	if strings.Contains(version.GitVersion, "+pinnace-") {
 		return []Finding{{
-			Status: Problem, Message: fmt.Sprintf("this is a standalone Pinnace (%s), not a cluster with one behind it", version.GitVersion),
-			Remedy: "set --kubeconfig or $KUBECONFIG to that of the cluster; a standalone one needs no doctor: it says itself what is wrong when it starts",
+			Status: Problem, Message: fmt.Sprintf("this is a standalone Pinnace (%s), not a cluster with an aggregated Pinnace", version.GitVersion),
+			Remedy: "point --kubeconfig or $KUBECONFIG at the host cluster; a standalone server reports its problems in its log",
 		}}, nil
 	}
 	v.ahead = answer.ahead().middle()
-	return []Finding{{Status: OK, Message: "kube-apiserver " + version.GitVersion + " answers"}}, nil
+	return []Finding{{Status: OK, Message: "kube-apiserver " + version.GitVersion + " is reachable"}}, nil
 }

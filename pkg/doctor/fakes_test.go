@@ -165,7 +165,7 @@ func TestExamine(t *testing.T) {
 	}{
 		"no kube-apiserver": {
 			scene: &scene{err: errors.New("dial tcp: connection refused")},
-			want:  []string{`^problem  cluster  kube-apiserver can't be asked: dial tcp: connection refused → see whether the kubeconfig is the right one\n$`},
+			want:  []string{`^problem  cluster  cannot reach kube-apiserver: dial tcp: connection refused → check the kubeconfig and its current context\n$`},
 		},
 		"a standalone Pinnace": {
 			scene: with(nil, map[string]any{"/version": map[string]any{"gitVersion": "v1.37.2+pinnace-v0.3.1"}}),
@@ -173,44 +173,44 @@ func TestExamine(t *testing.T) {
 		},
 		"a cluster as it comes, without Pinnace": {
 			scene: with([]any{own("apps"), own("certificates.k8s.io")}, nil, trust(`["front"]`)),
-			want: []string{`problem  registration  kube-apiserver serves apps/v1 and certificates\.k8s\.io/v1 itself, and no APIService leads to Service pinnace-system/pinnace → ` +
+			want: []string{`problem  registration  kube-apiserver serves apps/v1 and certificates\.k8s\.io/v1 itself, and no APIService points to Service pinnace-system/pinnace → ` +
 				`.*: kubectl apply -k artifacts/overlays/renamed\n`},
 		},
 
 		"an APIService that was kube-apiserver's own": {
 			scene: with([]any{labelled(works("certificates.k8s.io"), "onstart"), labelled(own("apps"), "onstart")}, nil),
-			want: []string{`warning  registration  kube-apiserver takes v1\.certificates\.k8s\.io for its own, and deletes or rewrites it when it starts: .* → remove the label: ` +
+			want: []string{`warning  registration  kube-apiserver treats v1\.certificates\.k8s\.io as its own, and deletes or rewrites it when it starts: .* → remove the label: ` +
 				`kubectl label apiservice v1\.certificates\.k8s\.io kube-aggregator\.kubernetes\.io/automanaged-\n`},
 		},
 
 		"a port that the Service doesn't have": {
 			scene: with([]any{sent("apps.pinnace.dev", "False", "ServicePortError", `service/pinnace in "pinnace-system" is not listening on port 443`)}, nil),
-			want:  []string{`problem  availability  v1\.apps\.pinnace\.dev can't be used, .*: Service pinnace-system/pinnace has no port 443 → name one of its ports in spec\.service\.port `},
+			want:  []string{`problem  availability  v1\.apps\.pinnace\.dev cannot be reached, .*: Service pinnace-system/pinnace has no port 443 → set one of its ports in spec\.service\.port `},
 		},
 		"no pod that is ready": {
 			scene: with([]any{sent("apps.pinnace.dev", "False", "MissingEndpoints", "odd"), sent("certificates.pinnace.dev", "False", "MissingEndpoints", "odd")}, nil),
-			want: []string{`problem  availability  v1\.apps\.pinnace\.dev and v1\.certificates\.pinnace\.dev can't be used, .*: no pod behind Service pinnace-system/pinnace is ready ` +
-				`→ see why: kubectl --namespace pinnace-system get pods,events\n`},
+			want: []string{`problem  availability  v1\.apps\.pinnace\.dev and v1\.certificates\.pinnace\.dev cannot be reached, .*: no pod behind Service pinnace-system/pinnace is ready ` +
+				`→ check the pods: kubectl --namespace pinnace-system get pods,events\n`},
 		},
 		"no answer in time": {
 			scene: with([]any{sent("apps.pinnace.dev", "False", "FailedDiscoveryCheck", `failing or missing response from https://10.0.0.7:443/apis/apps.pinnace.dev/v1: `+
 				`Get "https://10.0.0.7:443/apis/apps.pinnace.dev/v1": context deadline exceeded (Client.Timeout exceeded while awaiting headers)`)}, nil),
-			want: []string{`: there is no answer in time \(context deadline exceeded \(Client\.Timeout exceeded while awaiting headers\)\) → let kube-apiserver through `},
+			want: []string{`: the request timed out \(context deadline exceeded \(Client\.Timeout exceeded while awaiting headers\)\) → allow traffic from kube-apiserver `},
 		},
 		"an answer that the aggregator has given up": {
 			scene: with([]any{sent("apps.pinnace.dev", "False", "FailedDiscoveryCheck", "timed out waiting for https://10.0.0.7:443/apis/apps.pinnace.dev/v1")}, nil),
-			want:  []string{`: there is no answer in time \(timed out waiting\) → `},
+			want:  []string{`: the request timed out \(timed out waiting\) → `},
 		},
 		"a failure without a name": {
 			scene: with([]any{sent("apps.pinnace.dev", "False", "FailedDiscoveryCheck", "failing or missing response from https://a/b: EOF")}, nil),
-			want:  []string{`meanwhile: EOF → see whether the server runs: kubectl `},
+			want:  []string{`deletion: EOF → check that the server is running: kubectl `},
 		},
 		"another's outage": {
 			scene: with([]any{map[string]any{
 				"metadata": map[string]any{"name": "v1beta1.metrics.example"}, "spec": map[string]any{"service": map[string]any{"namespace": "a", "name": "b"}},
 				"status": map[string]any{"conditions": []any{map[string]any{"type": "Available", "status": "False", "reason": "ServiceNotFound"}}},
 			}}, nil),
-			want: []string{`warning  namespaces    no namespace can be deleted while v1beta1\.metrics\.example can't be used: there is no Service a/b → .*: kubectl delete apiservice v1beta1\.metrics\.example\n`},
+			want: []string{`warning  namespaces    namespace deletion is blocked while v1beta1\.metrics\.example cannot be reached: there is no Service a/b → .*: kubectl delete apiservice v1beta1\.metrics\.example\n`},
 		},
 
 		"slow discovery": {
@@ -219,31 +219,31 @@ func TestExamine(t *testing.T) {
 				out.took = 1500 * time.Millisecond
 				return out
 			}(),
-			want: []string{`warning  discovery     Pinnace takes 1\.5 s to say what it serves, and every kubectl waits for that → `},
+			want: []string{`warning  discovery     Pinnace takes 1\.5 s to serve discovery, which delays kubectl and controllers → `},
 		},
 		"no answer but the one of an old condition": {
 			scene: with([]any{works("apps.pinnace.dev")}, nil),
-			want:  []string{`problem  discovery     apps\.pinnace\.dev/v1: 404 Not Found: null → see what the log of Pinnace says: kubectl --namespace pinnace-system logs deployment/pinnace\n`},
+			want:  []string{`problem  discovery     apps\.pinnace\.dev/v1: 404 Not Found: null → check Pinnace's log: kubectl --namespace pinnace-system logs deployment/pinnace\n`},
 		},
 
 		"no front proxy": {
 			scene: with([]any{works("apps.pinnace.dev")}, nil),
-			want:  []string{`problem  front-proxy   kube-apiserver names no authority of its front proxy, .* → start kube-apiserver with --requestheader-client-ca-file and `},
+			want:  []string{`problem  front-proxy   kube-apiserver publishes no front-proxy CA, .* → start kube-apiserver with --requestheader-client-ca-file and `},
 		},
 		"a front proxy without a name": {
 			scene: with([]any{sent("apps.pinnace.dev", "False", "MissingEndpoints", "")}, nil, trust("[]")),
-			want:  []string{`problem  front-proxy   the cluster names no front proxy, .*: Pinnace does not start → .* or Pinnace with --allow-any-proxy-name\n`},
+			want:  []string{`problem  front-proxy   the cluster does not restrict front-proxy names, .*: Pinnace does not start → .* or Pinnace with --allow-any-proxy-name\n`},
 		},
 		"a front proxy without a name, which Pinnace was told to accept": {
 			scene: with([]any{works("apps.pinnace.dev")}, nil, trust("[]")),
-			want:  []string{`warning  front-proxy   the cluster names no front proxy, .* can speak for any user → .* and Pinnace without --allow-any-proxy-name\n`},
+			want:  []string{`warning  front-proxy   the cluster does not restrict front-proxy names, .* can assert any identity → .* and Pinnace without --allow-any-proxy-name\n`},
 		},
 
 		"a start that kube-apiserver has seen for one group": {
 			scene: with([]any{
 				since(20*time.Second, sent("apps.pinnace.dev", "False", "FailedDiscoveryCheck", "connection refused")), since(5*time.Second, works("certificates.pinnace.dev")),
 			}, nil),
-			want: []string{`warning  availability  Pinnace has just started, .* v1\.apps\.pinnace\.dev → look again in a minute\n` +
+			want: []string{`warning  availability  Pinnace has just started, .* v1\.apps\.pinnace\.dev → try again in a minute\n` +
 				`ok       availability  kube-apiserver reaches Pinnace for v1\.certificates\.pinnace\.dev\n`},
 		},
 		"a start that only the kubelet has seen": {
@@ -254,13 +254,13 @@ func TestExamine(t *testing.T) {
 		"an outage since the start": {
 			scene: with([]any{since(time.Hour, sent("apps.pinnace.dev", "False", "FailedDiscoveryCheck", "connection refused"))}, nil,
 				service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}), sailor(10*time.Minute)),
-			want: []string{`problem  availability  v1\.apps\.pinnace\.dev can't be used, .*: nothing listens there `},
+			want: []string{`problem  availability  v1\.apps\.pinnace\.dev cannot be reached, .*: the connection is refused `},
 		},
 		"an outage after the start": {
 			scene: with([]any{
 				since(5*time.Second, sent("apps.pinnace.dev", "False", "FailedDiscoveryCheck", "connection refused")), since(20*time.Second, works("certificates.pinnace.dev")),
 			}, nil),
-			want: []string{`problem  availability  v1\.apps\.pinnace\.dev can't be used, .*: nothing listens there `},
+			want: []string{`problem  availability  v1\.apps\.pinnace\.dev cannot be reached, .*: the connection is refused `},
 		},
 
 		"a service account of another name": {
@@ -282,7 +282,7 @@ func TestExamine(t *testing.T) {
 				out.forbidden = "watch secrets"
 				return out
 			}(),
-			want: []string{`warning  permissions   service account pinnace-system:pinnace may not watch secrets/pinnace-serving: it takes a minute to mend `},
+			want: []string{`warning  permissions   service account pinnace-system:pinnace may not watch secrets/pinnace-serving: it takes a minute to reconcile `},
 		},
 		"a certificate from elsewhere, for which no Secret is needed": {
 			scene: func() *scene {
@@ -295,13 +295,13 @@ func TestExamine(t *testing.T) {
 
 		"a native group whose other kinds somebody uses for certain": {
 			scene: with([]any{works("apps")}, map[string]any{"/apis/apps/v1": kinds("DaemonSet", "ControllerRevision")}),
-			want:  []string{`problem  kinds         nobody serves Deployment, ReplicaSet and StatefulSet of apps/v1 → return the group to kube-apiserver, `},
+			want:  []string{`problem  kinds         the cluster does not serve Deployment, ReplicaSet and StatefulSet of apps/v1 → return the group to kube-apiserver, `},
 		},
 		"trust bundles of an older version": {
 			scene: with([]any{works("certificates.k8s.io")}, map[string]any{
 				"/apis/certificates.k8s.io/v1": kinds("CertificateSigningRequest"), "/apis/certificates.k8s.io/v1beta1": kinds("ClusterTrustBundle"),
 			}),
-			want: []string{`ok       kinds         certificates\.k8s\.io/v1 comes without PodCertificateRequest, and no pod uses them\n`},
+			want: []string{`ok       kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, and no pod uses them\n`},
 		},
 		"pods that can't be looked at": {
 			scene: func() *scene {
@@ -315,7 +315,7 @@ func TestExamine(t *testing.T) {
 				return out
 			}(),
 			want: []string{
-				`warning  kinds         certificates\.k8s\.io/v1 comes without ClusterTrustBundle and PodCertificateRequest → see to it that no pod has volumes of them\n`,
+				`warning  kinds         certificates\.k8s\.io/v1 does not serve ClusterTrustBundle and PodCertificateRequest → make sure that no pod uses them in a projected volume\n`,
 				`skipped  kinds         you cannot list pods\n`,
 			},
 		},
@@ -325,7 +325,7 @@ func TestExamine(t *testing.T) {
 				out.refuse = func(string, string) error { return context.DeadlineExceeded }
 				return out
 			}(),
-			want: []string{`skipped  front-proxy   no answer within 3m0s: .* → try again with a longer --timeout\n`},
+			want: []string{`skipped  front-proxy   no response within 3m0s: .* → try again with a longer --timeout\n`},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -365,21 +365,21 @@ func TestCertificateInTheCluster(t *testing.T) {
 	}{
 		"in the Secret": {
 			objects: []runtime.Object{inside, secret(wrong)},
-			want:    `problem  certificate   the one in Secret pinnace-system/pinnace-serving is for pinnace\.default\.svc, and kube-apiserver asks for pinnace\.pinnace-system\.svc → `,
+			want:    `problem  certificate   the serving certificate in Secret pinnace-system/pinnace-serving is for pinnace\.default\.svc, but kube-apiserver expects pinnace\.pinnace-system\.svc → `,
 		},
-		"in the connection": {objects: []runtime.Object{inside}, want: `ok       certificate   trusted, for pinnace\.pinnace-system\.svc, `},
-		"an empty Secret":   {objects: []runtime.Object{inside, secret(pki.KeyPair{})}, want: `ok       certificate   trusted, for pinnace\.pinnace-system\.svc, `},
+		"in the connection": {objects: []runtime.Object{inside}, want: `ok       certificate   trusted for pinnace\.pinnace-system\.svc, `},
+		"an empty Secret":   {objects: []runtime.Object{inside, secret(pki.KeyPair{})}, want: `ok       certificate   trusted for pinnace\.pinnace-system\.svc, `},
 		"of --tls-cert-file, with the Secret from before": {
 			objects: []runtime.Object{selecting, sailor(0, "--tls-cert-file=/a"), secret(wrong)},
-			want:    `ok       certificate   trusted, for pinnace\.pinnace-system\.svc, `,
+			want:    `ok       certificate   trusted for pinnace\.pinnace-system\.svc, `,
 		},
 		"of --tls-cert-file, without a way there": {
 			objects: []runtime.Object{unreachable, sailor(0, "--tls-cert-file", "/a"), secret(wrong)},
-			want:    `skipped  certificate   could not look: its certificate is from --tls-cert-file, and no way to the Service from here: `,
+			want:    `skipped  certificate   check failed: its certificate is from --tls-cert-file, and the Service is unreachable from here: `,
 		},
 		"a damaged Secret, and a connection that is good": {
 			objects: []runtime.Object{outside, secret(pki.KeyPair{CertPEM: []byte("x")})},
-			want:    `problem  certificate   Pinnace won't start again with its certificate: damaged: tls\.crt in Secret pinnace-system/pinnace-serving: .* → .*: kubectl patch `,
+			want:    `problem  certificate   Pinnace cannot restart with its serving certificate: damaged: tls\.crt in Secret pinnace-system/pinnace-serving: .* → .*: kubectl patch `,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

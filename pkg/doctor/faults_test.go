@@ -146,34 +146,34 @@ func (l *lab) testFaults(t *testing.T) {
 			later: func(t *testing.T, p *patient) {
 				must(t, l.client.CoreV1().Services(p.name).Delete(t.Context(), "pinnace", metav1.DeleteOptions{}))
 			},
-			want: `\nproblem  availability  v1\.apps\.NAME\.example and v1\.certificates\.NAME\.example can't be used, and no namespace can be deleted meanwhile: ` +
-				`there is no Service NAME/pinnace → bring it back, or remove what leads to it: kubectl delete apiservice v1\.apps\.NAME\.example v1\.certificates\.NAME\.example\n`,
-			mended: `\nproblem  registration  there is no APIService v1\.apps\.NAME\.example and no v1\.certificates\.NAME\.example, so that no request`,
+			want: `\nproblem  availability  v1\.apps\.NAME\.example and v1\.certificates\.NAME\.example cannot be reached, which blocks namespace deletion: ` +
+				`there is no Service NAME/pinnace → restore the Service, or delete the APIServices: kubectl delete apiservice v1\.apps\.NAME\.example v1\.certificates\.NAME\.example\n`,
+			mended: `\nproblem  registration  there is no APIService v1\.apps\.NAME\.example and no v1\.certificates\.NAME\.example, so no request`,
 		},
 		"nothing listens": {
 			later: func(_ *testing.T, p *patient) { p.server.Close() },
-			want: `\nproblem  availability  .*: nothing listens there \(dial tcp .*: connect: connection refused\) → see whether the server runs: kubectl --namespace NAME get pods,events\n` +
-				`skipped  certificate   could not look: there is no certificate in Secret NAME/pinnace-serving, and no way to the Service from here: `,
+			want: `\nproblem  availability  .*: the connection is refused \(dial tcp .*: connect: connection refused\) → check that the server is running: kubectl --namespace NAME get pods,events\n` +
+				`skipped  certificate   check failed: there is no certificate in Secret NAME/pinnace-serving, and the Service is unreachable from here: `,
 		},
 		"another server": {
 			fault: func(_ *testing.T, p *patient) { p.answer = status(http.StatusNotFound, "unknown") },
-			want:  `\nproblem  availability  .*: the server answers, but does not serve this \(bad status 404\) → start it with .*: kubectl delete apiservice `,
+			want:  `\nproblem  availability  .*: the server does not serve this API group \(bad status 404\) → start it with .*: kubectl delete apiservice `,
 		},
 		"front proxy refused": {
 			fault: func(_ *testing.T, p *patient) { p.answer = status(http.StatusForbidden, "who are you") },
-			want:  `\nproblem  availability  .*: the server does not take kube-apiserver's word for who asks \(bad status 403\) → see the check of the front proxy\n`,
+			want:  `\nproblem  availability  .*: the server does not trust kube-apiserver as its front proxy \(bad status 403\) → see the front-proxy check\n`,
 		},
 
 		"no bundle": {
 			fault: func(_ *testing.T, p *patient) { p.spec = func(spec map[string]any) { delete(spec, "caBundle") } },
-			want: `\nproblem  availability  .*: kube-apiserver does not trust the certificate \(.*x509: .*\) → see the check of the certificate\n` +
+			want: `\nproblem  availability  .*: kube-apiserver does not trust the certificate \(.*x509: .*\) → see the certificate check\n` +
 				`problem  certificate   there is no caBundle in v1\.apps\.NAME\.example and v1\.certificates\.NAME\.example, `,
 		},
 		"bundle of others": {
 			fault: func(t *testing.T, p *patient) {
 				p.spec = func(spec map[string]any) { spec["caBundle"] = newPatient(t, p.name).ca.CertPEM }
 			},
-			want: `\nproblem  availability  .*\nproblem  certificate   the authority that has signed the one that localhost:\d+ shows is not in the caBundle of v1\.apps\.NAME\.example and v1\..* \(x509: certificate signed by unknown authority\) → `,
+			want: `\nproblem  availability  .*\nproblem  certificate   the CA that signed the serving certificate at localhost:\d+ is not in the caBundle of v1\.apps\.NAME\.example and v1\..* \(x509: certificate signed by unknown authority\) → `,
 		},
 		"blind trust": {
 			fault: func(_ *testing.T, p *patient) {
@@ -185,20 +185,20 @@ func (l *lab) testFaults(t *testing.T) {
 		"name of others": {
 			fault: func(_ *testing.T, p *patient) { p.terms.Names = []string{"a.example", "b.example"} },
 			want: `\nproblem  availability  .*: the certificate is for another name \(.*\) → .*\n` +
-				`problem  certificate   the one that localhost:\d+ shows is for a\.example and b\.example, and kube-apiserver asks for pinnace\.NAME\.svc → start Pinnace with --service=NAME/pinnace, `,
+				`problem  certificate   the serving certificate at localhost:\d+ is for a\.example and b\.example, but kube-apiserver expects pinnace\.NAME\.svc → start Pinnace with --service=NAME/pinnace, `,
 		},
 		"expired": {
 			fault: func(_ *testing.T, p *patient) {
 				p.terms.NotBefore, p.terms.NotAfter = time.Now().AddDate(0, 0, -90), time.Now().AddDate(0, 0, -1)
 			},
 			want: `\nproblem  availability  .*: the certificate has expired, or is not valid yet \(.*\) → .*\n` +
-				`problem  certificate   the one that localhost:\d+ shows is valid from \S+Z to \S+Z only → `,
+				`problem  certificate   the serving certificate at localhost:\d+ is valid from \S+Z to \S+Z only → `,
 		},
 		"soon expired": {
 			fault: func(_ *testing.T, p *patient) {
 				p.terms.NotBefore, p.terms.NotAfter = time.Now().AddDate(0, 0, -80), time.Now().AddDate(0, 0, 10)
 			},
-			want: `\nwarning  certificate   trusted, for pinnace\.NAME\.svc, and valid for another 9 days: it should have been renewed → `,
+			want: `\nwarning  certificate   trusted for pinnace\.NAME\.svc, expires in 9 days: it should have been renewed → `,
 		},
 
 		"etcd": {
@@ -206,7 +206,7 @@ func (l *lab) testFaults(t *testing.T) {
 				broken := status(http.StatusInternalServerError, "etcdserver: no leader")
 				p.answer = func(w http.ResponseWriter, r *http.Request) bool { return r.URL.Query().Has("limit") && broken(w, r) }
 			},
-			want: `\nproblem  storage       daemonsets can't be read: etcdserver: no leader → see what the log of Pinnace says: kubectl --namespace NAME logs deployment/pinnace\n`,
+			want: `\nproblem  storage       daemonsets cannot be listed: etcdserver: no leader → check Pinnace's log: kubectl --namespace NAME logs deployment/pinnace\n`,
 		},
 		"clock ahead": {
 			fault: func(_ *testing.T, p *patient) { p.answer = date(time.Hour) },
@@ -221,13 +221,13 @@ func (l *lab) testFaults(t *testing.T) {
 			later: func(t *testing.T, p *patient) {
 				must(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, "v1.apps."+p.name+".example").Do(t.Context()).Error())
 			},
-			want: `\nok       registration  .* v1\.certificates\.NAME\.example\nwarning  registration  there is no APIService v1\.apps\.NAME\.example, so that nobody can use the group → `,
+			want: `\nok       registration  .* v1\.certificates\.NAME\.example\nwarning  registration  there is no APIService v1\.apps\.NAME\.example, so the group is not served → `,
 		},
 		"service of others": {
 			fault: func(_ *testing.T, p *patient) {
 				p.spec = func(spec map[string]any) { spec["service"].(map[string]any)["name"] = "other" }
 			},
-			want: `\nproblem  registration  APIService v1\.apps\.NAME\.example leads to Service NAME/other, not to NAME/pinnace → `,
+			want: `\nproblem  registration  APIService v1\.apps\.NAME\.example points to Service NAME/other, not to NAME/pinnace → `,
 		},
 		"version of others": {
 			later: func(t *testing.T, p *patient) {
@@ -296,5 +296,5 @@ func (l *lab) testStorage(t *testing.T) {
 	q := question{Config: doctor.Config{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}}
 	l.expect(t, q, `\nok       storage `)
 	must(t, etcd.Stop(t.Context()))
-	l.expect(t, q, `\nproblem  storage       \w+ can't be read: .* → `)
+	l.expect(t, q, `\nproblem  storage       \w+ cannot be listed: .* → `)
 }

@@ -27,7 +27,7 @@ func frontProxy(ctx context.Context, v *visit) ([]Finding, error) {
 	}
 	if err != nil || config.Data["requestheader-client-ca-file"] == "" {
 		return []Finding{{
-			Status: Problem, Message: "kube-apiserver names no authority of its front proxy, so that Pinnace can't take its word for who asks",
+			Status: Problem, Message: "kube-apiserver publishes no front-proxy CA, so Pinnace cannot authenticate proxied requests",
 			Remedy: "start kube-apiserver with --requestheader-client-ca-file and --requestheader-allowed-names",
 		}}, nil
 	}
@@ -36,15 +36,15 @@ func frontProxy(ctx context.Context, v *visit) ([]Finding, error) {
 		return nil, fmt.Errorf("requestheader-allowed-names in ConfigMap %s/%s: %w", authenticationNamespace, authenticationConfigMap, err)
 	}
 	if len(names) > 0 {
-		return []Finding{{Status: OK, Message: "Pinnace takes the word of " + list(names) + " for who asks"}}, nil
+		return []Finding{{Status: OK, Message: "Pinnace trusts " + list(names) + " as the front proxy"}}, nil
 	}
 	out := Finding{
 		Status:  Problem,
-		Message: "the cluster names no front proxy, so that every certificate of its authority could speak for any user: Pinnace does not start",
+		Message: "the cluster does not restrict front-proxy names, so any certificate from the front-proxy CA could assert any identity: Pinnace does not start",
 		Remedy:  "start kube-apiserver with --requestheader-allowed-names, or Pinnace with --allow-any-proxy-name",
 	}
 	if services, err := v.ours(ctx); err == nil && len(working(services)) > 0 {
-		out.Status, out.Message = Warning, "the cluster names no front proxy, so that every certificate of its authority can speak for any user"
+		out.Status, out.Message = Warning, "the cluster does not restrict front-proxy names, so any certificate from the front-proxy CA can assert any identity"
 		out.Remedy = "start kube-apiserver with --requestheader-allowed-names, and Pinnace without --allow-any-proxy-name"
 	}
 	return []Finding{out}, nil

@@ -38,7 +38,7 @@ func kinds(ctx context.Context, v *visit) ([]Finding, error) {
 		}
 	}
 	if len(out) == 0 {
-		out = append(out, Finding{Status: OK, Message: "Pinnace has taken over no native group, so that no kind of one is missing"})
+		out = append(out, Finding{Status: OK, Message: "no native API group is taken over"})
 	}
 	return out, nil
 }
@@ -94,28 +94,28 @@ func (v *visit) missed(ctx context.Context, gv schema.GroupVersion, lacking []st
 		return []Finding{{Status: OK, Message: fmt.Sprintf("%s has all its kinds", gv)}}, nil
 	}
 	if gv.Group != certificatesv1beta1.GroupName {
-		return []Finding{{Status: Problem, Message: fmt.Sprintf("nobody serves %s of %s", list(lacking), gv), Remedy: useRenamedGroups}}, nil
+		return []Finding{{Status: Problem, Message: fmt.Sprintf("the cluster does not serve %s of %s", list(lacking), gv), Remedy: useRenamedGroups}}, nil
 	}
 	used, err := v.volumes(ctx)
 	if err != nil {
-		return []Finding{{Status: Warning, Message: fmt.Sprintf("%s comes without %s", gv, list(lacking)), Remedy: "see to it that no pod has volumes of them"}}, err
+		return []Finding{{Status: Warning, Message: fmt.Sprintf("%s does not serve %s", gv, list(lacking)), Remedy: "make sure that no pod uses them in a projected volume"}}, err
 	}
 	remedies := map[string]string{
 		trustBundle: "start kube-apiserver with --runtime-config=certificates.k8s.io/v1=false,certificates.k8s.io/v1beta1/clustertrustbundles=true: " +
-			"kubelets make do with that version",
+			"kubelets fall back to that version",
 		podCertificate: useRenamedGroups,
 	}
 	var out []Finding
 	for _, kind := range lacking {
 		if pods := used[kind]; len(pods) > 0 {
 			out = append(out, Finding{
-				Status: Warning, Message: fmt.Sprintf("%s comes without %s, and pods that have volumes of it can't start: %s", gv, kind, some(pods)),
+				Status: Warning, Message: fmt.Sprintf("%s does not serve %s, so pods that use it in a projected volume cannot start: %s", gv, kind, some(pods)),
 				Remedy: remedies[kind],
 			})
 		}
 	}
 	if len(out) == 0 {
-		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("%s comes without %s, and no pod uses them", gv, list(lacking))})
+		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("%s does not serve %s, and no pod uses them", gv, list(lacking))})
 	}
 	return out, nil
 }

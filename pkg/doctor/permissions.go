@@ -47,10 +47,10 @@ const (
 // grant is a duty with the permissions that come with Pinnace, which are those of the service account pinnace-system/pinnace.
 func (d duty) grant(account string, files ...string) duty {
 	if account != "pinnace-system:pinnace" {
-		d.remedy = "give it what the service account pinnace-system:pinnace gets by kubectl apply " + strings.Join(files, ", ")
+		d.remedy = "grant it the permissions that the service account pinnace-system:pinnace gets from kubectl apply " + strings.Join(files, ", ")
 		return d
 	}
-	d.remedy, d.command = "apply the permissions that come with Pinnace", "kubectl apply "+strings.Join(files, " && kubectl apply ")
+	d.remedy, d.command = "apply Pinnace's RBAC manifests", "kubectl apply "+strings.Join(files, " && kubectl apply ")
 	return d
 }
 
@@ -74,7 +74,7 @@ func duties(account string) []duty {
 				{group: "authentication.k8s.io", resource: "tokenreviews", verbs: []string{"create"}},
 				{group: "authorization.k8s.io", resource: "subjectaccessreviews", verbs: []string{"create"}},
 			},
-			without: "it can't ask the cluster who may do what, and refuses requests",
+			without: "it cannot delegate authentication and authorization, and refuses requests",
 			remedy:  "bind it to the role system:auth-delegator",
 			command: "kubectl create clusterrolebinding pinnace:auth-delegator --clusterrole=system:auth-delegator --serviceaccount=" + account,
 		},
@@ -82,18 +82,18 @@ func duties(account string) []duty {
 			needs: []need{{
 				resource: "configmaps", namespace: authenticationNamespace, name: authenticationConfigMap, verbs: []string{"get", "list", "watch"},
 			}},
-			without: "it can't read whom to believe who asks, and does not start",
+			without: "it cannot read the cluster's authentication configuration, and does not start",
 			remedy:  "bind it to the role extension-apiserver-authentication-reader",
 			command: "kubectl --namespace kube-system create rolebinding pinnace:authentication-reader " +
 				"--role=extension-apiserver-authentication-reader --serviceaccount=" + account,
 		},
 		duty{
 			needs:   rules,
-			without: "it can't read what the cluster admits and whose requests go first, and does not get ready",
+			without: "it cannot read the admission and flow control configuration, and does not become ready",
 		}.grant(account, permissionsOfAll),
 		duty{
 			needs:   []need{{group: flowControl, resource: "flowschemas", subresource: "status", verbs: []string{"patch"}}},
-			without: "it can't note there that a priority level is missing", status: Warning,
+			without: "it cannot report a missing priority level in a FlowSchema's status", status: Warning,
 		}.grant(account, permissionsOfAll),
 	}
 }
@@ -107,7 +107,7 @@ func (v *visit) upkeep(ctx context.Context, account string, given bool) ([]duty,
 	apiService := func(name string, verbs ...string) need {
 		return need{group: "apiregistration.k8s.io", resource: "apiservices", name: name, verbs: verbs}
 	}
-	native := duty{without: "it can't see which groups the cluster serves itself, and does not start"}.grant(account, permissionsOfTakeover)
+	native := duty{without: "it cannot detect which groups kube-apiserver serves, and does not start"}.grant(account, permissionsOfTakeover)
 	files := permissionsOfRenamed
 	for _, g := range groups {
 		if g.native() {
@@ -118,10 +118,10 @@ func (v *visit) upkeep(ctx context.Context, account string, given bool) ([]duty,
 		return []duty{native}, nil
 	}
 	secret := need{resource: "secrets", namespace: v.Service.Namespace, name: v.ServingSecret, verbs: []string{"get", "create", "update", "patch"}}
-	keep := duty{needs: []need{secret}, without: "it can't keep its certificate there, and does not start"}.grant(account, permissionsOfAll)
-	publish := duty{without: "it can't have kube-apiserver trust its certificate"}.grant(account, files)
+	keep := duty{needs: []need{secret}, without: "it cannot store its serving certificate, and does not start"}.grant(account, permissionsOfAll)
+	publish := duty{without: "it cannot set the caBundle"}.grant(account, files)
 	secret.verbs = []string{"watch"}
-	watch := duty{needs: []need{secret}, without: "it takes a minute to mend what others change there", status: Warning, minor: true}.grant(account, permissionsOfAll, files)
+	watch := duty{needs: []need{secret}, without: "it takes a minute to reconcile changes to them", status: Warning, minor: true}.grant(account, permissionsOfAll, files)
 	services, err := v.ours(ctx)
 	for _, s := range services {
 		publish.needs = append(publish.needs, apiService(s.Name, "get", "patch"))
@@ -137,7 +137,7 @@ func permissions(ctx context.Context, v *visit) ([]Finding, error) {
 		return nil, nil // without a Service there are no pods, and availability tells
 	}
 	if errors.Is(err, errOutside) {
-		message := fmt.Sprintf("Service %s selects no pods, so that nothing tells as whom Pinnace asks the cluster", v.Service)
+		message := fmt.Sprintf("Service %s selects no pods, so Pinnace's service account is unknown", v.Service)
 		return []Finding{{Status: Skipped, Message: message}}, nil
 	}
 	if err != nil {

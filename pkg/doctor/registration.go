@@ -32,15 +32,15 @@ func registration(ctx context.Context, v *visit) ([]Finding, error) {
 			here = append(here, name)
 		case all[i].Spec.Service != nil:
 			out = append(out, Finding{
-				Status: Problem, Message: fmt.Sprintf("APIService %s leads to Service %s, not to %s", name, all[i].destination(), v.Service),
-				Remedy: "set --service if that is Pinnace, else choose another --api-group-suffix",
+				Status: Problem, Message: fmt.Sprintf("APIService %s points to Service %s, not to %s", name, all[i].destination(), v.Service),
+				Remedy: "set --service if that is Pinnace; otherwise choose another --api-group-suffix",
 			})
 		case g.native():
 			taken = append(taken, g.as.String())
 		default:
 			out = append(out, Finding{
-				Status: Problem, Message: fmt.Sprintf("%s is the group of a CustomResourceDefinition, so that kube-apiserver serves it itself", g.as),
-				Remedy: "choose another --api-group-suffix, or delete what is defined in that group",
+				Status: Problem, Message: fmt.Sprintf("%s is the group of a CustomResourceDefinition, so kube-apiserver serves it itself", g.as),
+				Remedy: "choose another --api-group-suffix, or delete the CustomResourceDefinitions of that group",
 			})
 		}
 		out = append(out, shared(v, g, all)...)
@@ -63,7 +63,7 @@ func borrowed(v *visit, all []apiService) []Finding {
 		return nil
 	}
 	return []Finding{{
-		Status: Warning, Message: fmt.Sprintf("kube-apiserver takes %s for its own, and deletes or rewrites it when it starts: it has the label %s", list(names), label),
+		Status: Warning, Message: fmt.Sprintf("kube-apiserver treats %s as its own, and deletes or rewrites it when it starts: it has the label %s", list(names), label),
 		Remedy: "remove the label", Command: fmt.Sprintf("kubectl label apiservice %s %s-", strings.Join(names, " "), label),
 	}}
 }
@@ -73,21 +73,21 @@ func registered(v *visit, here, missing, taken []string) []Finding {
 	var out []Finding
 	switch {
 	case len(here) > 0:
-		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("Service %s gets the requests for %s", v.Service, list(here))})
+		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("Service %s is registered for %s", v.Service, list(here))})
 	case len(missing) == 0 && len(taken) > 0:
 		out = append(out, Finding{
-			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService leads to Service %s", list(taken), v.Service),
-			Remedy:  "set --service if Pinnace has another; to install it here, give its groups another name",
+			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService points to Service %s", list(taken), v.Service),
+			Remedy:  "set --service if Pinnace uses another Service, or install it with renamed groups",
 			Command: "kubectl apply -k artifacts/overlays/renamed",
 		})
 	}
 	if len(missing) > 0 {
 		finding := Finding{
-			Status: Problem, Message: fmt.Sprintf("there is no APIService %s, so that no request reaches Pinnace", strings.Join(missing, " and no ")),
-			Remedy: "apply it as one of artifacts/components/*/apiservices.yaml has it; Pinnace adds the caBundle",
+			Status: Problem, Message: fmt.Sprintf("there is no APIService %s, so no request reaches Pinnace", strings.Join(missing, " and no ")),
+			Remedy: "apply it from artifacts/components/*/apiservices.yaml; Pinnace adds the caBundle",
 		}
 		if len(here) > 0 { // it may be meant
-			finding.Status, finding.Message = Warning, fmt.Sprintf("there is no APIService %s, so that nobody can use the group", strings.Join(missing, " and no "))
+			finding.Status, finding.Message = Warning, fmt.Sprintf("there is no APIService %s, so the group is not served", strings.Join(missing, " and no "))
 		}
 		out = append(out, finding)
 	}
@@ -106,8 +106,8 @@ func shared(v *visit, g group, all []apiService) []Finding {
 			owner = "Service " + s.destination()
 		}
 		out = append(out, Finding{
-			Status: Warning, Message: fmt.Sprintf("%s is served by %s: clients take the group for one, and may prefer that version", s.groupVersion(), owner),
-			Remedy: "choose an --api-group-suffix that nobody else uses",
+			Status: Warning, Message: fmt.Sprintf("%s is served by %s: clients see one group, and may prefer that version", s.groupVersion(), owner),
+			Remedy: "choose an unused --api-group-suffix",
 		})
 	}
 	return out

@@ -44,11 +44,11 @@ func discovery(ctx context.Context, v *visit) ([]Finding, error) {
 		}
 		slowest = max(slowest, fastest)
 	}
-	finding := Finding{Status: OK, Message: "Pinnace says what it serves within " + brief(slowest)}
+	finding := Finding{Status: OK, Message: "Pinnace serves discovery within " + brief(slowest)}
 	if slowest > slow {
 		finding.Status = Warning
-		finding.Message = fmt.Sprintf("Pinnace takes %s to say what it serves, and every kubectl waits for that", brief(slowest))
-		finding.Remedy = "look at the CPU limit of its pods, and at the network between them and kube-apiserver"
+		finding.Message = fmt.Sprintf("Pinnace takes %s to serve discovery, which delays kubectl and controllers", brief(slowest))
+		finding.Remedy = "check the CPU limit of its pods, and the network between them and kube-apiserver"
 	}
 	return []Finding{finding}, nil
 }
@@ -59,11 +59,11 @@ func silent(v *visit, what string, err error) ([]Finding, error) {
 		return nil, err
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("no answer within %s", v.Timeout)
+		err = fmt.Errorf("no response within %s", v.Timeout)
 	}
 	return []Finding{{
 		Status: Problem, Message: fmt.Sprintf("%s: %s", what, err),
-		Remedy: "see what the log of Pinnace says", Command: fmt.Sprintf("kubectl --namespace %s logs deployment/%s", v.Service.Namespace, v.Service.Name),
+		Remedy: "check Pinnace's log", Command: fmt.Sprintf("kubectl --namespace %s logs deployment/%s", v.Service.Namespace, v.Service.Name),
 	}}, nil
 }
 
@@ -82,7 +82,7 @@ func storage(ctx context.Context, v *visit) ([]Finding, error) {
 				err = answer.err()
 			}
 			if err != nil {
-				return silent(v, r.Plural+" can't be read", err)
+				return silent(v, r.Plural+" cannot be listed", err)
 			}
 			slowest = max(slowest, answer.Answered.Sub(answer.Asked))
 		}
@@ -114,7 +114,7 @@ func clocks(ctx context.Context, v *visit) ([]Finding, error) {
 		return nil, err
 	}
 	if theirs.Date.IsZero() || ours.Date.IsZero() {
-		return nil, errors.New("the answers have no Date")
+		return nil, errors.New("the responses have no Date header")
 	}
 	a, b := ours.ahead(), theirs.ahead()
 	// What is certain of the difference.
@@ -130,7 +130,7 @@ func clocks(ctx context.Context, v *visit) ([]Finding, error) {
 	}
 	return []Finding{{
 		Status: Warning, Message: "the clock of Pinnace is at least " + differ + " kube-apiserver's",
-		Remedy: "set the clocks of the nodes by NTP",
+		Remedy: "synchronize the nodes' clocks with NTP",
 	}}, nil
 }
 

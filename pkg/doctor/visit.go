@@ -72,7 +72,7 @@ func (s *apiService) available() condition {
 			return c
 		}
 	}
-	return condition{Status: string(metav1.ConditionUnknown), Message: "kube-apiserver has not looked yet"}
+	return condition{Status: string(metav1.ConditionUnknown), Message: "kube-apiserver has not checked it yet"}
 }
 
 func (s *apiService) works() bool { return s.available().Status == string(metav1.ConditionTrue) }
