@@ -5,6 +5,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/modfile"
@@ -13,7 +14,7 @@ import (
 
 const (
 	kubernetesModule = "k8s.io/kubernetes"
-	// unpublished is the version by which k8s.io/kubernetes asks for its own parts.
+	// unpublished is the version at which k8s.io/kubernetes requires its staging modules.
 	unpublished = "v0.0.0"
 )
 
@@ -26,7 +27,7 @@ type module struct {
 // problem is something wrong with go.mod.
 type problem struct {
 	text string
-	// edit is the flag of "go mod edit" that mends it, "" where none can.
+	// edit is the flag of "go mod edit" that fixes it, or "" if there is none.
 	edit string
 }
 
@@ -40,48 +41,44 @@ func check(ours, upstream []byte, modules map[string]module) ([]problem, error) 
 	if err != nil {
 		return nil, err
 	}
-	problems := checkExcludes(ourFile, upstreamFile)
+	problems := checkInstallable(ourFile)
 	for _, require := range upstreamFile.Require {
-		asked := require.Mod
-		used, ok := modules[asked.Path]
-		if !ok {
-			continue // nothing that we import needs it
+		want := require.Mod
+		staging := want.Version == unpublished
+		if staging {
+			want.Version = releasedWith(modules[kubernetesModule].Version)
 		}
-		if asked.Version == unpublished {
-			asked.Version = releasedWith(modules[kubernetesModule].Version)
+		if staging && !requires(ourFile, want.Path) {
+			problems = append(problems, problem{
+				text: fmt.Sprintf("staging module %s must be required; if it is unused, also import it in internal/staging", want),
+				edit: "-require=" + want.String(),
+			})
+		} else if used, ok := modules[want.Path]; ok {
+			problems = append(problems, checkVersion(want.Path, want.Version, staging, used)...)
 		}
-		problems = append(problems, checkVersion(asked.Path, asked.Version, require.Mod.Version == unpublished, used)...)
 	}
 	return problems, nil
 }
 
-// checkExcludes wants every version that isn't published to be excluded, and nothing else.
-func checkExcludes(ours, upstream *modfile.File) []problem {
-	excluded := map[string]bool{}
-	for _, exclude := range ours.Exclude {
-		excluded[exclude.Mod.Path+"@"+exclude.Mod.Version] = true
-	}
+// checkInstallable rejects the directives that make "go install package@version" fail.
+func checkInstallable(ours *modfile.File) []problem {
 	var problems []problem
-	for _, require := range upstream.Require {
-		version := require.Mod.Path + "@" + require.Mod.Version
-		if require.Mod.Version == unpublished && !excluded[version] {
-			problems = append(problems, problem{
-				text: fmt.Sprintf("%s asks for %s, which isn't published and must be excluded", kubernetesModule, version),
-				edit: "-exclude=" + version,
-			})
-		}
-		delete(excluded, version)
-	}
 	for _, exclude := range ours.Exclude {
-		version := exclude.Mod.Path + "@" + exclude.Mod.Version
-		if excluded[version] {
-			problems = append(problems, problem{
-				text: fmt.Sprintf("%s is excluded, but %s doesn't ask for it any more", version, kubernetesModule),
-				edit: "-dropexclude=" + version,
-			})
-		}
+		problems = append(problems, problem{
+			text: fmt.Sprintf("the exclude directive for %s breaks go install", exclude.Mod),
+			edit: "-dropexclude=" + exclude.Mod.String(),
+		})
+	}
+	for _, replace := range ours.Replace {
+		// Dropping a replacement changes the code that is built, so it is not done automatically.
+		problems = append(problems, problem{text: fmt.Sprintf("the replace directive for %s breaks go install", replace.Old)})
 	}
 	return problems
+}
+
+// requires reports whether file itself lists the module. An importer's pruned module graph may omit any other.
+func requires(file *modfile.File, path string) bool {
+	return slices.ContainsFunc(file.Require, func(r *modfile.Require) bool { return r.Mod.Path == path })
 }
 
 // checkVersion wants a module to be no older than upstream's, and to be upstream's where both are one release.
@@ -89,7 +86,7 @@ func checkVersion(path, asked string, released bool, used module) []problem {
 	version := used.Version
 	if used.Replace != nil {
 		if used.Replace.Version == "" {
-			return []problem{{text: fmt.Sprintf("%s is replaced by the folder %s", path, used.Replace.Path)}}
+			return []problem{{text: fmt.Sprintf("%s is replaced by the directory %s", path, used.Replace.Path)}}
 		}
 		version = used.Replace.Version
 	}
@@ -97,14 +94,14 @@ func checkVersion(path, asked string, released bool, used module) []problem {
 	switch {
 	case released && version != asked:
 		return []problem{{
-			text: fmt.Sprintf("%s is used at %s, but belongs to the release of %s at %s", path, version, kubernetesModule, asked),
+			text: fmt.Sprintf("%s is used at %s, but the version that matches %s is %s", path, version, kubernetesModule, asked),
 			edit: fmt.Sprintf("-require=%s@%s", path, asked),
 		}}
 	case older && used.Replace != nil:
-		return []problem{{text: fmt.Sprintf("%s is replaced by %s, but %s asks for %s", path, version, kubernetesModule, asked)}}
+		return []problem{{text: fmt.Sprintf("%s is replaced by %s, but %s requires %s", path, version, kubernetesModule, asked)}}
 	case older:
 		return []problem{{
-			text: fmt.Sprintf("%s is used at %s, but %s asks for %s", path, version, kubernetesModule, asked),
+			text: fmt.Sprintf("%s is used at %s, but %s requires %s", path, version, kubernetesModule, asked),
 			edit: fmt.Sprintf("-require=%s@%s", path, asked),
 		}}
 	}

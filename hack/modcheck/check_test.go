@@ -21,7 +21,11 @@ require (
 
 func TestCheck(t *testing.T) {
 	t.Parallel()
-	const excludes = "exclude (\n\tk8s.io/api v0.0.0\n\tk8s.io/kubectl v0.0.0\n)\n"
+	const staging = "require (\n\tk8s.io/api v0.37.2\n\tk8s.io/kubectl v0.37.2\n)\n"
+	missingKubectl := problem{
+		"staging module k8s.io/kubectl@v0.37.2 must be required; if it is unused, also import it in internal/staging",
+		"-require=k8s.io/kubectl@v0.37.2",
+	}
 	kubernetes := module{Path: "k8s.io/kubernetes", Version: "v1.37.2"}
 	tests := map[string]struct {
 		mod     string
@@ -29,47 +33,57 @@ func TestCheck(t *testing.T) {
 		want    []problem
 	}{
 		"all as it should be": {
-			mod: excludes,
+			mod: staging,
 			modules: []module{
 				{Path: "example.com/a", Version: "v1.2.3"}, {Path: "k8s.io/api", Version: "v0.37.2"},
 				{Path: "example.com/b", Version: "v0.0.0-20260101000000-abcdefabcdef"},
 			},
 		},
 		"newer than upstream's": {
-			mod: excludes, modules: []module{{Path: "example.com/a", Version: "v1.10.0"}, {Path: "example.com/b", Version: "v0.0.0-20260201000000-abcdefabcdef"}},
+			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.10.0"}, {Path: "example.com/b", Version: "v0.0.0-20260201000000-abcdefabcdef"}},
 		},
 		"replaced by the same": {
-			mod: excludes, modules: []module{{Path: "example.com/a", Version: "v1.2.0", Replace: &module{Path: "example.com/fork", Version: "v1.2.3"}}},
+			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.2.0", Replace: &module{Path: "example.com/fork", Version: "v1.2.3"}}},
 		},
 		"older than upstream's": {
-			mod: excludes, modules: []module{{Path: "example.com/a", Version: "v1.2.2"}, {Path: "example.com/b", Version: "v0.0.0-20251231000000-abcdefabcdef"}},
+			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.2.2"}, {Path: "example.com/b", Version: "v0.0.0-20251231000000-abcdefabcdef"}},
 			want: []problem{
-				{"example.com/a is used at v1.2.2, but k8s.io/kubernetes asks for v1.2.3", "-require=example.com/a@v1.2.3"},
-				{"example.com/b is used at v0.0.0-20251231000000-abcdefabcdef, but k8s.io/kubernetes asks for v0.0.0-20260101000000-abcdefabcdef", "-require=example.com/b@v0.0.0-20260101000000-abcdefabcdef"},
+				{"example.com/a is used at v1.2.2, but k8s.io/kubernetes requires v1.2.3", "-require=example.com/a@v1.2.3"},
+				{"example.com/b is used at v0.0.0-20251231000000-abcdefabcdef, but k8s.io/kubernetes requires v0.0.0-20260101000000-abcdefabcdef", "-require=example.com/b@v0.0.0-20260101000000-abcdefabcdef"},
 			},
 		},
 		"replaced by something older": {
-			mod: excludes, modules: []module{{Path: "example.com/a", Version: "v1.2.3", Replace: &module{Path: "example.com/fork", Version: "v1.0.0"}}},
-			want: []problem{{text: "example.com/a is replaced by v1.0.0, but k8s.io/kubernetes asks for v1.2.3"}},
+			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.2.3", Replace: &module{Path: "example.com/fork", Version: "v1.0.0"}}},
+			want: []problem{{text: "example.com/a is replaced by v1.0.0, but k8s.io/kubernetes requires v1.2.3"}},
 		},
 		"replaced by a folder": {
-			mod: excludes, modules: []module{{Path: "example.com/a", Version: "v1.2.3", Replace: &module{Path: "../a"}}},
-			want: []problem{{text: "example.com/a is replaced by the folder ../a"}},
+			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.2.3", Replace: &module{Path: "../a"}}},
+			want: []problem{{text: "example.com/a is replaced by the directory ../a"}},
 		},
 		"a part of another release, newer or older": {
-			mod: excludes, modules: []module{{Path: "k8s.io/api", Version: "v0.38.0"}, {Path: "k8s.io/kubectl", Version: "v0.37.1"}},
+			mod: staging, modules: []module{{Path: "k8s.io/api", Version: "v0.38.0"}, {Path: "k8s.io/kubectl", Version: "v0.37.1"}},
 			want: []problem{
-				{"k8s.io/api is used at v0.38.0, but belongs to the release of k8s.io/kubernetes at v0.37.2", "-require=k8s.io/api@v0.37.2"},
-				{"k8s.io/kubectl is used at v0.37.1, but belongs to the release of k8s.io/kubernetes at v0.37.2", "-require=k8s.io/kubectl@v0.37.2"},
+				{"k8s.io/api is used at v0.38.0, but the version that matches k8s.io/kubernetes is v0.37.2", "-require=k8s.io/api@v0.37.2"},
+				{"k8s.io/kubectl is used at v0.37.1, but the version that matches k8s.io/kubernetes is v0.37.2", "-require=k8s.io/kubectl@v0.37.2"},
 			},
 		},
-		"an exclude is missing": {
-			mod:  "exclude k8s.io/api v0.0.0\n",
-			want: []problem{{"k8s.io/kubernetes asks for k8s.io/kubectl@v0.0.0, which isn't published and must be excluded", "-exclude=k8s.io/kubectl@v0.0.0"}},
+		"a staging module is not required": {
+			mod:     "require k8s.io/api v0.37.2\n",
+			modules: []module{{Path: "k8s.io/kubectl", Version: "v0.0.0"}},
+			want:    []problem{missingKubectl},
 		},
-		"an exclude too many": {
-			mod:  excludes + "exclude k8s.io/gone v0.0.0\n",
-			want: []problem{{"k8s.io/gone@v0.0.0 is excluded, but k8s.io/kubernetes doesn't ask for it any more", "-dropexclude=k8s.io/gone@v0.0.0"}},
+		"a staging module is selected only through a dependency": {
+			mod:     "require k8s.io/api v0.37.2\n",
+			modules: []module{{Path: "k8s.io/kubectl", Version: "v0.37.2"}},
+			want:    []problem{missingKubectl},
+		},
+		"an exclude directive": {
+			mod:  staging + "exclude k8s.io/api v0.0.0\n",
+			want: []problem{{"the exclude directive for k8s.io/api@v0.0.0 breaks go install", "-dropexclude=k8s.io/api@v0.0.0"}},
+		},
+		"a replace directive": {
+			mod:  staging + "replace example.com/c => example.com/fork v1.0.0\n",
+			want: []problem{{text: "the replace directive for example.com/c breaks go install"}},
 		},
 	}
 	for name, tc := range tests {

@@ -1,13 +1,16 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Modcheck compares go.mod with what the pinned k8s.io/kubernetes was built and tested with.
+// Modcheck checks that go.mod works for "go install" and for importers, and matches the pinned k8s.io/kubernetes:
 //
-// That module isn't meant to be imported: it asks for v0.0.0 of the modules that it's published with, which exist
-// under other versions. So go.mod excludes each of those versions, and takes the modules from one release.
+//   - It has no exclude or replace directive.
+//   - It requires every Kubernetes staging module at the matching version (see internal/staging).
+//   - No dependency is older than the version that k8s.io/kubernetes requires.
 //
-//	modcheck         lists what is wrong, and exits with 1 if there is anything
-//	modcheck --fix   edits go.mod instead; "go mod tidy" has to follow
+// Usage:
+//
+//	modcheck         list problems, and exit with status 1 if there are any
+//	modcheck --fix   edit go.mod instead; run "go mod tidy" afterwards
 package main
 
 import (
@@ -42,7 +45,7 @@ func run(fix bool, out io.Writer) (int, error) {
 	}
 	kubernetes, ok := modules[kubernetesModule]
 	if !ok || kubernetes.GoMod == "" {
-		return 0, fmt.Errorf("%s isn't required, or isn't downloaded", kubernetesModule)
+		return 0, fmt.Errorf("%s is not in go.mod or has not been downloaded", kubernetesModule)
 	}
 	ours, err := os.ReadFile("go.mod")
 	if err != nil {
@@ -68,19 +71,20 @@ func run(fix bool, out io.Writer) (int, error) {
 		return len(problems), nil
 	}
 	if output, err := exec.Command("go", append([]string{"mod", "edit"}, edits...)...).CombinedOutput(); err != nil {
-		return 0, fmt.Errorf("could not edit go.mod: %w\n%s", err, output)
+		return 0, fmt.Errorf("editing go.mod: %w\n%s", err, output)
 	}
 	return len(problems) - len(edits), nil
 }
 
 // listModules returns the modules that the build uses.
 func listModules() (map[string]module, error) {
-	cmd := exec.Command("go", "list", "-m", "-json", "all")
+	// Without -e, a staging module left at v0.0.0 would fail the listing before it can be reported.
+	cmd := exec.Command("go", "list", "-m", "-e", "-json", "all")
 	var problems strings.Builder
 	cmd.Stderr = &problems
 	output, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("could not list modules: %w\n%s", err, problems.String())
+		return nil, fmt.Errorf("listing modules: %w\n%s", err, problems.String())
 	}
 	modules := map[string]module{}
 	for decoder := json.NewDecoder(bytes.NewReader(output)); ; {
@@ -90,7 +94,7 @@ func listModules() (map[string]module, error) {
 			return modules, nil
 		}
 		if err != nil {
-			return nil, fmt.Errorf("could not read the list of modules: %w", err)
+			return nil, fmt.Errorf("decoding the module list: %w", err)
 		}
 		modules[m.Path] = m
 	}
