@@ -1,8 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package stack has goroutines begin with the stack that they need. It's small at first and doubles as calls get deeper, and each time all frames are
-// gone over, which took up to an eighth of the CPU.
+// Package stack pre-grows goroutine stacks to avoid repeated copying.
+//
+// Deprecated: Pinnace does not use this package, because its effect depends on the compiler. Remove the calls; they do not
+// affect behavior.
 package stack
 
 // ForRequest has the stack of the caller's goroutine grow to what a request needs, some 22 KiB. It's to be called while there is little on it.

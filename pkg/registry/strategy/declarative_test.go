@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/operation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -20,8 +19,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Declared rules find what they find with the library, on a subresource, too, but see the objects themselves.
-func TestDeclaredRules(t *testing.T) {
+// Declarative validation returns the same errors as upstream, also for a subresource, and works on copies.
+func TestDeclarativeValidation(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
 	scheme.AddKnownTypes(corev1.SchemeGroupVersion, &corev1.Namespace{})
@@ -43,28 +42,28 @@ func TestDeclaredRules(t *testing.T) {
 		operation operation.Type
 		want      []any
 	}{
-		"a creation": {nil, operation.Create, []any{object}},
-		"an update":  {old, operation.Update, []any{object, old}},
+		"create": {nil, operation.Create, []any{object}},
+		"update": {old, operation.Update, []any{object, old}},
 	} {
 		found := func(rules rest.DeclarativeValidationStrategy) field.ErrorList {
 			return rules.ValidateDeclaratively(ctx, object, test.old, nil, test.operation, rest.DeclarativeValidationConfig{})
 		}
 		want := found(rest.DeclarativeValidation{Scheme: scheme})
 		if len(want) != len(test.want) {
-			t.Fatalf("%s: the library finds %v", name, want)
+			t.Fatalf("%s: upstream returned %v", name, want)
 		}
-		if diff := cmp.Diff(want, found(strategy.NewDeclaredRules(scheme, corev1.SchemeGroupVersion, &corev1.Namespace{}))); diff != "" {
-			t.Errorf("%s (-library +ours):\n%s", name, diff)
-		}
-		for i := range test.want {
-			if seen[i] != test.want[i] {
-				t.Errorf("%s: the rules have seen a copy", name)
+		for _, rules := range []rest.DeclarativeValidationStrategy{
+			strategy.NewDeclarativeValidation(scheme),
+			strategy.NewDeclaredRules(scheme, corev1.SchemeGroupVersion, &corev1.Namespace{}),
+		} {
+			if diff := cmp.Diff(want, found(rules)); diff != "" {
+				t.Errorf("%s, %T (-upstream +got):\n%s", name, rules, diff)
 			}
-		}
-		// Where clients know another version, the library copies: it may have to convert.
-		other := strategy.NewDeclaredRules(scheme, schema.GroupVersion{Version: "v2"}, &corev1.Namespace{})
-		if found(other); seen[0] == any(object) {
-			t.Errorf("%s: the rules have seen an object of another version", name)
+			for i := range test.want {
+				if seen[i] == test.want[i] {
+					t.Errorf("%s, %T: the validation function got the caller's object, want a copy", name, rules)
+				}
+			}
 		}
 	}
 	if kind := object.Kind + old.Kind; kind != "" {

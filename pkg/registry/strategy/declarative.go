@@ -1,0 +1,30 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package strategy
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/api/operation"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/registry/rest"
+)
+
+// DeclarativeValidation is rest.DeclarativeValidation with the errors of hand-written validation limited to MostErrors.
+// Generated strategies embed it.
+type DeclarativeValidation struct{ rest.DeclarativeValidation }
+
+// NewDeclarativeValidation returns a DeclarativeValidation that runs the validation functions registered in scheme.
+func NewDeclarativeValidation(scheme *runtime.Scheme) DeclarativeValidation {
+	return DeclarativeValidation{rest.DeclarativeValidation{Scheme: scheme}}
+}
+
+// ValidateDeclaratively implements rest.DeclarativeValidationStrategy. The limit is applied here because errs also includes
+// metadata errors, which a strategy's own Validate never sees.
+func (v DeclarativeValidation) ValidateDeclaratively(
+	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
+) field.ErrorList {
+	return v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, Foremost(errs), kind, config)
+}
