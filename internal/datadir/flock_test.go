@@ -1,0 +1,46 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestFlock(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "lock")
+		holder, err := os.Create(path)
+		must(t, err)
+		waiter, err := os.Open(path)
+		must(t, err)
+		defer waiter.Close()
+		must(t, Flock(t.Context(), holder, 0, nil))
+
+		notices := 0
+		if err := Flock(t.Context(), waiter, time.Minute, func() { notices++ }); !errors.Is(err, ErrLocked) || notices != 1 {
+			t.Errorf("got %v after %d notices, want ErrLocked after 1", err, notices)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		if err := Flock(ctx, waiter, time.Minute, nil); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v, want the context's error", err)
+		}
+		time.AfterFunc(time.Second/2, func() { _ = holder.Close() })
+		must(t, Flock(t.Context(), waiter, time.Minute, func() { t.Error("a short wait was reported") }))
+	})
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
