@@ -1,0 +1,116 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package userfile
+
+import (
+	"bytes"
+	"crypto"
+	"crypto/x509"
+	"encoding/asn1"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// ErrKeyMismatch means that no certificate has the public key of a private key.
+var ErrKeyMismatch = errors.New("private key does not match any certificate")
+
+// Certificates returns the certificates of a PEM file in file order; there is at least one. The file may also hold the
+// private key. Other blocks, such as a CRL, produce a warning.
+func Certificates(content []byte) ([]*x509.Certificate, Warnings, error) {
+	blocks, err := decodePEM(content)
+	if err != nil {
+		return nil, nil, err
+	}
+	var certificates []*x509.Certificate
+	var warnings Warnings
+	for _, b := range blocks {
+		switch {
+		case b.isCertificate():
+			certificate, err := b.certificate()
+			if err != nil {
+				return nil, nil, fmt.Errorf("line %d: invalid certificate: %w", b.line, err)
+			}
+			certificates = append(certificates, certificate)
+		case b.label == "PKCS7", b.label == "CMS":
+			return nil, nil, fmt.Errorf("line %d: PKCS #7 bundles are not supported; convert it with openssl pkcs7 -print_certs", b.line)
+		case !b.isKey() && b.label != ecParameters:
+			warnings.Addf(b.line, "ignoring PEM block %q, which is not a certificate", b.label)
+		}
+	}
+	if len(certificates) == 0 {
+		return nil, nil, notFound("certificate", blocks)
+	}
+	return certificates, warnings, nil
+}
+
+func notFound(want string, blocks []block) error {
+	if len(blocks) == 0 {
+		return fmt.Errorf("no PEM %s found", want)
+	}
+	return fmt.Errorf("no PEM %s found: the block on line %d is %q", want, blocks[0].line, blocks[0].label)
+}
+
+func (b block) isCertificate() bool { return strings.HasSuffix(b.label, "CERTIFICATE") }
+
+func (b block) certificate() (*x509.Certificate, error) {
+	if b.label != "TRUSTED CERTIFICATE" {
+		return x509.ParseCertificate(b.der)
+	}
+	// OpenSSL appends its trust settings to the certificate.
+	var certificate asn1.RawValue
+	rest, err := asn1.Unmarshal(b.der, &certificate)
+	if err != nil {
+		return nil, err
+	}
+	var settings struct {
+		Trust  []asn1.ObjectIdentifier `asn1:"optional"`
+		Reject []asn1.ObjectIdentifier `asn1:"optional,tag:0"`
+	}
+	if len(rest) > 0 {
+		if _, err := asn1.Unmarshal(rest, &settings); err != nil || len(settings.Trust)+len(settings.Reject) > 0 {
+			return nil, errors.New("its OpenSSL trust settings cannot be enforced; remove them with openssl x509 -in FILE")
+		}
+	}
+	return x509.ParseCertificate(certificate.FullBytes)
+}
+
+// EncodeCertificates returns certificates as canonical PEM.
+func EncodeCertificates(certificates ...*x509.Certificate) []byte {
+	var out []byte
+	for _, certificate := range certificates {
+		out = append(out, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw})...)
+	}
+	return out
+}
+
+// OrderChain returns the first certificate that matches key, followed by its issuers up to the root, and separately the
+// certificates that are not on that path. Duplicates are dropped. The only error is ErrKeyMismatch.
+func OrderChain(certificates []*x509.Certificate, key crypto.Signer) (chain, others []*x509.Certificate, err error) {
+	for _, certificate := range certificates {
+		if !slices.ContainsFunc(others, certificate.Equal) {
+			others = append(others, certificate)
+		}
+	}
+	next := slices.IndexFunc(others, func(c *x509.Certificate) bool { return matches(key, c.PublicKey) })
+	if next < 0 {
+		return nil, nil, ErrKeyMismatch
+	}
+	for next >= 0 {
+		last := others[next]
+		chain, others = append(chain, last), slices.Delete(others, next, next+1)
+		if issued(last, last) {
+			break
+		}
+		next = slices.IndexFunc(others, func(c *x509.Certificate) bool { return issued(c, last) })
+	}
+	return chain, others, nil
+}
+
+func issued(parent, child *x509.Certificate) bool {
+	return bytes.Equal(parent.RawSubject, child.RawIssuer) &&
+		parent.CheckSignature(child.SignatureAlgorithm, child.RawTBSCertificate, child.Signature) == nil
+}

@@ -1,0 +1,75 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package userfile
+
+import (
+	"crypto"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// ecParameters is the block that openssl ecparam writes before a key. The key repeats its content.
+const ecParameters = "EC PARAMETERS"
+
+// PrivateKey returns the first private key of a PEM file, as OpenSSL and crypto/tls do, in PKCS #8, PKCS #1 or SEC 1 form.
+// The file may also hold certificates. Further keys and other blocks produce a warning.
+func PrivateKey(content []byte) (crypto.Signer, Warnings, error) {
+	blocks, err := decodePEM(content)
+	if err != nil {
+		return nil, nil, err
+	}
+	var key crypto.Signer
+	var warnings Warnings
+	for _, b := range blocks {
+		switch {
+		case b.isKey() && key == nil:
+			if key, err = b.key(); err != nil {
+				return nil, nil, fmt.Errorf("line %d: %w", b.line, err)
+			}
+		case !b.isCertificate() && b.label != ecParameters:
+			warnings.Addf(b.line, "ignoring PEM block %q; only the first private key is used", b.label)
+		}
+	}
+	if key == nil {
+		return nil, nil, notFound("private key", blocks)
+	}
+	return key, warnings, nil
+}
+
+func (b block) isKey() bool { return strings.HasSuffix(b.label, "PRIVATE KEY") }
+
+func (b block) key() (crypto.Signer, error) {
+	switch {
+	case b.encrypted, b.label == "ENCRYPTED PRIVATE KEY":
+		return nil, errors.New("private key is encrypted; decrypt it with openssl pkey -in FILE -out NEWFILE")
+	case b.label == "OPENSSH PRIVATE KEY":
+		return nil, errors.New("private key is in OpenSSH format; convert it with ssh-keygen -p -m PKCS8 -f FILE")
+	}
+	// Some tools write the wrong label, so every form is tried, as in crypto/tls.
+	rsaKey, rsaErr := x509.ParsePKCS1PrivateKey(b.der)
+	ecKey, ecErr := x509.ParseECPrivateKey(b.der)
+	key, err := x509.ParsePKCS8PrivateKey(b.der)
+	switch signer, canSign := key.(crypto.Signer); {
+	case rsaErr == nil:
+		return rsaKey, nil
+	case ecErr == nil:
+		return ecKey, nil
+	case err == nil && canSign:
+		return signer, nil
+	case err == nil:
+		err = errors.New("it cannot sign; use an RSA, ECDSA or Ed25519 key")
+	case b.label == "RSA PRIVATE KEY":
+		err = rsaErr
+	case b.label == "EC PRIVATE KEY":
+		err = ecErr
+	}
+	return nil, fmt.Errorf("invalid private key: %w", err)
+}
+
+func matches(key crypto.Signer, public crypto.PublicKey) bool {
+	own, ok := key.Public().(interface{ Equal(crypto.PublicKey) bool })
+	return ok && own.Equal(public)
+}

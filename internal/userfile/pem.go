@@ -1,0 +1,117 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package userfile
+
+import (
+	"encoding/asn1"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+var (
+	pemMarker = regexp.MustCompile(`-----(BEGIN|END) ([A-Za-z0-9 #.]+)-----`)
+	// pemFragment matches what is left of a block whose BEGIN line is damaged: part of a marker, or the start of base64 DER.
+	pemFragment = regexp.MustCompile(`^(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
+	pemComment  = regexp.MustCompile(`^\s*(#|;|//)`)
+)
+
+// block is a PEM block and the line on which it begins.
+type block struct {
+	line      int
+	label     string
+	encrypted bool
+	der       []byte
+}
+
+// decodePEM returns all blocks of a file. It replaces pem.Decode, which skips a malformed block without an error.
+// Text between blocks is allowed, as in RFC 7468.
+func decodePEM(content []byte) ([]block, error) {
+	var der asn1.RawValue
+	if rest, err := asn1.Unmarshal(content, &der); err == nil && len(rest) == 0 && der.FullBytes[0] == 0x30 {
+		return nil, errors.New("file is binary DER or PKCS #12, not PEM; convert it with openssl x509, openssl pkey or openssl pkcs12")
+	}
+	text, err := Text(content)
+	if err != nil {
+		return nil, err
+	}
+	var s pemScanner
+	for line := range strings.Lines(strings.ReplaceAll(text, byteOrderMark, "")) {
+		s.line++
+		for rest := strings.TrimSpace(line); rest != ""; rest = strings.TrimSpace(rest) {
+			scan := s.scanText
+			if s.open != nil {
+				scan = s.scanBody
+			}
+			if rest, err = scan(rest); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if s.open != nil {
+		return nil, s.truncated()
+	}
+	return s.blocks, nil
+}
+
+type pemScanner struct {
+	line   int
+	blocks []block
+	// open is the block being read, and body its base64 text so far.
+	open *block
+	body strings.Builder
+	// disabled is set inside a block whose BEGIN line is commented out. Such a CA must stay untrusted.
+	disabled bool
+}
+
+// scanText consumes text outside a block and returns the rest of the line.
+func (s *pemScanner) scanText(text string) (string, error) {
+	marker := pemMarker.FindStringSubmatch(text)
+	switch {
+	case marker != nil && marker[1] == "BEGIN" && strings.HasPrefix(text, marker[0]):
+		s.open, s.disabled = &block{line: s.line, label: marker[2]}, false
+		s.body.Reset()
+		return text[len(marker[0]):], nil
+	case marker != nil && (s.disabled || pemComment.MatchString(text)):
+		if s.disabled = !strings.Contains(text, "-----END "); strings.HasPrefix(text, marker[0]) {
+			return text[len(marker[0]):], nil
+		}
+	case marker != nil && strings.Contains(text, `-----\n`):
+		return "", fmt.Errorf(`line %d: PEM block contains a literal \n; replace each one with a line break`, s.line)
+	case !s.disabled && pemFragment.MatchString(text):
+		return "", fmt.Errorf("line %d: found part of a PEM block without a valid -----BEGIN line", s.line)
+	}
+	return "", nil
+}
+
+// scanBody consumes text inside a block and returns the rest of the line.
+func (s *pemScanner) scanBody(text string) (string, error) {
+	if name, _, isHeader := strings.Cut(text, ":"); isHeader && s.body.Len() == 0 {
+		s.open.encrypted = s.open.encrypted || name == "DEK-Info"
+		return "", nil
+	}
+	data, rest, ended := strings.Cut(text, "-----END "+s.open.label+"-----")
+	if strings.Contains(data, "--") {
+		return "", s.truncated()
+	}
+	// A value that was copied out of JSON has escaped line breaks.
+	for field := range strings.FieldsSeq(strings.ReplaceAll(data, `\n`, "")) {
+		s.body.WriteString(field)
+	}
+	if !ended {
+		return "", nil
+	}
+	var err error
+	if s.open.der, err = base64.StdEncoding.DecodeString(s.body.String()); err != nil {
+		return "", fmt.Errorf("line %d: PEM block %q is truncated or corrupt: %w", s.open.line, s.open.label, err)
+	}
+	s.blocks, s.open = append(s.blocks, *s.open), nil
+	return rest, nil
+}
+
+func (s *pemScanner) truncated() error {
+	return fmt.Errorf("line %d: PEM block is truncated: missing -----END %s-----", s.open.line, s.open.label)
+}

@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package userfile
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"go.yaml.in/yaml/v3"
+)
+
+var (
+	yamlErrorLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+	// needsQuotes matches a line whose value starts with an indicator, continues after a closing quote, or contains ": ".
+	needsQuotes = regexp.MustCompile(`^[^#"']*(: |- |\[)\s*([!*&@%\x60]|('[^']*'|"[^"]*") *[^\s#,:\]}'])|^[\s\w-]+: +[^\s"'{\[#][^#]*:( |$)`)
+)
+
+// YAML checks a YAML or JSON configuration file and returns it as UTF-8, ready for any decoder that reads the first
+// document. Line numbers are preserved.
+//
+// Empty documents are allowed anywhere. A second document with content is an error, and so is syntax that silently
+// changes a value, such as an unquoted "!expression" or a duplicate key. Several errors are joined with errors.Join.
+func YAML(content []byte) ([]byte, error) {
+	text, err := Text(content)
+	if err != nil {
+		return nil, err
+	}
+	lines := strings.Split(text, "\n")
+	documents, skipped, err := parseDocuments(text)
+	switch {
+	case err != nil && json.Valid([]byte(text)): // YAML lacks some of JSON's escapes
+		return []byte(text), nil
+	case err != nil:
+		return nil, explainSyntax(err, lines)
+	case len(documents) == 0:
+		return []byte(text), nil
+	}
+	errs := lintYAML(documents[0], text)
+	if len(documents) > 1 {
+		errs = append(errs, fmt.Errorf("line %d: file has more than one YAML document; merge them or remove this one", documents[1].Line))
+	}
+	switch {
+	case len(errs) > 0:
+		return nil, errors.Join(errs...)
+	case skipped:
+		lines = parserLines(text)
+		clear(lines[:documents[0].Line-1])
+		return []byte(strings.Join(lines, "\n")), nil
+	case text == strings.ReplaceAll(string(content), "\r\n", "\n"):
+		// Metrics report the hash of a configuration, which users compare with the hash of their file.
+		return content, nil
+	}
+	return []byte(text), nil
+}
+
+// parseDocuments returns the documents that have content, and whether an empty one precedes them.
+func parseDocuments(text string) (documents []*yaml.Node, skipped bool, err error) {
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	for {
+		document := &yaml.Node{}
+		switch err := decoder.Decode(document); {
+		case errors.Is(err, io.EOF):
+			return documents, skipped, nil
+		case err != nil:
+			return nil, false, err
+		case document.Content[0].Tag != nullTag:
+			documents = append(documents, document)
+		case len(documents) == 0:
+			skipped = true
+		}
+	}
+}
+
+// parserLines splits text as the YAML parser counts lines, which includes the Unicode line breaks.
+func parserLines(text string) []string {
+	return strings.Split(strings.NewReplacer("\u0085", "\n", "\u2028", "\n", "\u2029", "\n").Replace(text), "\n")
+}
+
+// explainSyntax adds the likely cause to a parser error, whose line is often missing or that of the enclosing block.
+func explainSyntax(err error, lines []string) error {
+	from := 0
+	if match := yamlErrorLine.FindStringSubmatch(err.Error()); match != nil {
+		from, _ = strconv.Atoi(match[1])
+	}
+	problem := yamlErrorLine.ReplaceAllString(err.Error(), "")
+	attempts := 20 // each one parses the file again
+	for i := max(from-1, 0); i < len(lines) && attempts > 0; i++ {
+		var advice string
+		switch line := lines[i]; {
+		case !utf8.ValidString(line):
+			advice = "save the file as UTF-8"
+		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
+			advice = "indent with spaces, not tabs"
+		case needsQuotes.MatchString(line):
+			advice = "if the value is text, quote it"
+		default:
+			continue
+		}
+		attempts--
+		// The line is to blame only if the file fails in the same way when it ends there.
+		if _, _, partial := parseDocuments(strings.Join(lines[:i+1], "\n") + "\n"); partial != nil && partial.Error() == err.Error() {
+			return fmt.Errorf("line %d: invalid YAML: %s; %s", i+1, problem, advice)
+		}
+	}
+	return fmt.Errorf("invalid YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
+}

@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package userfile
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+)
+
+func TestYAMLAccepts(t *testing.T) {
+	for input, want := range map[string]string{
+		"":                                `null`,
+		"a: b\n---":                       `{"a":"b"}`,
+		"---\na: b\n...\n---\n# end\n":    `{"a":"b"}`,
+		"---\n# license\n---\na: b\n":     `{"a":"b"}`,
+		"\ufeff{\r\n\t\"a\": \"b\"\r\n}":  `{"a":"b"}`,
+		"\xff\xfea\x00:\x00 \x00b\x00":    `{"a":"b"}`,
+		"a: '!b'":                         `{"a":"!b"}`,
+		"a: |\n  !b\n  ---\n":             `{"a":"!b\n---\n"}`,
+		"a: x != 'y' # it's fine":         `{"a":"x != 'y'"}`,
+		"a: don't #isn't":                 `{"a":"don't"}`,
+		"!!str a: !!str 010":              `{"a":"010"}`,
+		"a: &unused b":                    `{"a":"b"}`,
+		"a: b\na: b":                      `{"a":"b"}`,
+		"a: #none\nb: null":               `{"a":null,"b":null}`,
+		"- a - b\n- #first\n  c: d":       `["a - b",{"c":"d"}]`,
+		"a: &x {c: 1}\nb: {<<: *x, c: 2}": `{"a":{"c":1},"b":{"c":2}}`,
+	} {
+		text, err := YAML([]byte(input))
+		if err != nil {
+			t.Errorf("%q: %v", input, err)
+		} else if got, err := yaml.YAMLToJSON(text); err != nil || string(got) != want {
+			t.Errorf("%q = %s, %v, want %s", input, got, err, want)
+		}
+	}
+}
+
+func TestYAMLRejects(t *testing.T) {
+	// The problem is on the last line of each input.
+	for input, want := range map[string]string{
+		"a: !csr.name.startsWith('x')":    "quote it",
+		"a: ! csr.ok":                     "quote it",
+		"ä: &x ! csr.ok":                  "quote it",
+		"a: !!csr.ok":                     "quote it",
+		"a:\n  !csr.ok":                   "quote it",
+		"a: [b, !c d]":                    "quote it",
+		"a: !(b || c)":                    "quote it",
+		"a: !has(b) && c":                 "quote it",
+		`a: !b.startsWith("c")`:           "quote it",
+		"a: 'b' in c":                     "quote it",
+		"a: b ? c : d":                    "quote it",
+		"a: oidc:":                        "quote it",
+		"a: [*.example.com]":              "quote it",
+		"a: &x b\nc: *x\nd: *all":         "quote it",
+		"a: &admins":                      "quote it",
+		"a: b == 'room #1'":               "quote it",
+		"a: 0100":                         "quote it",
+		"a: [“ann”]":                      "quote it",
+		"a: ann\u00a0":                    "quote it",
+		"a: [null]":                       "quote it",
+		"a:\n- #admins":                   "quote it",
+		"a:\n- b\n  - c":                  "align the dashes",
+		"a:\n\tb: c":                      "not tabs",
+		"a: caf\xe9 noir":                 "UTF-8",
+		"a: b\na: c":                      `key "a" already set`,
+		"a: &x {c: 1}\nb: {c: 2, <<: *x}": `overrides key "c"`,
+		"---\n--- {a: b}":                 "more than one YAML document",
+	} {
+		input = "kind: Test\n" + input
+		line := "line " + strconv.Itoa(lineAt(input, len(input))) + ":"
+		_, err := YAML([]byte(input + "\n"))
+		if err == nil || !strings.HasPrefix(err.Error(), line) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q and %q", input, err, line, want)
+		}
+	}
+}
