@@ -1,10 +1,20 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package integration holds only tests: real HTTP to a whole server over real etcd.
+// Package integration contains no code. Its subdirectories are test suites that send HTTP requests to a complete
+// server backed by etcd:
 //
-// The tests start a standalone server of their own. With PINNACE_TEST_KUBECONFIG set they run against the server that
-// the file names instead, such as a kube-apiserver 1.37, whose answers are what every expectation here was taken
-// from; tests of what only Pinnace has are skipped then. A test owns a namespace, or names that it made up, and leaves
-// other objects alone, so that all of them can run at once.
+//   - csr: the CertificateSigningRequest API
+//   - daemonset: the DaemonSet and ControllerRevision APIs
+//   - apimachinery: list, watch, patch, request options, encodings, discovery, OpenAPI, Namespaces and Events
+//   - auth: authentication, authorization, admission, audit logging and TLS
+//   - lifecycle: startup, shutdown, crashes, health checks, metrics, storage and resource limits
+//   - docs: the commands shown in the documentation
+//   - certificates: the approval, signing and cleanup controllers
+//   - issuance: certificate issuance with client-go and a kubelet, compared with kube-controller-manager
+//   - controllers: namespace deletion and garbage collection
+//   - aggregated: Pinnace as an extension API server
+//   - manifests: the deployment manifests in artifacts/
+//
+// The first six share the harness in internal/testserver. See docs/development/testing.md for how to run them.
 package integration

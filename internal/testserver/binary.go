@@ -1,0 +1,50 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package testserver
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	_ "github.com/pinnace-io/pinnace/cmd/pinnace/app" // Invalidates cached test results when the binary's source changes.
+)
+
+// BinaryEnv is the environment variable that holds the absolute path of a prebuilt pinnace binary.
+const BinaryEnv = "PINNACE_TEST_BINARY"
+
+// Binary returns the path of the pinnace binary. Unless BinaryEnv is set, it builds one: once in a package that uses
+// Main, otherwise on each call.
+func Binary(t *testing.T) string {
+	t.Helper()
+	SkipIfExternal(t, "the test runs the pinnace binary")
+	if path := os.Getenv(BinaryEnv); path != "" {
+		return path
+	}
+	build := shared.binary
+	if build == nil {
+		build = buildOnce(t.Context(), t.TempDir())
+	}
+	path, err := build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func buildOnce(ctx context.Context, dir string) func() (string, error) {
+	return sync.OnceValues(func() (string, error) {
+		path := filepath.Join(dir, "pinnace")
+
+		build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", path, "github.com/pinnace-io/pinnace/cmd/pinnace")
+		if out, err := build.CombinedOutput(); err != nil {
+			return "", fmt.Errorf("building pinnace: %w: %s", err, out)
+		}
+		return path, nil
+	})
+}

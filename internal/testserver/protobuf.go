@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package testserver
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// ContentProtobuf is the media type of the Kubernetes protobuf encoding.
+const ContentProtobuf = "application/vnd.kubernetes.protobuf"
+
+// ProtobufMagic is the prefix of every protobuf-encoded object.
+var ProtobufMagic = []byte("k8s\x00") //nolint:gochecknoglobals // Go has no constant slices.
+
+// FromProtobuf decodes a protobuf response, which must have the given apiVersion and kind.
+func FromProtobuf(t *testing.T, resp Response, apiVersion, kind string, into interface{ Unmarshal([]byte) error }) {
+	t.Helper()
+	raw, found := bytes.CutPrefix(resp.Raw, ProtobufMagic)
+	if contentType := resp.Header.Get("Content-Type"); !found || contentType != ContentProtobuf {
+		t.Fatalf("got %d of type %s, want protobuf: %q", resp.Code, contentType, resp.Raw)
+	}
+	var unknown runtime.Unknown
+	if err := unknown.Unmarshal(raw); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(runtime.TypeMeta{APIVersion: apiVersion, Kind: kind}, unknown.TypeMeta); diff != "" {
+		t.Fatalf("the kind differs (-want +got):\n%s", diff)
+	}
+	if err := into.Unmarshal(unknown.Raw); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/rest"
+
+	ts "github.com/pinnace-io/pinnace/internal/testserver"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+// page is a document whose commands a test runs in an empty folder. One of them starts a server in the foreground: the test starts it in its place.
+type page struct {
+	// path is relative to the root of the module.
+	path string
+	// tools are the programs that it needs besides bash and kubectl.
+	tools []string
+	// programs is a folder where further ones are.
+	programs string
+	// before is called in the folder before the server starts, and after when it is ready. Both may be nil.
+	before func(dir string)
+	after  func(*rest.Config)
+}
+
+// run does what the page says, and checks that it gets what the page shows.
+func (p page) run(t *testing.T) {
+	t.Helper()
+	ts.SkipIfExternal(t, "the page is about Pinnace")
+	for _, tool := range append([]string{"bash", "kubectl"}, p.tools...) {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skipf("the page isn't tested, for want of %s: %v", tool, err)
+		}
+	}
+	const start, dataDir = "pinnace standalone ", "--data-dir=.pinnace"
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", p.path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	steps, err := parseConsole(string(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	serving := slices.IndexFunc(steps, func(step consoleStep) bool { return strings.HasPrefix(step.command, start+dataDir) })
+	if serving < 1 {
+		t.Fatalf("%s doesn't prepare and start a server", p.path)
+	}
+	dir := t.TempDir()
+	session := func(steps []consoleStep) {
+		steps = append([]consoleStep{{command: "PATH=$PATH:" + p.programs}}, steps...)
+		for i, output := range runSession(t, dir, steps) {
+			checkStep(t, p.path, steps[i], output)
+		}
+	}
+	session(steps[:serving])
+	if p.before != nil {
+		p.before(dir)
+	}
+	var args []string
+	for _, arg := range strings.Fields(strings.TrimPrefix(steps[serving].command, start+dataDir)) {
+		flag, value, _ := strings.Cut(arg, "=")
+		if _, err := os.Stat(filepath.Join(dir, value)); err == nil {
+			value = filepath.Join(dir, value) // the test isn't in that folder
+		}
+		args = append(args, flag+"="+value)
+	}
+	config := ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(dir, ".pinnace"), Args: args})
+	if p.after != nil {
+		p.after(config)
+	}
+	session(steps[serving+1:])
+}
