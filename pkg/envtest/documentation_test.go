@@ -11,11 +11,11 @@ import (
 	"testing"
 )
 
-// TestDocumentedCode checks that the code in docs/envtest.md is code that is compiled and run.
+// TestDocumentedCode checks that the code in docs/reference/envtest.md is code that is compiled and run.
 func TestDocumentedCode(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("..", "..")
-	page, err := os.ReadFile(filepath.Join(root, "docs", "envtest.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "reference", "envtest.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +33,7 @@ func TestDocumentedCode(t *testing.T) {
 	}
 	for _, block := range blocks {
 		if !strings.Contains(code.String(), block[1]) {
-			t.Errorf("nothing compiles this code of docs/envtest.md:\n%s", block[1])
+			t.Errorf("nothing compiles this code of docs/reference/envtest.md:\n%s", block[1])
 		}
 	}
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// All of this file is shown in docs/envtest.md.
+// All of this file is shown in docs/reference/envtest.md.
 
-// start starts a server that ends with the test, and returns an administrator's configuration.
+// start starts a server for the duration of the test and returns an admin client config.
 func start(t *testing.T, server *envtest.Environment) *rest.Config {
 	t.Helper()
 	config, err := server.Start(t.Context())
@@ -27,7 +27,7 @@ func start(t *testing.T, server *envtest.Environment) *rest.Config {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		// The test's own context has ended by now.
+		// t.Context() is canceled before cleanup functions run.
 		if err := server.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}
@@ -39,7 +39,7 @@ func TestDaemonSetDefaults(t *testing.T) {
 	t.Parallel()
 	client := kubernetes.NewForConfigOrDie(start(t, &envtest.Environment{}))
 	labels := map[string]string{"app": "agent"}
-	made, err := client.AppsV1().DaemonSets("default").Create(t.Context(), &appsv1.DaemonSet{
+	created, err := client.AppsV1().DaemonSets("default").Create(t.Context(), &appsv1.DaemonSet{
 		ObjectMeta: metav1.ObjectMeta{Name: "agent"},
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
@@ -52,21 +52,21 @@ func TestDaemonSetDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if made.Spec.UpdateStrategy.Type != appsv1.RollingUpdateDaemonSetStrategyType {
-		t.Errorf("the update strategy is %q", made.Spec.UpdateStrategy.Type)
+	if created.Spec.UpdateStrategy.Type != appsv1.RollingUpdateDaemonSetStrategyType {
+		t.Errorf("got update strategy %q, want RollingUpdate", created.Spec.UpdateStrategy.Type)
 	}
 }
 
-func TestStranger(t *testing.T) {
+func TestUserWithoutRoles(t *testing.T) {
 	t.Parallel()
 	server := &envtest.Environment{}
 	start(t, server)
-	config, err := server.AddUser("stranger", "visitors")
+	config, err := server.AddUser("ada", "developers")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, err = kubernetes.NewForConfigOrDie(config).AppsV1().DaemonSets("default").List(t.Context(), metav1.ListOptions{})
 	if !apierrors.IsForbidden(err) {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got error %v, want Forbidden", err)
 	}
 }
