@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Each alert is there when it should, and not before: promtool test rules artifacts/monitoring/rules_test.yaml
+# Checks that each alert fires at its threshold and no earlier: promtool test rules artifacts/monitoring/rules_test.yaml
 rule_files: [rules.yaml]
 evaluation_interval: 30s
 
 tests:
-# Nothing of this is worth an alert: an expired certificate of others, requests that wait for a person, a few refusals, a server without election.
-- name: a server that is well
+# None of this should fire: an unrelated job that is down, CSRs awaiting approval, a few rejections, no leader election.
+- name: a healthy server
   interval: 30s
   input_series:
   - {series: 'up{job="pinnace", instance="a"}', values: '1x120'}
@@ -43,7 +43,7 @@ tests:
     expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
     exp_samples: [{labels: '{alertname="PinnaceMissing"}', value: 1}]
 
-- name: approved requests get no certificate
+- name: approved CSRs get no certificate
   interval: 30s
   input_series:
   - {series: 'up{job="pinnace", instance="a"}', values: '1x200'}
@@ -66,14 +66,14 @@ tests:
     exp_alerts:
     - exp_labels: {severity: critical, job: pinnace, signer: example.com/web}
       exp_annotations:
-        summary: A request for example.com/web was approved 6m 0s ago, and has no certificate (pinnace).
+        summary: A CSR for example.com/web was approved 6m 0s ago and has no certificate (pinnace).
         description: >-
-          "kubectl get csr" shows it as Approved without Issued, and the events of "kubectl describe csr" say why. An authority that has expired signs
-          nothing until it has a successor. Without such an event nobody leads, or the server can't write to etcd: look at its log.
-          See docs/signers.md#authorities.
+          Find the CSR that is Approved but not Issued with "kubectl get csr", and read its Events with "kubectl describe csr". An
+          expired CA must be replaced. If there is no Event, check the server log for leader election and etcd errors. See
+          docs/operations/troubleshooting.md#csr-events.
 
-# The leader has changed meanwhile: what both have counted is added.
-- name: requests fail in numbers
+# Failures are summed across a leader change.
+- name: many CSRs fail
   interval: 30s
   input_series:
   - {series: 'up{job="pinnace", instance="a"}', values: '1x200'}
@@ -86,8 +86,8 @@ tests:
     exp_samples: [{labels: '{alertname="PinnaceRequestsFail", signer="example.com/web", reason="Error"}', value: 1}]
   - {eval_time: 60m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
 
-# The time begins at 0 in here: what expires at 89 * 86400 has 89 days left.
-- name: certificates end
+# Test time starts at 0, so an expiry of 89 * 86400 is 89 days away.
+- name: certificates expire
   interval: 1m
   input_series:
   - {series: 'up{job="pinnace", instance="a"}', values: '1x10'}
@@ -106,7 +106,7 @@ tests:
     - {labels: '{alertname="PinnaceCertificateEnds", certificate="ca"}', value: 1}
     - {labels: '{alertname="PinnaceCertificateEnds", certificate="serving"}', value: 1}
 
-- name: the leader is killed, and the second time nobody takes over
+- name: the first failover succeeds and the second does not
   interval: 15s
   input_series:
   - {series: 'up{job="pinnace", instance="a"}', values: '1x80'}
@@ -119,7 +119,7 @@ tests:
     expr: count by (alertname) (ALERTS{alertstate="firing"})
     exp_samples: [{labels: '{alertname="PinnaceWithoutLeader"}', value: 1}]
 
-- name: etcd gets full, and requests fail
+- name: etcd fills up and requests fail
   interval: 30s
   input_series:
   - {series: 'up{job="pinnace", instance="a"}', values: '1x100'}
