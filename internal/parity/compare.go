@@ -22,7 +22,7 @@ type Difference struct {
 	Explanation string
 }
 
-// Explanation says why a difference is there, in explained.yaml and docs/parity.md.
+// Explanation says why a difference is there, in explained.yaml and docs/development/parity.md.
 type Explanation struct {
 	ID string `yaml:"id"`
 	// Scenarios and Exchanges are patterns of names, in which * stands for any text; an absent one matches all.

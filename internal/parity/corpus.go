@@ -228,7 +228,7 @@ func (c *Corpus) loadScenario(file string) (*Scenario, error) {
 	}
 	var problems []error
 	if s.Shows == "" || len(s.Rows) == 0 || len(s.Steps) == 0 {
-		problems = append(problems, errors.New("shows, rows and steps are needed"))
+		problems = append(problems, errors.New("shows, rows and steps are required"))
 	}
 	known := c.rows()
 	for _, row := range s.Rows {
@@ -237,7 +237,7 @@ func (c *Corpus) loadScenario(file string) (*Scenario, error) {
 		}
 	}
 	if !slices.Contains([]string{DefaultProfile, UpstreamProfile, CBORProfile}, s.Profile) {
-		problems = append(problems, fmt.Errorf("there is no profile %q", s.Profile))
+		problems = append(problems, fmt.Errorf("unknown profile %q", s.Profile))
 	}
 	for i, step := range s.Steps {
 		if err := step.check(); err != nil {
@@ -283,11 +283,11 @@ func (s *Step) check() error {
 	}
 	switch {
 	case s.Do != "" && !request.MatchString(s.Do):
-		return fmt.Errorf("do: %q is no method and path", s.Do)
+		return fmt.Errorf("do: %q is not a method and a path", s.Do)
 	case s.Watch != "" && s.Do == "":
 		return errors.New("watch needs do")
 	case s.exchanges() && s.Name == "":
-		return errors.New("a name is needed")
+		return errors.New("name is required")
 	case kinds[0] == "steps" && s.For.IsZero() && s.ForFiles == "":
 		return errors.New("a group needs for or forFiles")
 	}
@@ -298,7 +298,7 @@ func (s *Step) check() error {
 		}
 	}
 	if bodies > 1 {
-		return errors.New("body, raw and raw64 exclude each other")
+		return errors.New("body, raw and raw64 are mutually exclusive")
 	}
 	for i, step := range s.Steps {
 		if err := step.check(); err != nil {

@@ -249,7 +249,7 @@ func (p *player) run(scope *scope, step *Step) error {
 
 func (p *player) script(namespace, script, input string) (Answer, error) {
 	if p.target.Kubectl == "" {
-		return Answer{}, errors.New("there is no kubectl")
+		return Answer{}, errors.New("kubectl not found")
 	}
 	kubeconfig := filepath.Join(p.dir, ".kubeconfig")
 	if err := p.target.writeKubeconfig(kubeconfig, namespace); err != nil {
@@ -320,7 +320,7 @@ func (p *player) etcd(scope *scope, step *Step) error {
 	}
 	client := p.target.Etcd
 	if client == nil {
-		return fmt.Errorf("the data of %s can't be reached", p.target.Name)
+		return fmt.Errorf("no etcd client for %s", p.target.Name)
 	}
 	ctx, cancel := context.WithTimeout(p.ctx, requestTimeout)
 	defer cancel()

@@ -254,9 +254,9 @@ func TestSelect(t *testing.T) {
 		"":             "csr/create/a csr/create/b csr/delete/a daemonset/create/a",
 		"csr/create/*": "csr/create/a csr/create/b",
 		"csr/delete/a": "csr/delete/a",
-		"csr/creat":    `no scenario is called "csr/creat"; there are csr/create/*`,
-		"csr/*":        `no scenario is called "csr/*"; there are csr/create/*, csr/delete/*`,
-		"*":            `no scenario is called "*"; there are csr/create/*, csr/delete/*, daemonset/create/*`,
+		"csr/creat":    `no scenario matches "csr/creat"; available: csr/create/*`,
+		"csr/*":        `no scenario matches "csr/*"; available: csr/create/*, csr/delete/*`,
+		"*":            `no scenario matches "*"; available: csr/create/*, csr/delete/*, daemonset/create/*`,
 		"[":            `"[": syntax error in pattern`,
 	} {
 		selected, err := corpus.Select(pattern)
@@ -288,8 +288,8 @@ func TestReport(t *testing.T) {
 	dir := t.TempDir()
 	for want, results := range map[string][]Result{
 		"no differences": {same},
-		"no differences but explained ones, in 1 of 2 scenarios, written to " + dir:                               {same, covered},
-		"differences that nothing explains in 1 of 3 scenarios, and explained ones alone in 1, written to " + dir: {same, covered, odd},
+		"only explained differences, in 1 of 2 scenarios, written to " + dir:                               {same, covered},
+		"unexplained differences in 1 of 3 scenarios, and only explained ones in 1, written to " + dir: {same, covered, odd},
 	} {
 		if got, err := WriteDifferences(dir, results); err != nil || got != want {
 			t.Errorf("got %q, %v, want %q", got, err, want)
@@ -384,14 +384,14 @@ func TestRecordingsAreReadAsTheyWereWritten(t *testing.T) {
 func TestMistakesInScenariosAreNamed(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ scenario, want string }{
-		"no rows":             {"shows: x\nsteps: [{name: a, do: GET /x}]", "shows, rows and steps are needed"},
+		"no rows":             {"shows: x\nsteps: [{name: a, do: GET /x}]", "shows, rows and steps are required"},
 		"an unknown row":      {"shows: x\nrows: [b]\nsteps: [{name: a, do: GET /x}]", `rows.yaml has no row "b"`},
-		"an unknown profile":  {"shows: x\nrows: [a]\nprofile: b\nsteps: [{name: a, do: GET /x}]", `there is no profile "b"`},
+		"an unknown profile":  {"shows: x\nrows: [a]\nprofile: b\nsteps: [{name: a, do: GET /x}]", `unknown profile "b"`},
 		"an unknown field":    {"shows: x\nrows: [a]\nfrob: b\nsteps: [{name: a, do: GET /x}]", "field frob not found"},
-		"an unknown variable": {"shows: x\nrows: [a]\nsteps: [{name: a, do: 'GET /{frob}'}]", "there is no variable {frob}"},
-		"no path":             {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET}]", `"GET" is no method and path`},
-		"no name":             {"shows: x\nrows: [a]\nsteps: [{do: GET /x}]", "a name is needed"},
-		"a name twice":        {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x}, {name: a, do: GET /y}]", `the name "a" is there twice`},
+		"an unknown variable": {"shows: x\nrows: [a]\nsteps: [{name: a, do: 'GET /{frob}'}]", "undefined variable {frob}"},
+		"no path":             {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET}]", `"GET" is not a method and a path`},
+		"no name":             {"shows: x\nrows: [a]\nsteps: [{do: GET /x}]", "name is required"},
+		"a name twice":        {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x}, {name: a, do: GET /y}]", `the name "a" is used twice`},
 		"two things in one":   {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, run: y}]", "this is do and run"},
 		"a wrong pointer":     {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: o, set: {b: 1}}}]", `the pointer "b" does not begin with /`},
 		"a missing fixture":   {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: frob}}]", "corpus/fixtures/frob.yaml"},

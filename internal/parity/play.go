@@ -139,7 +139,7 @@ func (c *Corpus) check(s *Scenario) error {
 	seen := map[string]bool{}
 	for _, e := range exchanges {
 		if seen[e.Name] {
-			return fmt.Errorf("the name %q is there twice", e.Name)
+			return fmt.Errorf("the name %q is used twice", e.Name)
 		}
 		seen[e.Name] = true
 	}
@@ -283,14 +283,14 @@ func (p *player) save(scope *scope, step *Step, answer Answer) error {
 			continue
 		}
 		if len(answer.Documents) == 0 {
-			return fmt.Errorf("there is nothing to save from the answer %d %s%s", answer.Code, answer.Text, answer.Failure)
+			return fmt.Errorf("nothing to save from response %d %s%s", answer.Code, answer.Text, answer.Failure)
 		}
 		value, err := answer.Documents[0].Get(pointer)
 		if err != nil {
 			return err
 		}
 		if value == nil {
-			return fmt.Errorf("there is no %s in the answer %d: %s", pointer, answer.Code, answer.Documents[0].JSON())
+			return fmt.Errorf("%s not found in response %d: %s", pointer, answer.Code, answer.Documents[0].JSON())
 		}
 		scope.values[name] = value.Copy()
 	}

@@ -65,7 +65,7 @@ func clip(s string, limit int) string {
 func Recorded(dir string, s *Scenario) ([]Exchange, error) {
 	data, err := os.ReadFile(recordPath(dir, s))
 	if err != nil {
-		return nil, fmt.Errorf("%s has no recorded answers, make parity-record writes them: %w", s.Name, err)
+		return nil, fmt.Errorf("%s has no recorded responses; run make parity-record: %w", s.Name, err)
 	}
 	var out []Exchange
 	_, rest, _ := strings.Cut(string(data), "\n"+exchangeMark)
@@ -82,7 +82,7 @@ func Recorded(dir string, s *Scenario) ([]Exchange, error) {
 func parseExchange(block string) (Exchange, error) {
 	lines := strings.Split(strings.TrimRight(block, "\n"), "\n")
 	if len(lines) < 3 {
-		return Exchange{}, fmt.Errorf("%q is no exchange", block)
+		return Exchange{}, fmt.Errorf("%q is not an exchange", block)
 	}
 	e := Exchange{Name: lines[0], Request: strings.TrimPrefix(lines[1], "> "), recorded: true}
 	code, format, _ := strings.Cut(lines[2], " ")

@@ -209,7 +209,7 @@ func TestEveryRecordingHasAScenario(t *testing.T) {
 
 func TestDocumentListsEveryExplanation(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../docs/parity.md")
+	text, err := os.ReadFile("../../docs/development/parity.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,14 +218,14 @@ func TestDocumentListsEveryExplanation(t *testing.T) {
 		want = append(want, e.ID)
 		for _, sentence := range []string{e.Reason, e.Better} {
 			if !strings.Contains(string(text), sentence) {
-				t.Errorf("docs/parity.md does not have this of %s: %s", e.ID, sentence)
+				t.Errorf("docs/development/parity.md does not have this of %s: %s", e.ID, sentence)
 			}
 		}
 	}
-	for _, match := range regexp.MustCompile("(?m)^### `([a-z0-9-]+)`").FindAllStringSubmatch(string(text), -1) {
+	for _, match := range regexp.MustCompile("(?m)^\\| `([a-z0-9-]+)`").FindAllStringSubmatch(string(text), -1) {
 		got = append(got, match[1])
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("explanations (-in explained.yaml +in docs/parity.md):\n%s", diff)
+		t.Errorf("explanations (-in explained.yaml +in docs/development/parity.md):\n%s", diff)
 	}
 }

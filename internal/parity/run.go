@@ -119,7 +119,7 @@ func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 		return out
 	}
 	if len(out.Theirs) != len(out.Ours) {
-		out.Err = fmt.Errorf("%d exchanges on one side, %d on the other; if the scenario was changed: make parity-record", len(out.Theirs), len(out.Ours))
+		out.Err = fmt.Errorf("%d exchanges from kube-apiserver, %d from Pinnace; if the scenario changed, run make parity-record", len(out.Theirs), len(out.Ours))
 		return out
 	}
 	for i := range out.Ours {
@@ -129,7 +129,7 @@ func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 			return out
 		}
 		if out.Theirs[i].Name != out.Ours[i].Name {
-			out.Err = fmt.Errorf("exchange %d is %q on one side and %q on the other; if the scenario was changed: make parity-record",
+			out.Err = fmt.Errorf("exchange %d is %q for kube-apiserver and %q for Pinnace; if the scenario changed, run make parity-record",
 				i+1, out.Theirs[i].Name, out.Ours[i].Name)
 			return out
 		}
@@ -254,7 +254,7 @@ func (c *Corpus) WriteTable(out io.Writer, results []Result, whole bool) {
 			}
 		}
 	}
-	line("All, each once", total)
+	line("Total (each case counted once)", total)
 }
 
 // WriteDifferences writes a file for each scenario that has one, or could not be played, and returns a sentence about it.
@@ -284,9 +284,9 @@ func WriteDifferences(dir string, results []Result) (string, error) {
 	case open+closed == 0:
 		return "no differences", nil
 	case open == 0:
-		return fmt.Sprintf("no differences but explained ones, in %d of %d scenarios, written to %s", closed, len(results), dir), nil
+		return fmt.Sprintf("only explained differences, in %d of %d scenarios, written to %s", closed, len(results), dir), nil
 	default:
-		return fmt.Sprintf("differences that nothing explains in %d of %d scenarios, and explained ones alone in %d, written to %s", open, len(results), closed, dir), nil
+		return fmt.Sprintf("unexplained differences in %d of %d scenarios, and only explained ones in %d, written to %s", open, len(results), closed, dir), nil
 	}
 }
 
@@ -295,7 +295,7 @@ func (r *Result) Text() string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s: %s\n", r.Scenario.Name, r.Scenario.Shows)
 	if r.Err != nil {
-		fmt.Fprintf(&out, "could not be played: %v\n", r.Err)
+		fmt.Fprintf(&out, "failed to run: %v\n", r.Err)
 	}
 	for i, e := range r.Ours {
 		differences := r.Differences[i]

@@ -100,11 +100,11 @@ func (s *scope) lookup(name string) (*Value, error) {
 		count, text, _ := strings.Cut(argument, ":")
 		n, err := strconv.Atoi(count)
 		if err != nil {
-			return nil, fmt.Errorf("{%s}: %q is no number", name, count)
+			return nil, fmt.Errorf("{%s}: %q is not a number", name, count)
 		}
 		return Text(strings.Repeat(text, n)), nil
 	}
-	return nil, fmt.Errorf("there is no variable {%s}", name)
+	return nil, fmt.Errorf("undefined variable {%s}", name)
 }
 
 // expand replaces variables in a text. Where unknown ones are allowed they stay.
@@ -182,7 +182,7 @@ func (s *scope) body(node *yaml.Node) (*Value, error) {
 		return nil, err
 	}
 	if set, remove := raw.Field("set"), raw.Field("remove"); set != nil && set.Kind != Object || remove != nil && remove.Kind != List {
-		return nil, errors.New("set is a map, and remove a list")
+		return nil, errors.New("set must be a map, and remove a list")
 	}
 	for _, m := range raw.Members {
 		switch m.Key {
@@ -224,7 +224,7 @@ func (s *scope) body(node *yaml.Node) (*Value, error) {
 func (s *scope) base(of *Value) (*Value, error) {
 	name, ok := of.String()
 	if !ok {
-		return nil, errors.New("base is a name")
+		return nil, errors.New("base must be a name")
 	}
 	if name != "" && variable.FindString(name) == name {
 		value, err := s.lookup(name[1 : len(name)-1])
@@ -310,7 +310,7 @@ func (s *scope) cases(step *Step) ([]map[string]*Value, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, errors.New("for is a list of maps, or a map of lists")
+		return nil, errors.New("for must be a list of maps, or a map of lists")
 	}
 	return number(out), nil
 }

@@ -26,7 +26,7 @@ func (c *Corpus) Select(pattern string) ([]*Scenario, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no scenario is called %q; there are %s", pattern, strings.Join(c.near(pattern), ", "))
+		return nil, fmt.Errorf("no scenario matches %q; available: %s", pattern, strings.Join(c.near(pattern), ", "))
 	}
 	return out, nil
 }

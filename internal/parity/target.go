@@ -56,7 +56,7 @@ func (t *Target) send(ctx context.Context, r *outgoing) Answer {
 	defer func() { _ = response.Body.Close() }()
 	data, err := io.ReadAll(response.Body)
 	if err != nil {
-		return Answer{Code: response.StatusCode, Failure: "the answer broke off: " + t.explainFailure(err)}
+		return Answer{Code: response.StatusCode, Failure: "truncated response: " + t.explainFailure(err)}
 	}
 	return t.answer(response, data)
 }
@@ -64,7 +64,7 @@ func (t *Target) send(ctx context.Context, r *outgoing) Answer {
 // explainFailure keeps the address out of the text: it differs from server to server.
 func (t *Target) explainFailure(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
-		return "no answer in time"
+		return "timed out waiting for a response"
 	}
 	return t.withoutAddress()(err.Error())
 }
@@ -103,7 +103,7 @@ func (t *Target) answer(response *http.Response, data []byte) Answer {
 	if response.Header.Get("Content-Encoding") == "gzip" {
 		plain, err := gunzip(data)
 		if err != nil {
-			out.Failure = "the body is no gzip: " + err.Error()
+			out.Failure = "invalid gzip body: " + err.Error()
 			return out
 		}
 		data = plain
@@ -380,7 +380,7 @@ func (w *stream) rest() string {
 		if len(left) == 0 {
 			return ""
 		}
-		return "no step takes this of the watch:\n" + strings.Join(left, "\n")
+		return "unconsumed watch events:\n" + strings.Join(left, "\n")
 	}
 }
 
@@ -394,7 +394,7 @@ func (t *Target) makeNamespace(ctx context.Context, name string) error {
 	}
 	answer := t.sendJSON(ctx, http.MethodPost, namespacePath, body)
 	if !slices.Contains([]int{http.StatusCreated, http.StatusConflict}, answer.Code) {
-		return fmt.Errorf("%s: could not make the namespace %s: %d %s %s", t.Name, name, answer.Code, answer.Failure, answer.bodyText())
+		return fmt.Errorf("%s: could not create namespace %s: %d %s %s", t.Name, name, answer.Code, answer.Failure, answer.bodyText())
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ func (s silence) Read([]byte) (int, error) {
 func TestEventsThatNoStepTakesAreSeen(t *testing.T) {
 	t.Parallel()
 	const added, bookmark = `{"type":"ADDED","object":{}}`, `{"type":"BOOKMARK","object":{}}`
-	const left = "no step takes this of the watch:\n"
+	const left = "unconsumed watch events:\n"
 	for name, test := range map[string]struct {
 		events []string
 		query  string

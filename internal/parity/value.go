@@ -171,7 +171,7 @@ func readObject(decoder *json.Decoder) (*Value, error) {
 		}
 		key, ok := token.(string)
 		if !ok {
-			return nil, fmt.Errorf("the key %v is no string", token)
+			return nil, fmt.Errorf("the key %v is not a string", token)
 		}
 		value, err := readValue(decoder)
 		if err != nil {
@@ -408,7 +408,7 @@ func (v *Value) set(pointer string, keys []string, value *Value) error {
 		}
 	default:
 		if v.Text != "null" {
-			return fmt.Errorf("%s: %s is in the way", pointer, v.Text)
+			return fmt.Errorf("%s: %s is not a map or a list", pointer, v.Text)
 		}
 		*v = Value{Kind: Object}
 		return v.set(pointer, keys, value)
@@ -441,7 +441,7 @@ func (v *Value) Remove(pointer string) error {
 	if err != nil {
 		return err
 	}
-	missing := fmt.Errorf("%s can't be removed, it isn't there", pointer)
+	missing := fmt.Errorf("cannot remove %s: not found", pointer)
 	switch {
 	case parent == nil:
 		return missing

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package admission lists the admission plugins of the server. Each has a folder and makes one decision.
+// Package admission registers the admission plugins. Each plugin is a subpackage.
 package admission
 
 import (

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package clients plays a script with the clients of client-go, and writes down what they saw: two servers that answer
-// alike give the same text.
+// Package clients runs a script with client-go's clients and records a transcript. Equivalent servers produce the
+// same transcript.
 package clients
 
 import (

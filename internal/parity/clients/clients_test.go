@@ -80,7 +80,7 @@ func TestScript(t *testing.T) {
 func TestServersAreAlike(t *testing.T) {
 	assets, err := kube.Assets()
 	if err != nil {
-		t.Skipf("kube-apiserver is not compared with: %v", err)
+		t.Skip(err)
 	}
 	cluster := &kube.Cluster{Assets: assets}
 	if err := cluster.Start(t.Context()); err != nil {

@@ -65,7 +65,7 @@ func (s *server) create(ctx context.Context, object map[string]any) (answer, err
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
-		return answer{}, fmt.Errorf("reading an answer: %w", err)
+		return answer{}, fmt.Errorf("reading response: %w", err)
 	}
 	return answer{
 		code:     response.StatusCode,

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package fuzz looks for differences between two servers with random DaemonSets: each is created on both, without being
-// stored. One that is answered differently is made small before it is reported.
+// Package fuzz compares two servers by creating random DaemonSets on both in dry-run mode. It minimizes each input
+// that gets different responses.
 package fuzz

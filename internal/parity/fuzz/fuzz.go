@@ -123,7 +123,7 @@ func (r *run) number() uint64 {
 func (r *run) report() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.Log("%d cases, %d%% refused, %d answered differently, %d findings", r.cases, percent(r.refused, r.cases), r.differing, len(r.findings))
+	r.Log("%d cases, %d%% rejected, %d with different responses, %d findings", r.cases, percent(r.refused, r.cases), r.differing, len(r.findings))
 }
 
 func percent(part, whole int) int {
@@ -183,7 +183,7 @@ func (r *run) add(n uint64, f Finding) {
 		return
 	}
 	r.findings = append(r.findings, f)
-	r.Log("case %d of seed %d is answered differently:\n%s", n, r.Seed, f.Object)
+	r.Log("case %d of seed %d got different responses:\n%s", n, r.Seed, f.Object)
 }
 
 // compare sends an object until an answer of the one server was one of the other's too, or often enough.

@@ -97,7 +97,7 @@ func TestServersThatAgreeGiveNoFindings(t *testing.T) {
 	if err != nil || len(findings) != 0 {
 		t.Fatalf("%v, %v, want no findings", findings, err)
 	}
-	if len(logged) < 2 || logged[0] != "seed 7" || !strings.Contains(logged[len(logged)-1], "0% refused, 0 answered differently") {
+	if len(logged) < 2 || logged[0] != "seed 7" || !strings.Contains(logged[len(logged)-1], "0% rejected, 0 with different responses") {
 		t.Errorf("logged %q", logged)
 	}
 }

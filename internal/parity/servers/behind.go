@@ -43,7 +43,7 @@ func (b *Behind) Target(ctx context.Context, need parity.Need) (*parity.Target, 
 		if ours != "" {
 			args = append(args, "--feature-gates="+ours)
 		}
-		b.Log("starting kube-apiserver with %v, and Pinnace behind it with %v", clusterArgs, args)
+		b.Log("starting kube-apiserver with %v, and Pinnace in aggregated mode with %v", clusterArgs, args)
 		cluster := &kube.Cluster{Assets: b.Assets, Args: clusterArgs}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err

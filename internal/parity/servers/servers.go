@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package servers starts the servers that the parity corpus is played on.
+// Package servers starts the servers that the parity corpus runs against.
 package servers
 
 import (
@@ -238,9 +238,9 @@ func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
 		}
 		select {
 		case <-ended:
-			return errors.New("it has ended")
+			return errors.New("the process exited")
 		case <-ctx.Done():
-			return errors.New("it was not ready in time")
+			return errors.New("timed out waiting for readiness")
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

@@ -1,10 +1,10 @@
-# Differences that are there on purpose, or not mended yet. docs/parity.md lists the same ids, a test sees to it. The fields are those
-# of Explanation in compare.go.
+# Known differences from kube-apiserver. A test checks that docs/development/parity.md lists the same entries.
+# Explanation in compare.go describes the fields.
 - id: go-type-names
   paths: [/message, /details/causes/0/message]
   rewrite: {from: '\((\*?)(apps|authentication|authorization|certificates|coordination|core|rbac)\.', to: '(${1}v1.'}
-  reason: These messages print the Go type of kube-apiserver's internal version. The internal version of Pinnace is v1 itself.
-  better: The message names a version that clients know. Status code and reason are the same.
+  reason: Some messages print the Go type of the internal version, which in Pinnace is v1.
+  better: The message names a version that clients know. The status code and reason are the same.
 - id: kinds-not-served
   paths: [/message, /details/causes/0/message]
   theirs: ': unknown conversion"?$'
@@ -12,50 +12,50 @@
   rewrite:
     from: '(?:converting \(\w+\.|no kind \\?")(Deployment|Pod|List|ClusterTrustBundle|Namespace|DaemonSet)(?:\) to \([a-zA-Z.]+\): unknown conversion|\\?" is registered for version [^ ]+ in scheme [^ ]+:\d+\\?")("?)$'
     to: no $1 here$2
-  reason: The object is of a kind that kube-apiserver has and Pinnace doesn't.
-  better: The message says that the kind isn't there. Status code and reason are the same.
+  reason: The request body has a kind that only kube-apiserver serves.
+  better: The message says that the kind is not registered. The status code and reason are the same.
 - id: shard-selector-status
   scenarios: parameters/shardselector/*
   paths: [code, "(/object)?/code", "(/object)?/reason"]
   theirs: "^500$|not there"
   ours: "^400$|^\"BadRequest\"$"
-  reason: A shardSelector that can't be parsed is the client's mistake; kube-apiserver answers 500, with the same message.
-  better: Clients don't try again what can't succeed, and no alert about server errors goes off.
+  reason: A malformed shardSelector gets 400. kube-apiserver returns 500 with the same message.
+  better: Clients do not retry, and server error alerts do not fire.
 - id: wide-requests
   paths: [".*/columnDefinitions/[678]", ".*/rows/\\d+/cells/[678]"]
   theirs: '^<not there>$'
   ours: '"priority": ?1|^"(<none>|CN=|[^"]*=|\d{4}-|<time>|[a-z0-9.-]+\.|system:)'
-  reason: kubectl get csr -o wide shows subject, alternative names and end of the certificate as well.
-  better: Who approves sees what is asked for without openssl. Without -o wide the table is kube-apiserver's.
+  reason: CSR tables have extra wide columns for the subject, SANs and certificate expiry.
+  better: Approvers can inspect a CSR without openssl. The default columns are the same.
 - id: wide-requests-printed
   exchanges: "*wide"
   paths: [text]
   rewrite: {from: '(  CONDITION|  Pending) +\S.*', to: $1}
-  reason: The same columns, as kubectl prints them.
-  better: As with wide-requests.
+  reason: kubectl get csr -o wide prints the extra columns.
+  better: Same as wide-requests.
 - id: unreadable-roles
   scenarios: rbac/delete/unreadable
   exchanges: delete it by force
   paths: [code, /code, /status, /message, /reason, "/details(/.*)?"]
   theirs: '^500$|^"Failure"$|no unsafe deleter provided|^"InternalError"$|^<not there>$'
   ours: '^200$|^"Success"$|^<not there>$|^"(bad|Role|roles|rbac.authorization.k8s.io)"$|^"<uid'
-  reason: kube-apiserver wraps the endpoints of roles and bindings, and loses by it the deletion of what can't be read. It calls that a developer's mistake.
-  better: A role that can't be read makes all lists of roles fail, and so the authorizer. It can be removed without a way into etcd.
+  reason: Pinnace supports unsafe deletion of corrupt roles and bindings. kube-apiserver returns 500.
+  better: A corrupt role, which breaks role lists and the authorizer, can be removed without etcd access.
 - id: unchanged-extensions
   scenarios: definitions/fieldsv1/later
   exchanges: "*extensions/v1beta1"
   paths: [/metadata/resourceVersion]
   theirs: '^"<rv 21>"$'
   ours: '^"<rv 9>"$'
-  reason: A patch to extensions/v1beta1 gives kube-apiserver the template generation twice, so that a DaemonSet that it leaves as it is counts as changed.
-  better: What changes nothing is not written, and no watch is told of it.
+  reason: kube-apiserver stores a no-op DaemonSet patch to extensions/v1beta1, because conversion duplicates the template generation.
+  better: Pinnace writes nothing and sends no watch event.
 - id: versions-behind
   modes: [takeover, renamed]
   paths: [header Content-Type, format, text, "", code, failure]
   theirs: '^Content-Type: application/json$|^json$|^$|"message": "the server could not find the requested resource"'
   ours: '^Content-Type: text/plain; charset=utf-8$|^text$|^404 page not found\n$|^<not there>$'
-  reason: A path of a version that has no APIService is answered by the kube-apiserver in front, which knows no such group.
-  better: It is the same answer as for every other API that the cluster doesn't have. The status code is 404 in both.
+  reason: In aggregated mode, the host kube-apiserver handles paths of versions that have no APIService.
+  better: The 404 response is plain text, as for any API that the cluster lacks.
 - id: used-etcd
   modes: [takeover, renamed]
   scenarios: csr/watch/signername
@@ -63,32 +63,32 @@
   paths: [format, ""]
   theirs: '^none$|^<not there>$'
   ours: '^json$|"message": "too old resource version: 1 '
-  reason: The scenario asks for the first version of an etcd. Behind a kube-apiserver the etcd was in use before Pinnace started.
-  better: A client is told that it may have missed something. kube-apiserver says the same after a restart.
+  reason: In aggregated mode, the test's etcd has data before Pinnace starts, so resourceVersion 1 is too old to watch.
+  better: The client must relist, as after a kube-apiserver restart.
 - id: renamed-hash
   modes: [renamed]
   paths: [".*/storageVersionHash"]
   theirs: '^"[A-Za-z0-9+/]{11}="$'
   ours: '^"[A-Za-z0-9+/]{11}="$'
-  reason: The hash is made of the name of the group.
-  better: A storage migration takes the two kinds for what they are, different ones.
+  reason: storageVersionHash depends on the group name.
+  better: Storage migration treats the renamed kind as a separate kind.
 - id: renamed-quotes
   modes: [renamed]
   paths: [/message]
   rewrite: {from: ' \(.* \.\.\.\)"$', to: '"'}
-  reason: These messages quote the beginning of a body, in which the name of the group is longer.
+  reason: Some messages quote the start of the body, which contains the longer group name.
   better: The text before the quotation is the same.
 - id: renamed-sizes
   modes: [renamed]
   scenarios: parameters/content-in/sizes
   paths: [/message]
   rewrite: {from: 'larger than max \(\d+', to: larger than max}
-  reason: An object with a longer group name has some more bytes in etcd, and the message tells how many.
-  better: It is the same limit.
+  reason: The longer group name adds bytes to the stored object, and the error reports its size.
+  better: The size limit is the same.
 - id: renamed-short-names
   modes: [renamed]
   paths: [".*/shortNames"]
   theirs: '^\["(ds|csr)"\]$'
   ours: '^<not there>$'
-  reason: The short names ds and csr are those of the cluster's own kinds.
-  better: kubectl get ds means what it meant before, and warns nobody that the name is ambiguous.
+  reason: Renamed groups omit the short names ds and csr.
+  better: Short names keep referring to the cluster's own kinds, with no ambiguity warning.

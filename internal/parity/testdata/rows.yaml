@@ -8,18 +8,18 @@
     csr.delete: delete
     csr.list: list
     csr.deletecollection: delete collection
-    csr.watch: watch, by parameter and by the old paths
+    csr.watch: watch, by parameter and by the legacy paths
     csr.status: status, read, replace, patch
     csr.approval: approval, read, replace, patch
-    csr.spec: rules of spec, immutable after creation
-    csr.request: "rules of spec.request: PEM, PKCS#10, signature"
-    csr.signername: rules of spec.signerName, and its field selector
-    csr.expiration: rules of spec.expirationSeconds
-    csr.usages: rules of spec.usages
-    csr.identity: username, uid, groups, extra are the user's
-    csr.conditions: rules of status.conditions
-    csr.certificate: rules of status.certificate
-    csr.permissions: who may approve, sign, ask
+    csr.spec: validation of spec, immutable after creation
+    csr.request: "validation of spec.request: PEM, PKCS#10, signature"
+    csr.signername: validation of spec.signerName, and its field selector
+    csr.expiration: validation of spec.expirationSeconds
+    csr.usages: validation of spec.usages
+    csr.identity: username, uid, groups, extra of the requester
+    csr.conditions: validation of status.conditions
+    csr.certificate: validation of status.certificate
+    csr.permissions: permissions to approve, sign and request
     csr.columns: columns
 - section: DaemonSet
   rows:
@@ -28,20 +28,20 @@
     daemonset.replace: replace
     daemonset.patch: patch
     daemonset.delete: delete
-    daemonset.list: list, in a namespace and in all
+    daemonset.list: list, in one or all namespaces
     daemonset.deletecollection: delete collection
-    daemonset.watch: watch, by parameter and by the old paths
+    daemonset.watch: watch, by parameter and by the legacy paths
     daemonset.status: status, read, replace, patch
-    daemonset.defaults: defaults of its own fields
-    daemonset.selector: rules of spec.selector
-    daemonset.strategy: rules of spec.updateStrategy
-    daemonset.spec: rules of its other own fields
-    daemonset.generation: generation, and the annotation of the template's
+    daemonset.defaults: defaults of spec fields
+    daemonset.selector: validation of spec.selector
+    daemonset.strategy: validation of spec.updateStrategy
+    daemonset.spec: validation of other spec fields
+    daemonset.generation: generation and template generation
     daemonset.template.defaults: defaults of the pod template
-    daemonset.template.rules: rules of the pod template
+    daemonset.template.rules: validation of the pod template
     daemonset.template.warnings: warnings about the pod template
     daemonset.template.disabled: fields of the pod template that are dropped
-    daemonset.manifests: DaemonSets in the style of real ones
+    daemonset.manifests: realistic manifests
     daemonset.columns: columns
     controllerrevision: ControllerRevision, every operation
 - section: Namespace
@@ -52,22 +52,22 @@
     namespace.patch: patch
     namespace.delete: delete, in two steps
     namespace.list: list, and its field selectors
-    namespace.watch: watch, by parameter and by the old paths
+    namespace.watch: watch, by parameter and by the legacy paths
     namespace.status: status, read, replace, patch
     namespace.finalize: finalize
     namespace.columns: columns
-- section: Event, of both groups
+- section: Event (core and events.k8s.io)
   rows:
     event.create: create, by POST and by PUT
     event.read: read
     event.replace: replace
     event.patch: patch
     event.delete: delete
-    event.list: list, in a namespace and in all, and its field selectors
+    event.list: list, in one or all namespaces, with field selectors
     event.deletecollection: delete collection
     event.watch: watch, without a watch cache
-    event.rules: rules of the core group
-    event.newrules: rules of events.k8s.io
+    event.rules: validation of the core group
+    event.newrules: validation of events.k8s.io
     event.groups: one object in two groups
     event.columns: columns
 - section: Lease
@@ -77,10 +77,10 @@
     lease.replace: replace
     lease.patch: patch
     lease.delete: delete
-    lease.list: list, in a namespace and in all
+    lease.list: list, in one or all namespaces
     lease.deletecollection: delete collection
-    lease.watch: watch, by parameter and by the old paths
-    lease.rules: rules of spec
+    lease.watch: watch, by parameter and by the legacy paths
+    lease.rules: validation of spec
     lease.columns: columns
 - section: Identity and permissions
   rows:
@@ -88,8 +88,8 @@
     authentication.tokenreview: TokenReview
     authorization.subjectaccessreview: SubjectAccessReview, Self…, Local…
     authorization.selfsubjectrulesreview: SelfSubjectRulesReview
-    authorization.escalation: who may write and bind roles
-    authorization.signers: who may approve, sign, and ask
+    authorization.escalation: escalate and bind permissions
+    authorization.signers: permissions to approve, sign and request
 - section: RBAC
   rows:
     rbac.create: create, by POST and by PUT
@@ -97,13 +97,13 @@
     rbac.replace: replace
     rbac.patch: patch
     rbac.delete: delete
-    rbac.list: list, in a namespace and in all
+    rbac.list: list, in one or all namespaces
     rbac.deletecollection: delete collection
-    rbac.watch: watch, by parameter and by the old paths
+    rbac.watch: watch, by parameter and by the legacy paths
     rbac.defaults: defaults
-    rbac.rules: rules of rules
-    rbac.aggregation: rules of aggregationRule
-    rbac.bindings: rules of roleRef and of subjects
+    rbac.rules: validation of policy rules
+    rbac.aggregation: validation of aggregationRule
+    rbac.bindings: validation of roleRef and of subjects
     rbac.columns: columns
 - section: Parameters
   rows:
@@ -123,8 +123,8 @@
     patch.merge: merge patch
     patch.strategic: strategic merge patch
     patch.apply: apply, and ownership
-    content.in: content types in
-    content.out: content types out, gzip
+    content.in: request content types
+    content.out: response content types, gzip
     content.table: as Table, as PartialObjectMetadata
 - section: Definitions
   rows:

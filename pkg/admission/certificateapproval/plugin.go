@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificateapproval lets a user change the approval of a CertificateSigningRequest only with the permission to
-// approve for its signer (KEP-1513; plugin/pkg/admission/certificates/approval of k8s.io/kubernetes).
+// Package certificateapproval requires the "approve" permission on a signer to change the approval of its
+// CertificateSigningRequests (KEP-1513). It matches kube-apiserver's CertificateApproval plugin.
 package certificateapproval
 
 import (
@@ -47,7 +47,7 @@ func (p *Plugin) SetUnconditionalAuthorizer(a authorizer.UnconditionalAuthorizer
 // ValidateInitialization implements admission.InitializationValidator.
 func (p *Plugin) ValidateInitialization() error {
 	if p.authorizer == nil {
-		return errors.New(PluginName + " needs an authorizer")
+		return errors.New(PluginName + " requires an authorizer")
 	}
 	return nil
 }

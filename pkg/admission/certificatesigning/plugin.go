@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificatesigning lets a user change the certificate or the conditions in the status of a
-// CertificateSigningRequest only with the permission to sign for its signer (KEP-1513;
-// plugin/pkg/admission/certificates/signing of k8s.io/kubernetes).
+// Package certificatesigning requires the "sign" permission on a signer to change the certificate or conditions of its
+// CertificateSigningRequests through /status (KEP-1513). It matches kube-apiserver's CertificateSigning plugin.
 package certificatesigning
 
 import (
@@ -50,7 +49,7 @@ func (p *Plugin) SetUnconditionalAuthorizer(a authorizer.UnconditionalAuthorizer
 // ValidateInitialization implements admission.InitializationValidator.
 func (p *Plugin) ValidateInitialization() error {
 	if p.authorizer == nil {
-		return errors.New(PluginName + " needs an authorizer")
+		return errors.New(PluginName + " requires an authorizer")
 	}
 	return nil
 }

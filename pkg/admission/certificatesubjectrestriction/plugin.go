@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificatesubjectrestriction refuses requests for client certificates of the API server that would put their
-// holder into system:masters (plugin/pkg/admission/certificates/subjectrestriction of k8s.io/kubernetes).
+// Package certificatesubjectrestriction rejects CSRs for API server client certificates in the system:masters group.
+// It matches kube-apiserver's CertificateSubjectRestriction plugin.
 package certificatesubjectrestriction
 
 import (

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package noderestriction lets a node ask for certificates of its own name only, and write no Lease but its own
-// (plugin/pkg/admission/noderestriction of k8s.io/kubernetes, for the kinds that are served here).
+// Package noderestriction limits a node to CSRs for its own name and to its own Lease. It matches kube-apiserver's
+// NodeRestriction plugin for the kinds that Pinnace serves.
 package noderestriction
 
 import (

@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podsecurity holds namespaces to the Pod Security Standards (KEP-2579): the labels pod-security.kubernetes.io/… of a
-// namespace must have a meaning, and whoever writes a DaemonSet whose pods would violate them is warned. Nothing is forbidden:
-// that is done to pods, which aren't served. The decisions are those of k8s.io/pod-security-admission
-// (plugin/pkg/admission/security/podsecurity of k8s.io/kubernetes is its other user).
+// Package podsecurity applies the Pod Security Standards (KEP-2579) with k8s.io/pod-security-admission. It validates a
+// namespace's pod-security.kubernetes.io labels, and warns about DaemonSets whose pods would violate them. It never
+// rejects a DaemonSet: enforcement applies to Pods, which Pinnace does not serve.
 package podsecurity
 
 import (
@@ -59,11 +58,11 @@ func New(config io.Reader) (*Plugin, error) { return newPlugin(config, processMe
 func newPlugin(config io.Reader, recorder metrics.Recorder) (*Plugin, error) {
 	configuration, err := load.LoadFromReader(config)
 	if err != nil {
-		return nil, fmt.Errorf("could not read the configuration of %s: %w", PluginName, err)
+		return nil, fmt.Errorf("reading %s configuration: %w", PluginName, err)
 	}
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
-		return nil, fmt.Errorf("could not build the checks of %s: %w", PluginName, err)
+		return nil, fmt.Errorf("building %s checks: %w", PluginName, err)
 	}
 	return &Plugin{
 		Handler: admission.NewHandler(admission.Create, admission.Update),
@@ -92,15 +91,15 @@ func (p *Plugin) SetExternalKubeClientSet(client kubernetes.Interface) { p.clien
 // ValidateInitialization implements admission.InitializationValidator.
 func (p *Plugin) ValidateInitialization() error {
 	if p.namespaces == nil || p.client == nil {
-		return fmt.Errorf("%s needs an informer of namespaces and a client", PluginName)
+		return fmt.Errorf("%s requires a namespace informer and a client", PluginName)
 	}
 	// The client is asked for what is too young for the informer.
 	p.rules.NamespaceGetter = psa.NamespaceGetterFromListerAndClient(p.namespaces, p.client)
 	if err := p.rules.CompleteConfiguration(); err != nil {
-		return fmt.Errorf("configuration of %s: %w", PluginName, err)
+		return fmt.Errorf("invalid %s configuration: %w", PluginName, err)
 	}
 	if err := p.rules.ValidateConfiguration(); err != nil {
-		return fmt.Errorf("configuration of %s: %w", PluginName, err)
+		return fmt.Errorf("invalid %s configuration: %w", PluginName, err)
 	}
 	return nil
 }

@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package apps declares the resources of the API group apps and holds what is true of them whoever serves them:
-// defaults, normalization, validation.
+// Package apps declares the resources of the apps API group, with their defaults, normalization and validation.
 //
-// Which markers a declaration takes, and what is generated from them, is told by "registry-gen --help".
+// Run "registry-gen --help" for the markers and the code that they generate.
 //
 // +pinnace:group=apps
 // +pinnace:version=v1

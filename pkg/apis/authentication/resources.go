@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package authentication declares the questions of the API group authentication.k8s.io.
+// Package authentication declares the review resources of the authentication.k8s.io API group.
 //
 // +pinnace:group=authentication.k8s.io
 // +pinnace:version=v1

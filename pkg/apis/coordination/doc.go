@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package coordination declares the resources of the API group coordination.k8s.io and holds what is true of them whoever serves
-// them: validation.
+// Package coordination declares and validates the resources of the coordination.k8s.io API group.
 //
-// Which markers a declaration takes, and what is generated from them, is told by "registry-gen --help".
+// Run "registry-gen --help" for the markers and the code that they generate.
 //
 // +pinnace:group=coordination.k8s.io
 // +pinnace:version=v1

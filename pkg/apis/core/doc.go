@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package core declares the resources of the core API group, whose name is empty, and holds what is true of them
-// whoever serves them: defaults, validation.
+// Package core declares the resources of the core API group, with their defaults and validation.
 //
-// Which markers a declaration takes, and what is generated from them, is told by "registry-gen --help".
+// Run "registry-gen --help" for the markers and the code that they generate.
 //
 // +pinnace:group=
 // +pinnace:version=v1

@@ -1,10 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package events declares the resources of the API group events.k8s.io: the Events of the core group, with other names of fields and
-// stricter rules.
+// Package events declares the events.k8s.io API group, which serves the core group's Events with different field
+// names and stricter validation.
 //
-// Which markers a declaration takes, and what is generated from them, is told by "registry-gen --help".
+// Run "registry-gen --help" for the markers and the code that they generate.
 //
 // +pinnace:group=events.k8s.io
 // +pinnace:version=v1

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package labelselector looks at label selectors before labels.Parse of k8s.io/apimachinery does.
+// Package labelselector checks limits on a label selector before labels.Parse parses it.
 package labelselector
 
 import (
@@ -26,7 +26,7 @@ func Check(selector string) error {
 	selector, _, _ = strings.Cut(selector, "\x00") // labels.Parse takes it for the end
 	for word := range strings.FieldsFuncSeq(selector, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
 		if len(word) > longest {
-			return fmt.Errorf("unable to parse requirement: it has a word of %d bytes, which is neither a key nor a value", len(word))
+			return fmt.Errorf("unable to parse requirement: a token of %d bytes is too long for a label key or value", len(word))
 		}
 	}
 	for {
@@ -41,7 +41,7 @@ func Check(selector string) error {
 				continue
 			}
 			if invalid++; invalid > mostInvalid {
-				return fmt.Errorf("unable to parse requirement: more than %d values of a list are no values of labels", mostInvalid)
+				return fmt.Errorf("unable to parse requirement: more than %d invalid label values in a set", mostInvalid)
 			}
 		}
 		selector = rest

@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package oldversion adds to a scheme versions that kube-apiserver no longer serves but still decodes, with the Go types
-// that they had.
+// Package oldversion registers API versions that kube-apiserver still decodes but no longer serves.
 package oldversion
 
 import (

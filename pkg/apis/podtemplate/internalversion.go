@@ -106,5 +106,5 @@ func FromInternal(internal, hub runtime.Object) error {
 	case *authorization.SelfSubjectRulesReview:
 		return upstreamauthorization.Convert_authorization_SelfSubjectRulesReview_To_v1_SelfSubjectRulesReview(in, hub.(*authorizationv1.SelfSubjectRulesReview), nil)
 	}
-	return fmt.Errorf("%T is no internal type", internal)
+	return fmt.Errorf("%T is not an internal type", internal)
 }

@@ -15,7 +15,7 @@ import (
 func AllowPrivileged(allow bool) error {
 	capabilities.Setup(allow, 0)
 	if got := capabilities.Get().AllowPrivileged; got != allow {
-		return fmt.Errorf("--allow-privileged=%t: the first server of this process has it %t, and that holds for all", allow, got)
+		return fmt.Errorf("--allow-privileged=%t conflicts with an earlier server in this process, which set it to %t; the setting is process-wide", allow, got)
 	}
 	return nil
 }

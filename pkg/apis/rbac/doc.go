@@ -1,11 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rbac declares the resources of the API group rbac.authorization.k8s.io and holds what is true of them whoever
-// serves them: defaults, validation, how subjects are shown in tables. Who may do what because of them is the authorizer's
-// business.
+// Package rbac declares the resources of the rbac.authorization.k8s.io API group, with their defaults, validation and
+// table formatting of subjects. The authorizer is in pkg/authz/rbac.
 //
-// Which markers a declaration takes, and what is generated from them, is told by "registry-gen --help".
+// Run "registry-gen --help" for the markers and the code that they generate.
 //
 // +pinnace:group=rbac.authorization.k8s.io
 // +pinnace:version=v1

@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package resource holds the rows of the resource table: what is declared about each served resource,
-// as plain data. The rows are written by registry-gen from the declarations in pkg/apis/<group>; the
-// scheme, the server and the tests that walk every resource read them.
+// Package resource defines the resource table, which describes each served resource as plain data. registry-gen
+// generates its rows from the declarations in pkg/apis/<group>; the scheme, the server and tests read them.
 package resource
 
 import (

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package scheme turns the declared API groups into a runtime.Scheme and its codecs. Both are return values: a
-// process can hold several servers, and a server can serve a group under a name that is not its native one.
+// Package scheme builds a runtime.Scheme and codecs from the declared API groups. There is no global scheme, because
+// one process can run several servers and each can rename its groups.
 package scheme
 
 import (
@@ -71,10 +71,10 @@ func New(served []Served, options Options) (*Scheme, error) {
 		}
 		names[group.As.Group] = true
 		if err := group.Install(scheme, group.As); err != nil {
-			return nil, fmt.Errorf("could not install group %q: %w", group.As.Group, err)
+			return nil, fmt.Errorf("installing group %q: %w", group.As.Group, err)
 		}
 		if err := scheme.SetVersionPriority(group.As); err != nil {
-			return nil, fmt.Errorf("could not set the version of group %q: %w", group.As.Group, err)
+			return nil, fmt.Errorf("setting the version priority of group %q: %w", group.As.Group, err)
 		}
 		for _, r := range group.Resources {
 			if r.Normalize != nil {

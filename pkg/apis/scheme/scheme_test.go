@@ -207,12 +207,12 @@ func TestNewFails(t *testing.T) {
 		},
 		"a group whose installation fails": {
 			served: append(scheme.Native(groups()), as(installing(broken), "toys.pinnace.dev")),
-			want:   `could not install group "toys.pinnace.dev": broken`,
+			want:   `installing group "toys.pinnace.dev": broken`,
 			wraps:  broken,
 		},
 		"a version that clients can't ask for": {
 			served: []scheme.Served{{Group: installing(nil), As: schema.GroupVersion{Group: "toys.pinnace.dev", Version: runtime.APIVersionInternal}}},
-			want:   `could not set the version of group "toys.pinnace.dev": internal versions cannot be prioritized: toys.pinnace.dev/__internal`,
+			want:   `setting the version priority of group "toys.pinnace.dev": internal versions cannot be prioritized: toys.pinnace.dev/__internal`,
 		},
 	}
 	for name, test := range tests {
