@@ -288,7 +288,7 @@ func TestReport(t *testing.T) {
 	dir := t.TempDir()
 	for want, results := range map[string][]Result{
 		"no differences": {same},
-		"only explained differences, in 1 of 2 scenarios, written to " + dir:                               {same, covered},
+		"only explained differences, in 1 of 2 scenarios, written to " + dir:                           {same, covered},
 		"unexplained differences in 1 of 3 scenarios, and only explained ones in 1, written to " + dir: {same, covered, odd},
 	} {
 		if got, err := WriteDifferences(dir, results); err != nil || got != want {

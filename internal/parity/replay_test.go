@@ -8,7 +8,6 @@ import (
 	"errors"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,10 +22,10 @@ import (
 	"go.uber.org/zap"
 	"k8s.io/klog/v2"
 
-	_ "github.com/pinnace-io/pinnace/cmd/pinnace/app" // so that results in the cache count only while the program is the same
 	"github.com/pinnace-io/pinnace/internal/kube"
 	"github.com/pinnace-io/pinnace/internal/parity"
 	"github.com/pinnace-io/pinnace/internal/parity/servers"
+	"github.com/pinnace-io/pinnace/internal/testserver"
 )
 
 const (
@@ -47,9 +46,6 @@ func load(t *testing.T) *parity.Corpus {
 // TestReplay plays the whole corpus on Pinnace and compares with what kube-apiserver answered when it was recorded.
 // Scenarios of kubectl need a kubectl: the variable KUBECTL names one, or it is in the directory of kube.Assets.
 func TestReplay(t *testing.T) {
-	if raced {
-		t.Skip("the race detector makes it twice as long: make test plays it without")
-	}
 	klog.SetLogger(logr.Discard())
 	emptyTemporary(t)
 	corpus := load(t)
@@ -60,13 +56,11 @@ func TestReplay(t *testing.T) {
 	scenarios := corpus.Scenarios
 	if kubectl == "" {
 		scenarios = slices.DeleteFunc(slices.Clone(scenarios), (*parity.Scenario).NeedsKubectl)
-		t.Logf("there is no kubectl, see make kube-binaries: %d scenarios are left out", len(corpus.Scenarios)-len(scenarios))
+		t.Run("kubectl", func(t *testing.T) {
+			t.Skipf(`%d scenarios need kubectl: run "make kube-binaries", or set KUBECTL`, len(corpus.Scenarios)-len(scenarios))
+		})
 	}
-	program := filepath.Join(t.TempDir(), "pinnace")
-	if output, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../../cmd/pinnace").CombinedOutput(); err != nil {
-		t.Fatalf("building the program: %v\n%s", err, output)
-	}
-	ours := &servers.Pinnace{Program: program, Kubectl: kubectl, Etcd: startEtcd, Log: t.Logf}
+	ours := &servers.Pinnace{Program: testserver.Binary(t), Kubectl: kubectl, Etcd: startEtcd, Log: t.Logf}
 	defer func() {
 		if err := ours.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)

@@ -36,9 +36,9 @@ func (b *Behind) Target(ctx context.Context, need parity.Need) (*parity.Target, 
 	return b.get(need, func() (*parity.Target, error) {
 		ctx := context.WithoutCancel(ctx)
 		theirs, ours := parity.FeatureGates(need.Profile)
-		clusterArgs, args := []string{"--feature-gates=" + theirs}, []string{}
+		clusterArgs, args := kube.HostArgs("--feature-gates="+theirs), []string{}
 		if !b.Renamed {
-			clusterArgs, args = append(clusterArgs, "--runtime-config=certificates.k8s.io/v1=false"), append(args, "--api-group-suffix=")
+			clusterArgs, args = kube.TakeoverArgs("--feature-gates="+theirs), append(args, "--api-group-suffix=")
 		}
 		if ours != "" {
 			args = append(args, "--feature-gates="+ours)
