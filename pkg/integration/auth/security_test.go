@@ -24,16 +24,16 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// defaults are what docs/security.md promises of a server that was started without flags, by the words of its table. Each returns
+// defaults are what docs/reference/security.md promises of a server that was started without flags, by the words of its table. Each returns
 // what is wrong, "" for nothing.
 func defaults() map[string]func(*testing.T, *ts.Process) string {
 	return map[string]func(*testing.T, *ts.Process) string{
-		"Reachable from this machine alone": listensOnLoopback,
-		"TLS 1.2 at least, 1.3 preferred":   checkTLSVersions,
-		"Nobody without credentials reads more than health and version": func(t *testing.T, p *ts.Process) string {
+		"Listens on the loopback interface only": listensOnLoopback,
+		"Requires TLS 1.2 and prefers TLS 1.3":   checkTLSVersions,
+		"Anonymous users can read only health and version": func(t *testing.T, p *ts.Process) string {
 			return checkCodes(t, rest.AnonymousClientConfig(p.Config), map[string]int{"/readyz": 200, "/version": 200, "/apis": 403, "/metrics": 403, "/api/v1/namespaces": 403})
 		},
-		"A token that nobody gave out is refused": func(t *testing.T, p *ts.Process) string {
+		"Unknown tokens are rejected": func(t *testing.T, p *ts.Process) string {
 			config := rest.AnonymousClientConfig(p.Config)
 			config.BearerToken = "guessed"
 			return checkCodes(t, config, map[string]int{"/version": 401})
@@ -41,7 +41,7 @@ func defaults() map[string]func(*testing.T, *ts.Process) string {
 		"Profiling is off": func(t *testing.T, p *ts.Process) string {
 			return checkCodes(t, p.Config, map[string]int{"/debug/pprof/": 404, "/debug/flags/v": 404})
 		},
-		"Roles decide, and nobody has more than he needs to look around": func(t *testing.T, p *ts.Process) string {
+		"RBAC is on, with only the bootstrap bindings": func(t *testing.T, p *ts.Process) string {
 			list := ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"})
 			var bound []string
 			items, _ := list.Field("items").([]any)
@@ -50,20 +50,20 @@ func defaults() map[string]func(*testing.T, *ts.Process) string {
 			}
 			return cmp.Diff([]string{"cluster-admin", "system:basic-user", "system:discovery", "system:monitoring", "system:public-info-viewer"}, bound)
 		},
-		"Nobody asks for a certificate of system:masters": func(t *testing.T, p *ts.Process) string {
+		"Client CSRs for system:masters are rejected": func(t *testing.T, p *ts.Process) string {
 			a := ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodPost, Path: ts.CSRsPath, Body: map[string]any{
 				"metadata": map[string]any{"name": "masters"},
 				"spec":     map[string]any{"signerName": "kubernetes.io/kube-apiserver-client", "usages": []string{"client auth"}, "request": requestOf(t, "system:masters")},
 			}})
 			return status(a, http.StatusForbidden)
 		},
-		"No privileged containers": func(t *testing.T, p *ts.Process) string {
+		"Privileged containers are rejected": func(t *testing.T, p *ts.Process) string {
 			body := `{"metadata":{"name":"x"},"spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},` +
 				`"spec":{"containers":[{"name":"c","image":"i","securityContext":{"privileged":true}}]}}}}`
 			return status(ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodPost, Path: "/apis/apps/v1/namespaces/default/daemonsets", Body: body}), http.StatusUnprocessableEntity)
 		},
-		"Keys and data belong to one user": func(_ *testing.T, p *ts.Process) string { return private(p.DataDir) },
-		"etcd can't be reached from outside": func(_ *testing.T, p *ts.Process) string {
+		"Keys and data are readable only by their owner": func(_ *testing.T, p *ts.Process) string { return private(p.DataDir) },
+		"etcd has no network listener": func(_ *testing.T, p *ts.Process) string {
 			sockets, err := listening(p.Command.Process.Pid)
 			if err != nil {
 				return err.Error()
@@ -91,7 +91,7 @@ func TestSecureByDefault(t *testing.T) {
 // The page promises what is tested, and nothing else.
 func TestSecurityPage(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/security.md")
+	page, err := os.ReadFile("../../../docs/reference/security.md")
 	if err != nil {
 		t.Fatal(err)
 	}

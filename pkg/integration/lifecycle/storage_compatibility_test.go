@@ -144,7 +144,7 @@ func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client)
 	ts.SkipIfExternal(t, "it starts both servers itself")
 	assets, err := kube.Assets()
 	if err != nil {
-		t.Skipf("both servers over one etcd are not tested: %v", err)
+		t.Skip(err)
 	}
 	cluster := &kube.Cluster{Assets: assets}
 	if err := cluster.Start(t.Context()); err != nil {
