@@ -76,7 +76,7 @@ func inProtobuf(t *testing.T, object map[string]any) []byte {
 	return out
 }
 
-// TestResponseEncodings shows every operation's answer in YAML and protobuf, which hold the same as in JSON.
+// TestResponseEncodings checks that each operation returns the same content in YAML and protobuf as in JSON.
 func TestResponseEncodings(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -128,7 +128,7 @@ func steady(object map[string]any) map[string]any {
 	return out
 }
 
-// TestRequestEncodings shows objects in every format with every way to write its name.
+// TestRequestEncodings covers objects in every format with every way to write its name.
 func TestRequestEncodings(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -206,7 +206,7 @@ func protobufDeleteOptions(t *testing.T) []byte {
 	return append([]byte("k8s\x00"), data...)
 }
 
-// TestProtobufRoundTrip shows that what was read in protobuf can be put back, and is then no change.
+// TestProtobufRoundTrip checks that writing back a protobuf response is a no-op.
 func TestProtobufRoundTrip(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -245,7 +245,7 @@ const (
 	acceptedRoutes = "406: Not Acceptable\n\nAvailable representations: application/json, application/yaml, application/vnd.kubernetes.protobuf"
 )
 
-// TestUnsupportedMediaType shows the formats that no body may have.
+// TestUnsupportedMediaType covers the formats that no body may have.
 func TestUnsupportedMediaType(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -282,7 +282,7 @@ func TestUnsupportedMediaType(t *testing.T) {
 	})
 }
 
-// TestPatchMediaTypeParameters shows that a patch type may have parameters.
+// TestPatchMediaTypeParameters checks that a patch type may have parameters.
 func TestPatchMediaTypeParameters(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -296,7 +296,7 @@ func TestPatchMediaTypeParameters(t *testing.T) {
 	})
 }
 
-// TestNotAcceptable shows the representations that no operation has.
+// TestNotAcceptable covers the representations that no operation has.
 func TestNotAcceptable(t *testing.T) {
 	t.Parallel()
 	const m = ";g=meta.k8s.io;v=v1"
@@ -342,7 +342,7 @@ func TestNotAcceptable(t *testing.T) {
 	})
 }
 
-// TestAcceptable shows how one of several representations is chosen.
+// TestAcceptable covers how one of several representations is chosen.
 func TestAcceptable(t *testing.T) {
 	t.Parallel()
 	const m = ";g=meta.k8s.io;v=v1"
@@ -385,7 +385,7 @@ func TestAcceptable(t *testing.T) {
 	})
 }
 
-// TestPartialObjectMetadata shows objects and lists with nothing but their metadata.
+// TestPartialObjectMetadata covers objects and lists with nothing but their metadata.
 func TestPartialObjectMetadata(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -445,7 +445,7 @@ func (s fixture) goType(suffix string) string {
 	return "*" + strings.TrimSuffix(s.group, ".k8s.io") + "." + s.kind + suffix
 }
 
-// TestPartialObjectMetadataMismatch shows that a list is asked for as a list and an object as an object.
+// TestPartialObjectMetadataMismatch checks that a list is asked for as a list and an object as an object.
 func TestPartialObjectMetadataMismatch(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -465,7 +465,7 @@ func TestPartialObjectMetadataMismatch(t *testing.T) {
 	})
 }
 
-// TestTable shows tables in both versions, with the three ways to include the objects.
+// TestTable covers tables in both versions, with the three ways to include the objects.
 func TestTable(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -532,7 +532,7 @@ func (s fixture) checkTable(t *testing.T, a ts.Response, version string, rows in
 	}
 }
 
-// TestTableForOtherRequests shows tables as the answers of writes and deletions, and where there are none.
+// TestTableForOtherRequests covers tables as the responses of writes and deletions, and where there are none.
 func TestTableForOtherRequests(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -573,7 +573,7 @@ func TestTableForOtherRequests(t *testing.T) {
 	})
 }
 
-// TestGzip shows when an answer is compressed: when gzip is wanted and there are more than 128 KiB of it.
+// TestGzip covers when a response is compressed: when gzip is wanted and there are more than 128 KiB of it.
 func TestGzip(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -632,7 +632,7 @@ func TestGzip(t *testing.T) {
 	}
 }
 
-// TestRequestBodies shows bodies that are no object of the kind, and those that are one without saying so.
+// TestRequestBodies covers bodies that are not of the expected kind, and bodies without type metadata.
 func TestRequestBodies(t *testing.T) {
 	t.Parallel()
 	const header = `struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" }`
@@ -682,7 +682,7 @@ func TestRequestBodies(t *testing.T) {
 	})
 }
 
-// checkNamelessBodies sends objects that do not say what they are: the path says it.
+// checkNamelessBodies sends objects without type metadata, which the server infers from the path.
 func (s fixture) checkNamelessBodies(t *testing.T, name string) {
 	t.Helper()
 	for _, drop := range [][]string{{"kind"}, {"apiVersion"}, {"kind", "apiVersion"}} {
@@ -710,7 +710,7 @@ func (s fixture) checkNamelessBodies(t *testing.T, name string) {
 	}
 }
 
-// TestBodyOfAnotherKind shows bodies of a kind or version that does not belong to the path.
+// TestBodyOfAnotherKind covers bodies of a kind or version that does not belong to the path.
 func TestBodyOfAnotherKind(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -20,13 +20,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// aggregatedDiscovery asks for all groups with their resources in one answer (KEP-3352).
+// aggregatedDiscovery is the Accept header for aggregated discovery (KEP-3352).
 const aggregatedDiscovery = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
 // allVerbs are the verbs of a resource that has all of them, in the order of discovery.
 var allVerbs = []any{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"}
 
-// TestDiscoveryAPIVersions shows the core group's versions and where to reach them.
+// TestDiscoveryAPIVersions covers the core group's versions and where to reach them.
 func TestDiscoveryAPIVersions(t *testing.T) {
 	t.Parallel()
 	host, err := url.Parse(ts.Config().Host)
@@ -47,8 +47,7 @@ func TestDiscoveryAPIVersions(t *testing.T) {
 	}
 }
 
-// TestDiscoveryGroups shows the groups, in a list and one by one. The list is that of the aggregator in kube-apiserver,
-// which doesn't say where to reach the groups.
+// TestDiscoveryGroups covers the group list and each group. Like kube-aggregator's, the list has no server addresses.
 func TestDiscoveryGroups(t *testing.T) {
 	t.Parallel()
 	list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/apis"}, http.StatusOK)
@@ -78,7 +77,7 @@ func TestDiscoveryGroups(t *testing.T) {
 	}
 }
 
-// TestDiscoveryResources shows the resources of each version. The hash is that of the version that is stored.
+// TestDiscoveryResources covers the resources of each version. The hash is that of the version that is stored.
 func TestDiscoveryResources(t *testing.T) {
 	t.Parallel()
 	subresource := func(name, kind string, namespaced bool, verbs ...any) map[string]any {
@@ -133,7 +132,7 @@ func TestDiscoveryResources(t *testing.T) {
 		if a.Text("kind") != "APIResourceList" || a.Text("groupVersion") != version {
 			t.Errorf("%s: got a %s of %s", path, a.Text("kind"), a.Text("groupVersion"))
 		}
-		// The oldest list of all says nothing of its own version.
+		// The legacy list has no apiVersion.
 		if want := map[bool]any{true: nil, false: "v1"}[path == "/api/v1"]; a.Field("apiVersion") != want {
 			t.Errorf("%s: apiVersion = %v, want %v", path, a.Field("apiVersion"), want)
 		}
@@ -151,7 +150,7 @@ func TestDiscoveryResources(t *testing.T) {
 	}
 }
 
-// discovered is a resource as the aggregated answer has it.
+// discovered returns a resource in the aggregated discovery format.
 func discovered(r resource.Resource) map[string]any {
 	kind := map[string]any{"group": "", "version": "", "kind": r.Kind}
 	out := map[string]any{"resource": r.Plural, "singularResource": r.Singular, "scope": "Cluster", "verbs": asAny(r.Verbs), "responseKind": kind}
@@ -174,7 +173,7 @@ func discovered(r resource.Resource) map[string]any {
 	return out
 }
 
-// TestDiscoveryAggregated shows all of it in one answer.
+// TestDiscoveryAggregated covers the aggregated discovery document.
 func TestDiscoveryAggregated(t *testing.T) {
 	t.Parallel()
 	want := map[string]map[string]map[string]any{}
@@ -221,8 +220,7 @@ func TestDiscoveryAggregated(t *testing.T) {
 	}
 }
 
-// TestDiscoveryAggregatedFormats shows the formats and versions of the aggregated answer, and that a client that can't
-// have it gets the plain one if it takes that.
+// TestDiscoveryAggregatedFormats covers the formats and versions of aggregated discovery, and the fallback to legacy discovery.
 func TestDiscoveryAggregatedFormats(t *testing.T) {
 	t.Parallel()
 	const g = ";g=apidiscovery.k8s.io;"
@@ -267,7 +265,7 @@ func TestDiscoveryAggregatedFormats(t *testing.T) {
 	}
 }
 
-// TestDiscoveryETag shows that an answer that a client has already is not sent again.
+// TestDiscoveryETag checks that a response that a client has already is not sent again.
 func TestDiscoveryETag(t *testing.T) {
 	t.Parallel()
 	for _, path := range []string{"/api", "/apis"} {
@@ -292,7 +290,7 @@ func TestDiscoveryETag(t *testing.T) {
 	}
 }
 
-// TestDiscoveryNotFound shows paths that lead nowhere.
+// TestDiscoveryNotFound covers paths that lead nowhere.
 func TestDiscoveryNotFound(t *testing.T) {
 	t.Parallel()
 	notFound := ts.StatusSummary{Code: 404, Reason: "NotFound", Message: "the server could not find the requested resource"}
@@ -325,7 +323,7 @@ func TestDiscoveryNotFound(t *testing.T) {
 	}
 }
 
-// TestDiscoveryClient shows that client-go's discovery finds the kinds, with and without the aggregated answer.
+// TestDiscoveryClient checks that client-go finds the kinds with aggregated and legacy discovery.
 func TestDiscoveryClient(t *testing.T) {
 	t.Parallel()
 	for _, legacy := range []bool{false, true} {

@@ -23,8 +23,8 @@ func oldEvent(name string) map[string]any {
 	}
 }
 
-// TestEventManagersAreOfOneGroup shows that a write by one group takes an Event from those who wrote it by the other, as in
-// kube-apiserver: neither group knows the structure of the other.
+// TestEventManagersAreOfOneGroup checks that a write through one Event group drops the other group's field managers, as in
+// kube-apiserver.
 func TestEventManagersAreOfOneGroup(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("event")
@@ -45,7 +45,8 @@ func TestEventManagersAreOfOneGroup(t *testing.T) {
 	}
 }
 
-// TestEventOfAnOldVersion shows that events.k8s.io/v1beta1 is told from a version that never was: it isn't served, but may be stored.
+// TestEventOfAnOldVersion checks that events.k8s.io/v1beta1, which may be stored but is not served, is distinguished from an
+// unknown version.
 func TestEventOfAnOldVersion(t *testing.T) {
 	t.Parallel()
 	body := oldEvent(ts.UniqueName("event"))

@@ -39,7 +39,7 @@ type fixture struct {
 	config *rest.Config
 }
 
-// forEachKind runs test for every kind that has all common operations, at the same time.
+// forEachKind runs test for every kind that has all common operations, concurrently.
 func forEachKind(t *testing.T, test func(t *testing.T, s fixture)) {
 	t.Helper()
 	t.Run("CertificateSigningRequest", func(t *testing.T) {
@@ -119,13 +119,13 @@ func (s fixture) create(t *testing.T, name string) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: s.object(name), Config: s.config}, http.StatusCreated)
 }
 
-// get reads an object that has to be there.
+// get reads an object that must be there.
 func (s fixture) get(t *testing.T, name string) ts.Response {
 	t.Helper()
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK)
 }
 
-// exists tells whether an object is there.
+// exists reports whether an object exists.
 func (s fixture) exists(t *testing.T, name string) bool {
 	t.Helper()
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK, http.StatusNotFound).Code == http.StatusOK
@@ -154,9 +154,9 @@ type operation struct {
 	subresource string
 	// options is the kind that the query parameters are read as.
 	options string
-	// collection tells that the path is that of the collection, one object of which is selected.
+	// collection means that the path is that of the collection, one object of which is selected.
 	collection bool
-	// creates tells that the object must not exist before.
+	// creates means that the object must not exist before.
 	creates bool
 	// query is what the operation always needs in the query.
 	query string
@@ -172,7 +172,7 @@ func (o operation) code() int {
 }
 
 // prepare makes the object that the operation works on, if it needs one, and returns the call, the name of the object
-// and the answer to its creation.
+// and the response to its creation.
 func (o operation) prepare(t *testing.T, s fixture) (ts.Request, string, ts.Response) {
 	t.Helper()
 	name := ts.UniqueName("o")
@@ -196,7 +196,7 @@ func (o operation) prepare(t *testing.T, s fixture) (ts.Request, string, ts.Resp
 	return c, name, before
 }
 
-// reads are the operations that answer with an object or a list of objects.
+// reads returns the operations that read an object or a list.
 func (s fixture) reads() map[string]operation {
 	out := map[string]operation{
 		"get":  {method: http.MethodGet, options: "GetOptions"},
@@ -266,7 +266,7 @@ func labelWritten(_ fixture, before ts.Response) any {
 	return object
 }
 
-// forEachOperation runs test for each of the operations, at the same time.
+// forEachOperation runs test for each of the operations, concurrently.
 func forEachOperation(t *testing.T, operations map[string]operation, test func(t *testing.T, o operation)) {
 	t.Helper()
 	for name, o := range operations {

@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// FuzzPatch sends anything as a patch of a DaemonSet: it is applied or refused, and nothing breaks.
+// FuzzPatch sends anything as a patch of a DaemonSet: it is applied or rejected, and nothing breaks.
 func FuzzPatch(f *testing.F) {
 	types := []string{ts.JSONPatch, ts.MergePatch, ts.StrategicPatch, ts.ApplyPatch}
 	for i, bodies := range [][]string{
@@ -45,7 +45,7 @@ func FuzzPatch(f *testing.F) {
 	})
 }
 
-// FuzzShardSelector selects by anything: objects come back, or a refusal.
+// FuzzShardSelector selects by anything: objects come back, or an error.
 func FuzzShardSelector(f *testing.F) {
 	for _, selector := range []string{
 		"", "shardRange(object.metadata.uid, '0x0', '0x8000000000000000')", "shardRange(object.metadata.uid, '', '')", "x", "1 == 1", "((((((((((",

@@ -25,9 +25,8 @@ const (
 	versionTooOld = "The resourceVersion for the provided list is too old."
 )
 
-// compactedServer returns a server that forgets the version that it returns with it, for want of one that can be asked to: a
-// server of ours that was started again over old data and that compacts all the time, or the foreign one if it has run
-// for long.
+// compactedServer returns a server and a resourceVersion that it compacts. The API cannot trigger compaction, so this restarts
+// Pinnace with a short interval. An external server must have run long enough.
 func compactedServer(t *testing.T) (*rest.Config, int64) {
 	t.Helper()
 	if ts.External() {
@@ -70,8 +69,8 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 	return config, version
 }
 
-// TestListExpired shows what is answered about versions that etcd has compacted away: 410, and for a token one that
-// goes on with the state of now.
+// TestListExpired checks that a compacted resourceVersion gets 410, and that an expired continue token is replaced by one for
+// the latest state.
 func TestListExpired(t *testing.T) {
 	t.Parallel()
 	config, old := compactedServer(t)
@@ -118,7 +117,7 @@ func (s fixture) checkExpired(t *testing.T, names []string, version int64) {
 	}
 	rest := list(parameter("continue", page.Text("metadata.continue")))
 	if rest.Code == http.StatusGone {
-		// This server forgets that fast; the new token of each answer leads on.
+		// This server forgets that fast; the new token of each response leads on.
 		rest = list(parameter("continue", rest.Text("metadata.continue")))
 	}
 	if diff := cmp.Diff(names[3:], rest.Names()); diff != "" {

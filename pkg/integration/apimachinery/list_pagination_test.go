@@ -55,7 +55,7 @@ func parseToken(t *testing.T, text string) token {
 	return out
 }
 
-// TestListPagination shows that pages are those of one moment: neither a later write nor a later deletion changes what the
+// TestListPagination checks that pages are those of one moment: neither a later write nor a later deletion changes what the
 // next pages hold, and all carry the resourceVersion of the first.
 func TestListPagination(t *testing.T) {
 	t.Parallel()
@@ -95,7 +95,7 @@ func TestListPagination(t *testing.T) {
 	})
 }
 
-// TestListPaginationToken shows what a page says of those that follow.
+// TestListPaginationToken covers the list metadata that describes the remaining pages.
 func TestListPaginationToken(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -141,7 +141,7 @@ func TestListPaginationToken(t *testing.T) {
 	}
 }
 
-// TestListPaginationOfAll shows the number of remaining items of a collection that other tests change meanwhile.
+// TestListPaginationOfAll covers the number of remaining items of a collection that other tests change meanwhile.
 func TestListPaginationOfAll(t *testing.T) {
 	t.Parallel()
 	for _, root := range []string{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "/apis/apps/v1/daemonsets"} {
@@ -161,7 +161,7 @@ func TestListPaginationOfAll(t *testing.T) {
 	}
 }
 
-// TestListLimit shows values of the limit, and that lists served from the watch cache have none.
+// TestListLimit covers values of the limit, and that lists served from the watch cache have none.
 func TestListLimit(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -211,7 +211,7 @@ func TestListLimit(t *testing.T) {
 	})
 }
 
-// TestListContinueErrors shows what is no continue token, and what can't be said beside one.
+// TestListContinueErrors covers invalid continue tokens and options that conflict with a token.
 func TestListContinueErrors(t *testing.T) {
 	t.Parallel()
 	const invalid = "invalid continue token: continue key is not valid: "
@@ -259,8 +259,8 @@ func TestListContinueErrors(t *testing.T) {
 	})
 }
 
-// TestListContinueWithoutConsistency shows a token with version -1, as an expired list hands out: it goes on from the
-// key in the state of now.
+// TestListContinueWithoutConsistency covers the token with version -1 that an expired list returns: it continues from the key
+// at the latest state.
 func TestListContinueWithoutConsistency(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -277,7 +277,7 @@ func TestListContinueWithoutConsistency(t *testing.T) {
 	}
 }
 
-// TestListPaginationInOtherFormats shows that pages are the same in every representation.
+// TestListPaginationInOtherFormats checks that pages are the same in every representation.
 func TestListPaginationInOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)

@@ -18,7 +18,7 @@ import (
 // tooLarge is a resource version that no server reaches.
 const tooLarge = "99999999999"
 
-// TestListResourceVersion shows which state of a collection each resourceVersion and resourceVersionMatch gives.
+// TestListResourceVersion covers which state of a collection each resourceVersion and resourceVersionMatch gives.
 func TestListResourceVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -64,7 +64,7 @@ func TestListResourceVersion(t *testing.T) {
 				t.Errorf("%s: got version %s, want %s: %v", sentence, version, first, err)
 			}
 		}
-		// These are answered from the watch cache, which may be a little late but never goes back behind the version.
+		// The watch cache serves these. It may lag, but is never older than the requested version.
 		for sentence, tc := range map[string]state{
 			"not older than an old one":          {"resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
 			"an old one":                         {"resourceVersion=" + first, now},
@@ -99,7 +99,7 @@ func newer(t *testing.T, version, than string) bool {
 	return a > b
 }
 
-// TestListResourceVersionErrors shows the versions that can't be listed.
+// TestListResourceVersionErrors covers the versions that can't be listed.
 func TestListResourceVersionErrors(t *testing.T) {
 	t.Parallel()
 	invalid := func(message string) ts.StatusSummary {
@@ -155,7 +155,7 @@ func TestListResourceVersionErrors(t *testing.T) {
 	})
 }
 
-// TestListResourceVersionTooLarge shows that a version of the future is waited for, and then called a timeout that
+// TestListResourceVersionTooLarge checks that a version of the future is waited for, and then called a timeout that
 // is worth another try.
 func TestListResourceVersionTooLarge(t *testing.T) {
 	t.Parallel()
@@ -195,7 +195,7 @@ func TestListResourceVersionTooLarge(t *testing.T) {
 	})
 }
 
-// TestListGetResourceVersion shows that a get takes a version that the object must not be older than; anything else about
+// TestListGetResourceVersion checks that a get takes a version that the object must not be older than; anything else about
 // versions is none of its parameters.
 func TestListGetResourceVersion(t *testing.T) {
 	t.Parallel()

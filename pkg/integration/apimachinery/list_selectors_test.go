@@ -38,7 +38,7 @@ func initialNames(t *testing.T, path string) []string {
 	return names
 }
 
-// TestListLabelSelector shows the grammar of label selectors on lists, watches and collections to delete, which all
+// TestListLabelSelector covers the grammar of label selectors on lists, watches and collections to delete, which all
 // select the same objects.
 func TestListLabelSelector(t *testing.T) {
 	t.Parallel()
@@ -102,7 +102,7 @@ func TestListLabelSelector(t *testing.T) {
 	})
 }
 
-// TestListFieldSelector shows the fields that each kind can be selected by.
+// TestListFieldSelector covers the fields that each kind can be selected by.
 func TestListFieldSelector(t *testing.T) {
 	t.Parallel()
 	check := func(t *testing.T, s fixture, names map[string]string, cases map[string][]string) {
@@ -179,7 +179,7 @@ func TestListFieldSelector(t *testing.T) {
 	})
 }
 
-// TestListSelectorErrors shows what is refused on everything that takes selectors.
+// TestListSelectorErrors covers invalid selectors on every endpoint that takes one.
 func TestListSelectorErrors(t *testing.T) {
 	t.Parallel()
 	const (
@@ -246,7 +246,7 @@ func TestListSelectorErrors(t *testing.T) {
 	})
 }
 
-// TestListEmpty shows that a list of nothing has an empty array, never null.
+// TestListEmpty checks that a list of nothing has an empty array, never null.
 func TestListEmpty(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -262,7 +262,7 @@ func TestListEmpty(t *testing.T) {
 	})
 }
 
-// TestListItems shows that the items of a list are the objects without kind and apiVersion, ordered by their keys.
+// TestListItems checks that the items of a list are the objects without kind and apiVersion, ordered by their keys.
 func TestListItems(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -43,7 +43,7 @@ func after(t *testing.T, hash string) string {
 	return fmt.Sprintf("0x%016x", n)
 }
 
-// TestListShards shows that shards are parts of a list that together are the whole, by hash of the uid or of the
+// TestListShards checks that shards are parts of a list that together are the whole, by hash of the uid or of the
 // namespace (KEP-5866), and that the list says which part it is.
 func TestListShards(t *testing.T) {
 	t.Parallel()
@@ -155,7 +155,7 @@ func (s fixture) pagesOf(t *testing.T, query string) []string {
 	}
 }
 
-// TestListShardsInOtherFormats shows where the part is named.
+// TestListShardsInOtherFormats covers where the part is named.
 func TestListShardsInOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -174,8 +174,7 @@ func TestListShardsInOtherFormats(t *testing.T) {
 	}
 }
 
-// TestListShardErrors shows selectors that are malformed. kube-apiserver has the same messages but takes the fault on
-// itself: it answers 500.
+// TestListShardErrors covers malformed selectors. kube-apiserver returns the same messages with status 500.
 func TestListShardErrors(t *testing.T) {
 	t.Parallel()
 	const digits = ` must be a 0x-prefixed 16-digit hex value, got `
@@ -229,7 +228,7 @@ func TestListShardErrors(t *testing.T) {
 	})
 }
 
-// TestShardSelectorOnUnknownPath shows that nobody looks at the selector of a request that isn't served.
+// TestShardSelectorOnUnknownPath checks that the selector is ignored on a path that is not served.
 func TestShardSelectorOnUnknownPath(t *testing.T) {
 	t.Parallel()
 	for what, test := range map[string]struct {
@@ -250,7 +249,7 @@ func TestShardSelectorOnUnknownPath(t *testing.T) {
 	}
 }
 
-// TestWatchShards shows that a watch of a shard is sent the events of its objects and of no others.
+// TestWatchShards checks that a watch of a shard is sent the events of its objects and of no others.
 func TestWatchShards(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -16,7 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// managedEntry is what tests look at of an entry of managedFields.
+// managedEntry is the part of a managedFields entry that tests compare.
 type managedEntry struct{ Manager, Operation, Subresource, Fields string }
 
 // managedEntries are the entries of metadata.managedFields, in order.
@@ -60,7 +60,7 @@ func (s fixture) mergeAs(t *testing.T, manager, name, body string) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: ts.WithQuery(s.path(name), parameter("fieldManager", manager)), Body: body}, http.StatusOK)
 }
 
-// TestFieldsV1 shows the forms of fields: f: for a field, k: for an element of a list by its keys, v: for an
+// TestFieldsV1 covers the forms of fields: f: for a field, k: for an element of a list by its keys, v: for an
 // element of a set, . for the element itself.
 func TestFieldsV1(t *testing.T) {
 	t.Parallel()
@@ -107,8 +107,7 @@ func TestFieldsV1(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{"metadata":{"finalizers":null}}`}, http.StatusOK)
 }
 
-// TestFieldsV1CSR shows that a CertificateSigningRequest's own fields belong to nobody: every endpoint
-// resets what it does not decide.
+// TestFieldsV1CSR checks that a CSR's own fields have no manager, because each endpoint resets the fields it does not control.
 func TestFieldsV1CSR(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -130,7 +129,7 @@ func TestFieldsV1CSR(t *testing.T) {
 	}
 }
 
-// TestFieldsV1AsSent shows that entries that a client writes are kept in canonical form: elements in order,
+// TestFieldsV1AsSent checks that entries that a client writes are kept in canonical form: elements in order,
 // keys sorted, no empty leaf in a leaf.
 func TestFieldsV1AsSent(t *testing.T) {
 	t.Parallel()
@@ -166,7 +165,7 @@ func TestFieldsV1AsSent(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsClear shows how they are cleared, and what they are then.
+// TestManagedFieldsClear covers how they are cleared, and what they are then.
 func TestManagedFieldsClear(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -185,7 +184,7 @@ func TestManagedFieldsClear(t *testing.T) {
 				if got := a.Field("metadata.managedFields"); got != nil {
 					t.Errorf("got %v", got)
 				}
-				// Who updates leaves no trace as long as nobody applies.
+				// Updates are not tracked until the first apply.
 				a = s.mergeAs(t, "updater", name, `{"metadata":{"labels":{"x":"y"}}}`)
 				if got := a.Field("metadata.managedFields"); got != nil {
 					t.Errorf("after an update: got %v", got)
@@ -228,8 +227,8 @@ func TestManagedFieldsClear(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsMalformed shows that entries that can't be read are not taken: the stored ones stay. An
-// entry that can be read but owns nothing that the server knows is taken, and goes.
+// TestManagedFieldsMalformed checks that malformed entries leave the stored ones in place. A valid entry that owns no known
+// field is accepted, then pruned.
 func TestManagedFieldsMalformed(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -284,7 +283,7 @@ func TestManagedFieldsMalformed(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsCap shows that no more than ten updaters are kept apart: the oldest ones become one.
+// TestManagedFieldsCap checks that no more than ten updaters are kept apart: the oldest ones become one.
 func TestManagedFieldsCap(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -292,7 +291,7 @@ func TestManagedFieldsCap(t *testing.T) {
 		s.applyAs(t, "applier", name, map[string]any{"metadata": map[string]any{"labels": map[string]any{"applied": "yes"}}})
 		var a ts.Response
 		for i := 1; i <= 14; i++ {
-			// Entries of the same second are ordered by name, so the order is the same however fast this goes.
+			// Entries with equal timestamps are sorted by name, so timing does not affect the order.
 			a = s.mergeAs(t, fmt.Sprintf("up%02d", i), name, fmt.Sprintf(`{"metadata":{"labels":{"l%02d":"1"}}}`, i))
 			updates := 0
 			for _, owner := range entryOwners(t, a) {
@@ -320,7 +319,7 @@ func TestManagedFieldsCap(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsTime shows that an entry's time moves when its fields change, and only then.
+// TestManagedFieldsTime checks that an entry's time moves when its fields change, and only then.
 func TestManagedFieldsTime(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -118,7 +118,7 @@ func TestNamespaceDeletionTwoPhases(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Get(path)), ts.NamespaceNotFound(name))
 }
 
-// TestNamespaceDeletionOfFinalizers: a namespace goes when both lists are empty, whichever becomes empty last.
+// TestNamespaceDeletionOfFinalizers checks that a namespace is removed once both finalizer lists are empty, in either order.
 func TestNamespaceDeletionOfFinalizers(t *testing.T) {
 	t.Parallel()
 	none := ts.Merge("spec: {finalizers: null}")

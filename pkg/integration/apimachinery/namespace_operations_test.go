@@ -243,7 +243,7 @@ func TestNamespaceFinalize(t *testing.T) {
 	ts.WantNamespace(t, dry, http.StatusOK, name, ts.SpecFinalizers("[example.com/d]"))
 	ts.WantField(t, ts.MustSend(t, ts.Get(ts.NamespacePath(name))), "spec.finalizers", "[kubernetes, example.com/new]")
 
-	// A namespace that nobody deletes stays, without finalizers too.
+	// Removing the finalizers does not delete an active namespace.
 	none := put("", ts.SpecFinalizers("[]"))
 	ts.WantNamespace(t, none, http.StatusOK, name, ts.Merge("spec: {finalizers: null}"))
 	ts.WantUnchanged(t, none, ts.MustSend(t, ts.Get(ts.NamespacePath(name))))

@@ -19,7 +19,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestGenerateName shows names that the server makes up: at most 58 characters of the base, and five.
+// TestGenerateName covers names that the server makes up: at most 58 characters of the base, and five.
 func TestGenerateName(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -62,7 +62,7 @@ func TestGenerateName(t *testing.T) {
 	})
 }
 
-// TestCreateSystemFields shows which fields of a new object are the server's.
+// TestCreateSystemFields covers which fields of a new object are the server's.
 func TestCreateSystemFields(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -95,7 +95,7 @@ func TestCreateSystemFields(t *testing.T) {
 	})
 }
 
-// TestReplace shows what a replacement is compared with before it is looked at.
+// TestReplace covers the preconditions of an update.
 func TestReplace(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -185,7 +185,7 @@ func written(t *testing.T, a ts.Response) map[string]any {
 	return object
 }
 
-// TestMethods shows the methods that a path does not have.
+// TestMethods covers the methods that a path does not have.
 func TestMethods(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -218,7 +218,7 @@ func TestMethods(t *testing.T) {
 			}
 		}
 		if s.namespace != "" {
-			// A list of all namespaces is there to read only.
+			// The all-namespaces collection is read-only.
 			for _, method := range []string{http.MethodPost, http.MethodDelete, http.MethodPut} {
 				a := ts.Send(t, ts.Request{Method: method, Path: "/apis/apps/v1/daemonsets", Body: s.object(name)})
 				if diff := cmp.Diff(refused, a.Status()); diff != "" {
@@ -242,8 +242,7 @@ func large(s fixture, name string, n int) map[string]any {
 	return object
 }
 
-// TestSizeLimits shows the limits of size: etcd's of 1.5 MiB for what is stored, the server's of 3 MiB for what
-// is sent, and that of all annotations.
+// TestSizeLimits covers the 1.5 MiB etcd limit, the 3 MiB request limit and the limit on annotations.
 func TestSizeLimits(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -331,7 +330,7 @@ func sendChunked(t *testing.T, path, body string) int {
 	return response.StatusCode
 }
 
-// TestInvalidText shows text that is no UTF-8: what can be mended is, and nothing that is stored can't be listed.
+// TestInvalidText checks that invalid UTF-8 is replaced where possible and never breaks a list.
 func TestInvalidText(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -361,7 +360,7 @@ func TestInvalidText(t *testing.T) {
 	})
 }
 
-// TestLabelsAndAnnotations shows what the metadata of every object is checked for.
+// TestLabelsAndAnnotations covers what the metadata of every object is checked for.
 func TestLabelsAndAnnotations(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -398,14 +397,14 @@ func TestLabelsAndAnnotations(t *testing.T) {
 	})
 }
 
-// TestCollisions shows that two writers of one version can't both win.
+// TestCollisions checks that two writers of one version can't both win.
 func TestCollisions(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		before := s.new(t)
 		name := before.Text("metadata.name")
 		const writers = 8
-		// together sends one request per writer at the same time and returns how often each code came.
+		// together sends one request per writer concurrently and returns how often each code came.
 		together := func(request func(i int) ts.Request) map[int]int {
 			var calls []ts.Request
 			for i := range writers {

@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// document is an OpenAPI document, of either version, as far as tests look at it.
+// document is the part of an OpenAPI v2 or v3 document that tests inspect.
 type document struct {
 	OpenAPI string         `json:"openapi"`
 	Swagger string         `json:"swagger"`
@@ -125,7 +125,7 @@ func servedPrefixes() []string {
 	return prefixes
 }
 
-// isServedResource tells whether the first part of a path below a version is of a resource, or nothing at all.
+// isServedResource reports whether the first part of a path below a version is of a resource, or nothing at all.
 func isServedResource(name string) bool {
 	return name == "" || slices.ContainsFunc(registry.Groups(), func(group registry.Group) bool {
 		return slices.ContainsFunc(group.Resources, func(r resource.Resource) bool { return r.Plural == name })
@@ -152,7 +152,7 @@ func hashedURLs(t *testing.T) map[string]string {
 	return out
 }
 
-// TestOpenAPIIndex shows the list of documents, each at an address that changes with its content.
+// TestOpenAPIIndex covers the list of documents, each at an address that changes with its content.
 func TestOpenAPIIndex(t *testing.T) {
 	t.Parallel()
 	urls := hashedURLs(t)
@@ -177,8 +177,7 @@ func TestOpenAPIIndex(t *testing.T) {
 	}
 }
 
-// TestOpenAPICaching shows that a document is kept for a year under its hash, not sent again to who has it, and found
-// under an old hash.
+// TestOpenAPICaching covers the one-year cache lifetime of hashed URLs, conditional requests and stale hashes.
 func TestOpenAPICaching(t *testing.T) {
 	t.Parallel()
 	for _, root := range []string{"apis/apps/v1", "apis/certificates.k8s.io/v1", "api/v1", "version"} {
@@ -214,7 +213,7 @@ func TestOpenAPICaching(t *testing.T) {
 			t.Errorf("%s with an old hash: got %d bytes, Expires = %s", root, len(moved.Raw), moved.Header.Get("Expires"))
 		}
 	}
-	// kube-apiserver's aggregator says 404 where the library alone says nothing.
+	// kube-aggregator returns 404 here; k8s.io/apiserver alone returns an empty response.
 	if a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v3/apis/nope/v1"}); a.Code != http.StatusNotFound && len(a.Raw) != 0 {
 		t.Errorf("no such document: got %d %s", a.Code, a.Raw)
 	}
@@ -225,7 +224,7 @@ func TestOpenAPICaching(t *testing.T) {
 	}
 }
 
-// TestOpenAPIFormats shows the formats of documents.
+// TestOpenAPIFormats covers the formats of documents.
 func TestOpenAPIFormats(t *testing.T) {
 	t.Parallel()
 	url := hashedURLs(t)["apis/apps/v1"]
@@ -253,7 +252,7 @@ func TestOpenAPIFormats(t *testing.T) {
 	}
 }
 
-// TestOpenAPIV3 shows that the documents of version 3 have the paths and schemas that kube-apiserver's have for the
+// TestOpenAPIV3 checks that the documents of version 3 have the paths and schemas that kube-apiserver's have for the
 // same kinds, and none of others.
 func TestOpenAPIV3(t *testing.T) {
 	t.Parallel()
@@ -270,7 +269,7 @@ func TestOpenAPIV3(t *testing.T) {
 	}
 }
 
-// TestOpenAPIV2 shows the same for the one document of version 2.
+// TestOpenAPIV2 covers the same for the one document of version 2.
 func TestOpenAPIV2(t *testing.T) {
 	t.Parallel()
 	served := parseDocument(t, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2"}, http.StatusOK).Raw)
@@ -280,7 +279,7 @@ func TestOpenAPIV2(t *testing.T) {
 	}
 }
 
-// compareDocuments compares what belongs to the served kinds, and checks that a server of ours has nothing else.
+// compareDocuments compares what belongs to the served kinds, and checks that Pinnace has nothing else.
 func compareDocuments(t *testing.T, served, upstream document) {
 	t.Helper()
 	paths := served.servedPaths()
@@ -370,7 +369,7 @@ func (d document) inlined(part any) any {
 	return part
 }
 
-// withoutEnums takes the lists of values out that a server adds to its schemas; TestOpenAPIEnums looks at those.
+// withoutEnums removes the enums that a server adds to its schemas. TestOpenAPIEnums covers them.
 func withoutEnums(part any) {
 	switch part := part.(type) {
 	case map[string]any:
@@ -397,7 +396,7 @@ func kindsOf(schema map[string]any) []any {
 	return kinds
 }
 
-// isKindOf tells whether a kind is one of the core group or of those given, and an external one.
+// isKindOf reports whether a kind is one of the core group or of those given, and an external one.
 func isKindOf(groups []string, kind any) bool {
 	k, _ := kind.(map[string]any)
 	group, ok := k["group"].(string)
@@ -459,7 +458,7 @@ var servedEnums = map[string]string{
 	"core.v1.VolumeMount.mountPropagation":                       "Bidirectional|HostToContainer|None",
 }
 
-// TestOpenAPIEnums shows the values that fields are known to have.
+// TestOpenAPIEnums covers the values that fields are known to have.
 func TestOpenAPIEnums(t *testing.T) {
 	t.Parallel()
 	urls := hashedURLs(t)

@@ -64,7 +64,7 @@ func kubeconfigOf(c *rest.Config) clientcmdapi.Config {
 	return *config
 }
 
-// TestOpenAPIExplain shows kubectl explain: it finds each kind, by every name it has, and its fields.
+// TestOpenAPIExplain covers kubectl explain: it finds each kind, by every name it has, and its fields.
 func TestOpenAPIExplain(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)
@@ -110,7 +110,7 @@ func TestOpenAPIExplain(t *testing.T) {
 	}
 }
 
-// TestOpenAPIExplainOtherFormats shows the whole tree, and the form made from version 2.
+// TestOpenAPIExplainOtherFormats covers the whole tree, and the form made from version 2.
 func TestOpenAPIExplainOtherFormats(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)
@@ -126,7 +126,7 @@ func TestOpenAPIExplainOtherFormats(t *testing.T) {
 	}
 }
 
-// TestOpenAPIResources shows kubectl api-resources.
+// TestOpenAPIResources covers kubectl api-resources.
 func TestOpenAPIResources(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)
@@ -155,7 +155,7 @@ func TestOpenAPIResources(t *testing.T) {
 	}
 }
 
-// TestOpenAPIClientSide shows what kubectl does with the schemas itself: it refuses unknown fields, and merges lists
+// TestOpenAPIClientSide covers what kubectl does with the schemas itself: it rejects unknown fields, and merges lists
 // by their keys.
 func TestOpenAPIClientSide(t *testing.T) {
 	t.Parallel()

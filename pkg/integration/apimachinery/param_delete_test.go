@@ -16,11 +16,11 @@ import (
 
 // outcome is what has become of an object after a request to delete it.
 type outcome struct {
-	// Code is that of the answer.
+	// Code is that of the response.
 	Code int
-	// Gone tells that the object is not there any more. If it is, the rest is what it looks like.
+	// Gone means that the object is not there any more. If it is, the rest is what it looks like.
 	Gone bool
-	// Terminating tells that it has a deletionTimestamp, and a deletionGracePeriodSeconds of 0.
+	// Terminating means that it has a deletionTimestamp, and a deletionGracePeriodSeconds of 0.
 	Terminating bool
 	Finalizers  []any
 	// Bumps is how much the generation has grown, of a kind that has one.
@@ -55,11 +55,11 @@ func (s fixture) outcomeOf(t *testing.T, deletion ts.Response, before ts.Respons
 	return out
 }
 
-// generational tells whether the kind has a generation.
+// generational reports whether the kind has a generation.
 func (s fixture) generational() bool { return s.kind == "DaemonSet" }
 
-// TestParamDelete shows gracePeriodSeconds, propagationPolicy and orphanDependents in the query and in the body, on
-// an object and on a collection. Both kinds are deleted at once, and their dependents with them, if nothing is said.
+// TestParamDelete covers gracePeriodSeconds, propagationPolicy and orphanDependents in the query and the body, for objects and
+// collections. By default, deletion is immediate and cascades.
 func TestParamDelete(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
@@ -122,8 +122,8 @@ func TestParamDelete(t *testing.T) {
 	})
 }
 
-// checkDeleteResponse checks the body: an object that is still there is answered as it is now, one that is gone with
-// a Status, and a collection with what it was.
+// checkDeleteResponse expects the object if it still exists, a Status if it was removed, and the previous items for a
+// collection.
 func checkDeleteResponse(t *testing.T, s fixture, o operation, a, before ts.Response, want outcome) {
 	t.Helper()
 	name, uid := before.Text("metadata.name"), before.Text("metadata.uid")
@@ -148,7 +148,7 @@ func checkDeleteResponse(t *testing.T, s fixture, o operation, a, before ts.Resp
 	}
 }
 
-// TestParamDeleteInvalid shows what DeleteOptions are refused, and that nothing is deleted then.
+// TestParamDeleteInvalid covers what DeleteOptions are rejected, and that nothing is deleted then.
 func TestParamDeleteInvalid(t *testing.T) {
 	t.Parallel()
 	const (
@@ -217,7 +217,7 @@ const (
 	readErrorsWith   = `ignoreStoreReadErrorWithClusterBreakingPotential: Invalid value: true: cannot be set together with .%s`
 )
 
-// TestParamIgnoreStoreReadError shows ignoreStoreReadErrorWithClusterBreakingPotential on objects that can be read:
+// TestParamIgnoreStoreReadError covers ignoreStoreReadErrorWithClusterBreakingPotential on objects that can be read:
 // it does not delete those, and it is not for collections.
 func TestParamIgnoreStoreReadError(t *testing.T) {
 	t.Parallel()
@@ -263,7 +263,7 @@ func TestParamIgnoreStoreReadError(t *testing.T) {
 				}
 			})
 		}
-		// false is no more than not said.
+		// false is the same as unset.
 		ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.WithQuery(s.path(name), "ignoreStoreReadErrorWithClusterBreakingPotential=false&gracePeriodSeconds=1")}, http.StatusOK)
 		if s.exists(t, name) {
 			t.Error("the object was not deleted")
@@ -271,7 +271,7 @@ func TestParamIgnoreStoreReadError(t *testing.T) {
 	})
 }
 
-// TestParamPreconditions shows the preconditions of a deletion.
+// TestParamPreconditions covers the preconditions of a deletion.
 func TestParamPreconditions(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -305,7 +305,7 @@ func TestParamPreconditions(t *testing.T) {
 	})
 }
 
-// TestParamPreconditionsInQuery shows that both preconditions can be had as parameters, and that this makes the
+// TestParamPreconditionsInQuery checks that both preconditions can be had as parameters, and that this makes the
 // resourceVersion of a collection one of every object in it.
 func TestParamPreconditionsInQuery(t *testing.T) {
 	t.Parallel()
@@ -339,13 +339,13 @@ func (s fixture) createWithFinalizer(t *testing.T) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: object}, http.StatusCreated)
 }
 
-// merge sends a merge patch, whatever its answer.
+// merge sends a merge patch, whatever its response.
 func (s fixture) merge(t *testing.T, name, body string) ts.Response {
 	t.Helper()
 	return ts.Send(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: body})
 }
 
-// TestParamDeleteWithFinalizer shows that an object with a finalizer stays until it has none, and that to ask again changes
+// TestParamDeleteWithFinalizer checks that an object with a finalizer stays until it has none, and that to ask again changes
 // nothing.
 func TestParamDeleteWithFinalizer(t *testing.T) {
 	t.Parallel()
@@ -375,7 +375,7 @@ func TestParamDeleteWithFinalizer(t *testing.T) {
 	})
 }
 
-// TestParamDeletePolicyChanges shows that a policy takes its finalizer in and that of another out.
+// TestParamDeletePolicyChanges checks that a policy takes its finalizer in and that of another out.
 func TestParamDeletePolicyChanges(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -403,7 +403,7 @@ func TestParamDeletePolicyChanges(t *testing.T) {
 	})
 }
 
-// TestParamDeleteAndChange shows what can still be done to an object that is being deleted.
+// TestParamDeleteAndChange covers what can still be done to an object that is being deleted.
 func TestParamDeleteAndChange(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -445,7 +445,7 @@ func TestParamDeleteAndChange(t *testing.T) {
 	})
 }
 
-// TestParamDeleteCollection shows that a collection is deleted as far as the selectors reach, page by page if asked.
+// TestParamDeleteCollection checks that a collection is deleted as far as the selectors reach, page by page if asked.
 func TestParamDeleteCollection(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

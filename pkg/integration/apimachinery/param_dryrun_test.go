@@ -13,7 +13,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestParamDryRun shows for every operation that writes that dryRun=All answers as if it were done, and does nothing.
+// TestParamDryRun checks that every write with dryRun=All returns its usual response and stores nothing.
 func TestParamDryRun(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -37,7 +37,7 @@ func TestParamDryRun(t *testing.T) {
 	})
 }
 
-// checkEffect checks that an answer is that of the operation when it has an effect.
+// checkEffect checks that a response is that of the operation when it has an effect.
 func checkEffect(t *testing.T, s fixture, o operation, a ts.Response) {
 	t.Helper()
 	switch {
@@ -59,7 +59,7 @@ func checkEffect(t *testing.T, s fixture, o operation, a ts.Response) {
 	}
 }
 
-// TestParamDryRunInvalid shows for every operation that writes that no other value is taken, and nothing is done.
+// TestParamDryRunInvalid covers for every operation that writes that no other value is taken, and nothing is done.
 func TestParamDryRunInvalid(t *testing.T) {
 	t.Parallel()
 	values := map[string]string{
@@ -99,7 +99,7 @@ func TestParamDryRunInvalid(t *testing.T) {
 	})
 }
 
-// TestParamDryRunRead shows that reading operations do not know the parameter.
+// TestParamDryRunRead checks that reading operations do not know the parameter.
 func TestParamDryRunRead(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -111,7 +111,7 @@ func TestParamDryRunRead(t *testing.T) {
 	})
 }
 
-// TestParamDryRunChecks shows that a dry run meets everything that can refuse the write itself.
+// TestParamDryRunChecks checks that a dry run meets everything that can refuse the write itself.
 func TestParamDryRunChecks(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -175,7 +175,7 @@ func TestParamDryRunChecks(t *testing.T) {
 	})
 }
 
-// TestParamDryRunGenerates shows what a dry run makes up, and that it takes no name.
+// TestParamDryRunGenerates covers what a dry run makes up, and that it takes no name.
 func TestParamDryRunGenerates(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -198,7 +198,7 @@ func TestParamDryRunGenerates(t *testing.T) {
 	})
 }
 
-// TestParamDryRunInBody shows dryRun in DeleteOptions. A body is all that counts: the query is not looked at then.
+// TestParamDryRunInBody covers dryRun in DeleteOptions. A body is all that counts: the query is ignored then.
 func TestParamDryRunInBody(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {

@@ -15,7 +15,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestParamFieldManager shows that every write records the manager, its operation, and through which endpoint.
+// TestParamFieldManager checks that every write records the manager, its operation, and through which endpoint.
 func TestParamFieldManager(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -57,7 +57,7 @@ func managerNames(t *testing.T, a ts.Response) []metav1.ManagedFieldsEntry {
 	return object.ManagedFields
 }
 
-// TestParamFieldManagerInvalid shows the limits of a manager's name: 128 bytes, printable characters
+// TestParamFieldManagerInvalid covers the limits of a manager's name: 128 bytes, printable characters
 // (k8s.io/apimachinery/pkg/apis/meta/v1/validation).
 func TestParamFieldManagerInvalid(t *testing.T) {
 	t.Parallel()
@@ -87,7 +87,7 @@ func TestParamFieldManagerInvalid(t *testing.T) {
 	})
 }
 
-// TestParamFieldManagerMissing shows that only apply insists on a manager.
+// TestParamFieldManagerMissing checks that only apply insists on a manager.
 func TestParamFieldManagerMissing(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -111,7 +111,7 @@ func TestParamFieldManagerMissing(t *testing.T) {
 	})
 }
 
-// TestParamFieldManagerFromUserAgent shows the manager of a request that names none: the user agent up to the first
+// TestParamFieldManagerFromUserAgent covers the manager of a request that names none: the user agent up to the first
 // slash, without what can't be printed, at most 128 bytes in whole characters.
 func TestParamFieldManagerFromUserAgent(t *testing.T) {
 	t.Parallel()
@@ -141,7 +141,7 @@ func TestParamFieldManagerFromUserAgent(t *testing.T) {
 	}
 }
 
-// TestParamForce shows the parameter: for apply it takes conflicting fields over, for other patches it is an error,
+// TestParamForce covers the parameter: for apply it takes conflicting fields over, for other patches it is an error,
 // and other operations don't know it.
 func TestParamForce(t *testing.T) {
 	t.Parallel()
@@ -196,7 +196,7 @@ func checkForce(t *testing.T, s fixture, subresource string) {
 		t.Fatalf("got %d: %s", a.Code, a.Raw)
 	}
 	conflict := ts.StatusSummary{Code: 409, Reason: "Conflict", Message: `Apply failed with 1 conflict: conflict with "first"` + withSubresource(subresource) + `: .metadata.labels.who`}
-	// 0 and false mean no; what is no boolean means yes.
+	// Any value other than 0 and false is true.
 	for _, force := range []string{"", "force=false", "force=0"} {
 		a := apply("second", "second", force)
 		if diff := cmp.Diff(conflict, a.Status()); diff != "" {
@@ -236,7 +236,7 @@ func withSubresource(name string) string {
 	return ` with subresource "` + name + `"`
 }
 
-// TestParamOptionsErrorsTogether shows that all that is wrong with the parameters is named at once, in one order.
+// TestParamOptionsErrorsTogether checks that all that is wrong with the parameters is named at once, in one order.
 func TestParamOptionsErrorsTogether(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

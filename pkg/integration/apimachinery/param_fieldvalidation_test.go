@@ -19,11 +19,11 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// nonStrictBody is a body with unknown and duplicate fields at every level, and what a strict reader says of it, in order.
+// nonStrictBody is a body with unknown and duplicate fields at every level, and its strict decoding errors in order.
 type nonStrictBody struct {
 	contentType, body string
 	problems          []string
-	// strict is the answer that fieldValidation=Strict gets.
+	// strict is the response that fieldValidation=Strict gets.
 	strict ts.StatusSummary
 	// number is the value of the duplicate field that counts.
 	number float64
@@ -90,7 +90,7 @@ func (s fixture) strictMessage(problems string) string {
 	return s.kind + ` in version "v1" cannot be handled as a ` + s.kind + `: strict decoding error: ` + problems
 }
 
-// TestParamFieldValidation shows the three modes, and the default, for objects in JSON and YAML on every operation
+// TestParamFieldValidation covers the three modes, and the default, for objects in JSON and YAML on every operation
 // that takes one.
 func TestParamFieldValidation(t *testing.T) {
 	t.Parallel()
@@ -107,7 +107,7 @@ func TestParamFieldValidation(t *testing.T) {
 	})
 }
 
-// checkFieldValidation sends one sloppy body in every mode.
+// checkFieldValidation sends one non-strict body in every mode.
 func checkFieldValidation(t *testing.T, s fixture, o operation, c ts.Request, format string, doc nonStrictBody) {
 	t.Helper()
 	path := c.Path
@@ -140,7 +140,7 @@ func checkFieldValidation(t *testing.T, s fixture, o operation, c ts.Request, fo
 	}
 }
 
-// TestParamFieldValidationClean shows that no mode finds fault with a proper body.
+// TestParamFieldValidationClean checks that no mode finds fault with a proper body.
 func TestParamFieldValidationClean(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -156,7 +156,7 @@ func TestParamFieldValidationClean(t *testing.T) {
 	})
 }
 
-// TestParamFieldValidationInvalid shows that there are no other modes.
+// TestParamFieldValidationInvalid checks that there are no other modes.
 func TestParamFieldValidationInvalid(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -212,7 +212,7 @@ func (s fixture) nonStrictPatches(name string) map[string]nonStrictBody {
 	}
 }
 
-// TestParamFieldValidationPatch shows the modes for the four patch types, on the object and its subresources.
+// TestParamFieldValidationPatch covers the modes for the four patch types, on the object and its subresources.
 func TestParamFieldValidationPatch(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -245,7 +245,7 @@ func TestParamFieldValidationPatch(t *testing.T) {
 	})
 }
 
-// checkStrictPatch checks how a patch was refused. Apply is refused as a bad request; other patches are as an invalid
+// checkStrictPatch checks how a patch was rejected. Apply is rejected as a bad request; other patches are as an invalid
 // field "patch", whose value is the patched object in JSON, or for a strategic merge the patch as Go prints it.
 func checkStrictPatch(t *testing.T, a ts.Response, patch nonStrictBody) {
 	t.Helper()
@@ -284,8 +284,8 @@ func checkStrictPatch(t *testing.T, a ts.Response, patch nonStrictBody) {
 	}
 }
 
-// TestParamFieldValidationApplyUnknown shows that apply refuses a field that the schema does not have in every mode:
-// without a schema nobody could own it.
+// TestParamFieldValidationApplyUnknown checks that apply rejects unknown fields in every mode, because ownership needs a
+// schema.
 func TestParamFieldValidationApplyUnknown(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -314,7 +314,7 @@ func TestParamFieldValidationApplyUnknown(t *testing.T) {
 	})
 }
 
-// TestParamFieldValidationDaemonSet shows the paths of fields deep in a list, in the order of the text.
+// TestParamFieldValidationDaemonSet covers the paths of fields deep in a list, in the order of the text.
 func TestParamFieldValidationDaemonSet(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -345,7 +345,7 @@ func TestParamFieldValidationDaemonSet(t *testing.T) {
 	}
 }
 
-// TestParamFieldValidationManyWarnings shows where warnings end: the reader names 100 problems, and headers have room
+// TestParamFieldValidationManyWarnings covers where warnings end: the reader names 100 problems, and headers have room
 // for 4096 characters.
 func TestParamFieldValidationManyWarnings(t *testing.T) {
 	t.Parallel()

@@ -15,8 +15,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestParamPretty shows when JSON is indented: when the query says so, and, when it says nothing, for user agents of
-// people (k8s.io/apiserver/pkg/endpoints/handlers/negotiation, isPrettyPrint).
+// TestParamPretty checks that JSON is indented on request, and by default for interactive user agents (isPrettyPrint in
+// k8s.io/apiserver).
 func TestParamPretty(t *testing.T) {
 	t.Parallel()
 	const program = "Go-http-client/1.1"
@@ -54,7 +54,7 @@ func TestParamPretty(t *testing.T) {
 			for _, path := range []string{s.path(name), s.path(name, "status"), s.listPath(), s.path("missing"), "/apis", "/apis/apps/v1", "/version"} {
 				a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, tc.query), Accept: tc.accept,
 					Header: http.Header{"User-Agent": {tc.userAgent}}})
-				// The version is no API object and always indented.
+				// /version is not an API object and is always indented.
 				want := tc.pretty || path == "/version"
 				if got := indented(t, a); got != want {
 					t.Errorf("%s: indented = %t, want %t: %.80q", path, got, want, a.Raw)
@@ -64,7 +64,7 @@ func TestParamPretty(t *testing.T) {
 	}
 }
 
-// TestParamPrettyEverywhere shows that every operation takes the parameter.
+// TestParamPrettyEverywhere checks that every operation takes the parameter.
 func TestParamPrettyEverywhere(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -83,7 +83,7 @@ func TestParamPrettyEverywhere(t *testing.T) {
 	})
 }
 
-// TestParamPrettyOtherFormats shows that only JSON is changed.
+// TestParamPrettyOtherFormats checks that only JSON is changed.
 func TestParamPrettyOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -109,7 +109,7 @@ func dryRunOf(o operation) string {
 	return "dryRun=All"
 }
 
-// indented tells whether the body is JSON with an indentation of two spaces. A body that is neither that nor compact
+// indented reports whether the body is JSON with an indentation of two spaces. A body that is neither that nor compact
 // is an error.
 func indented(t *testing.T, a ts.Response) bool {
 	t.Helper()

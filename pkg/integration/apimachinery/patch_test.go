@@ -71,7 +71,7 @@ func invalidPatch(message string) ts.StatusSummary {
 // commonPatchErrors are what every patch meets that changes what it must not.
 func (s fixture) commonPatchErrors(name string) (undeterminable, renamed, immutable, conflict, otherNamespace ts.StatusSummary) {
 	title := s.kind + "." + s.group + ` "` + name + `"`
-	// A cluster-scoped object has no namespace, whatever is said.
+	// The namespace of a cluster-scoped object is ignored.
 	otherNamespace = patched
 	if s.namespace != "" {
 		otherNamespace = badPatch(`the namespace of the provided object does not match the namespace sent on the request`)
@@ -83,7 +83,7 @@ func (s fixture) commonPatchErrors(name string) (undeterminable, renamed, immuta
 		otherNamespace
 }
 
-// TestJSONPatch shows what JSON patches (RFC 6902) are refused for.
+// TestJSONPatch covers what JSON patches (RFC 6902) are rejected for.
 func TestJSONPatch(t *testing.T) {
 	t.Parallel()
 	const (
@@ -149,7 +149,7 @@ func TestJSONPatch(t *testing.T) {
 	})
 }
 
-// TestMergePatch shows what merge patches (RFC 7386) are refused for.
+// TestMergePatch covers what merge patches (RFC 7386) are rejected for.
 func TestMergePatch(t *testing.T) {
 	t.Parallel()
 	const cannot = `json: cannot unmarshal `
@@ -183,7 +183,7 @@ func TestMergePatch(t *testing.T) {
 	})
 }
 
-// TestStrategicMergePatch shows what strategic merge patches are refused for.
+// TestStrategicMergePatch covers what strategic merge patches are rejected for.
 func TestStrategicMergePatch(t *testing.T) {
 	t.Parallel()
 	const cannot = `json: cannot unmarshal `
@@ -228,7 +228,7 @@ func TestStrategicMergePatch(t *testing.T) {
 	})
 }
 
-// TestApplyErrors shows what an apply is refused for before any field is looked at.
+// TestApplyErrors covers errors that occur before field validation.
 func TestApplyErrors(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -302,15 +302,15 @@ func (s fixture) checkApplyOfNothing(t *testing.T) {
 		t.Errorf("a uid of nothing (-want +got):\n%s", diff)
 	}
 	delete(metadata, "uid")
-	// A version that is expected of nothing is not looked at.
+	// A version that is expected of nothing is ignored.
 	metadata["resourceVersion"] = "1"
 	ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.ApplyPatch, Body: object, Path: ts.WithQuery(s.path(name), "fieldManager=m")}, http.StatusCreated)
 	delete(metadata, "resourceVersion")
 	ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.ApplyPatch, Body: object, Path: ts.WithQuery(s.path(name), "fieldManager=m")}, http.StatusOK)
 }
 
-// TestPatchAppliesToWholeObject shows that a patch is answered as its dry run is, be it about managedFields or not. Most real ones are
-// applied to an object without them, and dry runs to one that has them.
+// TestPatchAppliesToWholeObject checks that a patch and its dry run get the same response, whether or not the patch touches
+// managedFields.
 func TestPatchAppliesToWholeObject(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -367,7 +367,7 @@ func TestPatchAppliesToWholeObject(t *testing.T) {
 	})
 }
 
-// withoutTimestamp is an answer with its warnings, but without what says when and as which version an object was written.
+// withoutTimestamp returns a response and its warnings, without timestamps and resourceVersion.
 func withoutTimestamp(a ts.Response) string {
 	moment := regexp.MustCompile(`(resourceVersion|time)(\\*":\\*)"[^"\\]*`)
 	return fmt.Sprintf("%d %q\n%s", a.Code, a.Warnings(), moment.ReplaceAll(a.Raw, []byte("$1$2")))

@@ -34,7 +34,7 @@ func withRequests(t *testing.T, s fixture, name, resource, quantity string) map[
 
 const requestsPath = "spec.template.spec.containers.0.resources.requests"
 
-// TestQuantity shows quantities in every form, and how they come back: in canonical form, with the largest
+// TestQuantity covers quantities in every form, and how they come back: in canonical form, with the largest
 // suffix of the same family that leaves no fraction, three decimals at most, no more than 2^63-1.
 func TestQuantity(t *testing.T) {
 	t.Parallel()
@@ -124,7 +124,7 @@ func TestQuantity(t *testing.T) {
 	}
 }
 
-// TestQuantityFractionOfByte shows that parts of a byte are kept, with a warning.
+// TestQuantityFractionOfByte checks that parts of a byte are kept, with a warning.
 func TestQuantityFractionOfByte(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -143,7 +143,7 @@ func TestQuantityFractionOfByte(t *testing.T) {
 	}
 }
 
-// TestQuantityErrors shows what is no quantity, in each way to write one.
+// TestQuantityErrors covers invalid quantities in each notation.
 func TestQuantityErrors(t *testing.T) {
 	t.Parallel()
 	const suffix = `unable to parse quantity's suffix`

@@ -35,14 +35,13 @@ type example struct {
 	stub map[string]any
 	// changes is merged into stub to change every top-level field that the resource has, its status included.
 	changes map[string]any
-	// written are reset fields that an endpoint writes all the same, by the endpoint: kube-apiserver resets only who
-	// owns them.
+	// written lists, by endpoint, reset fields that are still written: kube-apiserver resets only their ownership.
 	written map[string][]string
 	// key is where kube-apiserver stores the object in namespace "default" whose name it ends in.
 	key string
 	// storedAs is the version that it's stored as, "" for the served one.
 	storedAs string
-	// namespaced tells that the object names its namespace a second time, which is the default one here.
+	// namespaced means that the object names its namespace a second time, which is the default one here.
 	namespaced bool
 }
 

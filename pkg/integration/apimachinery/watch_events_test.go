@@ -23,8 +23,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestWatchEvents shows the life of an object as events on every path that watches it. Each holds the object as it
-// was answered; the last one the object as it was, with the version of the deletion.
+// TestWatchEvents follows an object's lifecycle on every watch path. Each event matches the write's response; the last has the
+// final state and the deletion's resourceVersion.
 func TestWatchEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -81,7 +81,7 @@ func TestWatchEvents(t *testing.T) {
 	})
 }
 
-// TestWatchSelection shows that an object that comes into or out of a selection is added or deleted for the watch.
+// TestWatchSelection checks that an object that comes into or out of a selection is added or deleted for the watch.
 func TestWatchSelection(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -119,7 +119,7 @@ func TestWatchSelection(t *testing.T) {
 	})
 }
 
-// TestWatchSignerName shows a watch by a field of the spec.
+// TestWatchSignerName covers a watch by a field of the spec.
 func TestWatchSignerName(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -136,7 +136,7 @@ func TestWatchSignerName(t *testing.T) {
 	}
 }
 
-// TestWatchFromEachVersion shows that a watch may begin at the version of any event and then has all later ones.
+// TestWatchFromEachVersion checks that a watch may begin at the version of any event and then has all later ones.
 func TestWatchFromEachVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -157,7 +157,7 @@ func TestWatchFromEachVersion(t *testing.T) {
 	})
 }
 
-// TestWatchSingleObjectPath shows that the path of an object is read, never watched.
+// TestWatchSingleObjectPath checks that the path of an object is read, never watched.
 func TestWatchSingleObjectPath(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -169,7 +169,7 @@ func TestWatchSingleObjectPath(t *testing.T) {
 	})
 }
 
-// TestWatchFormats shows the stream in each representation.
+// TestWatchFormats covers the stream in each representation.
 func TestWatchFormats(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -221,7 +221,7 @@ func TestWatchFormats(t *testing.T) {
 	})
 }
 
-// TestWatchNotAcceptable shows the forms that a stream does not have.
+// TestWatchNotAcceptable covers the forms that a stream does not have.
 func TestWatchNotAcceptable(t *testing.T) {
 	t.Parallel()
 	const (
@@ -325,7 +325,7 @@ func unknownOf(t *testing.T, raw []byte) runtime.Unknown {
 	return out
 }
 
-// TestWatchCompression shows which watches are compressed: those that begin with a state and end that with a
+// TestWatchCompression covers which watches are compressed: those that begin with a state and end that with a
 // bookmark, in one gzip member per flush (gate WatchListCompression).
 func TestWatchCompression(t *testing.T) {
 	t.Parallel()
@@ -343,7 +343,7 @@ func TestWatchCompression(t *testing.T) {
 			for _, accept := range []string{"gzip", "deflate, gzip", "gzip, br;q=0.1", "gzip;q=0.5", "gzip;q=0", "identity", "br", ""} {
 				response := ts.Open(t, ts.Request{Method: http.MethodGet, Path: s.listPath(query), Header: http.Header{"Accept-Encoding": {accept}}})
 				_ = response.Body.Close()
-				// A weight makes it another word, so that gzip is never sent to who does not want it.
+				// An encoding with a q-value does not match, so a client that declines gzip never gets it.
 				want := ""
 				if compressed && (accept == "gzip" || accept == "deflate, gzip" || accept == "gzip, br;q=0.1") {
 					want = "gzip"
@@ -360,7 +360,7 @@ func TestWatchCompression(t *testing.T) {
 	})
 }
 
-// checkGzipMembers reads a compressed watch member by member, each of which has to be complete before the next event.
+// checkGzipMembers reads a compressed watch member by member, each of which must be complete before the next event.
 func (s fixture) checkGzipMembers(t *testing.T, names []string) {
 	t.Helper()
 	response := ts.Open(t, ts.Request{Method: http.MethodGet, Path: s.listPath(watchList, "allowWatchBookmarks=true", "timeoutSeconds=60"), Header: http.Header{"Accept-Encoding": {"gzip"}}})
@@ -413,7 +413,7 @@ func (s fixture) checkGzipMembers(t *testing.T, names []string) {
 	}
 }
 
-// TestManyWatchers shows that all who watch the same get the same bytes, whether they share what the server has or not.
+// TestManyWatchers checks that identical watches receive the same bytes, whether or not the server shares them.
 func TestManyWatchers(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -51,8 +51,8 @@ func (l *requestLog) lists() []string {
 	return out
 }
 
-// TestWatchInformer shows that the informers of client-go, which begin with a streaming list, are in step soon and
-// never have to go back to an ordinary list.
+// TestWatchInformer checks that the informers of client-go, which begin with a streaming list, are in step soon and
+// never must go back to an ordinary list.
 func TestWatchInformer(t *testing.T) {
 	t.Parallel()
 	if !features.FeatureGates().Enabled(features.WatchListClient) {
@@ -106,7 +106,7 @@ type informerCase struct {
 	// subject makes further objects for it, if it has a kind.
 	subject fixture
 	want    []string
-	// contains tells that objects of other tests may be there, too.
+	// contains means that objects of other tests may be there, too.
 	contains bool
 }
 

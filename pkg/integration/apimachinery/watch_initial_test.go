@@ -27,8 +27,8 @@ const (
 // initialEventsEnd is the annotation of the bookmark that ends the initial events.
 const initialEventsEnd = "k8s.io/initial-events-end"
 
-// emptyBookmark is the object of a bookmark, which is an object of the kind in which only the version is set. What is
-// more than the zero value comes from kube-apiserver's conversion of its internal type to v1.
+// emptyBookmark returns a bookmark's object, which has only a resourceVersion. Other non-zero fields come from kube-apiserver's
+// conversion to v1.
 func (s fixture) emptyBookmark(version string, annotations map[string]any) map[string]any {
 	metadata := map[string]any{"resourceVersion": version}
 	object := map[string]any{"kind": s.kind, "apiVersion": s.apiVersion, "metadata": metadata}
@@ -54,8 +54,7 @@ func (s fixture) emptyBookmark(version string, annotations map[string]any) map[s
 	return object
 }
 
-// TestWatchInitialEvents shows the start of a watch: the objects that are there, then a bookmark that says so if
-// bookmarks are wanted.
+// TestWatchInitialEvents checks that a watch sends the existing objects, then a bookmark if bookmarks are allowed.
 func TestWatchInitialEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -133,7 +132,7 @@ func (s fixture) checkInitialEventsEnd(t *testing.T, watch *ts.Watcher) string {
 	return version
 }
 
-// TestWatchWithoutInitialEvents shows watches that begin with what happens next.
+// TestWatchWithoutInitialEvents covers watches that begin with what happens next.
 func TestWatchWithoutInitialEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -175,7 +174,7 @@ func TestWatchWithoutInitialEvents(t *testing.T) {
 	})
 }
 
-// TestWatchOrList shows which values of the parameter make a request a list.
+// TestWatchOrList covers which values of the parameter make a request a list.
 func TestWatchOrList(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -196,7 +195,7 @@ func TestWatchOrList(t *testing.T) {
 	}
 }
 
-// TestWatchErrors shows what can't be watched, on every path that watches.
+// TestWatchErrors covers what can't be watched, on every path that watches.
 func TestWatchErrors(t *testing.T) {
 	t.Parallel()
 	invalid := func(message string) ts.StatusSummary {
@@ -246,8 +245,7 @@ func TestWatchErrors(t *testing.T) {
 	})
 }
 
-// TestWatchLegacyPathErrors shows that the old paths read their parameters as those of a list unless the query says that
-// it is a watch too.
+// TestWatchLegacyPathErrors checks that the legacy paths validate their parameters as a list unless the query sets watch.
 func TestWatchLegacyPathErrors(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -268,8 +266,8 @@ func TestWatchLegacyPathErrors(t *testing.T) {
 	})
 }
 
-// TestWatchLegacyPathInitialEvents shows that the old paths begin with the objects that are there, from any version, and
-// never say that these are all, if the query does not say that it is a watch.
+// TestWatchLegacyPathInitialEvents checks that without the watch parameter, the legacy paths send initial events from any
+// version and no closing bookmark.
 func TestWatchLegacyPathInitialEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -306,7 +304,7 @@ func watchPath(s fixture) string {
 	return "/apis/" + s.apiVersion + "/watch/namespaces/" + s.namespace + "/" + s.resource
 }
 
-// TestWatchFutureResourceVersion shows that a watch waits for a version that has not come, unless it has to begin with a
+// TestWatchFutureResourceVersion checks that a watch waits for a version that has not come, unless it must begin with a
 // state that new.
 func TestWatchFutureResourceVersion(t *testing.T) {
 	t.Parallel()
@@ -332,7 +330,7 @@ func TestWatchFutureResourceVersion(t *testing.T) {
 	})
 }
 
-// TestWatchTimeout shows timeoutSeconds: when the server ends a watch.
+// TestWatchTimeout covers timeoutSeconds: when the server ends a watch.
 func TestWatchTimeout(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -369,7 +367,7 @@ func TestWatchTimeout(t *testing.T) {
 	})
 }
 
-// TestWatchBookmarks shows the bookmark that a watch gets shortly before it ends, so that the next can go on from there.
+// TestWatchBookmarks covers the bookmark that a watch gets shortly before it ends, so that the next can go on from there.
 func TestWatchBookmarks(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

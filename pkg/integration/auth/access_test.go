@@ -29,9 +29,9 @@ import (
 type access struct {
 	method, path string
 	public       bool
-	// named tells that everyone with a name may.
+	// named means that everyone with a name may.
 	named bool
-	// forbidden is the message for someone called %s who may not.
+	// forbidden is the error message, with %s for the user name.
 	forbidden string
 }
 
@@ -72,7 +72,7 @@ func accesses() map[string]access {
 	}
 }
 
-// check makes the request as user, who is no administrator.
+// check sends the request as user, who is not an administrator.
 func (a access) check(t *testing.T, config *rest.Config, user string) {
 	t.Helper()
 	got := ts.Send(t, ts.Request{Config: config, Method: ts.OrDefault(a.method, http.MethodGet), Path: a.path, Accept: "*/*"})
@@ -107,7 +107,7 @@ type signer struct {
 	key         crypto.PrivateKey
 }
 
-// client is what config describes, with a certificate for subject that s has signed.
+// client returns a copy of config with a client certificate for subject, signed by s.
 func (s signer) client(t *testing.T, config *rest.Config, subject pkix.Name) *rest.Config {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -133,7 +133,7 @@ func (s signer) client(t *testing.T, config *rest.Config, subject pkix.Name) *re
 	return out
 }
 
-// foreignSigner is an authority that no server knows, with the name of ours.
+// foreignSigner returns an untrusted CA with the same name as the server's.
 func foreignSigner(t *testing.T, name pkix.Name) signer {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

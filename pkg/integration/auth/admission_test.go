@@ -17,7 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// immortal are the namespaces that nobody deletes.
+// immortal lists the namespaces that cannot be deleted.
 func immortal() []string { return []string{"default", "kube-system", "kube-public"} }
 
 // noDeletion is the failure of a deletion of one of them.
@@ -28,7 +28,7 @@ func noDeletion(name string) ts.Failure {
 	}
 }
 
-// noContent is the failure of a creation in a namespace that is going away.
+// noContent returns the error for a create in a terminating namespace.
 func noContent(resource, name, namespace string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusForbidden, Reason: "Forbidden",
@@ -69,7 +69,7 @@ func TestImmortalNamespaces(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: ts.NamespacePath(missing)}), ts.NamespaceNotFound(missing))
 }
 
-// TestMissingNamespace: what creates is refused, what looks finds nothing.
+// TestMissingNamespace: what creates is rejected, what looks finds nothing.
 func TestMissingNamespace(t *testing.T) {
 	t.Parallel()
 	namespace := ts.UniqueName("missing")
@@ -109,7 +109,7 @@ func TestMissingNamespace(t *testing.T) {
 	})
 }
 
-// TestNewlyCreatedNamespace: the plugin's cache lags behind, and nobody sees it.
+// TestNewlyCreatedNamespace checks that clients do not notice lag in the admission plugin's cache.
 func TestNewlyCreatedNamespace(t *testing.T) {
 	t.Parallel()
 	for range 20 {
@@ -117,7 +117,7 @@ func TestNewlyCreatedNamespace(t *testing.T) {
 	}
 }
 
-// TestTerminatingNamespace: nothing new comes in, what is there can be changed and go.
+// TestTerminatingNamespace checks that creates are rejected, while updates and deletes succeed.
 func TestTerminatingNamespace(t *testing.T) {
 	t.Parallel()
 	namespace := ts.NewNamespace(t)
@@ -171,7 +171,7 @@ func requestOf(t *testing.T, groups ...string) []byte {
 
 const clientSigner = "kubernetes.io/kube-apiserver-client"
 
-// noMasters is the refusal of a request for a client certificate of system:masters.
+// noMasters is the error of a request for a client certificate of system:masters.
 var noMasters = ts.StatusSummary{
 	Code: http.StatusForbidden, Reason: "Forbidden",
 	Message: `certificatesigningrequests.certificates.k8s.io "$NAME" is forbidden: use of ` + clientSigner + " signer with system:masters group is not allowed",
@@ -234,7 +234,7 @@ func TestAdministratorApprovesAndSigns(t *testing.T) {
 	}
 }
 
-// TestAdmissionPluginsDisabled: each refusal is one plugin's.
+// TestAdmissionPluginsDisabled: each error is one plugin's.
 func TestAdmissionPluginsDisabled(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts servers with flags of their own")
@@ -266,7 +266,7 @@ func TestAdmissionPluginsDisabled(t *testing.T) {
 	}
 }
 
-// TestUnauthorizedUserCannotApprove: who has no permission at all is stopped before the plugins.
+// TestUnauthorizedUserCannotApprove checks that authorization rejects the request before admission.
 func TestUnauthorizedUserCannotApprove(t *testing.T) {
 	t.Parallel()
 	name, before := ts.CreateCSR(t)

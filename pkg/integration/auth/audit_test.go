@@ -32,7 +32,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// eventsOf are the events in an audit log about a request, which were written before it was answered.
+// eventsOf returns a request's audit events that were written before its response.
 func eventsOf(t *testing.T, log string, a ts.Response) []auditv1.Event {
 	t.Helper()
 	content, err := os.ReadFile(log)
@@ -90,7 +90,7 @@ func webhook(t *testing.T) (*recorder, string) {
 	return r, path
 }
 
-// bodies tells which bodies an event has.
+// bodies reports which bodies an event has.
 func bodies(event auditv1.Event) string {
 	out := string(event.Level)
 	if event.RequestObject != nil {
@@ -174,7 +174,7 @@ rules:
 	}
 }
 
-// What is recorded when nobody says what: who approved and signed, other writes, what was refused, and never a secret.
+// The default policy records approvals, signing, other writes and rejected requests, but never secrets.
 func TestDefaultAuditPolicy(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the policy is ours")
@@ -187,7 +187,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// Somebody has put the key behind the request, and the signer behind the certificate.
+	// A private key is appended to both the request and the certificate.
 	key, err := x509.MarshalPKCS8PrivateKey(ts.ECDSAKey(t, elliptic.P256()))
 	if err != nil {
 		t.Fatal(err)

@@ -29,7 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// newCA makes an authority with a serving and a client certificate.
+// newCA makes a CA with a serving and a client certificate.
 func newCA(t *testing.T) *pki.Bundle {
 	t.Helper()
 	bundle, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
@@ -73,7 +73,7 @@ anonymous:
 `, i.URL, strings.ReplaceAll(strings.TrimSpace(i.CA), "\n", "\n      "))
 }
 
-// Every way to say who one is, at one server. Who it takes a request for is in its audit log.
+// One server enables every authentication method. Its audit log shows the authenticated user.
 func TestAuthentication(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
@@ -191,7 +191,7 @@ func shown(ctx context.Context, client *http.Client, url, token string) (*x509.C
 	return response.TLS.PeerCertificates[0], nil
 }
 
-// Certificates, authorities and tokens are replaced in a running server, and no request of somebody who is known before and after fails.
+// Certificates, CAs and tokens are reloaded without failing a request whose credentials stay valid.
 func TestFilesAreReloaded(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
@@ -229,7 +229,7 @@ func TestFilesAreReloaded(t *testing.T) {
 		})
 	}
 
-	// Another certificate of the same authority.
+	// Another certificate of the same CA.
 	if err := os.Remove(serving.ServingCertFile); err != nil {
 		t.Fatal(err)
 	}

@@ -36,7 +36,7 @@ authorizers:
 - {type: RBAC, name: rbac}
 `
 
-// A webhook can let somebody see the requests of one signer alone, since it's told what is selected.
+// The webhook receives the selectors, so it can limit a user to one signer's CSRs.
 func TestSelectorsReachTheAuthorizer(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with a configuration of its own")

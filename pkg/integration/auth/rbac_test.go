@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// A start mends the server's own roles, keeps what was added to them, and leaves alone those that are marked so.
+// Startup reconciles the bootstrap roles, keeps added rules, and skips roles that opt out.
 func TestBootstrapRolesReconciledAtStartup(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

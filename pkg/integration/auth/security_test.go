@@ -24,8 +24,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// defaults are what docs/reference/security.md promises of a server that was started without flags, by the words of its table. Each returns
-// what is wrong, "" for nothing.
+// defaults maps each row of the defaults table in docs/reference/security.md to a check that returns a problem, or "".
 func defaults() map[string]func(*testing.T, *ts.Process) string {
 	return map[string]func(*testing.T, *ts.Process) string{
 		"Listens on the loopback interface only": listensOnLoopback,
@@ -88,7 +87,7 @@ func TestSecureByDefault(t *testing.T) {
 	}
 }
 
-// The page promises what is tested, and nothing else.
+// The page lists exactly the defaults that are tested.
 func TestSecurityPage(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../../docs/reference/security.md")

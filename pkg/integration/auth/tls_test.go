@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// Which protocol a client and a server agree on, and which clients are refused.
+// Which protocol a client and a server agree on, and which clients are rejected.
 func TestTLS(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts servers with flags")
@@ -24,7 +24,7 @@ func TestTLS(t *testing.T) {
 	for name, test := range map[string]struct {
 		config *rest.Config
 		client *tls.Config
-		// want is the version, curve and cipher suite (of TLS 1.2) that are agreed on, or how a refusal begins.
+		// want is the version, curve and cipher suite (of TLS 1.2) that are agreed on, or how an error begins.
 		want string
 	}{
 		"the newest version that both know":           {config: ts.Config(), want: "TLS 1.3 X25519MLKEM768"},

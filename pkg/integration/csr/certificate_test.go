@@ -129,7 +129,7 @@ func TestCSRCertificateIsImmutable(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(nil)}, http.StatusOK)
-		// Storage tells an empty certificate from none, so that this is a write, though one that nobody can see.
+		// Storage distinguishes an empty certificate from a missing one, so this is a write with no visible change.
 		if a.Text("metadata.resourceVersion") == before.Text("metadata.resourceVersion") {
 			t.Error("the resource version is the old one")
 		}

@@ -16,7 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// concurrently sends all calls at the same time and returns the answers in their order.
+// concurrently sends all calls concurrently and returns the responses in their order.
 func concurrently(t *testing.T, calls ...ts.Request) []ts.Response {
 	t.Helper()
 	answers := make([]ts.Response, len(calls))
@@ -33,7 +33,7 @@ func concurrently(t *testing.T, calls ...ts.Request) []ts.Response {
 	return answers
 }
 
-// codes are the status codes of answers, sorted.
+// codes returns the sorted status codes.
 func codes(answers []ts.Response) []int {
 	out := []int{}
 	for _, a := range answers {

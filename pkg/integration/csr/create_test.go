@@ -145,12 +145,12 @@ func hubPackage() string {
 	return "v1"
 }
 
-// badRequest is a refusal with 400.
+// badRequest is an error with 400.
 func badRequest(message string) ts.StatusSummary {
 	return ts.StatusSummary{Code: http.StatusBadRequest, Reason: "BadRequest", Message: message}
 }
 
-// undecodable is the refusal of a body that the decoder gave up on because of problem.
+// undecodable is the error of a body that the decoder gave up on because of problem.
 func undecodable(problem string) ts.StatusSummary {
 	return badRequest(`CertificateSigningRequest in version "v1" cannot be handled as a CertificateSigningRequest: ` + problem)
 }
@@ -169,7 +169,7 @@ func TestCSRCreateBody(t *testing.T) {
 		change             func(body map[string]any)
 		raw                string
 		query, contentType string
-		// want is the refusal; the zero value means that the object is created.
+		// want is the error; the zero value means that the object is created.
 		want     ts.StatusSummary
 		warnings []string
 	}{

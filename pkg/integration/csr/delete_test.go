@@ -58,7 +58,7 @@ func TestCSRDelete(t *testing.T) {
 	}
 	tests := map[string]struct {
 		query, body, contentType string
-		// want is the refusal; the zero value means that the object is deleted. $UID and $VERSION are its own.
+		// want is the error; the zero value means that the object is deleted. $UID and $VERSION are its own.
 		want ts.StatusSummary
 	}{
 		"no options":                    {},
@@ -146,7 +146,7 @@ func TestCSRFinalizers(t *testing.T) {
 		checkField(t, again, "metadata.deletionTimestamp", a.Text("metadata.deletionTimestamp"))
 		ts.WantCSRUnchanged(t, name, again)
 
-		// What is being deleted can still be decided, but not kept by a new finalizer.
+		// A terminating CSR can be approved or denied, but cannot get a new finalizer.
 		if diff := cmp.Diff([]string{"Approved=True"}, ts.Conditions(ts.Approve(t, name))); diff != "" {
 			t.Errorf("conditions (-want +got):\n%s", diff)
 		}

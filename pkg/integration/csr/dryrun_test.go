@@ -15,7 +15,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// A dry run answers as the write would, and writes nothing.
+// A dry run returns the usual response and stores nothing.
 func TestCSRDryRun(t *testing.T) {
 	t.Parallel()
 	t.Run("create", func(t *testing.T) {

@@ -49,7 +49,7 @@ func merged(object map[string]any, others ...map[string]any) map[string]any {
 	return out
 }
 
-// checkField fails the test unless the value at path is want; nil means that nothing is there.
+// checkField checks the value at path. nil matches a missing field.
 func checkField(t *testing.T, a ts.Response, path string, want any) {
 	t.Helper()
 	if diff := cmp.Diff(want, a.Field(path)); diff != "" {
@@ -67,7 +67,7 @@ func checkRecent(t *testing.T, a ts.Response, path string, since time.Time) {
 	}
 }
 
-// csrModified is the refusal of a write that carries an old resource version.
+// csrModified is the error of a write that carries an old resource version.
 var csrModified = ts.StatusSummary{
 	Code: http.StatusConflict, Reason: "Conflict",
 	Message: `Operation cannot be fulfilled on certificatesigningrequests.certificates.k8s.io "$NAME": the object has been modified; ` +

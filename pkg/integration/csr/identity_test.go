@@ -12,7 +12,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// forgedIdentity is a spec that claims to come from somebody else.
+// forgedIdentity is a spec that claims another user's identity.
 func forgedIdentity() map[string]any {
 	return map[string]any{"spec": map[string]any{
 		"username": "mallory", "uid": "666", "groups": []any{"system:masters", "system:nodes"},
@@ -20,7 +20,7 @@ func forgedIdentity() map[string]any {
 	}}
 }
 
-// identityOf is what spec says of the user who asked.
+// identityOf returns the requester fields of the spec.
 func identityOf(a ts.Response) map[string]any {
 	out := map[string]any{}
 	for _, key := range []string{"username", "uid", "groups", "extra"} {

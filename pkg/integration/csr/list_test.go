@@ -17,7 +17,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// csrSet is a set of CertificateSigningRequests of one test: those of two signers nobody else uses, all with one label.
+// csrSet is one test's CSRs, which share a label and use two unique signers.
 type csrSet struct {
 	// one and other are the signers, label the value of the label family.
 	one, other, label string
@@ -105,7 +105,7 @@ func selectors() map[string]struct {
 	}
 }
 
-// unselectable are field selectors that are refused, and what the message says of them.
+// unselectable lists unsupported field selectors and their error messages.
 var unselectable = map[string]string{
 	"spec.username=alice":       "field label not supported: spec.username",
 	"spec.uid=1":                "field label not supported: spec.uid",
@@ -164,7 +164,7 @@ func TestCSRList(t *testing.T) {
 		if diff := cmp.Diff([]string{f.a}, first.Names()); diff != "" {
 			t.Errorf("first page (-want +got):\n%s", diff)
 		}
-		// What is left isn't counted when there is a selector.
+		// remainingItemCount is unset when there is a selector.
 		checkField(t, first, "metadata.remainingItemCount", nil)
 		second := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path + "&continue=" + url.QueryEscape(first.Text("metadata.continue"))}, http.StatusOK)
 		if diff := cmp.Diff([]string{f.b}, second.Names()); diff != "" {
@@ -225,7 +225,7 @@ func TestCSRDeleteCollection(t *testing.T) {
 				left = slices.DeleteFunc(left, func(other string) bool { return other == name })
 			}
 			a := ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRsPath + f.query(test.labels, test.fields)}, http.StatusOK)
-			// The answer lists what was deleted, as it was before.
+			// The response lists what was deleted, as it was before.
 			checkField(t, a, "kind", "CertificateSigningRequestList")
 			checkField(t, a, "apiVersion", "certificates.k8s.io/v1")
 			checkField(t, a, "items", want)

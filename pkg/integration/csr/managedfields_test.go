@@ -150,7 +150,7 @@ func TestCSROwnershipByEndpoint(t *testing.T) {
 				c := w.call(t, name, ts.CSRPath(name, test.subresource...), test.change)
 				a := ts.MustSend(t, c, http.StatusOK)
 				if c.ContentType != ts.ApplyPatch {
-					// Who updates what nobody owns is not tracked before somebody applies.
+					// Updates of an object without managers are not tracked until the first apply.
 					checkField(t, a, "metadata.managedFields", nil)
 					return
 				}
@@ -169,7 +169,7 @@ func newTrackedCSR(t *testing.T) string {
 	return name
 }
 
-// Two who apply conditions, one through /approval and one through /status, and the approver who withdraws.
+// Two managers apply conditions, through /approval and /status. Then the approver withdraws its condition.
 func TestCSRApplyConditions(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("csr")
@@ -196,7 +196,7 @@ func TestCSRApplyConditions(t *testing.T) {
 	}
 	ts.WantOwnership(t, a, approver)
 
-	// Nobody owns Failed, so that what is left when the approval goes is nothing at all.
+	// Failed has no manager, so removing the approval leaves no conditions.
 	a = apply("?fieldManager=appr", map[string]any{}, "approval")
 	ts.WantCSRInvalid(t, a, name,
 		`status.conditions: Forbidden: updates may not remove a condition of type "Approved"`,
@@ -217,10 +217,10 @@ func TestCSRApplyConflicts(t *testing.T) {
 	}
 	tests := map[string]struct {
 		subresource []string
-		// first and second are what two managers apply; want is the refusal of the second.
+		// first and second are what two managers apply; want is the error of the second.
 		first, second map[string]any
 		want          ts.StatusSummary
-		// forced is checked on the answer when the second uses force.
+		// forced is checked on the response when the second uses force.
 		forced func(t *testing.T, name string, a ts.Response)
 	}{
 		"a label of the object": {

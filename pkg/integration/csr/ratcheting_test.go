@@ -80,7 +80,7 @@ func TestCSRRatcheting(t *testing.T) {
 		stored gen.CSROption
 		// label are the errors of an update that changes a label, through any endpoint; none when the fault is tolerated.
 		label []string
-		// change is a merge patch of /approval or /status that touches the faulty part, and refused are its errors.
+		// change is a merge patch of /approval or /status that touches the faulty part, and rejected are its errors.
 		endpoint string
 		change   map[string]any
 		refused  []string

@@ -345,8 +345,7 @@ func TestCSRExpirationSeconds(t *testing.T) {
 	}
 }
 
-// The errors of a request with many of them come in a fixed order, each with its reason. That the name holds a slash is
-// only said when nothing else is wrong.
+// Multiple errors have a fixed order. A slash in the name is reported only if there is no other error.
 func TestCSRManyErrors(t *testing.T) {
 	t.Parallel()
 	const qualified = "name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character " +

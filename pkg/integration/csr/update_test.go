@@ -197,7 +197,7 @@ func TestCSRReplacePreconditions(t *testing.T) {
 	const otherUID = "11111111-1111-1111-1111-111111111111"
 	tests := map[string]struct {
 		change func(object map[string]any)
-		// want is the refusal; the zero value means that the object is replaced. $UID is its uid.
+		// want is the error; the zero value means that the object is replaced. $UID is its uid.
 		want ts.StatusSummary
 	}{
 		"the resource version that is stored": {change: func(map[string]any) {}},
@@ -314,7 +314,7 @@ func TestCSRPatchBodies(t *testing.T) {
 	otherUID := invalid(`CertificateSigningRequest.certificates.k8s.io "$NAME" is invalid: metadata.uid: Invalid value: "1": field is immutable`)
 	tests := map[string]struct {
 		contentType, body string
-		// want is the refusal; the zero value means that the patch is taken. None of these changes anything.
+		// want is the error; the zero value means that the patch is taken. None of these changes anything.
 		want ts.StatusSummary
 	}{
 		"JSON patch: a test that holds":       {ts.JSONPatch, `[{"op":"test","path":"/spec/signerName","value":"example.com/robot"}]`, ts.StatusSummary{}},

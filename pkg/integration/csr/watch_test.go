@@ -16,7 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// The life of an object, seen through every URL of a watch.
+// Every watch URL reports the object's whole lifecycle.
 func TestCSRWatch(t *testing.T) {
 	t.Parallel()
 	tests := map[string]string{

@@ -56,7 +56,7 @@ func TestCSRLifecycle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// To ask again with the same name is to wait for the same answer.
+	// To ask again with the same name is to wait for the same response.
 	if again, sameUID, err := csr.RequestCertificate(client, request, name, signer, &hour, usages, key); err != nil || again != name || sameUID != uid {
 		t.Fatalf("asked again: %s %s, %v; want %s %s", again, sameUID, err, name, uid)
 	}
@@ -100,7 +100,7 @@ func TestCSRLifecycle(t *testing.T) {
 	}
 }
 
-// sign answers a PKCS#10 request with a certificate of a CA that is made for it.
+// sign issues a certificate for a PKCS#10 request from a temporary CA.
 func sign(t *testing.T, request []byte) []byte {
 	t.Helper()
 	block, _ := pem.Decode(request)
@@ -119,7 +119,7 @@ func sign(t *testing.T, request []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
-// Who waits for a certificate is told of a denial and of a failure.
+// A client that waits for a certificate gets an error on denial and on failure.
 func TestCSRWaitForDenial(t *testing.T) {
 	t.Parallel()
 	for kind, want := range map[string]string{

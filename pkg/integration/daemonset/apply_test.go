@@ -89,7 +89,7 @@ func TestDaemonSetManagedFieldsOnCreate(t *testing.T) {
 		return ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns) + query, Body: ts.DaemonSet(t, name, changes...), Header: header})
 	}
 	ts.WantManagedFields(t, post("a", "?fieldManager=me", nil, ts.Merge("status: {numberReady: 3}")), http.StatusCreated, ts.ManagedFieldsEntry(t, "me", "Update", "", createdFields))
-	// Without a name the client's program is the manager.
+	// The manager name defaults to the user agent.
 	ts.WantManagedFields(t, post("b", "", http.Header{"User-Agent": {"robot/1.0 (x)"}}), http.StatusCreated, ts.ManagedFieldsEntry(t, "robot", "Update", "", createdFields))
 	ts.WantManagedFields(t, post("c", "?fieldManager=me", nil, container("env: [{name: FOO, value: a}, {name: FOO, value: b}]"),
 		container("ports: [{containerPort: 93, hostPort: 9376}, {containerPort: 93, hostPort: 7693}]")), http.StatusCreated,
@@ -122,7 +122,7 @@ func TestDaemonSetApplyConflicts(t *testing.T) {
 	ts.WantManagedFields(t, forced, http.StatusOK, ts.ManagedFieldsEntry(t, "m2", "Apply", "", "{f:spec: {f:minReadySeconds: {}}}"),
 		ts.ManagedFieldsEntry(t, "p", "Update", "", createdFields))
 
-	// No operation is told of one that applied. The same value is no conflict.
+	// The message omits the operation for an applier. Equal values do not conflict.
 	ts.WantFailure(t, ts.Send(t, ts.Apply(path, "m3", fmt.Sprintf(ready, 6))), ts.ApplyConflict(
 		`Apply failed with 1 conflict: conflict with "m2": .spec.minReadySeconds`, `.spec.minReadySeconds: conflict with "m2"`))
 	shared := ts.MustSend(t, ts.Apply(path, "m3", fmt.Sprintf(ready, 5)), http.StatusOK)
@@ -167,7 +167,7 @@ func TestDaemonSetApplyStatusConflicts(t *testing.T) {
 	ts.WantManagedFields(t, forced, http.StatusOK, main, labels, ts.ManagedFieldsEntry(t, "c", "Apply", "status", "{f:status: {f:numberReady: {}}}"))
 	wantDaemonSet(t, forced, http.StatusOK, ns, ts.Metadata("labels: {l: '1'}"), ts.Merge("status: {numberReady: 5}"))
 
-	// What only one manager applied goes when that one no longer does.
+	// A field is removed when its only manager stops applying it.
 	without := ts.Send(t, ts.Apply(path+"/status", "c", "{apiVersion: apps/v1, kind: DaemonSet}"))
 	ts.WantManagedFields(t, without, http.StatusOK, main, labels)
 	wantDaemonSet(t, without, http.StatusOK, ns, ts.Metadata("labels: {l: '1'}"))
@@ -183,7 +183,7 @@ func TestDaemonSetApplyStatusConflicts(t *testing.T) {
 		`.status.conditions[type="X"].status: conflict with "c" with subresource "status"`))
 }
 
-// TestDaemonSetApplyRemoves: what a manager applied before and does not apply again goes, unless somebody else owns it.
+// TestDaemonSetApplyRemoves checks that a field omitted from a later apply is removed, unless another manager owns it.
 func TestDaemonSetApplyRemoves(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -196,7 +196,7 @@ func TestDaemonSetApplyRemoves(t *testing.T) {
 		ts.Metadata("{generation: 2, annotations: {deprecated.daemonset.template.generation: '2'}}"))
 }
 
-// TestDaemonSetApplyKeyedLists is about lists that are maps, with keys twice in them.
+// TestDaemonSetApplyKeyedLists covers lists that are maps, with keys twice in them.
 func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -235,7 +235,7 @@ func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	})
 }
 
-// TestDaemonSetApplyToManyLabels is about an object that has half as many fields again once its managers are told.
+// TestDaemonSetApplyToManyLabels covers an object whose field count grows by half once managedFields are added.
 func TestDaemonSetApplyToManyLabels(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -251,7 +251,7 @@ func TestDaemonSetApplyToManyLabels(t *testing.T) {
 	}
 }
 
-// TestDaemonSetApplyRejected is about what no apply may hold.
+// TestDaemonSetApplyRejected covers what no apply may hold.
 func TestDaemonSetApplyRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -296,7 +296,7 @@ func TestDaemonSetApplyRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetApplyLenient is about what an apply may hold although it means nothing.
+// TestDaemonSetApplyLenient covers what an apply may hold although it means nothing.
 func TestDaemonSetApplyLenient(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -85,7 +85,7 @@ func TestDaemonSetListPagination(t *testing.T) {
 		t.Errorf("the first page differs (-want +got):\n%s", diff)
 	}
 	ts.WantField(t, one, "metadata.remainingItemCount", "3")
-	// What is made in between is on no page: all pages are of one version.
+	// Objects created between pages do not appear: all pages come from one snapshot.
 	ts.CreateDaemonSet(t, ns, "bb")
 	two := ts.MustSend(t, ts.Get(path+"&continue="+one.Text("metadata.continue")))
 	if diff := cmp.Diff([]string{"c", "d"}, ts.ItemNames(two)); diff != "" {
@@ -156,7 +156,7 @@ func TestDaemonSetDeleteCollectionWithBody(t *testing.T) {
 		generation: 2, deletionTimestamp: TIME, deletionGracePeriodSeconds: 0}`))
 }
 
-// TestDaemonSetWatch goes through every form of a watch's address.
+// TestDaemonSetWatch covers every watch URL.
 func TestDaemonSetWatch(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -252,7 +252,7 @@ func TestDaemonSetWatchFromNow(t *testing.T) {
 	}
 }
 
-// TestDaemonSetWatchBookmarks is about the event that ends the initial ones. Its object shows traces of upstream's
+// TestDaemonSetWatchBookmarks covers the event that ends the initial ones. Its object shows traces of upstream's
 // internal type: the annotation of the template generation and the empty parts of spec and status.
 func TestDaemonSetWatchBookmarks(t *testing.T) {
 	t.Parallel()
@@ -270,7 +270,7 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 `)
 	queries := map[string]struct {
 		query string
-		// bookmark tells whether the initial events end with one.
+		// bookmark reports whether the initial events end with one.
 		bookmark bool
 	}{
 		"initial events, no version":      {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true", true},

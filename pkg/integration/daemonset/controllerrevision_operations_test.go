@@ -25,7 +25,7 @@ func createRevision(t *testing.T, namespace, name string, changes ...ts.Mutation
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.RevisionsPath(namespace), Body: controllerRevision(t, name, changes...)}, http.StatusCreated)
 }
 
-// wantRevision compares the whole object of an answer with that of createRevision, named r, with changes made to it.
+// wantRevision compares the whole object of a response with that of createRevision, named r, with changes made to it.
 func wantRevision(t *testing.T, a ts.Response, code int, namespace string, changes ...ts.Mutation) {
 	t.Helper()
 	ts.WantCode(t, a, code)

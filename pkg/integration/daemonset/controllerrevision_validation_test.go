@@ -10,7 +10,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestControllerRevisionCreateRejected checks every cause of a refusal, in order.
+// TestControllerRevisionCreateRejected checks every cause of an error, in order.
 func TestControllerRevisionCreateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -66,7 +66,7 @@ func TestControllerRevisionCreateUndecodable(t *testing.T) {
 	}
 }
 
-// TestControllerRevisionCreateAccepted: what data holds is nobody's business.
+// TestControllerRevisionCreateAccepted checks that the content of data is not validated.
 func TestControllerRevisionCreateAccepted(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -149,8 +149,8 @@ func TestControllerRevisionUpdateRejected(t *testing.T) {
 	})
 }
 
-// TestControllerRevisionDataIsBytes: data are compared as bytes, and a patch writes them without blanks. So upstream
-// lets nobody patch what was created with blanks in it.
+// TestControllerRevisionDataIsBytes checks that data is compared bytewise. A patch removes whitespace, so, as upstream, data
+// created with whitespace cannot be patched.
 func TestControllerRevisionDataIsBytes(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -104,7 +104,7 @@ func TestDaemonSetDefaults(t *testing.T) {
 			ns := ts.NewNamespace(t)
 			created := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), Body: ts.DaemonSet(t, "d", test.sent...)})
 			wantDaemonSet(t, created, http.StatusCreated, ns, test.want...)
-			// What is read, through storage, is the same; and sending it back changes nothing.
+			// The stored object is the same, and writing it back is a no-op.
 			read := ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d")))
 			ts.WantUnchanged(t, created, read)
 			ts.WantUnchanged(t, read, ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: ts.DaemonSetPath(ns, "d"), Body: read.Object}))

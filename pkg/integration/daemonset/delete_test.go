@@ -19,8 +19,7 @@ func deleting(finalizers string) ts.Mutation {
 	return ts.Metadata("{generation: 2, deletionTimestamp: TIME, deletionGracePeriodSeconds: 0, finalizers: " + finalizers + "}")
 }
 
-// TestDaemonSetDelete: whoever deletes is answered with a Status when the object is gone, and with the object when it
-// waits for its finalizers.
+// TestDaemonSetDelete checks that a delete returns a Status, or the object if it has finalizers.
 func TestDaemonSetDelete(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -28,9 +27,9 @@ func TestDaemonSetDelete(t *testing.T) {
 		query       string
 		contentType string
 		body        any
-		// left are the finalizers of the object that the answer holds; empty means that the object is gone.
+		// left are the finalizers of the object that the response holds; empty means that the object is gone.
 		left string
-		// dry tells that nothing is to have happened.
+		// dry means that nothing is to have happened.
 		dry bool
 	}{
 		"no options":                            {},
@@ -166,7 +165,7 @@ func TestDaemonSetDeletePreconditions(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "d"))), ts.DaemonSetNotFound("d"))
 }
 
-// TestDaemonSetBeingDeleted is about an object that waits for a finalizer.
+// TestDaemonSetBeingDeleted covers an object that waits for a finalizer.
 func TestDaemonSetBeingDeleted(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -191,7 +190,7 @@ func TestDaemonSetBeingDeleted(t *testing.T) {
 	} {
 		ts.WantFailure(t, ts.Send(t, ts.Patch(ts.MergePatch, path, `{"metadata":{"finalizers":`+finalizers+`}}`)), forbidden(found))
 	}
-	// Several new ones are told in any order.
+	// New finalizers are reported in any order.
 	several := ts.Send(t, ts.Patch(ts.MergePatch, path, `{"metadata":{"finalizers":["foregroundDeletion","example.com/new"]}}`))
 	if found := `"example.com/new", "foregroundDeletion"`; strings.Contains(several.Message(), found) {
 		ts.WantFailure(t, several, forbidden(found))
@@ -212,7 +211,7 @@ func TestDaemonSetBeingDeleted(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Get(path)), ts.DaemonSetNotFound("d"))
 }
 
-// TestDaemonSetFinalizedThroughStatus: metadata may be changed there, and with the last finalizer the object goes.
+// TestDaemonSetFinalizedThroughStatus checks that removing the last finalizer through /status deletes the object.
 func TestDaemonSetFinalizedThroughStatus(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -34,8 +34,8 @@ func TestDaemonSetTemplateGenerationOnCreate(t *testing.T) {
 	}
 }
 
-// TestDaemonSetGenerations goes through changes of one object: any change of the spec raises the generation, one of the
-// template raises the template generation too, and nobody else touches either.
+// TestDaemonSetGenerations checks that only spec changes increment the generation, and only template changes the template
+// generation.
 func TestDaemonSetGenerations(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -44,7 +44,7 @@ func TestDaemonSetGenerations(t *testing.T) {
 	steps := []struct {
 		what, contentType, subresource, patch string
 		generation, templateGeneration        string
-		// same tells that the step writes nothing.
+		// same means that the step writes nothing.
 		same bool
 	}{
 		{"all annotations removed", ts.MergePatch, "", `{"metadata":{"annotations":null}}`, "1", "9", true},
@@ -87,7 +87,7 @@ func TestDaemonSetGenerations(t *testing.T) {
 	}
 }
 
-// TestDaemonSetGenerationsOnUpdate: a body without the annotation and without defaults is no change.
+// TestDaemonSetGenerationsOnUpdate checks that an update without the annotation and defaults is a no-op.
 func TestDaemonSetGenerationsOnUpdate(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -68,7 +68,7 @@ func wantPatchRejected(t *testing.T, a ts.Response, value any, cause string) {
 	ts.WantFailure(t, a, ts.Failure{Code: http.StatusUnprocessableEntity, Reason: "Invalid", Message: message, Details: string(details)})
 }
 
-// wantWarnings compares the warnings of an answer.
+// wantWarnings compares the warnings of a response.
 func wantWarnings(t *testing.T, a ts.Response, want ...string) {
 	t.Helper()
 	if diff := cmp.Diff(want, a.Warnings()); diff != "" {

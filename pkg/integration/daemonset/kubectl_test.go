@@ -67,7 +67,7 @@ func TestKubectlApplyPortTwice(t *testing.T) {
 	}
 }
 
-// TestKubectlApplyPortNames: names have to be unique, whatever the key is.
+// TestKubectlApplyPortNames: names must be unique, whatever the key is.
 func TestKubectlApplyPortNames(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -85,7 +85,7 @@ func TestKubectlApplyPortNames(t *testing.T) {
 	ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d"))))
 }
 
-// TestKubectlRollout goes through the commands of a rollout, with no controller to follow them.
+// TestKubectlRollout runs the rollout commands without a DaemonSet controller.
 func TestKubectlRollout(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -172,7 +172,7 @@ func TestKubectlRolloutHistory(t *testing.T) {
 	k.WantError(t, "error: unable to find specified revision 7 in history", "rollout", "undo", "ds/x", "--to-revision=7")
 }
 
-// TestKubectlDeleteCascade: nobody collects garbage here.
+// TestKubectlDeleteCascade runs without a garbage collector.
 func TestKubectlDeleteCascade(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -197,7 +197,7 @@ func TestKubectlDeleteCascade(t *testing.T) {
 	ts.WantCode(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "dry"))), http.StatusOK)
 }
 
-// TestKubectlPrune prunes what was applied by the client, and nothing that was applied by the server.
+// TestKubectlPrune checks that pruning affects client-side applied objects only.
 func TestKubectlPrune(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -243,7 +243,7 @@ func TestKubectlApplyMigrates(t *testing.T) {
 	}
 }
 
-// TestKubectlDaemonSet is about other commands that users know.
+// TestKubectlDaemonSet covers other commands that users know.
 func TestKubectlDaemonSet(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

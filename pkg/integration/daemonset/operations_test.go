@@ -54,7 +54,7 @@ func minimalIn(t *testing.T, namespace string, changes ...ts.Mutation) map[strin
 	return ts.Mutate(t, ts.FromYAML(t, strings.ReplaceAll(minimalDaemonSet, "NAMESPACE", namespace)), changes...)
 }
 
-// wantDaemonSet compares the whole object of an answer with minimalIn.
+// wantDaemonSet compares the whole object of a response with minimalIn.
 func wantDaemonSet(t *testing.T, a ts.Response, code int, namespace string, changes ...ts.Mutation) {
 	t.Helper()
 	ts.WantCode(t, a, code)

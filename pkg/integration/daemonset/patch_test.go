@@ -10,14 +10,14 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestDaemonSetPatchRejected is about patches that can't be read or applied.
+// TestDaemonSetPatchRejected covers patches that can't be read or applied.
 func TestDaemonSetPatchRejected(t *testing.T) {
 	t.Parallel()
 	const name = "d"
 	badRequest := func(message string) ts.Failure {
 		return ts.Failure{Code: http.StatusBadRequest, Reason: "BadRequest", Message: message}
 	}
-	// Upstream tells no reason for what it takes for its own fault.
+	// Upstream sets no reason on this internal error.
 	internal := func(message string) ts.Failure {
 		return ts.Failure{Code: http.StatusInternalServerError, Message: message}
 	}
@@ -95,7 +95,7 @@ func TestDaemonSetPatchRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetPatchUndecodableResult is about patches whose result is no DaemonSet.
+// TestDaemonSetPatchUndecodableResult covers patches whose result is not a DaemonSet.
 func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 	t.Parallel()
 	const strict = "?fieldValidation=Strict"
@@ -180,7 +180,7 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 			if contentType == ts.JSONPatch {
 				body = `[{"op":"replace","path":"/kind","value":"Deployment"}]`
 			}
-			// The cause tells whether the server knows that kind.
+			// The cause reports whether the server knows that kind.
 			got := ts.Send(t, ts.Patch(contentType, ts.DaemonSetPath(ns, "d"), body))
 			ts.WantFields(t, got, http.StatusUnprocessableEntity, map[string]string{"reason": "Invalid", "details.causes.0.field": "patch", "details.causes.1": "null"})
 			ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d"))))
@@ -188,7 +188,7 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 	}
 }
 
-// TestDaemonSetPatchFieldValidation is about what Strict refuses: the other modes take it.
+// TestDaemonSetPatchFieldValidation covers what Strict rejects: the other modes take it.
 func TestDaemonSetPatchFieldValidation(t *testing.T) {
 	t.Parallel()
 	patches := map[string]struct {
@@ -238,7 +238,7 @@ func TestDaemonSetPatchFieldValidation(t *testing.T) {
 	}
 }
 
-// TestDaemonSetApplyFieldValidation: an unknown field has no type, which no mode can mend.
+// TestDaemonSetApplyFieldValidation checks that an unknown field fails in every mode, because it has no schema.
 func TestDaemonSetApplyFieldValidation(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

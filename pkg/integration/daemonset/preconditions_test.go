@@ -198,7 +198,7 @@ func TestDaemonSetGenerateName(t *testing.T) {
 	wantDaemonSet(t, got, http.StatusCreated, ns, ts.Metadata("{name: x, generateName: gn-}"))
 }
 
-// TestDaemonSetSizes is about the limits of a request (3 MiB), of one write to etcd (1.5 MiB) and of annotations.
+// TestDaemonSetSizes covers the limits of a request (3 MiB), of one write to etcd (1.5 MiB) and of annotations.
 func TestDaemonSetSizes(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -230,7 +230,7 @@ func TestDaemonSetSizes(t *testing.T) {
 		ts.Invalid(t, "DaemonSet.apps", "over-annotated", "metadata.annotations: Too long: may not be more than 262144 bytes"))
 }
 
-// postChunked sends a body whose length is told by no header.
+// postChunked sends a body without Content-Length.
 func postChunked(t *testing.T, path string, body any) ts.Response {
 	t.Helper()
 	data, err := json.Marshal(body)

@@ -10,7 +10,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestDaemonSetStatusRejected checks every cause of a refusal, in order.
+// TestDaemonSetStatusRejected checks every cause of an error, in order.
 func TestDaemonSetStatusRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -137,7 +137,7 @@ func TestDaemonSetStatusPut(t *testing.T) {
 	wantDaemonSet(t, ts.Send(t, ts.Get(path+"/status")), http.StatusOK, ns, ts.Metadata("annotations: {a: b}"))
 }
 
-// TestDaemonSetStatusStrict: what Strict refuses at the main endpoint it refuses here.
+// TestDaemonSetStatusStrict: what Strict rejects at the main endpoint it rejects here.
 func TestDaemonSetStatusStrict(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

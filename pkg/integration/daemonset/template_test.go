@@ -237,8 +237,8 @@ func TestDaemonSetWarnings(t *testing.T) {
 	}
 }
 
-// TestDaemonSetDisabledFields sends fields whose feature is off by default: they are dropped without a word, on creation
-// and on update, where they are no change of the template.
+// TestDaemonSetDisabledFields checks that fields of disabled features are dropped silently, and do not count as a template
+// change.
 func TestDaemonSetDisabledFields(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ without, sent, want []ts.Mutation }{

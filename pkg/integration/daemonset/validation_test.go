@@ -11,7 +11,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestDaemonSetCreateRejected checks every cause of a refusal, in order.
+// TestDaemonSetCreateRejected checks every cause of an error, in order.
 func TestDaemonSetCreateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -571,7 +571,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetGenerateNameRejected: the name is generated first, so that the answer tells it.
+// TestDaemonSetGenerateNameRejected checks that the name is generated before validation and appears in the error.
 func TestDaemonSetGenerateNameRejected(t *testing.T) {
 	t.Parallel()
 	path := ts.DaemonSetsPath(ts.NewNamespace(t))
@@ -604,7 +604,7 @@ func TestDaemonSetGenerateNameRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetCreateUndecodable is about bodies that are no DaemonSet.
+// TestDaemonSetCreateUndecodable covers bodies that are not a DaemonSet.
 func TestDaemonSetCreateUndecodable(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -670,14 +670,14 @@ func TestDaemonSetCreateUndecodable(t *testing.T) {
 		t.Parallel()
 		got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), Body: object(ts.Merge("kind: Deployment"))})
 		ts.WantFields(t, got, http.StatusBadRequest, map[string]string{"reason": "BadRequest"})
-		// What follows tells whether the server knows that kind.
+		// What follows reports whether the server knows that kind.
 		if prefix := `Deployment in version "v1" cannot be handled as a DaemonSet: `; !strings.HasPrefix(got.Message(), prefix) {
 			t.Errorf("the message is %q", got.Message())
 		}
 	})
 }
 
-// TestDaemonSetCreateAccepted is about what looks wrong and is not.
+// TestDaemonSetCreateAccepted covers what looks wrong and is not.
 func TestDaemonSetCreateAccepted(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -742,14 +742,14 @@ func TestDaemonSetCreateAccepted(t *testing.T) {
 	}
 }
 
-// TestDaemonSetUpdateRejected checks every cause of a refusal, in order.
+// TestDaemonSetUpdateRejected checks every cause of an error, in order.
 func TestDaemonSetUpdateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
 	const unequal = "spec.template.metadata.labels: Invalid value: {\"app\":\"x\"}: `selector` does not match template `labels`"
 	surge := []ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: 25%, maxUnavailable: 0}}")}
 	tests := map[string]struct {
-		// created are the changes to what is there already.
+		// created mutates the existing object.
 		created []ts.Mutation
 		// patch is of strategicPatch when strategic, else of mergePatch.
 		patch     string

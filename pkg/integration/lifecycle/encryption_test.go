@@ -45,7 +45,7 @@ func keys(provider, name, secret string) string {
 	return fmt.Sprintf("%s: {keys: [{name: %s, secret: %s}]}", provider, name, secret)
 }
 
-// What is stored can't be read without the key. A key can be replaced while the server runs, and goes when all is written anew.
+// Stored data is unreadable without the key. A key can be rotated at runtime, and removed once all objects are rewritten.
 func TestEncryptionAtRest(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can read")
@@ -90,7 +90,7 @@ func TestEncryptionAtRest(t *testing.T) {
 				rewrite(t, config)
 				return stored(t, etcd, c.secondPrefix)
 			})
-			// Who has the new key alone can read it all.
+			// The new key alone decrypts everything.
 			configure(c.second)
 			config = ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--controllers=", "--etcd-servers=" + etcd.Endpoints()[0], "--encryption-provider-config=" + file}})
 			read := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: ts.CSRPath("x")})
@@ -108,7 +108,7 @@ func rewrite(t *testing.T, config *rest.Config) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPatch, Path: ts.CSRPath("x"), ContentType: ts.MergePatch, Body: body})
 }
 
-// stored tells what is wrong with what lies in etcd.
+// stored describes any problem with the values in etcd.
 func stored(t *testing.T, etcd *clientv3.Client, prefix string) string {
 	t.Helper()
 	found, err := etcd.Get(t.Context(), "/registry/certificatesigningrequests/x")

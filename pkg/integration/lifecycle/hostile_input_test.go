@@ -36,7 +36,7 @@ const (
 	notUTF8 = "\xff\xfe"
 )
 
-// monitoredServer is a server of its own, whose memory is watched. Of one that the tests didn't start only the answers are looked at.
+// monitoredServer is a dedicated server whose memory use is checked. For an external server, only responses are checked.
 type monitoredServer struct {
 	config *rest.Config
 	pid    int
@@ -86,7 +86,7 @@ func (b *monitoredServer) checkHealthy(t *testing.T) {
 	})
 }
 
-// checkRequests sends requests, and looks at the answers and at the server.
+// checkRequests sends each request, then checks its status code and the server's health.
 func (b *monitoredServer) checkRequests(t *testing.T, requests map[string]hostile) {
 	t.Helper()
 	for name, h := range requests {
@@ -148,7 +148,7 @@ func TestHostileInput(t *testing.T) {
 	})
 }
 
-// hostile is a request that no honest client sends, and how it's answered.
+// hostile is a malicious request and its expected status code.
 type hostile struct {
 	ts.Request
 	want int
@@ -261,7 +261,7 @@ func costly(namespace string) map[string]hostile {
 	for i := range 60_000 {
 		fmt.Fprintf(&containers, `,{"name":"c%d"}`, i)
 	}
-	// In the order in which it takes longest to find out who has which.
+	// Descending order is the worst case for field management.
 	var variables strings.Builder
 	for i := 280_000; i > 100_000; i-- {
 		fmt.Fprintf(&variables, `,{"name":"%x"}`, i)
@@ -322,7 +322,7 @@ func disguised(namespace string) map[string]hostile {
 	ordered := hostilePatch(namespace, ts.StrategicPatch, `{"spec":{"$setElementOrder/finalizers":`+finalizers+`,"finalizers":`+finalizers+`}}`, http.StatusRequestEntityTooLarge)
 	ordered.Path = ts.NamespacePath(namespace) + "?dryRun=All"
 	deleted := `{"spec":{"template":{"spec":{"$deleteFromPrimitiveList/containers":[` + numbered(100_000, `{"name":"c%d"}`) + `]}}}}`
-	// In the order in which it takes longest to find out who has which.
+	// Descending order is the worst case for field management.
 	options := `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"y"},"spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":` +
 		`{"labels":{"a":"b"}},"spec":{"volumes":[{"name":"v"}],"containers":[{"name":"c","image":"i","volumeMounts":[{"name":"v","mountPath":"/v",` +
 		`"bindMountOptions":[` + numbered(300_000, `"%06d"`) + `]}]}]}}}}`
@@ -426,8 +426,7 @@ func highCardinality(t *testing.T, config *rest.Config) {
 	}
 }
 
-// idleWatches are open until the test has looked at the memory: each takes some 40 kB, of which 16 kB are the stack of its handler, half of
-// what it is in kube-apiserver.
+// idleWatches opens 5,000 watches that stay open until the test ends. hack/bench measures their memory use.
 func idleWatches(t *testing.T, config *rest.Config) {
 	for range 5000 {
 		watch := ts.Open(t, ts.Request{Config: config, Method: http.MethodGet, Path: ts.NamespacesPath + "?watch=true"})
@@ -439,7 +438,7 @@ func idleWatches(t *testing.T, config *rest.Config) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: ts.NamespacesPath}, http.StatusOK)
 }
 
-// idleConnections are three times as many as the server keeps. 10,000 are no worse, and take a client with a race detector a minute.
+// idleConnections opens three times as many connections as the server keeps.
 func idleConnections(t *testing.T, config *rest.Config) {
 	for range 3000 {
 		connection := dial(t, rest.AnonymousClientConfig(config), "http/1.1")
@@ -507,7 +506,7 @@ func resetStreams(connection net.Conn, host string) error {
 	return nil
 }
 
-// slowHeaders opens connections on which a request begins and doesn't go on, and others on which nothing is said at all.
+// slowHeaders opens connections that send an incomplete request, and others that send nothing.
 func slowHeaders(t *testing.T, config *rest.Config) []net.Conn {
 	t.Helper()
 	var out []net.Conn

@@ -66,7 +66,7 @@ var checks = map[string][]string{
 	},
 }
 
-// ours are the checks that only a server of ours has.
+// ours lists the health checks that only Pinnace has.
 var ours = []string{"poststarthook/max-in-flight-filter", "serving-certificate"}
 
 func TestHealthVerbose(t *testing.T) {
@@ -104,7 +104,7 @@ func TestHealth(t *testing.T) {
 	tests := map[string]struct {
 		path string
 		code int
-		// want are patterns; each has to match.
+		// want are patterns; each must match.
 		want []string
 	}{
 		"alive":                      {path: "/livez", code: 200, want: []string{`^ok$`}},
@@ -194,7 +194,7 @@ func (g *tcpProxy) shut() {
 	g.connections = nil
 }
 
-// An etcd that goes away makes the server unhealthy, not unreachable, and it recovers by itself.
+// While etcd is unavailable, the server is reachable but unhealthy. It recovers automatically.
 func TestHealthWithoutEtcd(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can cut off")
@@ -349,7 +349,7 @@ func TestMetrics(t *testing.T) {
 	} {
 		earlier, _ := total(before, test.metric, test.labels...)
 		later, _ := total(after, test.metric, test.labels...)
-		// Other tests may make namespaces of a foreign server at the same time.
+		// Other tests may make namespaces of an external server concurrently.
 		if grown := later - earlier; grown < 1 || (!ts.External() && grown != 1) {
 			t.Errorf("%s: %s of %v has grown from %g to %g, want by one", name, test.metric, test.labels, earlier, later)
 		}
@@ -402,7 +402,7 @@ func TestIssuedCertificateMetrics(t *testing.T) {
 	} {
 		earlier, _ := total(before, metric, `signerName="other"`)
 		later, _ := total(after, metric, `signerName="other"`)
-		// Other tests may issue certificates of a foreign server at the same time.
+		// Other tests may issue certificates of an external server concurrently.
 		if grown := later - earlier; grown < want || (!ts.External() && grown != want) {
 			t.Errorf("%s has grown from %g to %g, want by %g", metric, earlier, later, want)
 		}
@@ -461,7 +461,7 @@ rules:
 	read := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces/audited"}, http.StatusOK)
 	listed := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces"}, http.StatusOK)
 
-	// The log is written before an answer is sent.
+	// The log is written before a response is sent.
 	data, err := os.ReadFile(log)
 	if err != nil {
 		t.Fatal(err)
@@ -497,7 +497,7 @@ rules:
 	}
 }
 
-// collector takes what is sent in the OpenTelemetry protocol, by the names of its methods.
+// collector records OTLP requests by method name.
 type collector struct {
 	mu       sync.Mutex
 	received map[string][]byte

@@ -109,7 +109,7 @@ func TestProcessKillKeepsAcknowledgedWrites(t *testing.T) {
 	}
 }
 
-// A server that is killed while it empties a namespace goes on with that when it is there again.
+// Namespace deletion resumes after a crash.
 func TestProcessKillDuringNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

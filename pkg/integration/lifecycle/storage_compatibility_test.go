@@ -155,7 +155,7 @@ func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client)
 			t.Error(err)
 		}
 	})
-	// Ours would let a namespace go that has things in it which only the other server knows.
+	// Pinnace's controller would finalize a namespace that still contains kinds that only kube-apiserver serves.
 	environment := &envtest.Environment{Args: []string{"--controllers=", "--etcd-servers=" + cluster.EtcdEndpoint()}}
 	ts.StartEnvironment(t, environment)
 	newSide := func(name string, user func(string, ...string) (*rest.Config, error)) side {
@@ -180,8 +180,8 @@ func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client)
 	return theirs, ours, cluster.Etcd()
 }
 
-// TestStorageCompatibility writes objects by one server and goes on with the other, over one etcd: what one has written is the
-// other's to read, watch, change and delete, and both store the same bytes.
+// TestStorageCompatibility runs both servers on one etcd. Each must read, watch, update and delete the other's objects, and
+// store the same bytes.
 func TestStorageCompatibility(t *testing.T) {
 	t.Parallel()
 	theirs, ours, etcd := interchangeServers(t)
@@ -268,7 +268,7 @@ func handOver(t *testing.T, kind interchangeKind, from, to side) {
 	}
 }
 
-// sameOnBoth checks that both servers have the object as the writer answered.
+// sameOnBoth checks that both servers return the object from the write's response.
 func sameOnBoth(t *testing.T, kind interchangeKind, want *unstructured.Unstructured, sides ...side) {
 	t.Helper()
 	for _, s := range sides {
@@ -318,7 +318,7 @@ func deleteHeld(t *testing.T, kind interchangeKind, by side, name string) []*uns
 	return []*unstructured.Unstructured{held, freed, finalized}
 }
 
-// sawWrites checks that a watch told of all writes, the last of which deleted the object.
+// sawWrites checks that a watch reported all writes, ending with the deletion.
 func sawWrites(t *testing.T, server string, w apiwatch.Interface, writes []*unstructured.Unstructured) {
 	t.Helper()
 	late := time.After(interchangeTimeout)
@@ -351,7 +351,7 @@ func sawWrites(t *testing.T, server string, w apiwatch.Interface, writes []*unst
 type storedStage struct {
 	When string
 	Keys []string
-	// Envelope is what is around the object; Bytes the object itself, after what can't be the same was made so.
+	// Envelope is the protobuf wrapper. Bytes is the object, with volatile fields normalized.
 	Envelope runtime.Unknown
 	Bytes    []byte
 }
@@ -434,7 +434,7 @@ func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name s
 }
 
 // equalized decodes an object, makes equal what differs from write to write, and encodes it again. Before that, the bytes
-// have to be those that the object encodes to, so that nothing gets lost here.
+// must be those that the object encodes to, so that nothing gets lost here.
 func equalized(t *testing.T, kind interchangeKind, raw []byte) []byte {
 	t.Helper()
 	object := kind.message()

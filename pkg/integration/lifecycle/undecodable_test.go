@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// What kube-apiserver answers about an object that can't be read was seen on one whose etcd the same bytes were put into.
+// The expected responses come from a kube-apiserver with the same corrupt bytes in its etcd.
 func TestUndecodableObject(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can write")
