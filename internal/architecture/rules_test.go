@@ -28,7 +28,7 @@ func rooms() []room {
 		{"pkg/apis", 1}, {"internal/etcd", 1},
 		{"pkg/generated", 2}, {"pkg/pki", 2}, {"pkg/etcd", 2}, {"pkg/follow", 2},
 		{"pkg/registry", 3}, {"pkg/admission", 3}, {"pkg/authn", 3}, {"pkg/authz", 3},
-		{"pkg/server/listcache", 3}, {"pkg/server/patchcost", 3},
+		{"internal/configfiles", 3}, {"pkg/server/listcache", 3}, {"pkg/server/patchcost", 3},
 		{"pkg/controllers", 4}, {"pkg/doctor", 4}, {"pkg/server/sharedwatch", 4},
 		{"internal/storage", 5},
 		{"internal/fieldmanager", 6},
