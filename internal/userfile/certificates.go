@@ -114,3 +114,22 @@ func issued(parent, child *x509.Certificate) bool {
 	return bytes.Equal(parent.RawSubject, child.RawIssuer) &&
 		parent.CheckSignature(child.SignatureAlgorithm, child.RawTBSCertificate, child.Signature) == nil
 }
+
+// ReadBundle returns the certificates of a file as canonical PEM, without any private key that the file holds.
+func ReadBundle(path string) ([]byte, Warnings, error) {
+	content, err := Read(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	certificates, warnings, err := Certificates(content)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return EncodeCertificates(certificates...), warnings, nil
+}
+
+// ReadCertificatesPEM is ReadBundle for a file whose warnings another reader logs.
+func ReadCertificatesPEM(path string) ([]byte, error) {
+	bundle, _, err := ReadBundle(path)
+	return bundle, err
+}

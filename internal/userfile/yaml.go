@@ -111,3 +111,12 @@ func explainSyntax(err error, lines []string) error {
 	}
 	return fmt.Errorf("invalid YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
 }
+
+// ReadYAML reads a file and passes its content through YAML.
+func ReadYAML(path string) ([]byte, error) {
+	content, err := Read(path)
+	if err != nil {
+		return nil, err
+	}
+	return YAML(content)
+}

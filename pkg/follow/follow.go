@@ -8,11 +8,12 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"os"
 	"time"
 
 	"k8s.io/apiserver/pkg/util/filesystem"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 const (
@@ -37,8 +38,12 @@ type File struct {
 	Use func(ctx context.Context, content []byte) error
 }
 
-// Run looks at the file whenever it changes, until ctx ends.
+// Run looks at the file whenever it changes, until ctx ends. A pipe is never read again.
 func (f *File) Run(ctx context.Context) {
+	if userfile.IsPipe(f.Path) {
+		<-ctx.Done()
+		return
+	}
 	logger := klog.FromContext(ctx).WithValues("file", f.Path)
 	filesystem.WatchUntil(ctx, period, f.Path, func() {
 		switch changed, err := f.look(ctx); {
@@ -69,7 +74,7 @@ func (f *File) look(ctx context.Context) (changed bool, err error) {
 // read returns the content of the file. New content has to stay for a moment: a file that is written in its place is empty for a while,
 // and then half of what it will be.
 func (f *File) read(ctx context.Context) ([]byte, error) {
-	content, err := os.ReadFile(f.Path)
+	content, err := userfile.Read(f.Path)
 	for still := time.Duration(0); err == nil && !bytes.Equal(content, f.Seen) && !complete(content, still); still += settling {
 		select {
 		case <-ctx.Done():
@@ -77,7 +82,7 @@ func (f *File) read(ctx context.Context) ([]byte, error) {
 		case <-time.After(settling):
 		}
 		before := content
-		if content, err = os.ReadFile(f.Path); !bytes.Equal(content, before) {
+		if content, err = userfile.Read(f.Path); !bytes.Equal(content, before) {
 			still = -settling // it begins anew
 		}
 	}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/pflag"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
-	"k8s.io/client-go/util/cert"
 	cliflag "k8s.io/component-base/cli/flag"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
@@ -129,7 +129,7 @@ func validateAuthorities(flag, path string) []error {
 	if path == "" {
 		return nil
 	}
-	if _, err := cert.CertsFromFile(path); err != nil {
+	if _, err := userfile.ReadCertificatesPEM(path); err != nil {
 		return []error{fmt.Errorf("%s: %w", flag, err)}
 	}
 	return nil

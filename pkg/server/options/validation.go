@@ -8,21 +8,18 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"path"
 	"strings"
 	"time"
 
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 	"k8s.io/apimachinery/pkg/util/validation"
-	"k8s.io/apiserver/pkg/audit/policy"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
-	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/client-go/util/cert"
 	cliflag "k8s.io/component-base/cli/flag"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
@@ -63,7 +60,7 @@ func validateSigners(path string) []error {
 	if path == "" {
 		return nil
 	}
-	content, err := os.ReadFile(path)
+	content, err := userfile.Read(path)
 	if err != nil {
 		return []error{fmt.Errorf("--signers-config: %w", err)}
 	}
@@ -72,50 +69,6 @@ func validateSigners(path string) []error {
 		return naming("--signers-config", separate(err))
 	}
 	return naming("--signers-config", separate(signing.Validate(config).ToAggregate()))
-}
-
-// validateFiles returns what is wrong with files that the library reads when it is configured: it would tell of one alone, and name no flag.
-func validateFiles(o *Options) []error {
-	var errs []error
-	check := func(flags string, err error) {
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", flags, err))
-		}
-	}
-	// A pipe can be read once, and that is for the library.
-	readOften := func(path string) bool {
-		info, err := os.Stat(path)
-		return path != "" && (err != nil || info.Mode().IsRegular())
-	}
-	pair := func(flags, certificate, key string) {
-		if readOften(certificate) && readOften(key) {
-			_, err := tls.LoadX509KeyPair(certificate, key)
-			check(flags, err)
-		}
-	}
-	serving := o.SecureServing.ServerCert.CertKey
-	pair("--tls-cert-file, --tls-private-key-file", serving.CertFile, serving.KeyFile)
-	if storage := o.Etcd.StorageConfig.Transport; !o.Embedded() {
-		pair("--etcd-certfile, --etcd-keyfile", storage.CertFile, storage.KeyFile)
-		if readOften(storage.TrustedCAFile) {
-			_, err := cert.NewPool(storage.TrustedCAFile)
-			check("--etcd-cafile", err)
-		}
-		for _, endpoint := range storage.ServerList {
-			if err := etcd.ValidateEndpoint(endpoint); err != nil {
-				check("--etcd-servers", fmt.Errorf("%q: %w", endpoint, err))
-			}
-		}
-	}
-	if readOften(o.Audit.PolicyFile) {
-		_, err := policy.LoadPolicyFromFile(o.Audit.PolicyFile)
-		check("--audit-policy-file", err)
-	}
-	if path := o.Audit.WebhookOptions.ConfigFile; readOften(path) {
-		_, err := clientcmd.LoadFromFile(path)
-		check("--audit-webhook-config-file", err)
-	}
-	return errs
 }
 
 // separate returns the errors that err is made of.

@@ -1,0 +1,51 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package configfiles
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	apiserverv1 "k8s.io/apiserver/pkg/apis/apiserver/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// AdmissionConfig returns a path for an AdmissionConfiguration and the plugin configuration files that it names.
+func (c *Copies) AdmissionConfig(ctx context.Context, path string) (string, error) {
+	content, err := userfile.ReadYAML(path)
+	if err != nil {
+		return "", err
+	}
+	var config apiserverv1.AdmissionConfiguration
+	if yaml.UnmarshalStrict(content, &config) != nil {
+		return c.static(path, content) // k8s.io/apiserver reads its legacy format, or reports the error
+	}
+	dir, err := filepath.Abs(filepath.Dir(path))
+	if err != nil {
+		return "", err
+	}
+	for i := range config.Plugins {
+		plugin := &config.Plugins[i]
+		if plugin.Path == "" || plugin.Configuration != nil {
+			continue
+		}
+		if !filepath.IsAbs(plugin.Path) {
+			plugin.Path = filepath.Join(dir, plugin.Path)
+		}
+		if _, err := os.Stat(plugin.Path); err != nil {
+			continue // an error only if the plugin is enabled
+		}
+		if plugin.Path, err = c.YAML(ctx, plugin.Path); err != nil {
+			return "", fmt.Errorf("plugins[%d].path: %w", i, err)
+		}
+	}
+	if content, err = yaml.Marshal(config); err != nil {
+		return "", err
+	}
+	return c.static(path, content)
+}

@@ -1,0 +1,89 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package configfiles
+
+import (
+	"context"
+	"crypto/x509"
+	"sync/atomic"
+
+	"k8s.io/apiserver/pkg/authentication/authenticatorfactory"
+	"k8s.io/apiserver/pkg/authentication/request/headerrequest"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// OwnCA returns the server's own CA as a client CA. If certFile is a chain, only the certificate that matches the key
+// is trusted: trusting its root would let every other CA under that root issue credentials.
+func OwnCA(ctx context.Context, certFile, keyFile string) (dynamiccertificates.CAContentProvider, error) {
+	return newCAProvider(ctx, "client-ca", func(string) ([]byte, userfile.Warnings, error) {
+		pair, err := userfile.ReadKeyPair(certFile, keyFile)
+		if err != nil {
+			return nil, nil, err
+		}
+		return userfile.EncodeCertificates(pair.Leaf), nil, nil
+	}, certFile, keyFile)
+}
+
+// ClientCA replaces o.GetClientCAContentProvider. It returns nil if no CA is configured.
+func ClientCA(ctx context.Context, o genericoptions.ClientCertAuthenticationOptions) (dynamiccertificates.CAContentProvider, error) {
+	if o.CAContentProvider != nil || o.ClientCA == "" {
+		return o.CAContentProvider, nil
+	}
+	return newCAProvider(ctx, "client-ca-bundle", userfile.ReadBundle, o.ClientCA)
+}
+
+// RequestHeader replaces o.ToAuthenticationRequestHeaderConfig. It returns nil if no CA is configured.
+func RequestHeader(ctx context.Context, o genericoptions.RequestHeaderAuthenticationOptions) (*authenticatorfactory.RequestHeaderConfig, error) {
+	if o.ClientCAFile == "" {
+		return nil, nil
+	}
+	ca, err := newCAProvider(ctx, "request-header", userfile.ReadBundle, o.ClientCAFile)
+	if err != nil {
+		return nil, err
+	}
+	return &authenticatorfactory.RequestHeaderConfig{
+		CAContentProvider:   ca,
+		AllowedClientNames:  headerrequest.StaticStringSlice(o.AllowedNames),
+		UsernameHeaders:     headerrequest.StaticStringSlice(o.UsernameHeaders),
+		UIDHeaders:          headerrequest.StaticStringSlice(o.UIDHeaders),
+		GroupHeaders:        headerrequest.StaticStringSlice(o.GroupHeaders),
+		ExtraHeaderPrefixes: headerrequest.StaticStringSlice(o.ExtraHeaderPrefixes),
+	}, nil
+}
+
+// caProvider provides the last valid content of a CA bundle. The generic server runs its reloader.
+type caProvider struct {
+	reloader
+	current atomic.Pointer[dynamiccertificates.CAContentProvider]
+}
+
+// newCAProvider reads the first of paths, and reloads it when any of them changes.
+func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byte, userfile.Warnings, error), paths ...string) (dynamiccertificates.CAContentProvider, error) {
+	p, path := &caProvider{}, paths[0]
+	err := p.init(ctx, func(ctx context.Context) error {
+		bundle, warnings, err := read(path)
+		if err != nil {
+			return err
+		}
+		warnings.Log(ctx, path)
+		content, err := dynamiccertificates.NewStaticCAContent(purpose+"::"+path, bundle)
+		if err == nil {
+			p.current.Store(&content)
+		}
+		return err
+	}, paths...)
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+func (p *caProvider) content() dynamiccertificates.CAContentProvider { return *p.current.Load() }
+
+func (p *caProvider) Name() string                              { return p.content().Name() }
+func (p *caProvider) CurrentCABundleContent() []byte            { return p.content().CurrentCABundleContent() }
+func (p *caProvider) VerifyOptions() (x509.VerifyOptions, bool) { return p.content().VerifyOptions() }

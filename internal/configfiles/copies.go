@@ -1,0 +1,135 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package configfiles connects package userfile to the parts of k8s.io/apiserver that read files themselves.
+//
+// Serving certificates and client CAs go through the content provider interfaces of package dynamiccertificates.
+// Options that accept only a path get the path of a checked and normalized copy; see Copies.
+package configfiles
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+)
+
+// Copies holds normalized copies of files. Each method returns the path to use instead of the original, which can be
+// read any number of times until Close. The zero value is ready to use; methods must not be called concurrently.
+type Copies struct {
+	files    []privateFile
+	stops    []context.CancelFunc
+	watchers sync.WaitGroup
+}
+
+// YAML returns a path for a YAML file that is read at startup.
+func (c *Copies) YAML(_ context.Context, path string) (string, error) {
+	content, err := userfile.ReadYAML(path)
+	if err != nil {
+		return "", err
+	}
+	return c.static(path, content)
+}
+
+// ReloadedYAML returns a path for a YAML file that its reader polls. While the file is invalid the copy is empty, so
+// that the reader counts a failed reload in its metrics and keeps its previous configuration.
+func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) {
+	return c.watched(ctx, func(_ context.Context, file privateFile) error {
+		content, err := userfile.ReadYAML(path)
+		return errors.Join(err, file.replace(content))
+	}, path)
+}
+
+// Kubeconfig returns a path for a kubeconfig.
+func (c *Copies) Kubeconfig(ctx context.Context, path string) (string, error) {
+	file, err := kubeconfig.Load(path)
+	if err != nil {
+		return "", err
+	}
+	file.Warnings.Log(ctx, path)
+	content, err := clientcmd.Write(*file.Config)
+	if err != nil {
+		return "", err
+	}
+	return c.static(path, content)
+}
+
+// CABundle returns a path for a CA bundle that is read at startup.
+func (c *Copies) CABundle(ctx context.Context, path string) (string, error) {
+	content, warnings, err := userfile.ReadBundle(path)
+	if err != nil {
+		return "", err
+	}
+	warnings.Log(ctx, path)
+	return c.static(path, content)
+}
+
+// KeyPair returns one path for both a certificate file and its key file. The copy is updated whenever they hold a new
+// matching pair.
+func (c *Copies) KeyPair(ctx context.Context, certFile, keyFile string) (string, error) {
+	return c.watched(ctx, func(ctx context.Context, file privateFile) error {
+		pair, err := userfile.ReadKeyPair(certFile, keyFile)
+		if err != nil {
+			return err
+		}
+		pair.Warnings.Log(ctx, certFile)
+		return file.replace(slices.Concat(pair.Cert, pair.Key))
+	}, certFile, keyFile)
+}
+
+// Close stops updating the copies and removes them.
+func (c *Copies) Close() error {
+	for _, stop := range c.stops {
+		stop()
+	}
+	c.watchers.Wait()
+	var errs []error
+	for _, file := range c.files {
+		errs = append(errs, file.remove())
+	}
+	c.files = nil
+	return errors.Join(errs...)
+}
+
+// static keeps the original path if it can, so that the reader's errors name the user's file.
+func (c *Copies) static(path string, content []byte) (string, error) {
+	if original, err := userfile.Read(path); err == nil && bytes.Equal(original, content) && !userfile.IsPipe(path) {
+		return path, nil
+	}
+	file, err := c.create(path)
+	if err != nil {
+		return "", err
+	}
+	return file.path(), file.replace(content)
+}
+
+func (c *Copies) watched(ctx context.Context, update func(context.Context, privateFile) error, paths ...string) (string, error) {
+	file, err := c.create(paths[0])
+	if err != nil {
+		return "", err
+	}
+	r := &reloader{}
+	if err := r.init(ctx, func(ctx context.Context) error { return update(ctx, file) }, paths...); err != nil {
+		return "", err
+	}
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	c.stops = append(c.stops, stop)
+	c.watchers.Go(func() { r.Run(ctx, 1) })
+	return file.path(), nil
+}
+
+func (c *Copies) create(original string) (privateFile, error) {
+	file, err := newPrivateFile()
+	if err != nil {
+		return nil, fmt.Errorf("creating a temporary copy of %s: %w", original, err)
+	}
+	c.files = append(c.files, file)
+	return file, nil
+}

@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package configfiles
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"sync"
+
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/follow"
+)
+
+// reloader calls a function and notifies listeners whenever one of some files changes.
+type reloader struct {
+	logger klog.Logger
+	files  []follow.File
+
+	mu        sync.Mutex // serializes load and guards listeners
+	load      func(context.Context) error
+	listeners []dynamiccertificates.Listener
+}
+
+var _ dynamiccertificates.ControllerRunner = (*reloader)(nil)
+
+// init calls load for the first time.
+func (r *reloader) init(ctx context.Context, load func(context.Context) error, paths ...string) error {
+	r.logger, r.load = klog.FromContext(ctx), load
+	// The files are read before load reads them, so a change in between causes a reload.
+	for _, path := range slices.Compact(paths) {
+		content, err := userfile.Read(path)
+		if err != nil {
+			return err
+		}
+		r.files = append(r.files, follow.File{Path: path, Seen: content, Use: r.reload})
+	}
+	return load(ctx)
+}
+
+func (r *reloader) reload(ctx context.Context, _ []byte) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err := r.load(ctx); err != nil {
+		// An I/O error, such as a key that is not readable yet, can go away without a change of content.
+		if _, isIO := errors.AsType[*fs.PathError](err); isIO {
+			return fmt.Errorf("%w: %w", follow.ErrLater, err)
+		}
+		return err
+	}
+	for _, listener := range r.listeners {
+		listener.Enqueue()
+	}
+	return nil
+}
+
+// AddListener implements dynamiccertificates.Notifier.
+func (r *reloader) AddListener(listener dynamiccertificates.Listener) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.listeners = append(r.listeners, listener)
+}
+
+// RunOnce implements dynamiccertificates.ControllerRunner. The content is already loaded.
+func (r *reloader) RunOnce(context.Context) error { return nil }
+
+// Run implements dynamiccertificates.ControllerRunner. It watches the files until ctx is done.
+func (r *reloader) Run(ctx context.Context, _ int) {
+	var watchers sync.WaitGroup
+	for _, file := range r.files {
+		watchers.Go(func() { file.Run(klog.NewContext(ctx, r.logger)) })
+	}
+	watchers.Wait()
+}

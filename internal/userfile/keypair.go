@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package userfile
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"slices"
+)
+
+// KeyPair is a TLS certificate chain and its private key as canonical PEM, with the key's certificate first.
+type KeyPair struct {
+	Cert, Key []byte
+	Leaf      *x509.Certificate
+	Warnings  Warnings
+}
+
+// ReadKeyPair reads a certificate file and a key file, which may be the same file.
+func ReadKeyPair(certFile, keyFile string) (KeyPair, error) {
+	cert, err := Read(certFile)
+	if err != nil {
+		return KeyPair{}, err
+	}
+	key, err := Read(keyFile)
+	if err != nil {
+		return KeyPair{}, err
+	}
+	return ParseKeyPair(certFile, cert, keyFile, key)
+}
+
+// ParseKeyPair parses a PEM certificate chain and private key. The names identify them in errors.
+func ParseKeyPair(certName string, cert []byte, keyName string, key []byte) (KeyPair, error) {
+	certificates, warnings, err := Certificates(cert)
+	if err != nil {
+		return KeyPair{}, fmt.Errorf("%s: %w", certName, err)
+	}
+	signer, keyWarnings, err := PrivateKey(key)
+	if err != nil {
+		return KeyPair{}, fmt.Errorf("%s: %w", keyName, err)
+	}
+	for _, warning := range keyWarnings {
+		warnings = append(warnings, keyName+": "+warning)
+	}
+	// A chain that starts with the right certificate is sent as written: it may offer clients several paths.
+	if !matches(signer, certificates[0].PublicKey) {
+		chain, others, err := OrderChain(certificates, signer)
+		if err != nil {
+			return KeyPair{}, fmt.Errorf("%s: %w in %s", keyName, err, certName)
+		}
+		certificates = slices.Concat(chain, others)
+	}
+	der, err := x509.MarshalPKCS8PrivateKey(signer)
+	if err != nil {
+		return KeyPair{}, fmt.Errorf("%s: %w", keyName, err)
+	}
+	return KeyPair{
+		Cert: EncodeCertificates(certificates...), Key: pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
+		Leaf: certificates[0], Warnings: warnings,
+	}, nil
+}

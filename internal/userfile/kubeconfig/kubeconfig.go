@@ -1,0 +1,192 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package kubeconfig loads a kubeconfig, and the certificates, keys and tokens that it names, with package userfile.
+package kubeconfig
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/tls"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	clientcmdv1 "k8s.io/client-go/tools/clientcmd/api/v1"
+	"k8s.io/client-go/util/cert"
+	"sigs.k8s.io/json"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// File is a kubeconfig with absolute paths, whose current context client-go reads correctly.
+//
+// A credential file stays a path if client-go can read it, because client-go then reloads it. Otherwise its content is
+// embedded.
+type File struct {
+	Config   *clientcmdapi.Config
+	Warnings userfile.Warnings
+}
+
+// Load reads kubeconfig files and merges them as kubectl does: the first file to define a name wins.
+func Load(paths ...string) (*File, error) {
+	f := &File{Config: clientcmdapi.NewConfig()}
+	for _, path := range slices.Backward(paths) {
+		content, err := userfile.Read(path)
+		if err != nil {
+			return nil, err
+		}
+		if err := f.merge(path, content); err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+	}
+	if err := clientcmd.ResolveLocalPaths(f.Config); err != nil {
+		return nil, err
+	}
+	// Other contexts may name files that do not exist. Webhook kubeconfigs often have no context and unnamed entries.
+	current := cmp.Or(f.Config.Contexts[f.Config.CurrentContext], clientcmdapi.NewContext())
+	if cluster := f.Config.Clusters[current.Cluster]; cluster != nil {
+		if err := f.loadCA(cluster); err != nil {
+			return nil, fmt.Errorf("cluster %q: %w", current.Cluster, err)
+		}
+	}
+	if user := f.Config.AuthInfos[current.AuthInfo]; user != nil {
+		if err := cmp.Or(f.loadKeyPair(user), f.loadToken(user)); err != nil {
+			return nil, fmt.Errorf("user %q: %w", current.AuthInfo, err)
+		}
+	}
+	return f, nil
+}
+
+// RESTConfig returns the client configuration of the current context.
+func (f *File) RESTConfig() (*rest.Config, error) {
+	// The deferred loader falls back to the pod's service account, as kubectl and kube-apiserver do.
+	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(loaded{config: f.Config, ClientConfigLoader: &clientcmd.ClientConfigLoadingRules{}}, nil).ClientConfig()
+}
+
+type loaded struct {
+	clientcmd.ClientConfigLoader
+	config *clientcmdapi.Config
+}
+
+func (l loaded) Load() (*clientcmdapi.Config, error) { return l.config, nil }
+
+func (f *File) merge(path string, content []byte) error {
+	content, err := userfile.YAML(content)
+	if err != nil {
+		return err
+	}
+	config, err := clientcmd.Load(content)
+	if err != nil {
+		return err
+	}
+	// client-go ignores unknown fields, such as a misspelled certificate-authority.
+	if text, err := yaml.YAMLToJSON(content); err == nil {
+		unknown, _ := json.UnmarshalStrict(text, &clientcmdv1.Config{}, json.DisallowUnknownFields)
+		for _, field := range unknown {
+			f.Warnings = append(f.Warnings, "ignoring "+field.Error())
+		}
+	}
+	for name, cluster := range config.Clusters {
+		cluster.LocationOfOrigin, f.Config.Clusters[name] = path, cluster
+	}
+	for name, user := range config.AuthInfos {
+		user.LocationOfOrigin, f.Config.AuthInfos[name] = path, user
+	}
+	maps.Copy(f.Config.Contexts, config.Contexts)
+	f.Config.CurrentContext = cmp.Or(config.CurrentContext, f.Config.CurrentContext)
+	return nil
+}
+
+// read returns the content of a field that has a path form and a "-data" form, and a name for it in messages.
+func read(field, path string, data []byte) (name string, content []byte, err error) {
+	switch {
+	case path == "":
+		return field + "-data", data, nil
+	case len(data) > 0:
+		return "", nil, fmt.Errorf("%s and %[1]s-data are both set", field)
+	}
+	content, err = userfile.Read(path)
+	return path, content, err
+}
+
+func (f *File) loadCA(cluster *clientcmdapi.Cluster) error {
+	name, content, err := read("certificate-authority", cluster.CertificateAuthority, cluster.CertificateAuthorityData)
+	if err != nil || len(content) == 0 {
+		return err
+	}
+	certificates, warnings, err := userfile.Certificates(content)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	f.warn(name, warnings...)
+	if found, _ := cert.ParseCertsPEM(content); len(found) != len(certificates) || userfile.IsPipe(cluster.CertificateAuthority) {
+		f.detach(&cluster.CertificateAuthority)
+		cluster.CertificateAuthorityData = userfile.EncodeCertificates(certificates...)
+	}
+	return nil
+}
+
+func (f *File) loadKeyPair(user *clientcmdapi.AuthInfo) error {
+	certName, chain, err := read("client-certificate", user.ClientCertificate, user.ClientCertificateData)
+	if err != nil || len(chain) == 0 {
+		return err
+	}
+	keyName, key, err := read("client-key", user.ClientKey, user.ClientKeyData)
+	if err != nil {
+		return err
+	}
+	pair, err := userfile.ParseKeyPair(certName, chain, keyName, key)
+	if err != nil {
+		return err
+	}
+	f.warn(certName, pair.Warnings...)
+	found, _ := tls.X509KeyPair(chain, key)
+	if len(found.Certificate) != bytes.Count(pair.Cert, []byte("-----BEGIN")) || userfile.IsPipe(user.ClientCertificate) || userfile.IsPipe(user.ClientKey) {
+		f.detach(&user.ClientCertificate)
+		f.detach(&user.ClientKey)
+		user.ClientCertificateData, user.ClientKeyData = pair.Cert, pair.Key
+	}
+	return nil
+}
+
+func (f *File) loadToken(user *clientcmdapi.AuthInfo) error {
+	if user.TokenFile == "" {
+		return nil
+	}
+	content, err := userfile.Read(user.TokenFile)
+	if err != nil {
+		if user.Token != "" {
+			return nil // client-go falls back to the token
+		}
+		return err
+	}
+	text, err := userfile.Text(content)
+	if err != nil {
+		return fmt.Errorf("%s: %w", user.TokenFile, err)
+	}
+	if token := strings.TrimSpace(text); token != string(bytes.TrimSpace(content)) || userfile.IsPipe(user.TokenFile) {
+		f.detach(&user.TokenFile)
+		user.Token = token
+	}
+	return nil
+}
+
+// detach clears the path of a file whose content is being embedded.
+func (f *File) detach(path *string) {
+	if *path != "" && !userfile.IsPipe(*path) {
+		f.warn(*path, "changes will not be reloaded, because the credential's encoding or layout had to be converted")
+	}
+	*path = ""
+}
+
+func (f *File) warn(name string, warnings ...string) {
+	for _, warning := range warnings {
+		f.Warnings = append(f.Warnings, name+": "+warning)
+	}
+}

@@ -1,0 +1,104 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package options
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"k8s.io/apiserver/pkg/audit/policy"
+
+	"github.com/pinnace-io/pinnace/internal/configfiles"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+)
+
+// OpenFiles returns a copy of the options in which the files that k8s.io/apiserver and the etcd client read by path are
+// checked, normalized and readable more than once. Those paths are valid until the Closer is closed.
+// server.NewConfig calls it; other callers do not need to.
+func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.Closer, error) {
+	o, copies := c.Options, &configfiles.Copies{}
+	var errs []error
+	open := func(flag string, path *string, copyOf func(context.Context, string) (string, error)) {
+		if *path != "" {
+			var err error
+			*path, err = copyOf(ctx, *path)
+			errs = append(errs, naming(flag, separate(err))...)
+		}
+	}
+
+	o.Etcd = new(*o.Etcd)
+	transport := &o.Etcd.StorageConfig.Transport
+	open("--etcd-cafile", &transport.TrustedCAFile, copies.CABundle)
+	open("--etcd-certfile, --etcd-keyfile", &transport.CertFile, func(ctx context.Context, certFile string) (_ string, err error) {
+		transport.KeyFile, err = copies.KeyPair(ctx, certFile, transport.KeyFile)
+		return transport.KeyFile, err
+	})
+	encryption := copies.YAML
+	if o.Etcd.EncryptionProviderConfigAutomaticReload {
+		encryption = copies.ReloadedYAML
+	}
+	open("--encryption-provider-config", &o.Etcd.EncryptionProviderConfigFilepath, encryption)
+
+	o.Audit = new(*o.Audit)
+	open("--audit-policy-file", &o.Audit.PolicyFile, copies.YAML)
+	open("--audit-webhook-config-file", &o.Audit.WebhookOptions.ConfigFile, copies.Kubeconfig)
+	if o.Tracing != nil {
+		o.Tracing = new(*o.Tracing)
+		open("--tracing-config-file", &o.Tracing.ConfigFile, copies.YAML)
+	}
+	if o.Admission != nil {
+		o.Admission = new(*o.Admission)
+		open("Admission.ConfigFile", &o.Admission.ConfigFile, copies.AdmissionConfig)
+	}
+	if o.Cluster != nil {
+		o.Cluster = new(*o.Cluster)
+		open("--kubeconfig", &o.Cluster.Kubeconfig, copies.Kubeconfig)
+		authentication := new(*o.Cluster.Authentication)
+		authentication.RemoteKubeConfigFile = o.Cluster.Kubeconfig
+		o.Cluster.Authentication = authentication
+	}
+	if len(errs) > 0 {
+		return CompletedOptions{}, nil, errors.Join(append(errs, copies.Close())...)
+	}
+	return CompletedOptions{&completedOptions{Options: o}}, copies, nil
+}
+
+// validateFiles checks files ahead of startup, which would stop at the first error and name no flag.
+func validateFiles(o *Options) []error {
+	var errs []error
+	check := func(flags string, err error) { errs = append(errs, naming(flags, separate(err))...) }
+	pair := func(flags, certFile, keyFile string) {
+		if certFile != "" && keyFile != "" {
+			_, err := userfile.ReadKeyPair(certFile, keyFile)
+			check(flags, err)
+		}
+	}
+	serving := o.SecureServing.ServerCert.CertKey
+	pair("--tls-cert-file, --tls-private-key-file", serving.CertFile, serving.KeyFile)
+	if storage := o.Etcd.StorageConfig.Transport; !o.Embedded() {
+		pair("--etcd-certfile, --etcd-keyfile", storage.CertFile, storage.KeyFile)
+		errs = append(errs, validateAuthorities("--etcd-cafile", storage.TrustedCAFile)...)
+		for _, endpoint := range storage.ServerList {
+			if err := etcd.ValidateEndpoint(endpoint); err != nil {
+				check("--etcd-servers", fmt.Errorf("%q: %w", endpoint, err))
+			}
+		}
+	}
+	if o.Audit.PolicyFile != "" {
+		content, err := userfile.ReadYAML(o.Audit.PolicyFile)
+		if err == nil {
+			_, err = policy.LoadPolicyFromBytes(content)
+		}
+		check("--audit-policy-file", err)
+	}
+	if path := o.Audit.WebhookOptions.ConfigFile; path != "" {
+		_, err := kubeconfig.Load(path)
+		check("--audit-webhook-config-file", err)
+	}
+	return errs
+}
