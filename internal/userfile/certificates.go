@@ -38,7 +38,7 @@ func Certificates(content []byte) ([]*x509.Certificate, Warnings, error) {
 		case b.label == "PKCS7", b.label == "CMS":
 			return nil, nil, fmt.Errorf("line %d: PKCS #7 bundles are not supported; convert it with openssl pkcs7 -print_certs", b.line)
 		case !b.isKey() && b.label != ecParameters:
-			warnings.Addf(b.line, "ignoring PEM block %q, which is not a certificate", b.label)
+			warnings.Addf(b.line, "unused PEM block %q: not a certificate", b.label)
 		}
 	}
 	if len(certificates) == 0 {

@@ -30,7 +30,7 @@ func PrivateKey(content []byte) (crypto.Signer, Warnings, error) {
 				return nil, nil, fmt.Errorf("line %d: %w", b.line, err)
 			}
 		case !b.isCertificate() && b.label != ecParameters:
-			warnings.Addf(b.line, "ignoring PEM block %q; only the first private key is used", b.label)
+			warnings.Addf(b.line, "unused PEM block %q: expected a single private key", b.label)
 		}
 	}
 	if key == nil {
@@ -45,6 +45,8 @@ func (b block) key() (crypto.Signer, error) {
 	switch {
 	case b.encrypted, b.label == "ENCRYPTED PRIVATE KEY":
 		return nil, errors.New("private key is encrypted; decrypt it with openssl pkey -in FILE -out NEWFILE")
+	case b.label == "DSA PRIVATE KEY":
+		return nil, errors.New("DSA keys are not supported; use an RSA, ECDSA or Ed25519 key")
 	case b.label == "OPENSSH PRIVATE KEY":
 		return nil, errors.New("private key is in OpenSSH format; convert it with ssh-keygen -p -m PKCS8 -f FILE")
 	}

@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package authn tells who a request to a standalone server comes from. The means are those of kube-apiserver, built of the library's
-// parts in kube-apiserver's order (pkg/kubeapiserver/authenticator/config.go of k8s.io/kubernetes): a proxy's word, a client
-// certificate, a token of a file, a token of an issuer, and at last nobody.
+// Package authn authenticates requests to a standalone server. It combines the authenticators of k8s.io/apiserver in
+// kube-apiserver's order: front proxy headers, client certificate, static token, JWT, and finally anonymous.
 package authn
 
 import (
@@ -84,7 +83,7 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 	a := &Authenticator{end: end}
 	var known []authenticator.Token
 	if config.TokenFile != "" {
-		tokens, follower, err := newTokenFile(config.TokenFile)
+		tokens, follower, err := newTokenFile(ctx, config.TokenFile)
 		if err != nil {
 			return nil, err
 		}
@@ -145,8 +144,8 @@ func checkFrontProxy(config Config) error {
 		for _, client := range clients {
 			// By its key: another certificate for that trusts the same signatures.
 			if bytes.Equal(proxy.RawSubjectPublicKeyInfo, client.RawSubjectPublicKeyInfo) {
-				return errors.New("the authority of the front proxy signs for clients as well, so that every one of them could speak for any user: " +
-					"name the proxy, or give it an authority of its own")
+				return errors.New("the front proxy CA is also a client CA, so any client could impersonate any user: " +
+					"set --requestheader-allowed-names, or use a separate CA for the proxy")
 			}
 		}
 	}

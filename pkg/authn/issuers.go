@@ -7,12 +7,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"reflect"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -25,7 +25,9 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/server/options/authenticationconfig/metrics"
 	"k8s.io/apiserver/plugin/pkg/authenticator/token/oidc"
+	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
 
@@ -42,14 +44,18 @@ const (
 // ReadConfigurationFile reads an AuthenticationConfiguration as kube-apiserver does: a field that isn't known is an error, defaults are
 // set, and expressions have to compile. The error is an Aggregate of k8s.io/apimachinery when fields are wrong.
 func ReadConfigurationFile(path string) (*apiserver.AuthenticationConfiguration, error) {
-	content, err := os.ReadFile(path)
+	content, err := userfile.Read(path)
 	if err != nil {
 		return nil, err
 	}
-	return parseConfiguration(content)
+	return parseConfiguration(logr.Discard(), content)
 }
 
-func parseConfiguration(content []byte) (*apiserver.AuthenticationConfiguration, error) {
+func parseConfiguration(logger klog.Logger, content []byte) (*apiserver.AuthenticationConfiguration, error) {
+	content, err := userfile.YAML(content)
+	if err != nil {
+		return nil, err
+	}
 	if len(content) == 0 {
 		return nil, errors.New("the file is empty")
 	}
@@ -61,7 +67,19 @@ func parseConfiguration(content []byte) (*apiserver.AuthenticationConfiguration,
 	}
 	configuration, ok := decoded.(*apiserver.AuthenticationConfiguration)
 	if !ok {
-		return nil, fmt.Errorf("it holds %T, want an AuthenticationConfiguration", decoded)
+		return nil, fmt.Errorf("kind must be AuthenticationConfiguration, found %s", reflect.TypeOf(decoded).Elem().Name())
+	}
+	for i := range configuration.JWT {
+		if bundle := &configuration.JWT[i].Issuer.CertificateAuthority; *bundle != "" {
+			certificates, warnings, err := userfile.Certificates([]byte(*bundle))
+			if err != nil {
+				return nil, fmt.Errorf("jwt[%d].issuer.certificateAuthority: %w", i, err)
+			}
+			for _, warning := range warnings {
+				logger.Error(nil, "Loaded an issuer's certificateAuthority with a warning", "issuer", configuration.JWT[i].Issuer.URL, "warning", warning)
+			}
+			*bundle = string(userfile.EncodeCertificates(certificates...))
+		}
 	}
 	return configuration, validation.ValidateAuthenticationConfiguration(authenticationcel.NewDefaultCompiler(), configuration, nil).ToAggregate()
 }
@@ -86,11 +104,11 @@ type generation struct {
 
 // newIssuers reads the configuration file. It returns what that says about anonymous requests, nil for nothing.
 func newIssuers(ctx context.Context, config Config) (*issuers, *apiserver.AnonymousAuthConfig, error) {
-	content, err := os.ReadFile(config.ConfigurationFile)
+	content, err := userfile.Read(config.ConfigurationFile)
 	if err != nil {
 		return nil, nil, err
 	}
-	configuration, err := parseConfiguration(content)
+	configuration, err := parseConfiguration(klog.FromContext(ctx), content)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -154,12 +172,12 @@ func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 			metrics.RecordAuthenticationConfigAutomaticReloadFailure(i.serverID)
 		}
 	}()
-	configuration, err := parseConfiguration(content)
+	configuration, err := parseConfiguration(klog.FromContext(ctx), content)
 	if err != nil {
 		return err
 	}
 	if !reflect.DeepEqual(configuration.Anonymous, i.anonymous) {
-		return errors.New("anonymous: that can't be changed while the server runs: start it again")
+		return errors.New("anonymous: changing this field requires a restart")
 	}
 	next, err := i.build(configuration)
 	if err != nil {
@@ -167,7 +185,7 @@ func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 	}
 	if err := next.await(ctx); err != nil {
 		next.end()
-		return fmt.Errorf("%w: an issuer can't be reached: %w", follow.ErrLater, err)
+		return fmt.Errorf("%w: an issuer is unreachable: %w", follow.ErrLater, err)
 	}
 	i.retire(i.current.Swap(next), next)
 	metrics.RecordAuthenticationConfigAutomaticReloadSuccess(i.serverID, string(content))

@@ -258,7 +258,7 @@ func TestConfigurationFile(t *testing.T) {
 	// What can't be used changes nothing.
 	for wrong, why := range map[string]string{
 		configuration(other, mappings+"unknown: field\n"):                      "unknown field",
-		configuration(other, strings.ReplaceAll(mappings, "/readyz", "/apis")): "anonymous: that can't be changed while the server runs",
+		configuration(other, strings.ReplaceAll(mappings, "/readyz", "/apis")): "anonymous: changing this field requires a restart",
 	} {
 		write(t, path, wrong)
 		a.awaitLog(t, why)
@@ -296,7 +296,7 @@ func TestNewFails(t *testing.T) {
 		"tokens without users":      {tokens: "a,b\n", want: "must have at least 3 columns (token, user name, user uid), found 2"},
 		"an empty configuration":    {configuration: "\n", want: "Object 'Kind' is missing"},
 		"a field that isn't known":  {configuration: configuration(i, mappings+"unknown: field\n"), want: `unknown field "unknown"`},
-		"another kind":              {configuration: "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: []\n", want: "it holds *apiserver.EncryptionConfiguration, want an AuthenticationConfiguration"},
+		"another kind":              {configuration: "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: []\n", want: "kind must be AuthenticationConfiguration, found EncryptionConfiguration"},
 		"an expression that is bad": {configuration: configuration(i, strings.ReplaceAll(mappings, "claims.sub", "claims.")), want: "jwt[0].claimMappings.username.expression: Invalid value"},
 		"a way that isn't there": {
 			configuration: strings.Replace(configuration(i, mappings), "    audiences:", "    egressSelectorType: cluster\n    audiences:", 1),
@@ -305,7 +305,7 @@ func TestNewFails(t *testing.T) {
 		"a proxy of the clients' authority, without a name": {change: func(c *authn.Config) {
 			c.ClientCAs = []dynamiccertificates.CAContentProvider{ours.provider(t)}
 			c.FrontProxy = frontProxy(ours.provider(t))
-		}, want: "the authority of the front proxy signs for clients as well"},
+		}, want: "the front proxy CA is also a client CA"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,14 +1,13 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package authz decides what a request to a standalone server may do, and who may approve and sign for a signer.
+// Package authz authorizes requests to a standalone server, and checks the approve and sign permissions on signers.
 package authz
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -22,10 +21,12 @@ import (
 	authorizationmetrics "k8s.io/apiserver/pkg/authorization/metrics"
 	"k8s.io/apiserver/pkg/authorization/union"
 	configmetrics "k8s.io/apiserver/pkg/server/options/authorizationconfig/metrics"
-	webhookutil "k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/apiserver/plugin/pkg/authorizer/webhook"
 	webhookmetrics "k8s.io/apiserver/plugin/pkg/authorizer/webhook/metrics"
+	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
 
@@ -74,7 +75,7 @@ func New(c Config) (*Chain, error) {
 		return chain, chain.use(&apiserver.AuthorizationConfiguration{Authorizers: []apiserver.AuthorizerConfiguration{{Type: typeRBAC, Name: nameRBAC}}})
 	}
 	var err error
-	if chain.seen, err = os.ReadFile(c.File); err != nil {
+	if chain.seen, err = userfile.Read(c.File); err != nil {
 		return nil, err
 	}
 	configuration, err := parse(chain.seen, chain.compiler)
@@ -86,7 +87,7 @@ func New(c Config) (*Chain, error) {
 
 // CheckFile returns all that is wrong with an AuthorizationConfiguration.
 func CheckFile(path string) error {
-	content, err := os.ReadFile(path)
+	content, err := userfile.Read(path)
 	if err != nil {
 		return err
 	}
@@ -95,6 +96,10 @@ func CheckFile(path string) error {
 }
 
 func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfiguration, error) {
+	content, err := userfile.YAML(content)
+	if err != nil {
+		return nil, err
+	}
 	configuration, err := load.LoadFromData(content)
 	if err != nil {
 		return nil, err
@@ -103,6 +108,7 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 	if errs := validation.ValidateAuthorizationConfiguration(compiler, nil, configuration, known, repeatable); len(errs) > 0 {
 		return nil, errs.ToAggregate()
 	}
+	hasRBAC := false
 	for i, each := range configuration.Authorizers {
 		if each.Type == apiserver.TypeWebhook && each.Webhook.ConnectionInfo.KubeConfigFile == nil {
 			return nil, fmt.Errorf("authorizers[%d].webhook.connectionInfo.type: Unsupported value: %q: supported values: %q",
@@ -112,11 +118,14 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 			if each.Name != nameRBAC {
 				return nil, fmt.Errorf("expected name %s for authorizer %s instead of %s", nameRBAC, typeRBAC, each.Name)
 			}
-			return configuration, nil
+			hasRBAC = true
 		}
 	}
+	if hasRBAC {
+		return configuration, nil
+	}
 	// Without it the roles that let everybody read health and discovery would mean nothing.
-	return nil, errors.New("authorizers: Required value: one has to be of type RBAC")
+	return nil, errors.New("authorizers: Required value: must include an authorizer of type RBAC")
 }
 
 // use makes the authorizers of a configuration, and has them decide from now on.
@@ -149,11 +158,19 @@ func (c *Chain) use(configuration *apiserver.AuthorizationConfiguration) error {
 }
 
 func (c *Chain) webhook(name string, w *apiserver.WebhookConfiguration) (Decider, error) {
-	client, err := webhookutil.LoadKubeconfig(*w.ConnectionInfo.KubeConfigFile, nil)
+	file, err := kubeconfig.Load(*w.ConnectionInfo.KubeConfigFile)
 	if err != nil {
 		return nil, err
 	}
-	client.Timeout = w.Timeout.Duration
+	for _, warning := range file.Warnings {
+		klog.Background().Error(nil, "Loaded a webhook's kubeconfig with a warning", "webhook", name, "warning", warning)
+	}
+	client, err := file.RESTConfig()
+	if err != nil {
+		return nil, err
+	}
+	// As in kube-apiserver, the server's in-flight limits apply instead of a client-side rate limit.
+	client.Timeout, client.QPS = w.Timeout.Duration, -1
 	onError := authorizer.DecisionDeny
 	if w.FailurePolicy == apiserver.FailurePolicyNoOpinion {
 		onError = authorizer.DecisionNoOpinion

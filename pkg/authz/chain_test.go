@@ -175,13 +175,23 @@ func TestCheckFile(t *testing.T) {
 		"one that is right":             {text: head + "authorizers: [{type: RBAC, name: rbac}]"},
 		"nothing":                       {want: "at least one authorization mode must be defined"},
 		"no authorizers":                {text: head, want: "at least one authorization mode must be defined"},
-		"without RBAC":                  {text: strings.Replace(configuration(webhook(t), true), "- {type: RBAC, name: rbac}\n", "", 1), want: "one has to be of type RBAC"},
+		"without RBAC":                  {text: strings.Replace(configuration(webhook(t), true), "- {type: RBAC, name: rbac}\n", "", 1), want: "must include an authorizer of type RBAC"},
 		"a kubeconfig that isn't there": {text: configuration("/none", true), want: "no such file"},
 		"RBAC by another name":          {text: head + "authorizers: [{type: RBAC, name: x}]", want: "expected name rbac"},
 		"a webhook inside of a cluster": {
 			text: strings.Replace(configuration("/none", true), "KubeConfigFile, kubeConfigFile: /none", "InClusterConfig", 1),
 			want: `authorizers[0].webhook.connectionInfo.type: Unsupported value: "InClusterConfig"`,
 		},
+		"InClusterConfig after RBAC": {
+			text: strings.Replace(configuration("/none", false), "KubeConfigFile, kubeConfigFile: /none", "InClusterConfig", 1),
+			want: `authorizers[1].webhook.connectionInfo.type: Unsupported value: "InClusterConfig"`,
+		},
+		"unquoted negation": {
+			text: strings.Replace(configuration(webhook(t), true), `"request.resourceAttributes.verb != 'update'"`, "! has(request.resourceAttributes)", 1),
+			want: "quote it",
+		},
+		"second document":         {text: head + "authorizers: [{type: RBAC, name: rbac}]\n---\n" + head, want: "line 4: "},
+		"empty first document":    {text: "---\n---\n" + head + "authorizers: [{type: RBAC, name: rbac}]"},
 		"a type that isn't here":  {text: head + "authorizers: [{type: Node, name: node}]", want: `Unsupported value: "Node"`},
 		"a field that isn't here": {text: head + "authorizer: []", want: `unknown field "authorizer"`},
 	} {

@@ -37,7 +37,7 @@ func MayUseSigner(ctx context.Context, a authorizer.UnconditionalAuthorizer, use
 			APIGroup: signer.Group, APIVersion: "*", Resource: "signers", ResourceRequest: true,
 		})
 		if err != nil {
-			klog.FromContext(ctx).V(3).Info("Could not ask the authorizer about a signer", "verb", verb, "signer", name, "reason", reason, "err", err)
+			klog.FromContext(ctx).V(3).Info("Failed to authorize use of signer", "verb", verb, "signer", name, "reason", reason, "err", err)
 			continue
 		}
 		if decision == authorizer.DecisionAllow {

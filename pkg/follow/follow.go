@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package follow keeps up with files that a user may change while the server runs.
+// Package follow watches configuration files and reloads them when they change.
 package follow
 
 import (
@@ -27,7 +27,7 @@ const (
 )
 
 // ErrLater marks a failure that time may mend: the same content is tried again.
-var ErrLater = errors.New("trying again")
+var ErrLater = errors.New("will retry")
 
 // File is a file to keep up with.
 type File struct {
@@ -49,12 +49,12 @@ func (f *File) Run(ctx context.Context) {
 		switch changed, err := f.look(ctx); {
 		case ctx.Err() != nil:
 		case err != nil:
-			logger.Error(err, "Did not take over what has changed in a file, what was there before holds")
+			logger.Error(err, "Failed to reload file; keeping previous configuration")
 		case changed:
-			logger.Info("Took over what has changed in a file")
+			logger.Info("Reloaded file")
 		}
 	}, func(err error) {
-		logger.Error(err, "Could not watch a file, looking at it now and then", "period", period)
+		logger.Error(err, "Failed to watch file; polling instead", "period", period)
 	})
 }
 

@@ -61,11 +61,11 @@ func (ca KeyPair) IssueServing(terms Terms) (KeyPair, error) {
 func (t Terms) issue(ca *KeyPair, template *x509.Certificate) (_ KeyPair, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("making a certificate for %q: %w", t.Name, err)
+			err = fmt.Errorf("issuing a certificate for %q: %w", t.Name, err)
 		}
 	}()
 	if t.Name == "" {
-		return KeyPair{}, errors.New("it needs a name")
+		return KeyPair{}, errors.New("a common name is required")
 	}
 	env := realEnv(clock.RealClock{})
 	if t.Random != nil {

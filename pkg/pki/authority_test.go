@@ -38,8 +38,8 @@ func TestIssueServingErrors(t *testing.T) {
 	ca, err := NewCA(Terms{Name: "some-ca", NotBefore: start, NotAfter: start.Add(time.Hour)})
 	must(t, err)
 	for want, terms := range map[string]Terms{
-		`making a certificate for "": it needs a name`:         {},
-		`making a certificate for "x": serial number: no luck`: {Name: "x", Random: iotest.ErrReader(errors.New("no luck"))},
+		`issuing a certificate for "": a common name is required`: {},
+		`issuing a certificate for "x": serial number: no luck`:   {Name: "x", Random: iotest.ErrReader(errors.New("no luck"))},
 	} {
 		if _, err := ca.IssueServing(terms); err == nil || err.Error() != want {
 			t.Errorf("error: %v, want %s", err, want)

@@ -47,7 +47,7 @@ func (ca KeyPair) IssueClient(name string, groups []string, life time.Duration) 
 func (ca KeyPair) issueClient(env env, subject pkix.Name, life time.Duration) (_ KeyPair, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("making a certificate for %q: %w", subject.CommonName, err)
+			err = fmt.Errorf("issuing a certificate for %q: %w", subject.CommonName, err)
 		}
 	}()
 	key, err := env.generateKey()

@@ -54,11 +54,11 @@ func TestLoadCAErrors(t *testing.T) {
 		"no directory":      {os.RemoveAll, "directory DIR cannot be read: no such file or directory"},
 		"no certificate":    {func(dir string) error { return os.Remove(filepath.Join(dir, "ca.crt")) }, "DIR/ca.crt is missing"},
 		"no key":            {func(dir string) error { return os.Remove(filepath.Join(dir, "ca.key")) }, "DIR/ca.key is missing, but DIR/ca.crt is there: "},
-		"not a certificate": {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.crt"), []byte("x"), 0o600) }, "DIR/ca.crt is damaged: "},
-		"not a key":         {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.key"), []byte("x"), 0o600) }, "DIR/ca.key is damaged: "},
+		"not a certificate": {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.crt"), []byte("x"), 0o600) }, "DIR/ca.crt is invalid: "},
+		"not a key":         {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.key"), []byte("x"), 0o600) }, "DIR/ca.key is invalid: "},
 		"not its key": {func(dir string) error {
 			return os.Rename(filepath.Join(dir, "admin.key"), filepath.Join(dir, "ca.key"))
-		}, "DIR/ca.crt and DIR/ca.key do not belong together: "},
+		}, "DIR/ca.crt and DIR/ca.key do not match: "},
 		"a key that is elsewhere": {func(dir string) error {
 			return errors.Join(os.Rename(filepath.Join(dir, "ca.key"), dir+".key"), os.Symlink(dir+".key", filepath.Join(dir, "ca.key")))
 		}, "DIR/ca.key is not a regular file: "},

@@ -21,6 +21,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // env is the outside world, which tests replace.
@@ -92,13 +94,9 @@ func keyID(public crypto.PublicKey) ([]byte, error) {
 }
 
 const (
-	certType         = "CERTIFICATE"
-	ecParametersType = "EC PARAMETERS"
-	ecKeyType        = "EC PRIVATE KEY"
-	rsaKeyType       = "RSA PRIVATE KEY"
-	pkcs8Type        = "PRIVATE KEY"
-	encryptedKeyType = "ENCRYPTED PRIVATE KEY"
-	otherBlocks      = "it has more than one PEM block"
+	certType  = "CERTIFICATE"
+	ecKeyType = "EC PRIVATE KEY"
+	pkcs8Type = "PRIVATE KEY"
 )
 
 func encodeCertificate(der []byte) []byte {
@@ -121,56 +119,21 @@ func encodeKey(key crypto.Signer) ([]byte, error) {
 	return pem.EncodeToMemory(&pem.Block{Type: pkcs8Type, Bytes: der}), nil
 }
 
-// decodeCertificate reads a file that holds one certificate.
-func decodeCertificate(content []byte) (*x509.Certificate, error) {
-	block, rest := pem.Decode(content)
-	switch {
-	case block == nil || block.Type != certType:
-		return nil, errors.New("it is not a PEM certificate")
-	case hasBlock(rest):
-		return nil, errors.New(otherBlocks)
+// decodeCertificates returns the certificates of a PEM file. A block that would go unused is an error.
+func decodeCertificates(content []byte) ([]*x509.Certificate, error) {
+	certificates, unused, err := userfile.Certificates(content)
+	if len(unused) > 0 {
+		return nil, errors.New(unused[0])
 	}
-	return x509.ParseCertificate(block.Bytes)
+	return certificates, err
 }
 
-// DecodeKey returns the private key in the content of a PEM file, in PKCS #8, PKCS #1 or SEC 1 form. The parameters that openssl writes before
-// an EC key are passed over; any other block besides is an error.
+// DecodeKey returns the private key of a PEM file, in PKCS #8, PKCS #1 or SEC 1 form. The file may also hold EC parameters
+// and certificates; any other block, including a second key, is an error.
 func DecodeKey(content []byte) (crypto.Signer, error) {
-	block, rest := pem.Decode(content)
-	if block != nil && block.Type == ecParametersType {
-		block, rest = pem.Decode(rest)
+	key, unused, err := userfile.PrivateKey(content)
+	if len(unused) > 0 {
+		return nil, errors.New(unused[0])
 	}
-	switch {
-	case block == nil:
-		return nil, errors.New("it is not a PEM private key")
-	case block.Type == encryptedKeyType, block.Headers["DEK-Info"] != "":
-		return nil, errors.New("its key is encrypted: write it without a password (openssl pkey -in FILE -out OTHER)")
-	case hasBlock(rest):
-		return nil, errors.New(otherBlocks)
-	}
-	var key any
-	var err error
-	switch block.Type {
-	case ecKeyType:
-		key, err = x509.ParseECPrivateKey(block.Bytes)
-	case rsaKeyType:
-		key, err = x509.ParsePKCS1PrivateKey(block.Bytes)
-	case pkcs8Type:
-		key, err = x509.ParsePKCS8PrivateKey(block.Bytes)
-	default:
-		return nil, errors.New("it is not a PEM private key")
-	}
-	if err != nil {
-		return nil, err
-	}
-	signer, ok := key.(crypto.Signer)
-	if !ok {
-		return nil, fmt.Errorf("a %T cannot sign", key)
-	}
-	return signer, nil
-}
-
-func hasBlock(content []byte) bool {
-	block, _ := pem.Decode(content)
-	return block != nil
+	return key, err
 }

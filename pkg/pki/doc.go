@@ -1,31 +1,33 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pki is the standalone server's own identity: a CA that it makes once, a serving certificate and an
-// administrator's client certificate that it renews, and the kubeconfig that ties them together.
+// Package pki manages the certificates of a standalone server: a CA that is created once, a serving certificate and an
+// admin client certificate that are renewed automatically, and the admin kubeconfig.
 //
 // # Files
 //
-// All are PEM, in one directory of mode 0700 that belongs to the server:
+// All files are PEM, in one directory with mode 0700 that the server's user owns:
 //
-//	ca.crt       ca.key        ECDSA P-256, 10 years. Made if neither is there, and never written again.
-//	serving.crt  serving.key   1 year, for the server's names and addresses.
-//	admin.crt    admin.key     1 year, for the user kubernetes-admin in the group system:masters.
-//	LOCK                       locked while the files are looked at.
+//	ca.crt       ca.key        ECDSA P-256, 10 years. Created if both are missing, and never rewritten.
+//	serving.crt  serving.key   1 year, for the server's DNS names and IP addresses.
+//	admin.crt    admin.key     1 year, for user kubernetes-admin in group system:masters.
+//	LOCK                       Locked while the files are checked.
 //
-// EnsureAuthority keeps further CAs in directories of their own, with ca.crt, ca.key and LOCK, by the same rules.
+// Users can supply their own ca.crt and ca.key. ca.crt can be a chain in any order; the CA is the certificate that
+// matches the key. EnsureAuthority manages additional CAs in separate directories by the same rules.
 //
-// Keys have mode 0600, certificates 0644. Each file is replaced as a whole: written next to its place, synced, renamed.
+// Keys have mode 0600 and certificates 0644. Each file is replaced atomically.
 //
-// # What Ensure mends and what it reports
+// # Renewal and errors
 //
-// A key without its certificate is what a process leaves that is killed in its first start: the certificate is made. A
-// certificate is made anew, for the same key, when less than a third of its life is left, when the names that it is for
-// have changed, or when the CA is another one than the one of ours that issued it. Everything else (a certificate without
-// its key, a pair that does not match, a file that is no PEM, a certificate that somebody else has issued, a CA that has
-// expired) may be somebody's intention or the only copy of something: Ensure changes nothing, and its error names the file
-// and what can be done. So it is with a directory or a CA that belongs to another user: whoever made it may have kept the key.
+// A crash during the first startup can leave a key without a certificate; Ensure then issues the certificate. It reissues
+// a certificate for the same key when less than a third of its lifetime remains, when its names change, or when the CA
+// has been regenerated.
 //
-// Certificates follow RFC 5280: random serial numbers of 128 bits, subject and authority key identifiers (by RFC 7093,
-// section 2, method 1), basic constraints, and no key usage that ECDSA has no use for.
+// Any other inconsistency may be intentional or involve the only copy of a key: a certificate without a key, a mismatched
+// pair, invalid PEM, a certificate from another issuer, or an expired CA. Ensure then changes nothing and returns an error
+// with the file and the remedy. It also rejects a directory or CA owned by another user, who may have kept the key.
+//
+// Certificates follow RFC 5280. They have random 128-bit serial numbers, subject and authority key identifiers (RFC 7093,
+// section 2, method 1), basic constraints, and only the key usages that apply to ECDSA.
 package pki

@@ -73,17 +73,17 @@ func TestEnsureAuthorityErrors(t *testing.T) {
 		"no directory": {func(_ *testing.T, config *AuthorityConfig) { config.Dir = "" }, "a CA needs a directory and a name"},
 		"no key can be made": {func(_ *testing.T, config *AuthorityConfig) {
 			config.GenerateKey = func() (crypto.Signer, error) { return nil, errors.New("no entropy") }
-		}, "making DIR/ca.crt: no entropy"},
+		}, "creating DIR/ca.crt: no entropy"},
 		"a certificate that is no CA's": {func(t *testing.T, config *AuthorityConfig) {
 			ca, err := NewCA(Terms{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
 			must(t, err)
 			leaf, err := ca.IssueServing(Terms{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
 			must(t, err)
 			must(t, errors.Join(os.WriteFile(filepath.Join(config.Dir, "ca.crt"), leaf.CertPEM, 0o600), os.WriteFile(filepath.Join(config.Dir, "ca.key"), leaf.KeyPEM, 0o600)))
-		}, "DIR/ca.crt is not the certificate of a CA: put the right file back, or "},
+		}, "DIR/ca.crt is not a CA certificate: restore the file, or "},
 		"a certificate without its key": {func(t *testing.T, config *AuthorityConfig) {
 			must(t, os.WriteFile(filepath.Join(config.Dir, "ca.crt"), []byte("x"), 0o600))
-		}, "DIR/ca.crt is damaged: "},
+		}, "DIR/ca.crt is invalid: "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -82,11 +82,13 @@ func nameErrors(name string) []string {
 
 // KeyPair is a certificate and its key.
 type KeyPair struct {
-	// CertPEM and KeyPEM are the files' contents.
+	// CertPEM and KeyPEM are the certificate and the key as canonical PEM.
 	CertPEM, KeyPEM []byte
 	// Certificate and Key are what is in them.
 	Certificate *x509.Certificate
 	Key         crypto.Signer
+	// Issuers is the rest of the chain, up to the root, if the certificate file holds one. It is not part of CertPEM.
+	Issuers []*x509.Certificate
 }
 
 // Bundle is the server's identity.
@@ -189,13 +191,13 @@ func (s *store) ensureCA() (pair, error) {
 	}
 	// A key alone is what a first start leaves that was killed, before there was anything else.
 	if other := s.firstOf("serving.crt", "admin.crt"); found.Key != nil && other != "" {
-		return pair{}, fmt.Errorf("%s is missing, but its key and %s are there: put it back, or remove %s to have a new CA made, which clients must be told to trust",
+		return pair{}, fmt.Errorf("%s is missing, but its key and %s exist: restore it, or remove %s to generate a new CA, which clients must then be configured to trust",
 			found.certFile, other, found.keyFile)
 	}
 	return s.makeCA(found)
 }
 
-const newCA = "put the right file back, or remove ca.crt and ca.key to have a new CA made, which clients must be told to trust"
+const newCA = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
 
 // loadCA is load for a CA that may be used: it is this user's, and valid.
 func (s *store) loadCA() (pair, error) {
@@ -206,9 +208,9 @@ func (s *store) loadCA() (pair, error) {
 	cert, now := found.Certificate, s.env.now()
 	switch {
 	case now.Before(cert.NotBefore):
-		return pair{}, fmt.Errorf("%s is not valid before %s, and it is %s: set the clock", found.certFile, stamp(cert.NotBefore), stamp(now))
+		return pair{}, fmt.Errorf("%s is not valid before %s, but the current time is %s: check the system clock", found.certFile, stamp(cert.NotBefore), stamp(now))
 	case !now.Before(cert.NotAfter):
-		return pair{}, fmt.Errorf("%s has expired at %s: %s", found.certFile, stamp(cert.NotAfter), newCA)
+		return pair{}, fmt.Errorf("%s expired at %s: %s", found.certFile, stamp(cert.NotAfter), newCA)
 	}
 	return found, nil
 }
@@ -226,7 +228,7 @@ func (s *store) loadAuthority() (pair, error) {
 	}
 	// A key usage that isn't there limits nothing (RFC 5280, 4.2.1.3); "openssl req -x509" writes none.
 	if cert := found.Certificate; !cert.IsCA || cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0 {
-		return pair{}, fmt.Errorf("%s is not the certificate of a CA: %s", found.certFile, newCA)
+		return pair{}, fmt.Errorf("%s is not a CA certificate: %s", found.certFile, newCA)
 	}
 	return found, nil
 }
@@ -262,7 +264,7 @@ func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 	}
 	if cert := found.Certificate; cert != nil {
 		if cert.Issuer.String() != ca.Certificate.Subject.String() {
-			return pair{}, fmt.Errorf("%s was issued by %q, not by %s: remove it and %s to have them made anew",
+			return pair{}, fmt.Errorf("%s was issued by %q, not by %s: remove it and %s to regenerate them",
 				found.certFile, cert.Issuer, ca.certFile, found.keyFile)
 		}
 		if s.good(ca, cert, want) {
@@ -302,7 +304,7 @@ func (s *store) good(ca pair, cert *x509.Certificate, want leaf) bool {
 // issue makes a certificate for the pair's key, or for a new one, and writes what it made. The key is written first: alone
 // it does no harm. parent is nil for a certificate that signs itself.
 func (s *store) issue(file string, found pair, parent *pair, template *x509.Certificate) (pair, error) {
-	fail := func(err error) (pair, error) { return pair{}, fmt.Errorf("making %s: %w", found.certFile, err) }
+	fail := func(err error) (pair, error) { return pair{}, fmt.Errorf("creating %s: %w", found.certFile, err) }
 	if found.Key == nil {
 		key, err := s.env.generateKey()
 		if err != nil {

@@ -155,7 +155,7 @@ func TestEnsureMakesEverything(t *testing.T) {
 		t.Errorf("files: %v", entries)
 	}
 	verify(t, bundle)
-	verifyWithOpenSSL(t, f)
+	t.Run("openssl", func(t *testing.T) { verifyWithOpenSSL(t, f) })
 
 	again := f.ensure(t)
 	if diff := cmp.Diff(pems(bundle), pems(again)); diff != "" {
@@ -196,7 +196,7 @@ func verifyWithOpenSSL(t *testing.T, f *fixture) {
 	t.Helper()
 	openssl, err := exec.LookPath("openssl")
 	if err != nil {
-		return // crypto/x509 has verified them
+		t.Skip("openssl not found; install it to verify the certificates independently")
 	}
 	at := fmt.Sprint(start.Unix())
 	for _, args := range [][]string{
@@ -393,49 +393,49 @@ func TestEnsureErrors(t *testing.T) {
 			must(t, os.WriteFile(f.path(name), content, 0o600))
 		}
 	}
-	const remedy = ": put the right file back, or remove %s.crt and %s.key to have them made anew"
+	const remedy = ": restore the file, or remove %s.crt and %s.key to regenerate them"
 	made := func(text, pair string) string { return text + strings.ReplaceAll(remedy, "%s", pair) }
-	const newCA = "put the right file back, or remove ca.crt and ca.key to have a new CA made, which clients must be told to trust"
+	const newCA = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
 	for name, tt := range map[string]struct {
 		change func(*testing.T, *fixture)
 		want   string // DIR is the directory
 	}{
-		"the CA's key is missing":              {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.key") }, made("DIR/ca.key is missing, but DIR/ca.crt is there", "ca")},
-		"the CA's certificate is missing":      {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt") }, "DIR/ca.crt is missing, but its key and DIR/serving.crt are there: put it back, or remove DIR/ca.key to have a new CA made, which clients must be told to trust"},
-		"the CA's and the serving certificate": {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "serving.crt") }, "DIR/ca.crt is missing, but its key and DIR/admin.crt are there: put it back, or remove DIR/ca.key to have a new CA made, which clients must be told to trust"},
-		"the CA's certificate is empty":        {replace("ca.crt", ""), made("DIR/ca.crt is damaged: it is not a PEM certificate", "ca")},
-		"the CA's key is empty":                {replace("ca.key", ""), made("DIR/ca.key is damaged: it is not a PEM private key", "ca")},
-		"the CA's certificate is half written": {half("ca.crt"), made("DIR/ca.crt is damaged: it is not a PEM certificate", "ca")},
-		"the CA's key is half written":         {half("ca.key"), made("DIR/ca.key is damaged: it is not a PEM private key", "ca")},
-		"the CA's key is another's":            {swap("ca.key", "admin.key"), made("DIR/ca.crt and DIR/ca.key do not belong together", "ca")},
-		"the CA is no CA":                      {func(t *testing.T, f *fixture) { swap("ca.crt", "admin.crt")(t, f); swap("ca.key", "admin.key")(t, f) }, "DIR/ca.crt is not the certificate of a CA: " + newCA},
-		"the CA has expired":                   {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(11 * 365 * 24 * time.Hour)) }, "DIR/ca.crt has expired at 2035-12-31T03:04:05Z: " + newCA},
-		"the clock is far behind":              {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(-time.Hour)) }, "DIR/ca.crt is not valid before 2026-01-02T02:59:05Z, and it is 2026-01-02T02:04:05Z: set the clock"},
-		"the CA's certificate is a directory":  {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt"); must(t, os.Mkdir(f.path("ca.crt"), 0o700)) }, "DIR/ca.crt is not a regular file: put the file itself there"},
+		"the CA's key is missing":              {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.key") }, made("DIR/ca.key is missing, but DIR/ca.crt exists", "ca")},
+		"the CA's certificate is missing":      {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt") }, "DIR/ca.crt is missing, but its key and DIR/serving.crt exist: restore it, or remove DIR/ca.key to generate a new CA, which clients must then be configured to trust"},
+		"the CA's and the serving certificate": {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "serving.crt") }, "DIR/ca.crt is missing, but its key and DIR/admin.crt exist: restore it, or remove DIR/ca.key to generate a new CA, which clients must then be configured to trust"},
+		"the CA's certificate is empty":        {replace("ca.crt", ""), made("DIR/ca.crt is invalid: no PEM certificate found", "ca")},
+		"the CA's key is empty":                {replace("ca.key", ""), made("DIR/ca.key is invalid: no PEM private key found", "ca")},
+		"the CA's certificate is half written": {half("ca.crt"), made("DIR/ca.crt is invalid: line 1: PEM block is truncated: missing -----END CERTIFICATE-----", "ca")},
+		"the CA's key is half written":         {half("ca.key"), made("DIR/ca.key is invalid: line 1: PEM block is truncated: missing -----END EC PRIVATE KEY-----", "ca")},
+		"the CA's key is another's":            {swap("ca.key", "admin.key"), made("DIR/ca.crt and DIR/ca.key do not match", "ca")},
+		"the CA is no CA":                      {func(t *testing.T, f *fixture) { swap("ca.crt", "admin.crt")(t, f); swap("ca.key", "admin.key")(t, f) }, "DIR/ca.crt is not a CA certificate: " + newCA},
+		"the CA has expired":                   {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(11 * 365 * 24 * time.Hour)) }, "DIR/ca.crt expired at 2035-12-31T03:04:05Z: " + newCA},
+		"the clock is far behind":              {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(-time.Hour)) }, "DIR/ca.crt is not valid before 2026-01-02T02:59:05Z, but the current time is 2026-01-02T02:04:05Z: check the system clock"},
+		"the CA's certificate is a directory":  {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt"); must(t, os.Mkdir(f.path("ca.crt"), 0o700)) }, "DIR/ca.crt is not a regular file: replace it with the file itself"},
 		"the CA's key is a link": {func(t *testing.T, f *fixture) {
 			elsewhere := filepath.Join(t.TempDir(), "ca.key")
 			must(t, os.Rename(f.path("ca.key"), elsewhere))
 			must(t, os.Symlink(elsewhere, f.path("ca.key")))
-		}, "DIR/ca.key is not a regular file: put the file itself there"},
+		}, "DIR/ca.key is not a regular file: replace it with the file itself"},
 		"the serving key is a directory": {func(t *testing.T, f *fixture) {
 			removeAll(t, f, "serving.key")
 			must(t, os.Mkdir(f.path("serving.key"), 0o700))
 		}, "DIR/serving.key cannot be read: is a directory"},
-		"the serving key is missing":                 {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.key") }, made("DIR/serving.key is missing, but DIR/serving.crt is there", "serving")},
-		"the serving key is another's":               {swap("serving.key", "admin.key"), made("DIR/serving.crt and DIR/serving.key do not belong together", "serving")},
-		"the serving certificate is text":            {replace("serving.crt", "hello"), made("DIR/serving.crt is damaged: it is not a PEM certificate", "serving")},
-		"the serving certificate is a key":           {swap("serving.crt", "serving.key"), made("DIR/serving.crt is damaged: it is not a PEM certificate", "serving")},
-		"the serving key is a certificate":           {swap("serving.key", "serving.crt"), made("DIR/serving.key is damaged: it is not a PEM private key", "serving")},
-		"the serving certificate is a chain":         {twice("serving.crt"), made("DIR/serving.crt is damaged: it has more than one PEM block", "serving")},
-		"the serving key is there twice":             {twice("serving.key"), made("DIR/serving.key is damaged: it has more than one PEM block", "serving")},
-		"the serving certificate is somebody else's": {foreign("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to have them made anew`},
-		"the administrator's is somebody else's":     {foreign("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to have them made anew`},
+		"the serving key is missing":                 {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.key") }, made("DIR/serving.key is missing, but DIR/serving.crt exists", "serving")},
+		"the serving key is another's":               {swap("serving.key", "admin.key"), made("DIR/serving.crt and DIR/serving.key do not match", "serving")},
+		"the serving certificate is text":            {replace("serving.crt", "hello"), made("DIR/serving.crt is invalid: no PEM certificate found", "serving")},
+		"the serving certificate is a key":           {swap("serving.crt", "serving.key"), made(`DIR/serving.crt is invalid: no PEM certificate found: the block on line 1 is "EC PRIVATE KEY"`, "serving")},
+		"the serving key is a certificate":           {swap("serving.key", "serving.crt"), made(`DIR/serving.key is invalid: no PEM private key found: the block on line 1 is "CERTIFICATE"`, "serving")},
+		"the serving certificate is a chain":         {twice("serving.crt"), made("DIR/serving.crt is invalid: it has more than one certificate", "serving")},
+		"the serving key is there twice":             {twice("serving.key"), made(`DIR/serving.key is invalid: line 6: unused PEM block "EC PRIVATE KEY": expected a single private key`, "serving")},
+		"the serving certificate is somebody else's": {foreign("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
+		"the administrator's is somebody else's":     {foreign("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
 		"the lock is a directory":                    {func(t *testing.T, f *fixture) { removeAll(t, f, "LOCK"); must(t, os.Mkdir(f.path("LOCK"), 0o700)) }, "directory DIR cannot be written: LOCK: is a directory"},
 		"the directory is a file": {func(t *testing.T, f *fixture) {
 			must(t, os.RemoveAll(f.config.Dir))
 			must(t, os.WriteFile(f.config.Dir, nil, 0o600))
-		}, "directory DIR cannot be made: not a directory"},
-		"the directory is below a file": {func(t *testing.T, f *fixture) { f.config.Dir = filepath.Join(f.path("ca.crt"), "pki") }, "directory DIR cannot be made: not a directory"},
+		}, "directory DIR cannot be created: not a directory"},
+		"the directory is below a file": {func(t *testing.T, f *fixture) { f.config.Dir = filepath.Join(f.path("ca.crt"), "pki") }, "directory DIR cannot be created: not a directory"},
 		"the configuration, everything at once": {func(_ *testing.T, f *fixture) {
 			f.config = Config{Names: []string{"a b", "*.", "ok"}, IPs: []net.IP{{1}}}
 		}, `pki: Dir: required
@@ -516,7 +516,7 @@ func rsaKey(t *testing.T, f *fixture) {
 func TestEnsureRefusesAnotherUsers(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give files away")
+		t.Skip("not applicable: changing file ownership requires root")
 	}
 	const nobody = 65534
 	for name, what := range map[string]string{
@@ -552,7 +552,7 @@ func TestEnsureRefusesAnotherUsers(t *testing.T) {
 func TestEnsureRefusesAnotherUsersLink(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give links away")
+		t.Skip("not applicable: changing file ownership requires root")
 	}
 	f, victim := newFixture(t), t.TempDir()
 	must(t, os.Chmod(victim, 0o755))
@@ -581,15 +581,15 @@ func TestDecodeKey(t *testing.T) {
 		want  string // of the error; "" is none
 	}{
 		"a key that signs":      {pem.Block{Type: "PRIVATE KEY", Bytes: signerDER}, ""},
-		"a key that does not":   {pem.Block{Type: "PRIVATE KEY", Bytes: exchange}, "a *ecdh.PrivateKey cannot sign"},
-		"a damaged key":         {pem.Block{Type: "PRIVATE KEY", Bytes: []byte("x")}, "asn1: "},
-		"a damaged EC key":      {pem.Block{Type: "EC PRIVATE KEY", Bytes: []byte("x")}, "x509: failed to parse EC private key: "},
-		"a damaged certificate": {pem.Block{Type: "CERTIFICATE", Bytes: []byte("x")}, "it is not a PEM private key"},
-		"a damaged RSA key":     {pem.Block{Type: "RSA PRIVATE KEY", Bytes: []byte("x")}, "asn1: "},
-		"a key of another form": {pem.Block{Type: "DSA PRIVATE KEY", Bytes: []byte("x")}, "it is not a PEM private key"},
-		"an encrypted key":      {pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: signerDER}, "its key is encrypted: "},
+		"a key that does not":   {pem.Block{Type: "PRIVATE KEY", Bytes: exchange}, "line 1: invalid private key: it cannot sign"},
+		"a damaged key":         {pem.Block{Type: "PRIVATE KEY", Bytes: []byte("x")}, "line 1: invalid private key: asn1: "},
+		"a damaged EC key":      {pem.Block{Type: "EC PRIVATE KEY", Bytes: []byte("x")}, "line 1: invalid private key: x509: failed to parse EC private key: "},
+		"a damaged certificate": {pem.Block{Type: "CERTIFICATE", Bytes: []byte("x")}, "no PEM private key found"},
+		"a damaged RSA key":     {pem.Block{Type: "RSA PRIVATE KEY", Bytes: []byte("x")}, "line 1: invalid private key: asn1: "},
+		"a key of another form": {pem.Block{Type: "DSA PRIVATE KEY", Bytes: []byte("x")}, "line 1: DSA keys are not supported"},
+		"an encrypted key":      {pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: signerDER}, "line 1: private key is encrypted; "},
 		"one encrypted of old": {
-			pem.Block{Type: "EC PRIVATE KEY", Headers: map[string]string{"Proc-Type": "4,ENCRYPTED", "DEK-Info": "AES-256-CBC,00"}, Bytes: []byte("x")}, "its key is encrypted: ",
+			pem.Block{Type: "EC PRIVATE KEY", Headers: map[string]string{"Proc-Type": "4,ENCRYPTED", "DEK-Info": "AES-256-CBC,00"}, Bytes: []byte("x")}, "line 1: private key is encrypted; ",
 		},
 	} {
 		_, err := DecodeKey(pem.EncodeToMemory(&tt.block))
@@ -597,7 +597,7 @@ func TestDecodeKey(t *testing.T) {
 			t.Errorf("%s: %v, want %q", name, err, tt.want)
 		}
 	}
-	if _, err := decodeCertificate(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte("x")})); err == nil {
+	if _, err := decodeCertificates(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte("x")})); err == nil {
 		t.Error("a damaged certificate was read")
 	}
 }
@@ -646,33 +646,33 @@ func TestStarvedSources(t *testing.T) {
 	}{
 		"no key": {func(e *env) {
 			e.generateKey = func() (crypto.Signer, error) { return nil, errors.New("no entropy") }
-		}, "making DIR/ca.crt: no entropy"},
+		}, "creating DIR/ca.crt: no entropy"},
 		"a key of no curve": {func(e *env) {
 			e.generateKey = func() (crypto.Signer, error) {
 				return &ecdsa.PrivateKey{PublicKey: ecdsa.PublicKey{Curve: &elliptic.CurveParams{}, X: new(big.Int), Y: new(big.Int)}, D: new(big.Int)}, nil
 			}
-		}, "making DIR/ca.crt: x509: unknown elliptic curve"},
-		"no serial number":  {func(e *env) { e.random = iotest.ErrReader(errors.New("no entropy")) }, "making DIR/ca.crt: serial number: no entropy"},
-		"too little random": {func(e *env) { e.random = io.LimitReader(rand.Reader, 3) }, "making DIR/ca.crt: serial number: unexpected EOF"},
+		}, "creating DIR/ca.crt: x509: unknown elliptic curve"},
+		"no serial number":  {func(e *env) { e.random = iotest.ErrReader(errors.New("no entropy")) }, "creating DIR/ca.crt: serial number: no entropy"},
+		"too little random": {func(e *env) { e.random = io.LimitReader(rand.Reader, 3) }, "creating DIR/ca.crt: serial number: unexpected EOF"},
 		"no signature": {func(e *env) {
 			e.createCertificate = func(*x509.Certificate, *x509.Certificate, crypto.PublicKey, crypto.Signer) ([]byte, error) {
 				return nil, errors.New("no signature")
 			}
-		}, "making DIR/ca.crt: no signature"},
+		}, "creating DIR/ca.crt: no signature"},
 		"no certificate": {func(e *env) {
 			e.createCertificate = func(*x509.Certificate, *x509.Certificate, crypto.PublicKey, crypto.Signer) ([]byte, error) {
 				return []byte("x"), nil
 			}
-		}, "making DIR/ca.crt: x509: malformed certificate"},
-		"no file":  {func(e *env) { e.createTemp = func(string, string) (tempFile, error) { return nil, errBroken } }, "making DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no write": {breakFile("write"), "making DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no mode":  {breakFile("chmod"), "making DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no sync":  {breakFile("sync"), "making DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no close": {breakFile("close"), "making DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		}, "creating DIR/ca.crt: x509: malformed certificate"},
+		"no file":  {func(e *env) { e.createTemp = func(string, string) (tempFile, error) { return nil, errBroken } }, "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		"no write": {breakFile("write"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		"no mode":  {breakFile("chmod"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		"no sync":  {breakFile("sync"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		"no close": {breakFile("close"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
 		"no rename": {func(e *env) {
 			e.rename = func(from, to string) error { return &os.LinkError{Op: "rename", Old: from, New: to, Err: errBroken} }
-		}, "making DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no sync of the directory": {func(e *env) { e.syncDir = func(string) error { return errBroken } }, "making DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		}, "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		"no sync of the directory": {func(e *env) { e.syncDir = func(string) error { return errBroken } }, "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
 		"no third write": {func(e *env) {
 			rename, n := e.rename, 0
 			e.rename = func(from, to string) error {
@@ -681,7 +681,7 @@ func TestStarvedSources(t *testing.T) {
 				}
 				return rename(from, to)
 			}
-		}, "making DIR/serving.crt: DIR/serving.crt cannot be written: the disk is broken"},
+		}, "creating DIR/serving.crt: DIR/serving.crt cannot be written: the disk is broken"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -839,9 +839,9 @@ func TestEnsureWaitsNotForEver(t *testing.T) {
 
 	var told []string
 	logger := funcr.New(func(_, args string) { told = append(told, args) }, funcr.Options{})
-	f.env.lockTimeout = lockNotice + 200*time.Millisecond
+	f.env.lockTimeout = time.Second + 200*time.Millisecond
 	_, err = ensure(klog.NewContext(t.Context(), logger), f.config, f.env)
-	want := f.path("LOCK") + " is locked by another process, still after 1.2s: end that process, or use another directory"
+	want := f.path("LOCK") + " is still locked by another process after 1.2s: stop that process, or use another directory"
 	if err == nil || err.Error() != want {
 		t.Errorf("error:\n%v\nwant:\n%s", err, want)
 	}
@@ -852,7 +852,7 @@ func TestEnsureWaitsNotForEver(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	time.AfterFunc(50*time.Millisecond, func() { cancel(errBroken) })
 	_, err = ensure(ctx, f.config, f.env)
-	if want := "waiting for another process, which has locked " + f.path("LOCK") + ": " + errBroken.Error(); err == nil || err.Error() != want {
+	if want := "waiting for " + f.path("LOCK") + ": " + errBroken.Error(); err == nil || err.Error() != want {
 		t.Errorf("error:\n%v\nwant:\n%s", err, want)
 	}
 }

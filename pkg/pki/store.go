@@ -5,7 +5,6 @@ package pki
 
 import (
 	"context"
-	"crypto"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,6 +15,9 @@ import (
 	"time"
 
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 const (
@@ -26,11 +28,8 @@ const (
 	lockName   = "LOCK"
 	tempPrefix = ".tmp-"
 
-	// lockTimeout is how long another process may keep the lock, whose work takes milliseconds; lockNotice is when the
-	// wait for it is told.
-	lockTimeout     = 10 * time.Second
-	lockNotice      = time.Second
-	lockRetryPeriod = 20 * time.Millisecond
+	// lockTimeout bounds the wait for another process, which needs the lock for milliseconds.
+	lockTimeout = 10 * time.Second
 )
 
 // store is the directory of the files, locked.
@@ -49,7 +48,7 @@ func openStore(ctx context.Context, dir string, env env) (*store, error) {
 		return nil, fmt.Errorf("directory %s: %w", dir, err)
 	}
 	if err := os.MkdirAll(dir, dirMode); err != nil {
-		return nil, fmt.Errorf("directory %s cannot be made: %w", dir, cause(err))
+		return nil, fmt.Errorf("directory %s cannot be created: %w", dir, cause(err))
 	}
 	if err := closeDir(dir); err != nil {
 		return nil, err
@@ -65,32 +64,15 @@ func openStore(ctx context.Context, dir string, env env) (*store, error) {
 	return s, s.sweep()
 }
 
-// flock takes the lock of a file, trying until timeout. It goes with the process, so that kill -9 leaves nothing stale. A
-// wait that is longer than the work of another process takes is logged.
+// flock locks a file, and logs if it has to wait for another process.
 func flock(ctx context.Context, file *os.File, timeout time.Duration) error {
-	retry := time.NewTicker(lockRetryPeriod)
-	defer retry.Stop()
-	notice, end := time.NewTimer(lockNotice), time.NewTimer(timeout)
-	defer notice.Stop()
-	defer end.Stop()
-	for {
-		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if err == nil {
-			return nil
-		}
-		if !errors.Is(err, syscall.EWOULDBLOCK) && !errors.Is(err, syscall.EINTR) {
-			return fmt.Errorf("%s cannot be locked: %w", file.Name(), err)
-		}
-		select {
-		case <-retry.C:
-		case <-notice.C:
-			klog.FromContext(ctx).Error(nil, "Waiting for another process that holds the certificates' lock", "file", file.Name())
-		case <-end.C:
-			return fmt.Errorf("%s is locked by another process, still after %s: end that process, or use another directory", file.Name(), timeout)
-		case <-ctx.Done():
-			return fmt.Errorf("waiting for another process, which has locked %s: %w", file.Name(), context.Cause(ctx))
-		}
+	err := datadir.Flock(ctx, file, timeout, func() {
+		klog.FromContext(ctx).Error(nil, "Waiting for another process to unlock the certificate directory", "file", file.Name())
+	})
+	if errors.Is(err, datadir.ErrLocked) {
+		return fmt.Errorf("%s is still locked by another process after %s: stop that process, or use another directory", file.Name(), timeout)
 	}
+	return err
 }
 
 // closeDir sees to it that only a directory's owner, this process's user, can reach into it.
@@ -114,7 +96,7 @@ func closeDir(dir string) error {
 	}
 	if mode := info.Mode().Perm(); mode&^dirMode != 0 {
 		if err := os.Chmod(dir, dirMode); err != nil {
-			return fmt.Errorf("directory %s is open to other users (mode %04o) and cannot be closed to them: %w", dir, mode, cause(err))
+			return fmt.Errorf("directory %s is accessible to other users (mode %04o) and its permissions cannot be restricted: %w", dir, mode, cause(err))
 		}
 	}
 	return nil
@@ -139,7 +121,7 @@ func ownFile(path string) error {
 	case err != nil:
 		return fmt.Errorf("%s cannot be read: %w", path, cause(err))
 	case !info.Mode().IsRegular():
-		return fmt.Errorf("%s is not a regular file: put the file itself there", path)
+		return fmt.Errorf("%s is not a regular file: replace it with the file itself", path)
 	}
 	return own(path, info)
 }
@@ -168,7 +150,7 @@ func (s *store) close() error { return s.lock.Close() }
 // tellExposed logs which private keys others could have read.
 func (s *store) tellExposed(ctx context.Context) {
 	if len(s.exposed) > 0 {
-		klog.FromContext(ctx).Error(nil, "Closed private keys that were open to other users; if one may have read them, remove them and their certificates to have them made anew",
+		klog.FromContext(ctx).Error(nil, "Restricted private keys that other users could access; if they may have leaked, remove them and their certificates to regenerate them",
 			"files", s.exposed)
 	}
 }
@@ -184,10 +166,13 @@ func (s *store) load(name string) (pair, error) {
 	if found.CertPEM, err = readFile(found.certFile); err != nil {
 		return pair{}, err
 	}
-	remedy := fmt.Sprintf("put the right file back, or remove %s.crt and %s.key to have them made anew", name, name)
+	remedy := fmt.Sprintf("restore the file, or remove %s.crt and %s.key to regenerate them", name, name)
 	if found.KeyPEM != nil {
-		if found.Key, err = DecodeKey(found.KeyPEM); err != nil {
-			return pair{}, fmt.Errorf("%s is damaged: %w: %s", found.keyFile, err, remedy)
+		if found.Key, err = DecodeKey(found.KeyPEM); err == nil {
+			found.KeyPEM, err = encodeKey(found.Key)
+		}
+		if err != nil {
+			return pair{}, fmt.Errorf("%s is invalid: %w: %s", found.keyFile, err, remedy)
 		}
 		if err := s.closeKey(found.keyFile); err != nil {
 			return pair{}, err
@@ -196,16 +181,25 @@ func (s *store) load(name string) (pair, error) {
 	if found.CertPEM == nil {
 		return found, nil
 	}
-	if found.Certificate, err = decodeCertificate(found.CertPEM); err != nil {
-		return pair{}, fmt.Errorf("%s is damaged: %w: %s", found.certFile, err, remedy)
+	certificates, err := decodeCertificates(found.CertPEM)
+	if err != nil {
+		return pair{}, fmt.Errorf("%s is invalid: %w: %s", found.certFile, err, remedy)
 	}
 	if found.Key == nil {
-		return pair{}, fmt.Errorf("%s is missing, but %s is there: %s", found.keyFile, found.certFile, remedy)
+		return pair{}, fmt.Errorf("%s is missing, but %s exists: %s", found.keyFile, found.certFile, remedy)
 	}
-	public, ok := found.Key.Public().(interface{ Equal(x crypto.PublicKey) bool })
-	if !ok || !public.Equal(found.Certificate.PublicKey) {
-		return pair{}, fmt.Errorf("%s and %s do not belong together: %s", found.certFile, found.keyFile, remedy)
+	chain, others, err := userfile.OrderChain(certificates, found.Key)
+	switch {
+	case err != nil:
+		return pair{}, fmt.Errorf("%s and %s do not match: %s", found.certFile, found.keyFile, remedy)
+	case len(certificates) > 1 && name != "ca": // renewal would overwrite the rest
+		return pair{}, fmt.Errorf("%s is invalid: it has more than one certificate: %s", found.certFile, remedy)
+	case len(others) > 0:
+		return pair{}, fmt.Errorf("%s: certificate %q is not part of the chain of %q: remove it from the file", found.certFile, others[0].Subject, chain[0].Subject)
+	case len(chain) > 1:
+		found.Issuers = chain[1:]
 	}
+	found.Certificate, found.CertPEM = chain[0], encodeCertificate(chain[0].Raw)
 	return found, nil
 }
 
@@ -217,14 +211,14 @@ func (s *store) closeKey(path string) error {
 		err = os.Chmod(path, keyMode)
 	}
 	if err != nil {
-		return fmt.Errorf("%s cannot be closed to other users: %w", path, cause(err))
+		return fmt.Errorf("restricting the permissions of %s: %w", path, cause(err))
 	}
 	return nil
 }
 
 // readFile reads a file; the content of one that is not there is nil, that of an empty one is not.
 func readFile(path string) ([]byte, error) {
-	content, err := os.ReadFile(path)
+	content, err := userfile.Read(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package expiry shows when certificates end, in a metric that is the same whoever keeps them.
+// Package expiry exports the expiration times of the server's certificates as one metric for both modes.
 package expiry
 
 import (
@@ -31,9 +31,9 @@ func New() Gauge {
 		Namespace: "pinnace",
 		Subsystem: "serving_certificate",
 		Name:      "expiration_timestamp_seconds",
-		Help: "When the serving certificate (kind=serving) and the CA that has signed it (kind=ca) expire, in seconds since the epoch. " +
-			"kind=admin is the certificate in the kubeconfig of a server that stands alone. " +
-			"kind=next-ca is there for some hours, until that CA takes over; if it stays, an APIService can't be told to trust it",
+		Help: "Expiration time, in Unix seconds, of the serving certificate (kind=serving) and its CA (kind=ca). " +
+			"kind=admin is the admin client certificate in standalone mode. " +
+			"kind=next-ca exists for a few hours during CA rotation; if it persists, the caBundle of an APIService cannot be updated",
 		StabilityLevel: metrics.ALPHA,
 	}, []string{"kind"})}
 }

@@ -129,7 +129,7 @@ func (t *transition) rotate() (err error) {
 	case ca == nil:
 		t.CA, err = t.makeCA(CAMade)
 	case t.Now.Before(ca.NotBefore):
-		err = fmt.Errorf("the CA is not valid before %s, and it is %s: set the clock", stamp(ca.NotBefore), stamp(t.Now))
+		err = fmt.Errorf("the CA is not valid before %s, but the current time is %s: check the system clock", stamp(ca.NotBefore), stamp(t.Now))
 	case t.expired(ca):
 		t.did(CAExpired)
 		if t.NextCA.Certificate != nil {

@@ -150,13 +150,13 @@ func TestNextErrors(t *testing.T) {
 		want  string
 	}{
 		"a clock far behind": {
-			first(t, false), Situation{Now: start.Add(-2 * time.Hour)}, "the CA is not valid before 2026-01-02T02:04:05Z, and it is 2026-01-02T01:04:05Z: set the clock",
+			first(t, false), Situation{Now: start.Add(-2 * time.Hour)}, "the CA is not valid before 2026-01-02T02:04:05Z, but the current time is 2026-01-02T01:04:05Z: check the system clock",
 		},
 		"no random numbers for a CA": {
-			State{}, Situation{Now: start, Random: iotest.ErrReader(errors.New("dry"))}, `making a certificate for "pinnace-serving-ca": serial number: dry`,
+			State{}, Situation{Now: start, Random: iotest.ErrReader(errors.New("dry"))}, `issuing a certificate for "pinnace-serving-ca": serial number: dry`,
 		},
 		"no random numbers for a serving certificate": {
-			first(t, false), Situation{Now: start.Add(61 * day), Random: iotest.ErrReader(errors.New("dry"))}, `making a certificate for "pinnace": serial number: dry`,
+			first(t, false), Situation{Now: start.Add(61 * day), Random: iotest.ErrReader(errors.New("dry"))}, `issuing a certificate for "pinnace": serial number: dry`,
 		},
 		"a bad name": {first(t, false), Situation{Now: start, Names: []string{"a b"}}, `"a b" is not a DNS name: `},
 	} {

@@ -31,8 +31,8 @@ const (
 
 // What to do about content that makes no sense.
 const (
-	foreign    = "if it is not Pinnace's, give Pinnace another Secret; else delete it to have a new one made"
-	newServing = "empty " + servingCert + " and " + servingKey + " to have them made anew"
+	foreign    = "if the Secret belongs to another application, choose a different --serving-secret; otherwise delete it to regenerate it"
+	newServing = "empty " + servingCert + " and " + servingKey + " to regenerate them"
 )
 
 // State is what the Secret holds. The zero State is that of an empty one.
@@ -94,7 +94,7 @@ func Load(data map[string][]byte) (State, error) {
 	}
 	var err error
 	if s.FormerCAs, err = cert.ParseCertsPEM(data[caCerts]); err != nil {
-		return State{}, fmt.Errorf("%s is damaged: %w: %s", caCerts, err, foreign)
+		return State{}, fmt.Errorf("%s is invalid: %w: %s", caCerts, err, foreign)
 	}
 	if s.CA, err = s.take(data, caKey); err != nil {
 		return State{}, err
@@ -106,7 +106,7 @@ func Load(data map[string][]byte) (State, error) {
 	}
 	if published := data[nextPublished]; len(published) > 0 {
 		if s.NextPublished, err = time.Parse(time.RFC3339, string(published)); err != nil {
-			return State{}, fmt.Errorf("%s is damaged: %w: remove it to have the time taken anew", nextPublished, err)
+			return State{}, fmt.Errorf("%s is invalid: %w: remove it to restart the waiting period", nextPublished, err)
 		}
 	}
 	if s.Serving, err = loadServing(data, s.CA.Certificate); err != nil {
@@ -119,11 +119,11 @@ func Load(data map[string][]byte) (State, error) {
 func (s *State) take(data map[string][]byte, name string) (pki.KeyPair, error) {
 	key, err := parseKey(data[name])
 	if err != nil {
-		return pki.KeyPair{}, fmt.Errorf("%s is damaged: %w: %s", name, err, foreign)
+		return pki.KeyPair{}, fmt.Errorf("%s is invalid: %w: %s", name, err, foreign)
 	}
 	n := slices.IndexFunc(s.FormerCAs, func(ca *x509.Certificate) bool { return ca.IsCA && belong(key, ca) })
 	if n < 0 {
-		return pki.KeyPair{}, fmt.Errorf("%s belongs to no CA in %s: %s", name, caCerts, foreign)
+		return pki.KeyPair{}, fmt.Errorf("%s matches no CA in %s: %s", name, caCerts, foreign)
 	}
 	certificate := s.FormerCAs[n]
 	s.FormerCAs = slices.Delete(s.FormerCAs, n, n+1)
@@ -143,14 +143,14 @@ func loadServing(data map[string][]byte, ca *x509.Certificate) (pki.KeyPair, err
 	}
 	chain, err := cert.ParseCertsPEM(out.CertPEM)
 	if err != nil {
-		return pki.KeyPair{}, fmt.Errorf("%s is damaged: %w: %s", servingCert, err, newServing)
+		return pki.KeyPair{}, fmt.Errorf("%s is invalid: %w: %s", servingCert, err, newServing)
 	}
 	if out.Key, err = parseKey(out.KeyPEM); err != nil {
-		return pki.KeyPair{}, fmt.Errorf("%s is damaged: %w: %s", servingKey, err, newServing)
+		return pki.KeyPair{}, fmt.Errorf("%s is invalid: %w: %s", servingKey, err, newServing)
 	}
 	out.Certificate = chain[0]
 	if !belong(out.Key, out.Certificate) {
-		return pki.KeyPair{}, fmt.Errorf("%s and %s do not belong together: %s", servingCert, servingKey, newServing)
+		return pki.KeyPair{}, fmt.Errorf("%s and %s do not match: %s", servingCert, servingKey, newServing)
 	}
 	if err := out.Certificate.CheckSignatureFrom(ca); err != nil {
 		return pki.KeyPair{}, fmt.Errorf("%s was not issued by the CA of %s: %w: %s", servingCert, caKey, err, newServing)
@@ -165,7 +165,7 @@ func parseKey(content []byte) (crypto.Signer, error) {
 	}
 	signer, ok := key.(crypto.Signer)
 	if !ok {
-		return nil, errors.New("it can't sign")
+		return nil, errors.New("the key cannot sign")
 	}
 	return signer, nil
 }

@@ -57,27 +57,27 @@ func TestStoreAndLoad(t *testing.T) {
 func TestLoadErrors(t *testing.T) {
 	t.Parallel()
 	good, other := data(first(t, true)), data(first(t, true))
-	const notOurs = ": if it is not Pinnace's, give Pinnace another Secret; else delete it to have a new one made"
-	const anew = ": empty tls.crt and tls.key to have them made anew"
+	const notOurs = ": if the Secret belongs to another application, choose a different --serving-secret; otherwise delete it to regenerate it"
+	const anew = ": empty tls.crt and tls.key to regenerate them"
 	for name, tt := range map[string]struct {
 		change map[string][]byte
 		want   string // "…" stands for what a library says
 	}{
 		"another program's Secret": {map[string][]byte{"ca.key": nil}, "ca.key is missing" + notOurs},
 		"no CA":                    {map[string][]byte{"ca.crt": nil}, "ca.crt is missing" + notOurs},
-		"CA that is no PEM":        {map[string][]byte{"ca.crt": []byte("x")}, "ca.crt is damaged: …" + notOurs},
-		"key that is no PEM":       {map[string][]byte{"ca.key": []byte("x")}, "ca.key is damaged: …" + notOurs},
-		"another CA's key":         {map[string][]byte{"ca.key": other["ca.key"]}, "ca.key belongs to no CA in ca.crt" + notOurs},
-		"another next CA's key":    {map[string][]byte{"next-ca.key": other["ca.key"]}, "next-ca.key belongs to no CA in ca.crt" + notOurs},
-		"the next CA's key twice":  {map[string][]byte{"next-ca.key": good["ca.key"]}, "next-ca.key belongs to no CA in ca.crt" + notOurs},
+		"CA that is no PEM":        {map[string][]byte{"ca.crt": []byte("x")}, "ca.crt is invalid: …" + notOurs},
+		"key that is no PEM":       {map[string][]byte{"ca.key": []byte("x")}, "ca.key is invalid: …" + notOurs},
+		"another CA's key":         {map[string][]byte{"ca.key": other["ca.key"]}, "ca.key matches no CA in ca.crt" + notOurs},
+		"another next CA's key":    {map[string][]byte{"next-ca.key": other["ca.key"]}, "next-ca.key matches no CA in ca.crt" + notOurs},
+		"the next CA's key twice":  {map[string][]byte{"next-ca.key": good["ca.key"]}, "next-ca.key matches no CA in ca.crt" + notOurs},
 		"no time": {
-			map[string][]byte{"next-ca.published": []byte("soon")}, "next-ca.published is damaged: …: remove it to have the time taken anew",
+			map[string][]byte{"next-ca.published": []byte("soon")}, "next-ca.published is invalid: …: remove it to restart the waiting period",
 		},
 		"no serving certificate":  {map[string][]byte{"tls.crt": nil}, "tls.crt is missing" + anew},
 		"no serving key":          {map[string][]byte{"tls.key": nil}, "tls.key is missing" + anew},
-		"bad serving certificate": {map[string][]byte{"tls.crt": []byte("x")}, "tls.crt is damaged: …" + anew},
-		"bad serving key":         {map[string][]byte{"tls.key": []byte("x")}, "tls.key is damaged: …" + anew},
-		"another serving key":     {map[string][]byte{"tls.key": other["tls.key"]}, "tls.crt and tls.key do not belong together" + anew},
+		"bad serving certificate": {map[string][]byte{"tls.crt": []byte("x")}, "tls.crt is invalid: …" + anew},
+		"bad serving key":         {map[string][]byte{"tls.key": []byte("x")}, "tls.key is invalid: …" + anew},
+		"another serving key":     {map[string][]byte{"tls.key": other["tls.key"]}, "tls.crt and tls.key do not match" + anew},
 		"another's serving certificate": {
 			map[string][]byte{"tls.crt": other["tls.crt"], "tls.key": other["tls.key"]}, "tls.crt was not issued by the CA of ca.key: …" + anew,
 		},

@@ -1,0 +1,156 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package authn
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+var (
+	commentLine = regexp.MustCompile(`^"?\s*(#|;|//|/\*|<!--|-- |sep=,$)`)
+	// paddedBase64 matches a random token that happens to start with "//". Commenting a token out would break its padding.
+	paddedBase64 = regexp.MustCompile(`^"?([A-Za-z0-9+/]{4}){4,}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]="?,`)
+	// trailingComment captures what precedes a comment outside quotes. "team #1" is a name.
+	trailingComment = regexp.MustCompile(`^((?:[^"]|"[^"]*")*?)\s+(#(\D|$)|//(\s|$))`)
+	otherSeparator  = regexp.MustCompile(`^[^,;\t]+[;\t][\pL\d_.@: "-]+[;\t][\w "-]*([;\t]|$)`)
+	placeholder     = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
+	tokenHeading    = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
+	otherHeading    = regexp.MustCompile(`(?i)^(user[ _-]?)?(users?|name|login|e-?mail|u{0,2}id|groups?|roles?|column\d|group1,group2.*)$`)
+)
+
+// tokenParser reads kube-apiserver's token file format: token,user,uid[,"group,group"].
+//
+// Unlike kube-apiserver it trims spaces, and it skips lines that a person would not take for a credential, such as
+// comments and headers. It never grants a group from a column that kube-apiserver ignores.
+type tokenParser struct {
+	line     int
+	users    map[string]*user.DefaultInfo
+	warnings userfile.Warnings
+}
+
+func parseTokens(content []byte) (map[string]*user.DefaultInfo, userfile.Warnings, error) {
+	text, err := userfile.Text(content)
+	if err != nil {
+		return nil, nil, err
+	}
+	p := tokenParser{users: map[string]*user.DefaultInfo{}}
+	// Each line is parsed separately, so that an unclosed quote cannot swallow the next credential.
+	for line := range strings.Lines(text) {
+		p.line++
+		if err := p.parseLine(trim(line)); err != nil {
+			return nil, nil, fmt.Errorf("line %d: %w", p.line, err)
+		}
+	}
+	return p.users, p.warnings, nil
+}
+
+func (p *tokenParser) warn(message string) { p.warnings.Addf(p.line, "%s", message) }
+
+func (p *tokenParser) parseLine(line string) error {
+	if strings.Trim(line, ", \t\"") == "" {
+		return nil
+	}
+	if commentLine.MatchString(line) && !paddedBase64.MatchString(line) {
+		if strings.Count(line, ",") >= 2 {
+			p.warn("skipping a comment that kube-apiserver would accept as a credential")
+		}
+		return nil
+	}
+	if match := trailingComment.FindStringSubmatch(line); match != nil {
+		line = match[1]
+		p.warn("ignoring a trailing comment; if it is part of a name, put the column in double quotes")
+	}
+	fields, err := splitFields(line)
+	if err != nil {
+		return err
+	}
+	switch token := fields[0]; {
+	case isHeader(fields):
+		p.warn("skipping a header row")
+	case token == "", fields[1] == "":
+		p.warn("skipping a line with an empty token or user name")
+	case placeholder.MatchString(token), strings.ContainsFunc(token, unicode.IsSpace):
+		p.warn("skipping a line whose token is a placeholder or contains spaces")
+	default:
+		p.add(fields)
+	}
+	return nil
+}
+
+func splitFields(line string) ([]string, error) {
+	if otherSeparator.MatchString(line) {
+		return nil, errors.New("columns must be separated by commas, not by semicolons or tabs")
+	}
+	reader := csv.NewReader(strings.NewReader(line))
+	reader.TrimLeadingSpace = true
+	fields, err := reader.Read()
+	if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
+		return nil, fmt.Errorf("column %d: %w", syntax.Column, syntax.Err)
+	}
+	if len(fields) < 3 {
+		return nil, fmt.Errorf("must have at least 3 columns (token, user name, user uid), found %d", len(fields))
+	}
+	for i := range fields {
+		fields[i] = trim(fields[i])
+	}
+	return fields, nil
+}
+
+func (p *tokenParser) add(fields []string) {
+	token, info := fields[0], &user.DefaultInfo{Name: fields[1], UID: fields[2]}
+	if len(fields) > 3 {
+		for group := range strings.SplitSeq(fields[3], ",") {
+			if group = trim(group); group != "" {
+				info.Groups = append(info.Groups, group)
+			}
+		}
+		if strings.Join(fields[4:], "") != "" {
+			p.warn(`ignoring columns after the fourth; write several groups as "group1,group2", in double quotes`)
+		}
+		if strings.ContainsAny(fields[3], ";|") {
+			p.warn(`reading ";" or "|" as part of a group name; write several groups as "group1,group2"`)
+		}
+	} else if strings.Contains(info.UID, ",") || info.UID == user.SystemPrivilegedGroup {
+		p.warn("reading the third column as the UID; groups belong in the fourth")
+	}
+	if slices.ContainsFunc(fields, func(field string) bool { return strings.IndexAny(field, "'“„‘") == 0 }) {
+		p.warn(`reading single or typographic quotes as part of a value; use "`)
+	}
+	if !utf8.ValidString(strings.Join(fields, ",")) {
+		p.warn("a value is not valid UTF-8 and will match no role binding; save the file as UTF-8")
+	}
+	if p.users[token] != nil {
+		p.warn("duplicate token; this line replaces the earlier one")
+	}
+	p.users[token] = info
+}
+
+// isHeader requires three headings, because test credentials such as "token,user,1" have two.
+func isHeader(fields []string) bool {
+	headings := 0
+	for _, field := range fields {
+		if tokenHeading.MatchString(field) || otherHeading.MatchString(field) {
+			headings++
+		} else if headings == 0 {
+			return false
+		}
+	}
+	return headings >= 3 && slices.ContainsFunc(fields, tokenHeading.MatchString)
+}
+
+// trim removes spaces and invisible formatting characters from both ends of s.
+func trim(s string) string {
+	return strings.TrimFunc(s, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
+}

@@ -1,0 +1,72 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package authn_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/go-logr/logr/funcr"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/authn"
+)
+
+func TestTokenFileForms(t *testing.T) {
+	t.Parallel()
+	const ann, annOps = "ann uid=1" + authenticated, "ann uid=1 groups=ops,system:authenticated"
+	for name, test := range map[string]struct{ content, token, want, warning string }{
+		"BOM":                  {"\ufeffs3c,ann,1\r\n", "s3c", ann, ""},
+		"UTF-16":               {"\xff\xfe" + strings.Join(strings.Split("s3c,ann,1", ""), "\x00") + "\x00", "s3c", ann, ""},
+		"spaces":               {"s3c , ann, 1, ops ", "s3c", annOps, ""},
+		"spaces in groups":     {`s3c,ann,1, "dev, ops" `, "s3c", "ann uid=1 groups=dev,ops,system:authenticated", ""},
+		"empty cells and rows": {" \n,,,\ns3c,ann,1,,\n", "s3c", ann, ""},
+		"comment":              {"# the \"ops\" team\ns3c,ann,1", "s3c", ann, ""},
+		"hash in a name":       {"s3c#,ann,1,team #1", "s3c#", "ann uid=1 groups=team #1,system:authenticated", ""},
+		"base64 token":         {"//s3cAAAAAAAAAAAAAAAAA==,ann,1", "//s3cAAAAAAAAAAAAAAAAA==", ann, ""},
+		"token named token":    {"token,ann,1", "token", ann, ""},
+		"commented out":        {"\n#s3c,ann,1,system:masters", "#s3c", invalid, "line 2: "},
+		"commented in quotes":  {`"#s3c","ann","1"`, "#s3c", invalid, "line 1: "},
+		"slashes":              {"//s3c,ann,1", "//s3c", invalid, "line 1: "},
+		"semicolon":            {";s3c,ann,1", ";s3c", invalid, "line 1: "},
+		"header":               {"Token,User Name,UID,Groups", "Token", invalid, "line 1: "},
+		"ruler":                {"---,---,---", "---", invalid, "line 1: "},
+		"title":                {"Staff,,,", "Staff", invalid, "line 1: "},
+		"placeholder":          {"${TOKEN},ann,1", "${TOKEN}", invalid, "line 1: "},
+		"trailing comment":     {"s3c,ann,1 # was,system:masters", "s3c", ann, "line 1: "},
+		"unquoted groups":      {"s3c,ann,1,ops,dev", "s3c", annOps, "line 1: "},
+		"duplicate":            {"s3c,bob,2\ns3c,ann,1", "s3c", ann, "line 2: "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			path := filepath.Join(t.TempDir(), "tokens.csv")
+			write(t, path, test.content)
+			var log string
+			ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { log += args }, funcr.Options{}))
+			a, err := authn.New(ctx, authn.Config{TokenFile: path})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer a.Close()
+			if got := who(a, request(t, "/apis", test.token)); got != test.want {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+			if (log == "") != (test.warning == "") || !strings.Contains(log, test.warning) || strings.Contains(log, "s3c") {
+				t.Errorf("log is %q, want %q and no token", log, test.warning)
+			}
+		})
+	}
+}
+
+func TestTokenFileErrors(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"t,ann", "t;ann;1", "t;ann;1;a,b,c", "t\tann\t1\ta,b,c", "t,ann,1,\"ops\nu,bob,2,dev\""} {
+		path := filepath.Join(t.TempDir(), "tokens.csv")
+		write(t, path, "\n"+line)
+		if err := authn.CheckTokenFile(path); err == nil || !strings.Contains(err.Error(), "line 2: ") {
+			t.Errorf("%q: got %v, want an error about line 2", line, err)
+		}
+	}
+}

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package pki
+
+import (
+	"bytes"
+	"crypto/x509"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestUserProvidedCA(t *testing.T) {
+	t.Parallel()
+	newCA := func(name string, parent *KeyPair) KeyPair {
+		ca, err := Terms{Name: name, NotAfter: time.Now().Add(time.Hour)}.issue(parent, &x509.Certificate{IsCA: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return ca
+	}
+	root := newCA("root", nil)
+	ca := newCA("intermediate", &root)
+	cert, key := string(ca.CertPEM), string(ca.KeyPEM)
+	for name, test := range map[string]struct {
+		cert, key, err string
+		issuers        int
+	}{
+		"BOM":             {cert: "\ufeff" + cert, key: "\ufeff" + key},
+		"combined file":   {cert: key + cert, key: cert + key},
+		"root first":      {cert: string(root.CertPEM) + cert, key: key, issuers: 1},
+		"no newline":      {cert: strings.TrimSpace(cert) + string(root.CertPEM), key: key, issuers: 1},
+		"truncated block": {cert: string(root.CertPEM[:200]) + "\n" + cert, key: key, err: "line 1: PEM block is truncated"},
+		"unrelated CA":    {cert: cert + string(newCA("other", nil).CertPEM), key: key, err: `"CN=other" is not part of the chain`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			for file, content := range map[string]string{"ca.crt": test.cert, "ca.key": test.key} {
+				if err := os.WriteFile(filepath.Join(dir, file), []byte(content), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			bundle, err := EnsureContext(t.Context(), Config{Dir: dir})
+			if err != nil || test.err != "" {
+				if err == nil || test.err == "" || !strings.Contains(err.Error(), test.err) {
+					t.Errorf("error is %v, want %q", err, test.err)
+				}
+				return
+			}
+			// CertPEM goes into kubeconfigs.
+			if !bytes.Equal(bundle.CA.CertPEM, ca.CertPEM) {
+				t.Errorf("CertPEM is %q, want only the CA certificate", bundle.CA.CertPEM)
+			}
+			if got := len(bundle.CA.Issuers); got != test.issuers {
+				t.Errorf("got %d issuers, want %d", got, test.issuers)
+			}
+		})
+	}
+}
