@@ -59,8 +59,6 @@ type installer struct {
 	sets patchcost.Sets
 	// watches get the resources that can be watched.
 	watches watches
-	// alone tells that there's no cluster, whose webhooks and policies would be asked.
-	alone bool
 }
 
 // install makes every api reachable, listed in discovery, tracked in managedFields, and waited for by readyz.
@@ -69,7 +67,7 @@ func (i installer) install(apis []api) error {
 	i.server.Handler.GoRestfulContainer.Filter(takeMalformedSelector)
 	i.bareOnce = &bareOnce{}
 	i.sets = patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions)
-	i.server.Handler.GoRestfulContainer.Filter(patches{i.scheme.Codecs, i.bareOnce, i.alone, i.sets}.keep)
+	i.server.Handler.GoRestfulContainer.Filter(patches{i.scheme.Codecs, i.bareOnce, i.sets}.keep)
 	// The core group knows nothing of the structure of others, nor they of its: who writes an Event in one of its groups takes it from
 	// the managers of the other. kube-apiserver installs the two sorts apart, and so does the same.
 	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {
@@ -217,7 +215,7 @@ func (i installer) groupVersion(a api, converter managedfields.TypeConverter) *g
 		Serializer:            readableCodecs{bareCodecs{i.codecs, i.bareOnce}},
 		ParameterCodec:        i.scheme.ParameterCodec,
 		Typer:                 i.scheme,
-		Creater:               roomyCreater{i.scheme},
+		Creater:               i.scheme,
 		Defaulter:             i.scheme,
 		ConvertabilityChecker: i.scheme,
 		Convertor:             i.scheme.Convertor,

@@ -180,7 +180,6 @@ func (c *Config) genericConfig(ctx context.Context) (*genericapiserver.Config, e
 		if c.cluster != nil {
 			apis = leaveCacheControl(apis)
 		}
-		config.Authentication.Authenticator = roomy{config.Authentication.Authenticator}
 		all := withLeave(markProxied(genericapiserver.DefaultBuildHandlerChain(apis, config)), config.ShutdownInitiatedNotify())
 		return noteRequests(all, config.Serializer)
 	}

@@ -6,7 +6,6 @@ package server
 import (
 	"bytes"
 	"context"
-	"errors"
 	"io"
 	"strings"
 
@@ -49,8 +48,6 @@ type patchKey struct{}
 type patches struct {
 	serializer runtime.NegotiatedSerializer
 	bareOnce   *bareOnce
-	// alone tells that no admission looks at the options of a request.
-	alone bool
 	// sets are those of all kinds.
 	sets patchcost.Sets
 }
@@ -64,11 +61,7 @@ func (s patches) keep(r *restful.Request, w *restful.Response, chain *restful.Fi
 			defer s.answerBadKey(r, w)
 		}
 		r.Request = r.Request.WithContext(context.WithValue(r.Request.Context(), patchKey{}, p))
-		body := &keptBody{ReadCloser: r.Request.Body, kept: &p.body}
-		if p.kind == types.ApplyYAMLPatchType && s.alone {
-			body.read = parsedOnce(r.Request, &p.body)
-		}
-		r.Request.Body = body
+		r.Request.Body = &keptBody{ReadCloser: r.Request.Body, kept: &p.body}
 	}
 	chain.ProcessFilter(r, w)
 }
@@ -77,18 +70,12 @@ func (s patches) keep(r *restful.Request, w *restful.Response, chain *restful.Fi
 type keptBody struct {
 	io.ReadCloser
 	kept *bytes.Buffer
-	// read is called once all is read, if it isn't nil.
-	read func()
 }
 
 // Read implements io.Reader.
 func (b *keptBody) Read(data []byte) (int, error) {
 	n, err := b.ReadCloser.Read(data)
 	b.kept.Write(data[:n])
-	if errors.Is(err, io.EOF) && b.read != nil {
-		b.read()
-		b.read = nil
-	}
 	return n, err
 }
 

@@ -67,7 +67,7 @@ func New(ctx context.Context, c CompletedConfig) (_ *Server, err error) {
 		return nil, err
 	}
 	generic.RegisterDestroyFunc(func() { destroy(apis) })
-	if err := (installer{server: generic, config: c.Generic, scheme: c.Scheme, watches: c.watches, alone: c.cluster == nil}).install(apis); err != nil {
+	if err := (installer{server: generic, config: c.Generic, scheme: c.Scheme, watches: c.watches}).install(apis); err != nil {
 		generic.Destroy()
 		return nil, err
 	}

@@ -61,7 +61,7 @@ func (c *Config) applyStorage(config *genericapiserver.Config) error {
 		addEncryptionChecks(config, reloading)
 	}
 	decorate := func(storages generic.StorageDecorator) generic.StorageDecorator {
-		storages = withRoom(withPatchLimit(withSelecting(storages)))
+		storages = withPatchLimit(withSelecting(storages))
 		if c.cluster != nil {
 			storages = impatiently(storages, c.backend.HealthChecks())
 		}

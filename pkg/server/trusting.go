@@ -51,12 +51,11 @@ func (t *trusting) ObjectToTyped(object runtime.Object, options ...typed.Validat
 	if !known || !ofGoType || !slices.Contains(options, typed.AllowDuplicates) {
 		return t.TypeConverter.ObjectToTyped(object, options...)
 	}
-	own := bare(object)
-	content, err := value.NewValueReflect(own)
+	content, err := value.NewValueReflect(bare(object))
 	if err != nil {
 		return nil, err
 	}
-	return typed.AsTypedUnvalidated(skippingEqual(content, reflect.ValueOf(own)), empty.Schema(), empty.TypeRef()), nil //nolint:staticcheck // deprecated since validation has become cheap; it still is half of an update
+	return typed.AsTypedUnvalidated(content, empty.Schema(), empty.TypeRef()), nil //nolint:staticcheck // deprecated since validation has become cheap; it still is half of an update
 }
 
 // mayLackKeys tells whether a list in a value of type t may have an item that can't be told from others: without any of the fields that are the keys of
@@ -100,4 +99,8 @@ func writesKey(t reflect.Type, s *structure.Schema, list *structure.List) bool {
 		in, _ := item.Map.FindField(key)
 		return in.Default != nil || ok && !field.CanOmit(field.GetFrom(empty))
 	})
+}
+
+func isPlainStruct(t reflect.Type) bool {
+	return t.Kind() == reflect.Struct && !value.TypeReflectEntryOf(t).CanConvertToUnstructured()
 }
