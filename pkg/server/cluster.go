@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -82,7 +83,7 @@ func (c *Config) serveBehind(ctx context.Context) error {
 
 // renamed puts a group of Kubernetes below another domain: certificates.k8s.io becomes certificates.pinnace.dev.
 func renamed(group, suffix string) string {
-	if !ofKubernetes(group) {
+	if !kubegroups.Contains(group) {
 		return group
 	}
 	first, _, _ := strings.Cut(group, ".")

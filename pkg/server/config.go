@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -59,7 +60,7 @@ type Config struct {
 	// controllers do what kube-controller-manager does in a cluster; nil when there are none.
 	controllers *controllers
 	// watches are filled when the server is built.
-	watches watches
+	watches watchhandler.Routes
 	writes  underway
 	holdings
 }
@@ -68,7 +69,7 @@ type Config struct {
 // since that keeps a second process out of all that is in there, then etcd, the certificates, and the listener. A step that
 // fails undoes those before it. The groups of others are served beside those of this module.
 func NewConfig(ctx context.Context, o options.CompletedOptions, others ...registry.Group) (_ *Config, err error) {
-	c := &Config{options: o, Groups: append(registry.Groups(), others...), Clock: clock.RealClock{}, watches: watches{}}
+	c := &Config{options: o, Groups: append(registry.Groups(), others...), Clock: clock.RealClock{}, watches: watchhandler.NewRoutes()}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, c.Close(ctx))

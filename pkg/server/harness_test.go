@@ -11,7 +11,11 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/registry/generic"
 
+	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -132,4 +136,16 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// backendOptions creates all storage on a backend that a test has substituted.
+type backendOptions struct {
+	generic.RESTOptionsGetter
+	backend etcd.Backend
+}
+
+func (b backendOptions) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+	o, err := b.RESTOptionsGetter.GetRESTOptions(resource, example)
+	o.Decorator = b.backend.Decorator()
+	return o, err
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/registry/metadataview"
 )
 
@@ -56,3 +57,6 @@ func TestMetadataView(t *testing.T) {
 		})
 	}
 }
+
+// native is everything that is served, under its own names.
+func native() []scheme.Served { return scheme.Native(declarations(registry.Groups())) }

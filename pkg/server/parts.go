@@ -34,6 +34,9 @@ import (
 	"k8s.io/component-base/tracing"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/endpoints"
+	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
+	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/pkg/controllers/systemnamespaces"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -152,7 +155,7 @@ func (c *Config) genericConfig(ctx context.Context) (*genericapiserver.Config, e
 	config.LoopbackClientConfig.ContentType = runtime.ContentTypeProtobuf
 	config.LoopbackClientConfig.DisableCompression = true
 
-	applyOpenAPI(config, c.Scheme, c.Served, definitionsOf(c.Groups))
+	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
 	core := c.coreConfig(config)
 	client, err := c.coreClient(core)
 	if err != nil {
@@ -175,7 +178,8 @@ func (c *Config) genericConfig(ctx context.Context) (*genericapiserver.Config, e
 	}
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
 	config.BuildHandlerChainFunc = func(apis http.Handler, config *genericapiserver.Config) http.Handler {
-		apis = withFront(withWatches(c.writes.track(apis), c.watches), c, config.AggregatedDiscoveryGroupManager)
+		apis = watchhandler.WithRoutes(c.writes.track(apis), c.watches)
+		apis = endpoints.WithDiscovery(apis, endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Proxied: c.cluster != nil}, config.AggregatedDiscoveryGroupManager)
 		apis = withMetadataView(apis, c.Scheme.Requests)
 		if c.cluster != nil {
 			apis = leaveCacheControl(apis)

@@ -108,7 +108,7 @@ func newServerOf(t *testing.T, c *Config, change func(*watched)) (*Server, *jour
 		change(backend)
 	}
 	c.backend = backend
-	c.Generic.RESTOptionsGetter = decorated{RESTOptionsGetter: c.Generic.RESTOptionsGetter, cached: backend.Decorator(), uncached: backend.Uncached()}
+	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 	s, err := New(t.Context(), c.Complete())
 	if err != nil {
 		t.Fatal(err)

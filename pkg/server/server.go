@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"time"
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -16,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	restclient "k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/endpoints"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
@@ -67,7 +67,7 @@ func New(ctx context.Context, c CompletedConfig) (_ *Server, err error) {
 		return nil, err
 	}
 	generic.RegisterDestroyFunc(func() { destroy(apis) })
-	if err := (installer{server: generic, config: c.Generic, scheme: c.Scheme, watches: c.watches}).install(apis); err != nil {
+	if err := endpoints.Install(generic, endpoints.Config{Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches}, apis); err != nil {
 		generic.Destroy()
 		return nil, err
 	}
@@ -122,8 +122,8 @@ func (c CompletedConfig) addHooks(generic *genericapiserver.GenericAPIServer) er
 }
 
 // apis builds the storage of every group. Storage that was built before a failure is destroyed.
-func (c CompletedConfig) apis() (_ []api, err error) {
-	var apis []api
+func (c CompletedConfig) apis() (_ []endpoints.API, err error) {
+	var apis []endpoints.API
 	defer func() {
 		if err != nil {
 			destroy(apis)
@@ -148,14 +148,14 @@ func (c CompletedConfig) apis() (_ []api, err error) {
 		}
 		if group.Name == rbacv1.GroupName {
 			if err := rbac.Guard(storage, c.Generic.Authorization.Authorizer); err != nil {
-				return append(apis, api{storage: storage}), err
+				return append(apis, endpoints.API{Storage: storage}), err
 			}
 		}
 		countIssued(storage)
 		if served.As.Group != served.Name {
-			leaveShortNames(storage)
+			endpoints.HideShortNames(storage)
 		}
-		apis = append(apis, api{Served: served, storage: storage})
+		apis = append(apis, endpoints.API{Served: served, Storage: storage})
 	}
 	return apis, nil
 }
@@ -168,9 +168,9 @@ func countIssued(storage map[string]rest.Storage) {
 	}
 }
 
-func destroy(apis []api) {
+func destroy(apis []endpoints.API) {
 	for _, a := range apis {
-		for _, endpoint := range a.storage {
+		for _, endpoint := range a.Storage {
 			endpoint.Destroy()
 		}
 	}
@@ -239,9 +239,4 @@ func (h holdings) release(ctx context.Context) error {
 		errs = append(errs, h.dataDir.Release())
 	}
 	return errors.Join(errs...)
-}
-
-// minRequestTimeout is the shortest time that a watch without a timeout of its own is given.
-func minRequestTimeout(c *genericapiserver.Config) time.Duration {
-	return time.Duration(c.MinRequestTimeout) * time.Second
 }

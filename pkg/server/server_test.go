@@ -104,7 +104,7 @@ func TestNewUndoesAFailure(t *testing.T) {
 			port := portOf(t, c.listener)
 			j := &journal{}
 			c.backend = &watched{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
-			c.Generic.RESTOptionsGetter = decorated{RESTOptionsGetter: c.Generic.RESTOptionsGetter, cached: c.backend.Decorator(), uncached: c.backend.Uncached()}
+			c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 			test.change(t, c)
 			s, err := New(t.Context(), c.Complete())
 			if err == nil || !strings.HasPrefix(err.Error(), test.want) {
@@ -136,7 +136,7 @@ func TestNewDestroysWhatItHasBuilt(t *testing.T) {
 	c := newConfig(t, completed(t, t.TempDir(), nil))
 	j := &journal{}
 	c.backend = &watched{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
-	c.Generic.RESTOptionsGetter = decorated{RESTOptionsGetter: c.Generic.RESTOptionsGetter, cached: c.backend.Decorator(), uncached: c.backend.Uncached()}
+	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 	serve(c, toys(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
 	if _, err := New(t.Context(), c.Complete()); err == nil {
 		t.Fatal("the server was built")

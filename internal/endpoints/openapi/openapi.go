@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+// Package openapi configures the OpenAPI v2 and v3 documents of the served groups.
+package openapi
 
 import (
 	"maps"
@@ -87,8 +88,8 @@ func reversed(domain string) string {
 	return strings.Join(labels, ".")
 }
 
-// definitionsOf are the generated definitions and those that groups bring along. Of types that are in both, others may have described a part only.
-func definitionsOf(groups []registry.Group) common.GetOpenAPIDefinitions {
+// Definitions are the generated definitions and those that groups bring along. Of types that are in both, others may have described a part only.
+func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
 	return func(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 		all := map[string]common.OpenAPIDefinition{}
 		for _, group := range groups {
@@ -115,8 +116,8 @@ func definitionName(name string) string {
 	return name
 }
 
-// applyOpenAPI sets both OpenAPI configurations; the managedFields of every write depend on the second.
-func applyOpenAPI(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Served, all common.GetOpenAPIDefinitions) {
+// Apply sets both OpenAPI configurations; the managedFields of every write depend on the second.
+func Apply(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Served, all common.GetOpenAPIDefinitions) {
 	library := openapinamer.NewDefinitionNamer(s.Scheme)
 	namer := definitionNamer{DefinitionNamer: library, served: map[string]string{}, renamed: map[string]string{}}
 	for _, group := range groups {

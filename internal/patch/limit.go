@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+// Package patch rejects PATCH requests that would take too much CPU time to apply.
+package patch
 
 import (
 	"bytes"
@@ -19,6 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/storage"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
@@ -44,16 +46,21 @@ func (p *patch) check(object runtime.Object) error {
 // patchKey is the key of the patch in the context of a request.
 type patchKey struct{}
 
-// patches has what answers are written with.
-type patches struct {
+// Limiter has what answers are written with.
+type Limiter struct {
 	serializer runtime.NegotiatedSerializer
 	bareOnce   *bareOnce
 	// sets are those of all kinds.
 	sets patchcost.Sets
 }
 
-// keep is a filter of routes: they tell which requests patch.
-func (s patches) keep(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
+// NewLimiter returns a Limiter that writes errors with serializer.
+func NewLimiter(serializer runtime.NegotiatedSerializer, sets patchcost.Sets) Limiter {
+	return Limiter{serializer: serializer, bareOnce: &bareOnce{}, sets: sets}
+}
+
+// Filter is a filter of routes: they tell which requests patch.
+func (s Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if route := r.SelectedRoute(); route != nil && route.Metadata()[genericapi.RouteMetaAction] == "patch" && r.Request.Body != nil {
 		kind, _, _ := strings.Cut(r.Request.Header.Get("Content-Type"), ";")
 		p := &patch{kind: types.PatchType(kind), sets: s.sets, bareOnce: s.bareOnce}
@@ -81,7 +88,7 @@ func (b *keptBody) Read(data []byte) (int, error) {
 
 // answerBadKey answers a strategic merge patch whose list has a map or a list for a merge key: the library panics when it compares two of
 // them. That is before anything is written, and arrives here as a text.
-func (s patches) answerBadKey(r *restful.Request, w *restful.Response) {
+func (s Limiter) answerBadKey(r *restful.Request, w *restful.Response) {
 	reason := recover()
 	if reason == nil {
 		return
@@ -129,7 +136,7 @@ func (s patched) Get(ctx context.Context, key string, options storage.GetOptions
 	return nil
 }
 
-// withPatchLimit makes the storages of a decorator refuse patches which would cost too much.
-func withPatchLimit(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return wrapped(decorate, func(s storage.Interface) storage.Interface { return patched{s} })
+// WithCostLimit makes the storages of a decorator refuse patches which would cost too much.
+func WithCostLimit(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return pinnacestorage.Wrap(decorate, func(s storage.Interface) storage.Interface { return patched{s} })
 }

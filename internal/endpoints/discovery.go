@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package endpoints
 
 import (
 	"bytes"
@@ -55,8 +55,17 @@ type documentList struct {
 	content []byte
 }
 
-func withFront(next http.Handler, c *Config, all http.Handler) http.Handler {
-	f := &front{next: next, codecs: c.Scheme.Codecs, groups: metav1.APIGroupList{Groups: discovered(c.Served)}, proxied: c.cluster != nil}
+// DiscoveryConfig configures WithDiscovery.
+type DiscoveryConfig struct {
+	Scheme *scheme.Scheme
+	Served []scheme.Served
+	// Proxied is true if requests arrive through kube-aggregator.
+	Proxied bool
+}
+
+// WithDiscovery serves /apis and /openapi/v3 as kube-aggregator does. all serves the aggregated discovery document.
+func WithDiscovery(next http.Handler, c DiscoveryConfig, all http.Handler) http.Handler {
+	f := &front{next: next, codecs: c.Scheme.Codecs, groups: metav1.APIGroupList{Groups: discovered(c.Served)}, proxied: c.Proxied}
 	f.list, f.document = countedAs("openapi/v3", f.serveDocuments), countedAs("openapi/v3/", f.serveDocument)
 	f.apis = aggregated.WrapAggregatedDiscoveryToHandler(http.HandlerFunc(f.serveGroups), all, nil)
 	return f

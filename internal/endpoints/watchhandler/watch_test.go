@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package watchhandler
 
 import (
 	"fmt"
@@ -21,12 +21,12 @@ func TestWatchesThatAreServedHere(t *testing.T) {
 	answer := func(by string) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, by) })
 	}
-	served := watches{
+	served := Routes{
 		{Group: "apps", Version: "v1", Resource: "daemonsets"}:                                {root: "/apis/apps/v1", all: answer("all"), namespaced: answer("namespace")},
 		{Group: "certificates.k8s.io", Version: "v1", Resource: "certificatesigningrequests"}: {root: "/apis/certificates.k8s.io/v1", all: answer("all")},
 		schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}:                    {root: "/api/v1", all: answer("all")},
 	}
-	handler := withWatches(answer("library"), served)
+	handler := WithRoutes(answer("library"), served)
 	resolver := &request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
 	for name, test := range map[string]struct {
 		method, url, accept string
@@ -115,7 +115,7 @@ func TestAPreparedHandler(t *testing.T) {
 	})
 	t.Run("a panic is one of the request", func(t *testing.T) {
 		_, panicked := serve(func(http.ResponseWriter, *http.Request) { panic("gone") })
-		if text := fmt.Sprint(panicked); !strings.HasPrefix(text, "gone\n") || !strings.Contains(text, "watches_test.go") {
+		if text := fmt.Sprint(panicked); !strings.HasPrefix(text, "gone\n") || !strings.Contains(text, "watch_test.go") {
 			t.Errorf("got %v, want what it was and where it came from", panicked)
 		}
 	})

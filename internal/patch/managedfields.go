@@ -1,13 +1,12 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package patch
 
 import (
 	"bytes"
 	"errors"
 	"io"
-	"reflect"
 	"strings"
 	"sync"
 
@@ -16,19 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/storage"
+
+	"github.com/pinnace-io/pinnace/internal/fieldmanager"
 )
 
 // To patch an object, the library makes JSON or maps of all of it and an object of what comes out. Half of that are managedFields, which hardly
 // a patch is about, and where the new object has none, the library goes on with those of the old one. So such a patch gets a bare object: one
 // without them.
-
-// bare returns a copy of an object without managedFields. The rest is shared.
-func bare(object runtime.Object) runtime.Object {
-	out := reflect.New(reflect.TypeOf(object).Elem())
-	out.Elem().Set(reflect.ValueOf(object).Elem())
-	out.Interface().(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(nil)
-	return out.Interface().(runtime.Object)
-}
 
 // bareOnce has objects of which the next reader gets a bare copy: that's the patch. What encodes or converts an object isn't told for whom, but has the
 // very object that the storage gave to the library, which is there for one request alone.
@@ -37,7 +30,7 @@ type bareOnce struct{ objects sync.Map }
 // read returns what the reader of an object gets.
 func (b *bareOnce) read(object runtime.Object) runtime.Object {
 	if _, ok := b.objects.LoadAndDelete(object); ok {
-		return bare(object)
+		return fieldmanager.WithoutManagedFields(object)
 	}
 	return object
 }
@@ -121,4 +114,14 @@ type bareConvertor struct {
 // ConvertToVersion implements runtime.ObjectConvertor.
 func (c bareConvertor) ConvertToVersion(object runtime.Object, gv runtime.GroupVersioner) (runtime.Object, error) {
 	return c.ObjectConvertor.ConvertToVersion(c.once.read(object), gv)
+}
+
+// Serializer hides managedFields from JSON patches and merge patches that do not use them.
+func (s Limiter) Serializer(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
+	return bareCodecs{codecs, s.bareOnce}
+}
+
+// Convertor hides managedFields from strategic merge patches that do not use them.
+func (s Limiter) Convertor(convertor runtime.ObjectConvertor) runtime.ObjectConvertor {
+	return bareConvertor{convertor, s.bareOnce}
 }

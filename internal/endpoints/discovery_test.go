@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package endpoints
 
 import (
 	"net/http"
@@ -12,7 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/kube-openapi/pkg/handler3"
 
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 func TestFront(t *testing.T) {
@@ -54,14 +56,14 @@ func TestFront(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	handler := withFront(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	handler := WithDiscovery(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == openAPIV3Root {
 			_, _ = w.Write([]byte(documents))
 			return
 		}
 		w.WriteHeader(http.StatusTeapot)
 		_, _ = w.Write([]byte(library))
-	}), &Config{Scheme: s, Served: native()}, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	}), DiscoveryConfig{Scheme: s, Served: native()}, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte(all))
 	}))
 	for name, test := range tests {
@@ -103,7 +105,7 @@ func TestFrontWithoutDocuments(t *testing.T) {
 			t.Run(name+", "+path, func(t *testing.T) {
 				t.Parallel()
 				w := httptest.NewRecorder()
-				withFront(answer, &Config{Scheme: s}, nil).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
+				WithDiscovery(answer, DiscoveryConfig{Scheme: s}, nil).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
 				if w.Code != http.StatusInternalServerError {
 					t.Errorf("status is %d, want 500", w.Code)
 				}
@@ -132,4 +134,13 @@ func TestFrontDecodesDocumentsOnce(t *testing.T) {
 	if got, want := ask().Paths["apis/apps/v1"].ServerRelativeURL, "/openapi/v3/apis/apps/v1?hash=2"; got != want {
 		t.Errorf("another list has %s, want %s", got, want)
 	}
+}
+
+// native returns all built-in groups under their native names.
+func native() []scheme.Served {
+	var groups []resource.Group
+	for _, group := range registry.Groups() {
+		groups = append(groups, group.Group)
+	}
+	return scheme.Native(groups)
 }

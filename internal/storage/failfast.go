@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package storage
 
 import (
 	"context"
@@ -28,9 +28,9 @@ type impatient struct {
 	checks []healthz.HealthChecker
 }
 
-// impatiently makes the storages of a decorator impatient. checks are those of the backend.
-func impatiently(decorate generic.StorageDecorator, checks []healthz.HealthChecker) generic.StorageDecorator {
-	return wrapped(decorate, func(s storage.Interface) storage.Interface { return impatient{Interface: s, checks: checks} })
+// WithFailFast makes the storages of a decorator impatient. checks are those of the backend.
+func WithFailFast(decorate generic.StorageDecorator, checks []healthz.HealthChecker) generic.StorageDecorator {
+	return Wrap(decorate, func(s storage.Interface) storage.Interface { return impatient{Interface: s, checks: checks} })
 }
 
 // write ends a write when etcd turns out to be away.

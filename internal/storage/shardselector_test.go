@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package storage
 
 import (
 	"context"
@@ -41,7 +41,7 @@ type route struct {
 // routed is a container behind the filter, with one route for each action, at its name. What a route sees is written to seen.
 func routed(seen *route, actions ...string) http.Handler {
 	container := restful.NewContainer()
-	container.Filter(takeMalformedSelector)
+	container.Filter(ShardSelectorFilter)
 	service := new(restful.WebService).Path("/apis")
 	for _, action := range actions {
 		route := service.GET(action).To(func(r *restful.Request, _ *restful.Response) {

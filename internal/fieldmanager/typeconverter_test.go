@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package fieldmanager
 
 import (
 	"encoding/json"
@@ -26,10 +26,14 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
+	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/gen"
 	"github.com/pinnace-io/pinnace/internal/parity/fuzz"
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
+	generatedopenapi "github.com/pinnace-io/pinnace/pkg/generated/openapi"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 // converters are the server's own type converter, and the library's that is inside.
@@ -40,12 +44,9 @@ func converters(t testing.TB) (s *scheme.Scheme, ours, library managedfields.Typ
 		t.Fatal(err)
 	}
 	config := genericapiserver.NewConfig(s.Codecs)
-	applyOpenAPI(config, s, native(), openapi.GetOpenAPIDefinitions)
-	var apis []api
-	for _, group := range native() {
-		apis = append(apis, api{Served: group})
-	}
-	converter, err := installer{config: config, scheme: s}.typeConverter(apis)
+	openapi.Apply(config, s, native(), generatedopenapi.GetOpenAPIDefinitions)
+	var sets patchcost.Sets
+	converter, err := NewTypeConverter(config.OpenAPIV3Config, s, native(), sets)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -314,4 +315,13 @@ func BenchmarkManagedFields(b *testing.B) {
 			})
 		}
 	}
+}
+
+// native returns all built-in groups under their native names.
+func native() []scheme.Served {
+	var groups []resource.Group
+	for _, group := range registry.Groups() {
+		groups = append(groups, group.Group)
+	}
+	return scheme.Native(groups)
 }

@@ -1,13 +1,15 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package watchhandler
 
 import (
 	"fmt"
 	"net/http"
 	"runtime/debug"
 	"time"
+
+	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 )
 
 // workers are goroutines that do what takes a deep stack for others that last long: a stack that has grown stays as it is.
@@ -65,3 +67,6 @@ func (w workers) work(task func()) {
 		}
 	}
 }
+
+// Codecs returns watch codecs that encode on a new pool of goroutines.
+func Codecs(codecs listcache.Codecs) listcache.WatchCodecs { return codecs.Watches(newWorkers().run) }

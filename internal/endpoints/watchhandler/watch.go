@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+// Package watchhandler serves watch requests with smaller goroutine stacks than the routes of k8s.io/apiserver need.
+package watchhandler
 
 import (
 	"net/http"
@@ -22,13 +23,17 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/server/routine"
 
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/storage"
 	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
 
-// watches serve most requests to watch. One that waits holds little but the stack of its goroutine, and that has 32 KiB when the library has
+// Routes serve most requests to watch. One that waits holds little but the stack of its goroutine, and that has 32 KiB when the library has
 // found the route, read the options and begun to watch. Here this is done on another goroutine, which ends, and 16 KiB are enough. Its own way to that (the gate APIServingWithRoutine) tells audit and metrics that a watch is over when it begins.
-type watches map[schema.GroupVersionResource]watchable
+type Routes map[schema.GroupVersionResource]watchable
+
+// NewRoutes returns an empty route table.
+func NewRoutes() Routes { return Routes{} }
 
 // watchable are the handlers of a resource.
 type watchable struct {
@@ -38,8 +43,8 @@ type watchable struct {
 	all, namespaced http.Handler
 }
 
-// withWatches leaves to next what isn't served from here, and requests with mistakes that the library answers before it looks at the watch.
-func withWatches(next http.Handler, served watches) http.Handler {
+// WithRoutes leaves to next what isn't served from here, and requests with mistakes that the library answers before it looks at the watch.
+func WithRoutes(next http.Handler, served Routes) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if handler := served.find(r); handler != nil {
 			handler.ServeHTTP(w, r)
@@ -49,9 +54,9 @@ func withWatches(next http.Handler, served watches) http.Handler {
 	})
 }
 
-func (s watches) find(r *http.Request) http.Handler {
+func (s Routes) find(r *http.Request) http.Handler {
 	info, ok := request.RequestInfoFrom(r.Context())
-	if !ok || info.Verb != "watch" || r.Method != http.MethodGet || !produced(r.Header.Get("Accept")) || r.URL.Query().Has(shardSelectorParameter) {
+	if !ok || info.Verb != "watch" || r.Method != http.MethodGet || !produced(r.Header.Get("Accept")) || r.URL.Query().Has(pinnacestorage.ShardSelectorParameter) {
 		return nil
 	}
 	resource, ok := s[schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}]
@@ -76,8 +81,8 @@ func produced(accept string) bool {
 	return accept == ""
 }
 
-// add has a resource served from here as it's installed in its group, but for the codecs.
-func (s watches) add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs) error {
+// Add has a resource served from here as it's installed in its group, but for the codecs.
+func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs) error {
 	lister, lists := storage.(rest.Lister)
 	watcher, isWatched := storage.(rest.Watcher)
 	scoper, scoped := storage.(rest.Scoper)

@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+// Package fieldmanager provides the type converter that tracks managedFields, and bounds the cost of tracking them.
+package fieldmanager
 
 import (
 	"fmt"
@@ -12,9 +13,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
+	openapibuilder3 "k8s.io/kube-openapi/pkg/builder3"
+	"k8s.io/kube-openapi/pkg/common"
+	openapiutil "k8s.io/kube-openapi/pkg/util"
 	structure "sigs.k8s.io/structured-merge-diff/v6/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 // trusting is a type converter that takes objects of Go types as they are, where the library holds each against its schema first, at half the
@@ -51,7 +58,7 @@ func (t *trusting) ObjectToTyped(object runtime.Object, options ...typed.Validat
 	if !known || !ofGoType || !slices.Contains(options, typed.AllowDuplicates) {
 		return t.TypeConverter.ObjectToTyped(object, options...)
 	}
-	content, err := value.NewValueReflect(bare(object))
+	content, err := value.NewValueReflect(WithoutManagedFields(object))
 	if err != nil {
 		return nil, err
 	}
@@ -103,4 +110,42 @@ func writesKey(t reflect.Type, s *structure.Schema, list *structure.List) bool {
 
 func isPlainStruct(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !value.TypeReflectEntryOf(t).CanConvertToUnstructured()
+}
+
+// NewTypeConverter returns what tells managedFields the structure of the kinds of some groups, made from the OpenAPI schemas.
+func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, sets patchcost.Sets) (managedfields.TypeConverter, error) {
+	var names []string
+	objects := map[schema.GroupVersionKind]runtime.Object{}
+	for _, a := range groups {
+		for _, resource := range a.Resources {
+			kind := a.As.WithKind(resource.Kind)
+			served, err := s.New(kind) // the hub may have another type
+			if err != nil {
+				return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
+			}
+			names = append(names, openapiutil.GetCanonicalTypeName(served))
+			objects[kind] = served
+		}
+	}
+	models, err := openapibuilder3.BuildOpenAPIDefinitionsForResources(config, names...)
+	if err != nil {
+		return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
+	}
+	converter, err := managedfields.NewTypeConverter(models, false)
+	if err != nil {
+		return nil, fmt.Errorf("could not build the type converter of managedFields: %w", err)
+	}
+	trusting, err := newTrusting(converter, objects)
+	if err != nil {
+		return nil, fmt.Errorf("could not build the type converter of managedFields: %w", err)
+	}
+	return briefly{trusting, sets}, nil
+}
+
+// WithoutManagedFields returns a copy of an object without managedFields. The rest is shared.
+func WithoutManagedFields(object runtime.Object) runtime.Object {
+	out := reflect.New(reflect.TypeOf(object).Elem())
+	out.Elem().Set(reflect.ValueOf(object).Elem())
+	out.Interface().(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(nil)
+	return out.Interface().(runtime.Object)
 }

@@ -1,13 +1,15 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+// Package endpoints installs API groups into the generic server and serves their discovery documents.
+package endpoints
 
 import (
 	"fmt"
 	"reflect"
 	"slices"
 	"sort"
+	"time"
 
 	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -20,28 +22,43 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
-	openapibuilder3 "k8s.io/kube-openapi/pkg/builder3"
-	openapiutil "k8s.io/kube-openapi/pkg/util"
-	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
+	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
+	"github.com/pinnace-io/pinnace/internal/fieldmanager"
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/patch"
+	"github.com/pinnace-io/pinnace/internal/storage"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// api is a group that is ready to be installed: its endpoints are built.
-type api struct {
+// API is a group that is ready to be installed: its endpoints are built.
+type API struct {
 	scheme.Served
-	storage map[string]rest.Storage
+	Storage map[string]rest.Storage
 }
 
 // root is the URL prefix of the group: the core group has one of its own.
-func (a api) root() string {
+func (a API) root() string {
 	if a.As.Group == "" {
 		return genericapiserver.DefaultLegacyAPIPrefix
 	}
 	return genericapiserver.APIGroupPrefix
+}
+
+// Config configures Install.
+type Config struct {
+	Generic *genericapiserver.Config
+	Scheme  *scheme.Scheme
+	// Watches receives a route for each resource that can be watched.
+	Watches watchhandler.Routes
+}
+
+// Install adds the routes, discovery entries and readiness checks of apis to server.
+func Install(server *genericapiserver.GenericAPIServer, c Config, apis []API) error {
+	return installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches}.install(apis)
 }
 
 // installer installs groups into a generic server. It does what GenericAPIServer.InstallAPIGroups does
@@ -53,26 +70,30 @@ type installer struct {
 	scheme *scheme.Scheme
 	// codecs are those of requests and answers. install sets them.
 	codecs listcache.Codecs
-	// bareOnce has the objects of patches. install sets it.
-	bareOnce *bareOnce
+	// patches limits the cost of patches. install sets it.
+	patches patch.Limiter
 	// sets tell which lists managedFields keep apart. install sets them.
 	sets patchcost.Sets
 	// watches get the resources that can be watched.
-	watches watches
+	watches watchhandler.Routes
 }
 
 // install makes every api reachable, listed in discovery, tracked in managedFields, and waited for by readyz.
-func (i installer) install(apis []api) error {
+func (i installer) install(apis []API) error {
 	i.codecs = listcache.New(i.scheme.Requests, unchanging(apis), listcache.DefaultSize)
-	i.server.Handler.GoRestfulContainer.Filter(takeMalformedSelector)
-	i.bareOnce = &bareOnce{}
+	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
 	i.sets = patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions)
-	i.server.Handler.GoRestfulContainer.Filter(patches{i.scheme.Codecs, i.bareOnce, i.sets}.keep)
+	i.patches = patch.NewLimiter(i.scheme.Codecs, i.sets)
+	i.server.Handler.GoRestfulContainer.Filter(i.patches.Filter)
 	// The core group knows nothing of the structure of others, nor they of its: who writes an Event in one of its groups takes it from
 	// the managers of the other. kube-apiserver installs the two sorts apart, and so does the same.
 	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {
-		below := slices.DeleteFunc(slices.Clone(apis), func(a api) bool { return a.root() != root })
-		converter, err := i.typeConverter(below)
+		below := slices.DeleteFunc(slices.Clone(apis), func(a API) bool { return a.root() != root })
+		var served []scheme.Served
+		for _, a := range below {
+			served = append(served, a.Served)
+		}
+		converter, err := fieldmanager.NewTypeConverter(i.config.OpenAPIV3Config, i.scheme, served, i.sets)
 		if err != nil {
 			return err
 		}
@@ -86,7 +107,7 @@ func (i installer) install(apis []api) error {
 }
 
 // unchanging returns an object of each kind whose lists show what etcd has.
-func unchanging(apis []api) (objects []runtime.Object) {
+func unchanging(apis []API) (objects []runtime.Object) {
 	for _, a := range apis {
 		for _, resource := range a.Resources {
 			if !resource.Stored() || resource.Transient {
@@ -98,56 +119,6 @@ func unchanging(apis []api) (objects []runtime.Object) {
 		}
 	}
 	return objects
-}
-
-// typeConverter returns what tells managedFields the structure of the kinds of some groups, made from the OpenAPI schemas.
-func (i installer) typeConverter(apis []api) (managedfields.TypeConverter, error) {
-	var names []string
-	objects := map[schema.GroupVersionKind]runtime.Object{}
-	for _, a := range apis {
-		for _, resource := range a.Resources {
-			kind := a.As.WithKind(resource.Kind)
-			served, err := i.scheme.New(kind) // the hub may have another type
-			if err != nil {
-				return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
-			}
-			names = append(names, openapiutil.GetCanonicalTypeName(served))
-			objects[kind] = served
-		}
-	}
-	models, err := openapibuilder3.BuildOpenAPIDefinitionsForResources(i.config.OpenAPIV3Config, names...)
-	if err != nil {
-		return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
-	}
-	converter, err := managedfields.NewTypeConverter(models, false)
-	if err != nil {
-		return nil, fmt.Errorf("could not build the type converter of managedFields: %w", err)
-	}
-	trusting, err := newTrusting(converter, objects)
-	if err != nil {
-		return nil, fmt.Errorf("could not build the type converter of managedFields: %w", err)
-	}
-	return briefly{trusting, i.sets}, nil
-}
-
-// briefly tells managedFields of no object with lists or maps so long that it would take minutes to find out who has which item. The library
-// then leaves managedFields as they were. Where there are twice as many items they are left out by kube-apiserver, too: they
-// take more space than etcd has for an object.
-type briefly struct {
-	managedfields.TypeConverter
-	sets patchcost.Sets
-}
-
-// ObjectToTyped implements managedfields.TypeConverter.
-func (b briefly) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
-	items, err := patchcost.Keyed(object, b.sets)
-	if err != nil {
-		return nil, err
-	}
-	if items > patchcost.MaxKeyed {
-		return nil, fmt.Errorf("lists and maps with %d items are too long for managedFields, which take %d", items, patchcost.MaxKeyed)
-	}
-	return b.TypeConverter.ObjectToTyped(object, options...)
 }
 
 // someFormats are codecs that offer some of their formats: who would rather have another is answered in the next one that he takes.
@@ -166,7 +137,7 @@ func withoutProtobuf(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSeri
 	return someFormats{codecs, offered}
 }
 
-func (i installer) installGroup(a api, converter managedfields.TypeConverter) error {
+func (i installer) installGroup(a API, converter managedfields.TypeConverter) error {
 	// The library knows but one set of formats for all of a group.
 	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool { return !r.Protobuf() }) {
 		i.codecs.NegotiatedSerializer = withoutProtobuf(i.codecs.NegotiatedSerializer)
@@ -176,12 +147,12 @@ func (i installer) installGroup(a api, converter managedfields.TypeConverter) er
 	if err != nil {
 		return err
 	}
-	codecs := i.codecs.Watches(newWorkers().run)
-	for _, name := range sortedKeys(a.storage) {
-		if err := i.watches.add(group, name, a.storage[name], codecs); err != nil {
+	codecs := watchhandler.Codecs(i.codecs)
+	for _, name := range sortedKeys(a.Storage) {
+		if err := i.watches.Add(group, name, a.Storage[name], codecs); err != nil {
 			return err
 		}
-		if storage, ok := a.storage[name].(rest.StorageWithReadiness); ok {
+		if storage, ok := a.Storage[name].(rest.StorageWithReadiness); ok {
 			gvr := metav1.GroupVersionResource{Group: a.As.Group, Version: a.As.Version, Resource: name}
 			i.server.StorageReadinessHook.RegisterStorage(gvr, storage)
 		}
@@ -199,27 +170,27 @@ func (i installer) installGroup(a api, converter managedfields.TypeConverter) er
 	return nil
 }
 
-func (i installer) groupVersion(a api, converter managedfields.TypeConverter) *genericapi.APIGroupVersion {
-	served := make(map[string][]string, len(a.storage))
-	for name := range a.storage {
+func (i installer) groupVersion(a API, converter managedfields.TypeConverter) *genericapi.APIGroupVersion {
+	served := make(map[string][]string, len(a.Storage))
+	for name := range a.Storage {
 		served[name] = []string{a.As.String()}
 	}
 	return &genericapi.APIGroupVersion{
 		Root:                        a.root(),
 		GroupVersion:                a.As,
-		Storage:                     a.storage,
+		Storage:                     a.Storage,
 		AllServedVersionsByResource: served,
 		// DeleteOptions, Status and their like are v1, whatever the version of the group.
 		OptionsExternalVersion: &schema.GroupVersion{Version: "v1"},
 
-		Serializer:            readableCodecs{bareCodecs{i.codecs, i.bareOnce}},
+		Serializer:            fieldmanager.LimitSerializer(i.patches.Serializer(i.codecs)),
 		ParameterCodec:        i.scheme.ParameterCodec,
 		Typer:                 i.scheme,
 		Creater:               i.scheme,
 		Defaulter:             i.scheme,
 		ConvertabilityChecker: i.scheme,
 		Convertor:             i.scheme.Convertor,
-		UnsafeConvertor:       readableConvertor{bareConvertor{i.scheme.UnsafeConvertor, i.bareOnce}},
+		UnsafeConvertor:       fieldmanager.LimitConvertor(i.patches.Convertor(i.scheme.UnsafeConvertor)),
 		Namer:                 runtime.Namer(meta.NewAccessor()),
 		TypeConverter:         converter,
 
@@ -253,20 +224,10 @@ func (i installer) discoverGroup(gv schema.GroupVersion, version apidiscoveryv2.
 // versionPriority places a version among those of its group. There is but one.
 const versionPriority = 15
 
-// kubeGroups are the named groups of kube-apiserver, in its order.
-func kubeGroups() []string {
-	return []string{
-		"apiregistration.k8s.io", "apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io", "autoscaling", "batch", "certificates.k8s.io",
-		"networking.k8s.io", "policy", "rbac.authorization.k8s.io", "storage.k8s.io", "admissionregistration.k8s.io", "apiextensions.k8s.io",
-		"scheduling.k8s.io", "coordination.k8s.io", "node.k8s.io", "discovery.k8s.io", "resource.k8s.io", "flowcontrol.apiserver.k8s.io",
-		"internal.apiserver.k8s.io", "storagemigration.k8s.io", "lifecycle.k8s.io",
-	}
-}
-
 // groupPriority places a group among the others in discovery, the highest first: those of kube-apiserver, then all others. Clients that know
 // a resource by its name alone take it from the first group that has it.
 func groupPriority(group string) int {
-	groups := kubeGroups()
+	groups := kubegroups.Named()
 	if at := slices.Index(groups, group); at >= 0 {
 		return len(groups) - at
 	}
@@ -286,4 +247,9 @@ func sortedKeys(storage map[string]rest.Storage) []string {
 	}
 	sort.Strings(keys)
 	return keys
+}
+
+// minRequestTimeout is the shortest time that a watch without a timeout of its own is given.
+func minRequestTimeout(c *genericapiserver.Config) time.Duration {
+	return time.Duration(c.MinRequestTimeout) * time.Second
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package storage
 
 import (
 	"context"
@@ -24,17 +24,18 @@ import (
 // for the error, so that it would be answered 500. Therefore such a selector is taken out of the request before, and the
 // storage below the store answers 400 in its place: whatever else is wrong with the request is told first, as it is upstream.
 
-const shardSelectorParameter = "shardSelector"
+// ShardSelectorParameter is the name of the query parameter.
+const ShardSelectorParameter = "shardSelector"
 
 // malformedSelector is the key of the error in the context of a request whose selector was taken out.
 type malformedSelector struct{}
 
-// takeMalformedSelector is a filter of routes: they tell which requests select.
-func takeMalformedSelector(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
+// ShardSelectorFilter is a filter of routes: they tell which requests select.
+func ShardSelectorFilter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if err := checkShardSelector(r.Request, r.SelectedRoute()); err != nil {
 		r.Request = r.Request.Clone(context.WithValue(r.Request.Context(), malformedSelector{}, err))
 		query := r.Request.URL.Query()
-		query.Del(shardSelectorParameter)
+		query.Del(ShardSelectorParameter)
 		r.Request.URL.RawQuery = query.Encode()
 	}
 	chain.ProcessFilter(r, w)
@@ -51,7 +52,7 @@ func checkShardSelector(r *http.Request, route restful.RouteReader) error {
 	default:
 		return nil
 	}
-	selector := r.URL.Query().Get(shardSelectorParameter)
+	selector := r.URL.Query().Get(ShardSelectorParameter)
 	if selector == "" {
 		return nil
 	}
@@ -81,7 +82,7 @@ func (s selecting) Watch(ctx context.Context, key string, options storage.ListOp
 	return s.Interface.Watch(ctx, key, options)
 }
 
-// withSelecting makes the storages of a decorator selecting ones.
-func withSelecting(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return wrapped(decorate, func(s storage.Interface) storage.Interface { return selecting{s} })
+// WithShardSelectorErrors makes the storages of a decorator selecting ones.
+func WithShardSelectorErrors(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return Wrap(decorate, func(s storage.Interface) storage.Interface { return selecting{s} })
 }

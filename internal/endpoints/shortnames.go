@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package endpoints
 
 import "k8s.io/apiserver/pkg/registry/rest"
 
@@ -31,9 +31,9 @@ func (n nameless) Categories() []string {
 	return nil
 }
 
-// leaveShortNames leaves them to the cluster's own kinds, for a group that is served beside those: kubectl warns whoever uses a name
+// HideShortNames leaves them to the cluster's own kinds, for a group that is served beside those: kubectl warns whoever uses a name
 // that two kinds have. An endpoint that can do less than those of the generator keeps its names, rather than lose what it can do.
-func leaveShortNames(storage map[string]rest.Storage) {
+func HideShortNames(storage map[string]rest.Storage) {
 	for name, s := range storage {
 		if _, short := s.(rest.ShortNamesProvider); !short {
 			continue

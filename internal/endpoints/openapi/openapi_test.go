@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package openapi
 
 import (
 	"encoding/json"
@@ -18,6 +18,7 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -31,12 +32,9 @@ func describe(t *testing.T, served []scheme.Served) (*genericapiserver.Config, *
 		t.Fatal(err)
 	}
 	config := genericapiserver.NewConfig(s.Codecs)
-	applyOpenAPI(config, s, served, openapi.GetOpenAPIDefinitions)
+	Apply(config, s, served, openapi.GetOpenAPIDefinitions)
 	return config, openapinamer.NewDefinitionNamer(s.Scheme)
 }
-
-// native is everything that is served, under its own names.
-func native() []scheme.Served { return scheme.Native(declarations(registry.Groups())) }
 
 // kindsOf are the kinds in the extension of a definition.
 func kindsOf(t *testing.T, extensions spec.Extensions) []string {
@@ -255,4 +253,13 @@ func TestOpenAPIInfo(t *testing.T) {
 			t.Errorf("a configuration does not filter: %s", got)
 		}
 	}
+}
+
+// native returns all built-in groups under their native names.
+func native() []scheme.Served {
+	var groups []resource.Group
+	for _, group := range registry.Groups() {
+		groups = append(groups, group.Group)
+	}
+	return scheme.Native(groups)
 }

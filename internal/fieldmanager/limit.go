@@ -1,12 +1,16 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package fieldmanager
 
 import (
+	"fmt"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
@@ -45,3 +49,31 @@ func (c readableConvertor) ConvertToVersion(object runtime.Object, gv runtime.Gr
 	withoutTooMany(converted)
 	return converted, err
 }
+
+// briefly tells managedFields of no object with lists or maps so long that it would take minutes to find out who has which item. The library
+// then leaves managedFields as they were. Where there are twice as many items they are left out by kube-apiserver, too: they
+// take more space than etcd has for an object.
+type briefly struct {
+	managedfields.TypeConverter
+	sets patchcost.Sets
+}
+
+// ObjectToTyped implements managedfields.TypeConverter.
+func (b briefly) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
+	items, err := patchcost.Keyed(object, b.sets)
+	if err != nil {
+		return nil, err
+	}
+	if items > patchcost.MaxKeyed {
+		return nil, fmt.Errorf("lists and maps with %d items are too long for managedFields, which take %d", items, patchcost.MaxKeyed)
+	}
+	return b.TypeConverter.ObjectToTyped(object, options...)
+}
+
+// LimitSerializer drops oversized managedFields from the objects that s decodes.
+func LimitSerializer(s runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
+	return readableCodecs{s}
+}
+
+// LimitConvertor drops oversized managedFields from the objects that c converts.
+func LimitConvertor(c runtime.ObjectConvertor) runtime.ObjectConvertor { return readableConvertor{c} }

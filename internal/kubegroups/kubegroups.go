@@ -1,0 +1,20 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package kubegroups lists the API groups that are built into kube-apiserver.
+package kubegroups
+
+import "slices"
+
+// Named returns all groups except the core group, in discovery order.
+func Named() []string {
+	return []string{
+		"apiregistration.k8s.io", "apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io", "autoscaling", "batch", "certificates.k8s.io",
+		"networking.k8s.io", "policy", "rbac.authorization.k8s.io", "storage.k8s.io", "admissionregistration.k8s.io", "apiextensions.k8s.io",
+		"scheduling.k8s.io", "coordination.k8s.io", "node.k8s.io", "discovery.k8s.io", "resource.k8s.io", "flowcontrol.apiserver.k8s.io",
+		"internal.apiserver.k8s.io", "storagemigration.k8s.io", "lifecycle.k8s.io",
+	}
+}
+
+// Contains reports whether kube-apiserver has a group with this name.
+func Contains(group string) bool { return group == "" || slices.Contains(Named(), group) }

@@ -1,0 +1,65 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package storage
+
+import (
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/storagebackend"
+	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
+)
+
+// decorated are the library's REST options with the backend's storage.
+type decorated struct {
+	generic.RESTOptionsGetter
+	cached, uncached generic.StorageDecorator
+	// transient are the resources that have no watch cache.
+	transient map[schema.GroupResource]bool
+}
+
+// GetRESTOptions returns the options of one resource.
+func (d decorated) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+	options, err := d.RESTOptionsGetter.GetRESTOptions(resource, example)
+	if err != nil {
+		return generic.RESTOptions{}, err
+	}
+	options.Decorator = d.cached
+	if d.transient[resource] {
+		options.Decorator = d.uncached
+	}
+	return options, nil
+}
+
+// WithSharedWatches has the storages of a decorator share watches.
+func WithSharedWatches(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return wrappedFor(decorate, sharedwatch.NewStorage)
+}
+
+// Wrap puts wrap around each storage of a decorator.
+func Wrap(decorate generic.StorageDecorator, wrap func(storage.Interface) storage.Interface) generic.StorageDecorator {
+	return wrappedFor(decorate, func(s storage.Interface, _ schema.GroupResource, _ func() runtime.Object) storage.Interface {
+		return wrap(s)
+	})
+}
+
+// wrappedFor is Wrap for those who need to know the resource, and how its objects are made.
+func wrappedFor[S storage.Interface](
+	decorate generic.StorageDecorator, wrap func(storage.Interface, schema.GroupResource, func() runtime.Object) S,
+) generic.StorageDecorator {
+	return func(
+		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
+		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, triggers storage.IndexerFuncs, indexers *cache.Indexers,
+	) (storage.Interface, factory.DestroyFunc, error) {
+		s, destroy, err := decorate(config, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
+		if err != nil {
+			return nil, nil, err
+		}
+		return wrap(s, config.GroupResource, newFunc), destroy, nil
+	}
+}

@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package storage
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/server/healthz"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/apiserver/pkg/server/options/encryptionconfig"
+	encryptionmetrics "k8s.io/apiserver/pkg/server/options/encryptionconfig/metrics"
+)
+
+// applyEncryption loads an encryption configuration that is not reloaded: its checks are to be had from whoever loads it.
+// One that is reloaded is loaded by the library, whose transformers are their own check.
+func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Config) (err error) {
+	if o.EncryptionProviderConfigFilepath == "" || o.EncryptionProviderConfigAutomaticReload {
+		return nil
+	}
+	// The connections to the plugins last as long as the server does.
+	ctx, cancel := context.WithCancel(wait.ContextForChannel(config.DrainedNotify()))
+	defer func() {
+		if err != nil {
+			cancel()
+		}
+	}()
+	loaded, err := encryptionconfig.LoadEncryptionConfig(ctx, o.EncryptionProviderConfigFilepath, false, config.APIServerID)
+	if err != nil {
+		return err
+	}
+	encryptionmetrics.RecordEncryptionConfigLastConfigInfo(config.APIServerID, loaded.EncryptionFileContentHash)
+	config.ResourceTransformers = encryptionconfig.StaticTransformers(loaded.Transformers)
+	addEncryptionChecks(config, loaded.HealthChecks...)
+	return nil
+}
+
+// addEncryptionChecks spares /livez: a restart revives no plugin.
+func addEncryptionChecks(config *genericapiserver.Config, checks ...healthz.HealthChecker) {
+	config.HealthzChecks = append(config.HealthzChecks, checks...)
+	config.ReadyzChecks = append(config.ReadyzChecks, checks...)
+}
