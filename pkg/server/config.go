@@ -1,119 +1,248 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package server is the composition root: it is the one place that knows all parts, builds each of them once, in
-// order, and runs them. The way through it is
+// Package server wires the components of Pinnace into an API server. A server is built in these steps:
 //
-//	options.NewStandalone → Complete → Validate → NewConfig → Config.Complete → New → Run
+//	options.NewStandalone or NewAggregated → Complete → Validate → NewConfig → Config.Complete → New → Run
 //
-// and the types of each step can only be had from the step before.
+// Start reading at NewConfig. standalone.go and aggregated.go hold what differs between the two modes,
+// handlerchain.go lists the HTTP filters, and storage.go the storage decorators.
 package server
 
 import (
 	"context"
 	"errors"
+	"fmt"
+	"time"
 
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	"k8s.io/apiserver/pkg/features"
 	genericapiserver "k8s.io/apiserver/pkg/server"
+	genericfilters "k8s.io/apiserver/pkg/server/filters"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+	basecompatibility "k8s.io/component-base/compatibility"
+	"k8s.io/component-base/metrics/prometheus/compatversion"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/audit"
+	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
+	"github.com/pinnace-io/pinnace/internal/filters"
+	"github.com/pinnace-io/pinnace/internal/localpki"
+	"github.com/pinnace-io/pinnace/internal/serving"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
-	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
+	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// Config is all that a server is built from. Fields may be changed until Complete. It holds what NewConfig opened;
-// New takes that over, Close releases it when New is never called.
+const informerResync = 10 * time.Minute
+
+// Subdirectories of the data directory.
+const (
+	etcdDir = "etcd"
+	pkiDir  = "pki"
+	// signerCADir holds the CAs that are generated for signers.
+	signerCADir = pkiDir + "/authorities"
+)
+
+// Config is the configuration of a server. Its fields may be changed until Complete is called.
+//
+// A Config holds open resources. Pass it to New, which takes ownership of them, or call Close.
 type Config struct {
-	// Generic is the configuration of the library's server.
+	// Generic is the k8s.io/apiserver configuration.
 	Generic *genericapiserver.Config
-	// Scheme knows the types of Served, which are Groups with the names that they are served under, in that order.
+	// Scheme holds the types of the served groups.
 	Scheme *scheme.Scheme
+	// Groups are the API groups to serve. Served[i] gives the name under which Groups[i] is served.
 	Groups []registry.Group
 	Served []scheme.Served
-	// Informers watch the server's own objects; the server starts them.
+	// Informers watch this server in standalone mode, and the cluster in aggregated mode. The server starts them.
 	Informers informers.SharedInformerFactory
-	// Clock tells strategies the time; the real one by default.
+	// Clock is the time source of the registry strategies. It defaults to the real clock.
 	Clock clock.PassiveClock
 
 	options options.CompletedOptions
-	// identity is that of a server that stands alone.
-	identity *identity
-	// cluster is the way to the kube-apiserver in front, and certificate what that one is shown, unless it is in files. Both are
-	// nil when the server stands alone.
-	cluster     *rest.Config
-	certificate *servingcertificate.Controller
-	// goaway is the share of requests after which a client is shown out; nil when that is the library's matter.
-	goaway *float64
-	// roles decide for a server that stands alone.
-	roles *roles
-	// systemNamespaces is a hook of a server that has namespaces of its own.
-	systemNamespaces genericapiserver.PostStartHookFunc
-	// controllers do what kube-controller-manager does in a cluster; nil when there are none.
-	controllers *controllers
-	// watches are filled when the server is built.
 	watches watchhandler.Routes
-	writes  underway
-	holdings
+	writes  filters.InFlightWrites
+	components
+	resources
 }
 
-// NewConfig opens what a server stands on and configures the rest, in this order: the lock of the data directory first,
-// since that keeps a second process out of all that is in there, then etcd, the certificates, and the listener. A step that
-// fails undoes those before it. The groups of others are served beside those of this module.
+// mode is the part of NewConfig that differs between standalone and aggregated mode, in the order of the calls.
+type mode interface {
+	// selectGroups sets Config.Groups and Config.Served.
+	selectGroups(ctx context.Context, available []registry.Group) error
+	// prepareCertificates returns the serving certificate: the one from --tls-cert-file, or a generated one.
+	prepareCertificates(ctx context.Context) (genericoptions.GeneratableKeyCert, error)
+	// coreClientConfig connects to the server that stores Namespaces and the other objects that admission reads.
+	coreClientConfig() *rest.Config
+	// configure sets up authentication, authorization and the mode's components. client uses coreClientConfig.
+	configure(ctx context.Context, client kubernetes.Interface) error
+}
+
+// components is what a mode adds to the server. Every field is optional.
+type components struct {
+	// proxied adapts responses to being forwarded by kube-aggregator.
+	proxied bool
+	// failFast responds with 503 instead of waiting while etcd is unreachable.
+	failFast bool
+	serving  serving.Config
+	// ruleResolver serves SelfSubjectRulesReviews.
+	ruleResolver authorizer.RuleResolver
+	// pki issues the admin kubeconfig.
+	pki *localpki.Manager
+
+	// postStartHooks is a slice, unlike its upstream counterpart, so that /readyz lists the hooks in a stable order.
+	postStartHooks   []postStartHook
+	preShutdownHooks []preShutdownHook
+	// tasks run in the background during Run. They must return when their context is done.
+	tasks []func(context.Context)
+}
+
+type postStartHook struct {
+	name string
+	run  genericapiserver.PostStartHookFunc
+}
+
+type preShutdownHook struct {
+	name string
+	run  genericapiserver.PreShutdownHookFunc
+}
+
+// NewConfig locks the data directory, starts or connects to etcd, loads certificates, binds the port and configures
+// all components. On error it releases what it has opened. others are out-of-tree API groups to serve in addition
+// to the built-in ones.
 func NewConfig(ctx context.Context, o options.CompletedOptions, others ...registry.Group) (_ *Config, err error) {
-	c := &Config{options: o, Groups: append(registry.Groups(), others...), Clock: clock.RealClock{}, watches: watchhandler.NewRoutes()}
+	c := &Config{options: o, Clock: clock.RealClock{}, watches: watchhandler.NewRoutes()}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, c.Close(ctx))
 		}
 	}()
 
-	if err = podtemplate.AllowPrivileged(o.AllowPrivileged); err != nil {
+	if err := podtemplate.AllowPrivileged(o.AllowPrivileged); err != nil {
 		return nil, err
 	}
-	if err = c.chooseGroups(ctx); err != nil {
-		return nil, err
-	}
-	c.Scheme, err = scheme.New(c.Served, scheme.Options{CBOR: utilfeature.DefaultFeatureGate.Enabled(features.CBORServingAndStorage)})
+	mode, err := newMode(c)
 	if err != nil {
 		return nil, err
 	}
+	if err := mode.selectGroups(ctx, append(registry.Groups(), others...)); err != nil {
+		return nil, err
+	}
+	cbor := utilfeature.DefaultFeatureGate.Enabled(features.CBORServingAndStorage)
+	if c.Scheme, err = scheme.New(c.Served, scheme.Options{CBOR: cbor}); err != nil {
+		return nil, err
+	}
+
+	// The lock comes first: it protects both the database and the certificates from a second process.
 	if o.NeedsDataDir() {
 		if c.dataDir, err = etcd.LockDir(ctx, o.DataDir); err != nil {
 			return nil, err
 		}
 	}
-	if c.backend, err = openBackend(ctx, o); err != nil {
+	if err := c.openEtcd(ctx); err != nil {
 		return nil, err
 	}
-	switch {
-	case c.cluster == nil:
-		c.identity, err = newIdentity(ctx, o)
-	case o.SecureServing.ServerCert.CertKey.CertFile == "":
-		c.certificate, err = c.newCertificate(ctx)
-	}
+	servingCert, err := mode.prepareCertificates(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if c.listener, err = listen(ctx, o.SecureServing.SecureServingOptions); err != nil {
+	if c.listener, err = serving.Listen(ctx, o.SecureServing.SecureServingOptions); err != nil {
 		return nil, err
 	}
-	if c.Generic, err = c.genericConfig(ctx); err != nil {
+
+	if c.Generic, err = c.newGenericConfig(ctx, servingCert); err != nil {
+		return nil, err
+	}
+	if err := c.applyComponents(ctx, mode); err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
-// Close releases what NewConfig opened. After New it is the server's to release. It waits for etcd even when ctx has
-// ended, but not for long.
+func newMode(c *Config) (mode, error) {
+	if c.options.Cluster == nil {
+		return standaloneMode{c}, nil
+	}
+	return newAggregatedMode(c)
+}
+
+// newGenericConfig configures versions, TLS, the loopback client, discovery and the handler chain.
+func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoptions.GeneratableKeyCert) (*genericapiserver.Config, error) {
+	config := genericapiserver.NewConfig(c.Scheme.Codecs)
+	if err := c.options.ServerRun.ApplyTo(config); err != nil {
+		return nil, err
+	}
+	effective := version.Effective(config.EffectiveVersion)
+	config.EffectiveVersion = effective
+	compatversion.RecordCompatVersionInfo(ctx, basecompatibility.DefaultKubeComponent,
+		effective.BinaryVersion().String(), effective.EmulationVersion().String(), effective.MinCompatibilityVersion().String())
+
+	secureServing := *c.options.SecureServing.SecureServingOptions
+	secureServing.Listener, secureServing.ServerCert = c.listener, servingCert
+	if err := secureServing.WithLoopback().ApplyToConfig(config); err != nil {
+		return nil, err
+	}
+	config.PublicAddress = serving.PublicAddress(secureServing.BindAddress)
+	config.LoopbackClientConfig.ContentType = runtime.ContentTypeProtobuf
+	config.LoopbackClientConfig.DisableCompression = true
+
+	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
+	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
+	config.BuildHandlerChainFunc = c.buildHandlerChain
+	// The same as in kube-apiserver, so that requests are classified alike even if they end in a 404.
+	config.LongRunningFunc = genericfilters.BasicLongRunningRequestCheck(
+		sets.NewString("watch", "proxy"), sets.NewString("attach", "exec", "proxy", "log", "portforward"))
+	return config, nil
+}
+
+// applyComponents adds the mode's components, admission, flow control, tracing, audit and storage to c.Generic.
+func (c *Config) applyComponents(ctx context.Context, mode mode) error {
+	o, config := c.options, c.Generic
+	clientConfig := mode.coreClientConfig()
+	client, err := kubernetes.NewForConfig(clientConfig)
+	if err != nil {
+		return err
+	}
+	dynamicClient, err := dynamic.NewForConfig(clientConfig)
+	if err != nil {
+		return err
+	}
+	c.Informers = informers.NewSharedInformerFactory(client, informerResync)
+
+	if err := mode.configure(ctx, client); err != nil {
+		return err
+	}
+	err = o.Admission.ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion)
+	if err != nil {
+		return fmt.Errorf("configuring admission: %w", err)
+	}
+	if err := o.Features.ApplyTo(config, client, c.Informers); err != nil {
+		return err
+	}
+	if err := o.Tracing.ApplyTo(nil, config); err != nil {
+		return fmt.Errorf("--tracing-config-file: %w", err)
+	}
+	if err := (audit.Config{Options: *o.Audit}).ApplyTo(config); err != nil {
+		return err
+	}
+	return c.applyStorage()
+}
+
+// Close releases the resources of a Config that was not passed to New. It waits a bounded time for etcd to stop,
+// even if ctx is done.
 func (c *Config) Close(ctx context.Context) error { return c.release(ctx) }
 
 type completedConfig struct {
@@ -121,32 +250,15 @@ type completedConfig struct {
 	generic genericapiserver.CompletedConfig
 }
 
-// CompletedConfig is a configuration that New can build from. Only Complete makes one.
+// CompletedConfig is the input of New. It can only be obtained from Complete.
 type CompletedConfig struct {
 	*completedConfig
 }
 
-// Complete fills in what follows from other fields.
+// Complete fills in the fields that are derived from others.
 func (c *Config) Complete() CompletedConfig {
 	return CompletedConfig{&completedConfig{Config: c, generic: c.Generic.Complete(c.Informers)}}
 }
 
-// chooseGroups says which groups are served, and under which names.
-func (c *Config) chooseGroups(ctx context.Context) (err error) {
-	if c.options.Cluster == nil {
-		c.Served = scheme.Native(declarations(c.Groups))
-		return nil
-	}
-	if c.cluster, err = clusterConfig(c.options.Cluster); err != nil {
-		return err
-	}
-	return c.serveBehind(ctx)
-}
-
-func declarations(groups []registry.Group) []resource.Group {
-	out := make([]resource.Group, 0, len(groups))
-	for _, group := range groups {
-		out = append(out, group.Group)
-	}
-	return out
-}
+// DefaultAuditPolicy returns the YAML policy that applies when audit logging is enabled without a policy file.
+func DefaultAuditPolicy() string { return audit.DefaultPolicy() }

@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-func TestNewConfigUndoesAFailure(t *testing.T) {
-	inUse := taken(t)
+func TestNewConfigCleansUpOnError(t *testing.T) {
+	inUse := usedPort(t)
 	tests := map[string]struct {
 		change func(*options.Options)
 		// want is a pattern of the error.
@@ -33,11 +33,11 @@ func TestNewConfigUndoesAFailure(t *testing.T) {
 		},
 		"an address of another machine": {
 			change: func(o *options.Options) { o.SecureServing.BindAddress = net.IPv4(192, 0, 2, 1) },
-			want:   `^could not listen, see --bind-address and --secure-port: listen tcp 192\.0\.2\.1:\d+: bind: cannot assign requested address$`,
+			want:   `^opening the listener \(check --bind-address and --secure-port\): listen tcp 192\.0\.2\.1:\d+: bind: cannot assign requested address$`,
 		},
-		"an audit log that can't be": {
+		"an invalid audit log path": {
 			change: func(o *options.Options) { o.Audit.LogOptions.Path = "/dev/null/audit.log" },
-			want:   `^could not begin to record events, see --audit-log-path and --audit-webhook-config-file: .*/dev/null: not a directory`,
+			want:   `^configuring audit logging \(check --audit-log-path and --audit-webhook-config-file\): .*/dev/null: not a directory`,
 		},
 		"a tracing configuration of another kind": {
 			change: func(o *options.Options) { o.Tracing.ConfigFile = file(t, "apiVersion: v1\nkind: Pod\n") },
@@ -49,7 +49,7 @@ func TestNewConfigUndoesAFailure(t *testing.T) {
 			},
 			want: `^--tracing-config-file: failed to validate tracing configuration: .*samplingRatePerMillion: Invalid value: -1`,
 		},
-		"an encryption configuration that is none": {
+		"an invalid encryption configuration": {
 			change: func(o *options.Options) {
 				o.Etcd.EncryptionProviderConfigFilepath = file(t, "apiVersion: v1\nkind: Pod\n")
 			},
@@ -59,7 +59,7 @@ func TestNewConfigUndoesAFailure(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			checkLeaks(t)
-			dir, port := filepath.Join(t.TempDir(), "data"), free(t)
+			dir, port := filepath.Join(t.TempDir(), "data"), freePort(t)
 			c, err := NewConfig(t.Context(), completed(t, dir, func(o *options.Options) {
 				o.SecureServing.BindPort = port
 				test.change(o)
@@ -68,7 +68,7 @@ func TestNewConfigUndoesAFailure(t *testing.T) {
 				t.Errorf("error is %v, want a match of %s", err, test.want)
 			}
 			if c != nil {
-				t.Error("a configuration comes with the error")
+				t.Error("got both a config and an error")
 			}
 			checkReleased(t, dir, port)
 		})
@@ -84,7 +84,7 @@ func TestNewConfigOnAFile(t *testing.T) {
 	}
 }
 
-// Certificates that were damaged are nobody's to replace.
+// Corrupt certificates are reported, not replaced.
 func TestNewConfigWithDamagedCertificates(t *testing.T) {
 	checkLeaks(t)
 	dir := t.TempDir()
@@ -104,13 +104,13 @@ func TestNewConfigWithDamagedCertificates(t *testing.T) {
 	if err := os.RemoveAll(pki); err != nil {
 		t.Fatal(err)
 	}
-	checkReleased(t, dir, free(t))
+	checkReleased(t, dir, freePort(t))
 }
 
-// A start that is given up releases etcd all the same.
-func TestNewConfigGivesUp(t *testing.T) {
+// A canceled startup still releases etcd.
+func TestNewConfigCanceled(t *testing.T) {
 	checkLeaks(t)
-	dir, port := t.TempDir(), free(t)
+	dir, port := t.TempDir(), freePort(t)
 	given := errors.New("given up")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(given)
@@ -123,13 +123,13 @@ func TestNewConfigGivesUp(t *testing.T) {
 
 func TestNewConfigAwaitsAnExternalEtcd(t *testing.T) {
 	checkLeaks(t)
-	port := free(t)
+	port := freePort(t)
 	began := time.Now()
 	_, err := NewConfig(t.Context(), completed(t, t.TempDir(), func(o *options.Options) {
 		o.Etcd.StorageConfig.Transport.ServerList = []string{fmt.Sprintf("http://127.0.0.1:%d", port)}
 		o.ServerRun.StorageInitializationTimeout = time.Second
 	}))
-	want := fmt.Sprintf("etcd at http://127.0.0.1:%d is not ready: no answer within 1s (--storage-initialization-timeout): ", port)
+	want := fmt.Sprintf("etcd at http://127.0.0.1:%d is not ready: no response within 1s (--storage-initialization-timeout): ", port)
 	if err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("error is %v, want one that begins with %s", err, want)
 	}
@@ -138,7 +138,7 @@ func TestNewConfigAwaitsAnExternalEtcd(t *testing.T) {
 	}
 }
 
-// Certificates and kubeconfig are in the data directory, whichever etcd the servers have.
+// The data directory is locked with an external etcd too, because it holds the certificates.
 func TestNewConfigHoldsTheDataDirectory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -182,10 +182,10 @@ func TestConfigDescribesWhatIsServed(t *testing.T) {
 		t.Fatalf("there are %d groups with %d names", len(c.Groups), len(c.Served))
 	}
 	if !c.Scheme.Recognizes(others.GroupVersion().WithKind("Ship")) {
-		t.Error("the kinds of others are unknown")
+		t.Error("out-of-tree kinds are unknown")
 	}
 	if definitions := c.Generic.OpenAPIV3Config.Definitions; definitions[Ship{}.OpenAPIModelName()].Schema.Type == nil {
-		t.Error("the kinds of others aren't described")
+		t.Error("out-of-tree kinds aren't described")
 	}
 	for i, group := range c.Groups {
 		served := c.Served[i]
@@ -198,16 +198,11 @@ func TestConfigDescribesWhatIsServed(t *testing.T) {
 	}
 }
 
-func TestPublicAddress(t *testing.T) {
+func TestInvalidKubeconfig(t *testing.T) {
 	t.Parallel()
-	for _, address := range []net.IP{net.IPv4(127, 0, 0, 1), net.IPv4(192, 0, 2, 7), net.ParseIP("2001:db8::7")} {
-		if got := publicAddress(address); !got.Equal(address) {
-			t.Errorf("%s is published as %s", address, got)
-		}
-	}
-	for _, all := range []net.IP{net.IPv4zero, net.IPv6unspecified} {
-		if got := publicAddress(all); got == nil || got.IsUnspecified() {
-			t.Errorf("%s is published as %s, which is no address to connect to", all, got)
+	for name, path := range map[string]string{"missing": "/nonexistent", "malformed": file(t, "{"), "empty": file(t, "{}")} {
+		if _, err := loadKubeconfig(path); err == nil || !strings.HasPrefix(err.Error(), "--kubeconfig: ") {
+			t.Errorf("%s: got the error %v, want one that names the flag", name, err)
 		}
 	}
 }

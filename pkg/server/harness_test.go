@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// completed are the options of a standalone server on a free port, changed by change.
+// completed returns the options of a standalone server on a free port. change, if set, modifies them.
 func completed(t *testing.T, dir string, change func(*options.Options)) options.CompletedOptions {
 	t.Helper()
 	o, err := options.NewStandalone()
@@ -43,7 +43,7 @@ func completed(t *testing.T, dir string, change func(*options.Options)) options.
 	return c
 }
 
-// newConfig is a configuration that must be possible. Whoever doesn't hand it to New closes it.
+// newConfig returns a Config that the caller must close or pass to New.
 func newConfig(t *testing.T, o options.CompletedOptions) *Config {
 	t.Helper()
 	c, err := NewConfig(t.Context(), o)
@@ -70,12 +70,12 @@ func checkLeaks(t *testing.T) {
 	t.Helper()
 	options := []goleak.Option{
 		goleak.IgnoreCurrent(),
-		// The library's cache of health answers is the process's.
+		// The health check cache of k8s.io/apiserver is process-wide.
 		goleak.IgnoreAnyFunction("k8s.io/apimachinery/pkg/util/wait.Forever"),
-		// The library makes the queue of a certificate file before it watches the file; only a server that has run ends it.
+		// Certificate file providers create a work queue that is shut down only if the server has run.
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*Typed[...]).updateUnfinishedWorkLoop"),
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*delayingType[...]).waitingLoop"),
-		// A count of objects that a watch cache was asked for as it began sleeps for three seconds.
+		// An object count requested from a starting watch cache waits for three seconds.
 		goleak.IgnoreTopFunction("k8s.io/apiserver/pkg/storage/cacher.(*watchCache).waitUntilFreshLocked.func2"),
 	}
 	t.Cleanup(func() {
@@ -99,8 +99,8 @@ func portOf(t *testing.T, listener net.Listener) int {
 	return address.Port
 }
 
-// taken is a port that another process holds, as far as the server can tell.
-func taken(t *testing.T) int {
+// usedPort returns a port that is in use until the test ends.
+func usedPort(t *testing.T) int {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -110,8 +110,8 @@ func taken(t *testing.T) int {
 	return portOf(t, listener)
 }
 
-// free is a port that is free just now.
-func free(t *testing.T) int {
+// freePort returns a port that is currently free.
+func freePort(t *testing.T) int {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {

@@ -14,14 +14,14 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// sent is a request, and the code that it is answered with.
-type sent struct {
+// testRequest is a request and its expected status code.
+type testRequest struct {
 	method, path, accept, body string
 	code                       int
 }
 
-// send returns the answer to a request in JSON.
-func send(t *testing.T, s *Server, r sent) string {
+// send performs a JSON request and returns the response body.
+func send(t *testing.T, s *Server, r testRequest) string {
 	t.Helper()
 	client, err := rest.HTTPClientFor(s.loopback)
 	must(t, err)
@@ -57,23 +57,23 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 	must(t, err)
 	run(t, s)
 	ready(t, s)
-	send(t, s, sent{"POST", "/api/v1/namespaces", "", `{"metadata":{"name":"harbour"}}`, http.StatusCreated})
-	send(t, s, sent{"POST", ships, "", `{"metadata":{"name":"first"},"port":"Kiel"}`, http.StatusCreated})
+	send(t, s, testRequest{"POST", "/api/v1/namespaces", "", `{"metadata":{"name":"harbour"}}`, http.StatusCreated})
+	send(t, s, testRequest{"POST", ships, "", `{"metadata":{"name":"first"},"port":"Kiel"}`, http.StatusCreated})
 	for name, test := range map[string]struct {
-		sent
+		testRequest
 		want string
 	}{
-		"a typed client creates one":     {sent{"POST", ships, either, `{"metadata":{"name":"second"}}`, http.StatusCreated}, `"kind":"Ship"`},
-		"a typed client lists":           {sent{"GET", ships, either, "", http.StatusOK}, `"kind":"ShipList"`},
-		"a typed client watches":         {sent{"GET", ships + "?watch=1&timeoutSeconds=1", either, "", http.StatusOK}, `"type":"ADDED"`},
-		"metadata is read":               {sent{"GET", ships + "/first", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
-		"metadata is watched":            {sent{"GET", ships + "?watch=1&timeoutSeconds=1", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
-		"a client takes protobuf alone":  {sent{"GET", ships + "/first", alone, "", http.StatusNotAcceptable}, "application/json, application/yaml"},
-		"managedFields know its fields":  {sent{"GET", ships + "/first", "", "", http.StatusOK}, `"f:port"`},
-		"OpenAPI tells of other formats": {sent{"GET", "/openapi/v3/apis/fleet.test/v1", "", "", http.StatusOK}, "application/yaml"},
+		"a typed client creates one":     {testRequest{"POST", ships, either, `{"metadata":{"name":"second"}}`, http.StatusCreated}, `"kind":"Ship"`},
+		"a typed client lists":           {testRequest{"GET", ships, either, "", http.StatusOK}, `"kind":"ShipList"`},
+		"a typed client watches":         {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", either, "", http.StatusOK}, `"type":"ADDED"`},
+		"metadata is read":               {testRequest{"GET", ships + "/first", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
+		"metadata is watched":            {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
+		"a client takes protobuf alone":  {testRequest{"GET", ships + "/first", alone, "", http.StatusNotAcceptable}, "application/json, application/yaml"},
+		"managedFields know its fields":  {testRequest{"GET", ships + "/first", "", "", http.StatusOK}, `"f:port"`},
+		"OpenAPI tells of other formats": {testRequest{"GET", "/openapi/v3/apis/fleet.test/v1", "", "", http.StatusOK}, "application/yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			body := send(t, s, test.sent)
+			body := send(t, s, test.testRequest)
 			if !strings.Contains(body, test.want) {
 				t.Errorf("the answer has no %s: %s", test.want, body)
 			}
@@ -83,9 +83,9 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 		})
 	}
 
-	send(t, s, sent{"DELETE", namespace, "", "", http.StatusOK})
+	send(t, s, testRequest{"DELETE", namespace, "", "", http.StatusOK})
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		code, body := answer(t, s, namespace)
+		code, body := get(t, s, namespace)
 		if code == http.StatusNotFound {
 			return
 		}

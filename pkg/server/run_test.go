@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/server/healthz"
@@ -23,18 +24,19 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// journal is the order in which things happened.
+// journal records events in order.
 type journal struct {
 	mu     sync.Mutex
 	events []string
 }
 
-func (j *journal) note(event string) {
+func (j *journal) record(event string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.events = append(j.events, event)
@@ -46,20 +48,19 @@ func (j *journal) all() []string {
 	return slices.Clone(j.events)
 }
 
-// watched is a backend whose storages and whose end are noted, and that can fail.
-type watched struct {
+// spyBackend records when its storage is destroyed and when it is closed, and can inject failures.
+type spyBackend struct {
 	etcd.Backend
 	journal *journal
-	// address is the server's; Close notes whether it still listens.
+	// address is the server's. Close records whether it is still listening.
 	address string
 	// stopped, when set, is the backend's Err.
 	stopped chan error
-	// closeErr is what Close returns beside the backend's own error.
+	// closeErr is added to the result of Close.
 	closeErr error
 }
 
-// Decorator notes when a storage is destroyed.
-func (w *watched) Decorator() generic.StorageDecorator {
+func (w *spyBackend) Decorator() generic.StorageDecorator {
 	decorate := w.Backend.Decorator()
 	return func(
 		config *storagebackend.ConfigForResource, resourcePrefix string, keyFunc func(runtime.Object) (string, error),
@@ -67,43 +68,41 @@ func (w *watched) Decorator() generic.StorageDecorator {
 	) (storage.Interface, factory.DestroyFunc, error) {
 		s, destroy, err := decorate(config, resourcePrefix, keyFunc, newFunc, newListFunc, getAttrs, indexerFuncs, indexers)
 		return s, func() {
-			w.journal.note("destroy " + config.GroupResource.String())
+			w.journal.record("destroy " + config.GroupResource.String())
 			destroy()
 		}, err
 	}
 }
 
-// Err is the backend's, unless the test has one of its own.
-func (w *watched) Err() <-chan error {
+func (w *spyBackend) Err() <-chan error {
 	if w.stopped != nil {
 		return w.stopped
 	}
 	return w.Backend.Err()
 }
 
-// Close notes what is still there when etcd closes.
-func (w *watched) Close(ctx context.Context) error {
+func (w *spyBackend) Close(ctx context.Context) error {
 	if connection, err := net.Dial("tcp", w.address); err == nil {
 		_ = connection.Close()
-		w.journal.note("still listening")
+		w.journal.record("still listening")
 	}
 	if ctx.Err() != nil {
-		w.journal.note("no time to close")
+		w.journal.record("no time to close")
 	}
-	w.journal.note("close etcd")
+	w.journal.record("close etcd")
 	return errors.Join(w.closeErr, w.Backend.Close(ctx))
 }
 
-// newServer is a server over a watched backend, which change may change.
-func newServer(t *testing.T, change func(*watched)) (*Server, *journal) {
+// newServer returns a server on a spyBackend. change, if set, modifies the backend.
+func newServer(t *testing.T, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
 	return newServerOf(t, newConfig(t, completed(t, t.TempDir(), nil)), change)
 }
 
-func newServerOf(t *testing.T, c *Config, change func(*watched)) (*Server, *journal) {
+func newServerOf(t *testing.T, c *Config, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
 	j := &journal{}
-	backend := &watched{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
+	backend := &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
 	if change != nil {
 		change(backend)
 	}
@@ -151,7 +150,7 @@ func TestRunStopsInOrder(t *testing.T) {
 	stop := run(t, s)
 	ready(t, s)
 	if events := j.all(); len(events) > 0 {
-		t.Errorf("a ready server has given up %q", events)
+		t.Errorf("a ready server has released %q", events)
 	}
 	if err := stop(); err != nil {
 		t.Errorf("Run: %v", err)
@@ -177,27 +176,26 @@ func TestRunStopsInOrder(t *testing.T) {
 	}
 }
 
-// A renewal writes into the data directory, which is the next server's once Run has returned.
-func TestRunWaitsForARenewal(t *testing.T) {
+// Tasks such as certificate renewal write to the data directory, so they must finish before it is unlocked.
+func TestRunWaitsForTasks(t *testing.T) {
 	t.Parallel()
 	s, j := newServer(t, nil)
-	s.identity.period = time.Millisecond
-	s.identity.mu.Lock() // a renewal takes its time
+	finish := make(chan struct{})
+	s.tasks = append(s.tasks, func(context.Context) { <-finish })
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- s.Run(ctx) }()
 	ready(t, s)
-	time.Sleep(10 * s.identity.period)
 	cancel()
 	select {
 	case err := <-done:
-		t.Errorf("Run returned while certificates were renewed: %v", err)
+		t.Errorf("Run returned while a task was running: %v", err)
 	case <-time.After(3 * time.Second):
 		if slices.Contains(j.all(), "close etcd") {
-			t.Error("etcd closed while certificates were renewed")
+			t.Error("etcd closed while a task was running")
 		}
 	}
-	s.identity.mu.Unlock()
+	close(finish)
 	select {
 	case err := <-done:
 		if err != nil {
@@ -211,7 +209,7 @@ func TestRunWaitsForARenewal(t *testing.T) {
 func TestRunEndsWithEtcd(t *testing.T) {
 	t.Parallel()
 	stopped := make(chan error, 1)
-	s, j := newServer(t, func(w *watched) { w.stopped = stopped })
+	s, j := newServer(t, func(w *spyBackend) { w.stopped = stopped })
 	done := make(chan error, 1)
 	go func() { done <- s.Run(t.Context()) }()
 	ready(t, s)
@@ -223,7 +221,7 @@ func TestRunEndsWithEtcd(t *testing.T) {
 			t.Errorf("error is %v, want etcd's", err)
 		}
 	case <-time.After(time.Minute):
-		t.Fatal("the server goes on without etcd")
+		t.Fatal("the server keeps running without etcd")
 	}
 	if events := j.all(); events[len(events)-1] != "close etcd" {
 		t.Errorf("etcd was not closed: %q", events)
@@ -233,7 +231,7 @@ func TestRunEndsWithEtcd(t *testing.T) {
 func TestRunReportsAnEtcdThatDoesNotClose(t *testing.T) {
 	t.Parallel()
 	stuck := errors.New("stuck")
-	s, _ := newServer(t, func(w *watched) { w.closeErr = stuck })
+	s, _ := newServer(t, func(w *spyBackend) { w.closeErr = stuck })
 	stop := run(t, s)
 	ready(t, s)
 	if err := stop(); !errors.Is(err, stuck) {
@@ -277,20 +275,20 @@ func TestRunReportsWhyItsContextEnded(t *testing.T) {
 	}
 }
 
-// errUnwanted is a reason to stop that is no orderly one.
+// errUnwanted is a cancellation cause other than a graceful shutdown.
 var errUnwanted = errors.New("unwanted")
 
-func TestWaitReadyNamesWhatIsMissing(t *testing.T) {
+func TestWaitReadyNamesFailingChecks(t *testing.T) {
 	t.Parallel()
 	s, _ := newServer(t, nil)
-	var high atomic.Bool
-	tide := healthz.NamedCheck("tide", func(*http.Request) error {
-		if high.Load() {
+	var healthy atomic.Bool
+	custom := healthz.NamedCheck("custom", func(*http.Request) error {
+		if healthy.Load() {
 			return nil
 		}
-		return errors.New("too low")
+		return errors.New("not yet")
 	})
-	if err := s.Generic.AddReadyzChecks(tide); err != nil {
+	if err := s.Generic.AddReadyzChecks(custom); err != nil {
 		t.Fatal(err)
 	}
 	run(t, s)
@@ -300,46 +298,45 @@ func TestWaitReadyNamesWhatIsMissing(t *testing.T) {
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("error is %v, want one of the deadline", err)
 	}
-	for _, want := range []string{"not ready: ", "500 Internal Server Error", "[-]tide failed", "[+]etcd ok"} {
+	for _, want := range []string{"not ready: ", "500 Internal Server Error", "[-]custom failed", "[+]etcd ok"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error is %v, want one with %q", err, want)
 		}
 	}
-	high.Store(true)
+	healthy.Store(true)
 	ready(t, s)
 }
 
-// A check that hangs until the end must not hide what was answered before.
-func TestWaitReadyRemembersTheLastAnswer(t *testing.T) {
+// A request that hangs until the deadline must not hide the previous response.
+func TestWaitReadyKeepsLastResponse(t *testing.T) {
 	t.Parallel()
 	s, _ := newServer(t, nil)
 	var asked atomic.Int32
-	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("tide", func(r *http.Request) error {
+	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("custom", func(r *http.Request) error {
 		if asked.Add(1) > 3 {
 			<-r.Context().Done()
 		}
-		return errors.New("too low")
+		return errors.New("not yet")
 	})); err != nil {
 		t.Fatal(err)
 	}
 	run(t, s)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 	defer cancel()
-	if err := s.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), "[-]tide failed") {
+	if err := s.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), "[-]custom failed") {
 		t.Errorf("error is %v, want one that names the check", err)
 	}
 }
 
-// counting is a listener that counts the connections which are open.
-type counting struct {
+// countingListener counts open connections.
+type countingListener struct {
 	net.Listener
 	accepted, open atomic.Int32
-	// from has the addresses of their clients.
+	// from holds the remote addresses of the open connections.
 	from sync.Map
 }
 
-// Accept counts.
-func (c *counting) Accept() (net.Conn, error) {
+func (c *countingListener) Accept() (net.Conn, error) {
 	connection, err := c.Listener.Accept()
 	if err != nil {
 		return nil, err
@@ -348,24 +345,23 @@ func (c *counting) Accept() (net.Conn, error) {
 	c.open.Add(1)
 	client := connection.RemoteAddr().String()
 	c.from.Store(client, true)
-	return &counted{Conn: connection, closed: sync.OnceFunc(func() {
+	return &countedConn{Conn: connection, closed: sync.OnceFunc(func() {
 		c.open.Add(-1)
 		c.from.Delete(client)
 	})}, nil
 }
 
-type counted struct {
+type countedConn struct {
 	net.Conn
 	closed func()
 }
 
-// Close counts.
-func (c *counted) Close() error {
+func (c *countedConn) Close() error {
 	c.closed()
 	return c.Conn.Close()
 }
 
-// The server's own clients don't hold up a stop. What they could cost is the second that HTTP/2 gives its peer to take leave.
+// Loopback clients must not delay shutdown by the one-second HTTP/2 GOAWAY timeout.
 func TestStopIsQuick(t *testing.T) {
 	t.Parallel()
 	var shortest time.Duration
@@ -382,22 +378,22 @@ func TestStopIsQuick(t *testing.T) {
 		}
 	}
 	if shortest >= time.Second {
-		t.Errorf("a stop takes %s", shortest)
+		t.Errorf("shutdown took %s", shortest)
 	}
 }
 
-// A connection that is left over holds up the stop: HTTP/2 gives it a second to take leave.
+// A leftover connection would delay shutdown by the HTTP/2 GOAWAY timeout.
 func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), func(o *options.Options) { o.Controllers = nil }))
-	listener := &counting{Listener: c.listener}
+	listener := &countingListener{Listener: c.listener}
 	c.Generic.SecureServing.Listener = listener
 	s, _ := newServerOf(t, c, nil)
 	run(t, s)
 	for range 5 {
 		ready(t, s)
 	}
-	// The others are the server's own: five informers watch, and some requests may be under way.
+	// The rest are loopback connections: five informers and some in-flight requests.
 	for deadline := time.Now().Add(10 * time.Second); listener.open.Load() > 8; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%d connections of %d are left", listener.open.Load(), listener.accepted.Load())
@@ -408,15 +404,15 @@ func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	}
 }
 
-// A request that is cut short may keep its connection busy for a moment. It was left then, and the stop waited for it for a minute.
+// A connection that is still busy with a canceled request must be closed too, or it delays shutdown by a minute.
 func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))
-	listener := &counting{Listener: c.listener}
+	listener := &countingListener{Listener: c.listener}
 	c.Generic.SecureServing.Listener = listener
 	s, _ := newServerOf(t, c, nil)
 	asked, end := make(chan string, 1), make(chan struct{})
-	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("tide", func(r *http.Request) error {
+	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("custom", func(r *http.Request) error {
 		select {
 		case asked <- r.RemoteAddr:
 		default:
@@ -451,14 +447,14 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	}
 }
 
-func TestWaitReadyWithoutAnAnswer(t *testing.T) {
+func TestWaitReadyWithoutResponse(t *testing.T) {
 	t.Parallel()
 	s, _ := newServer(t, nil)
 	defer func() { _ = s.Close(t.Context()) }()
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	err := s.WaitReady(ctx)
-	if want := "not ready: context deadline exceeded: no answer yet"; err == nil || err.Error() != want {
+	if want := "not ready: context deadline exceeded: no response yet"; err == nil || err.Error() != want {
 		t.Errorf("error is %v, want %s", err, want)
 	}
 }
@@ -466,7 +462,7 @@ func TestWaitReadyWithoutAnAnswer(t *testing.T) {
 func TestWaitReadyWithoutAClient(t *testing.T) {
 	t.Parallel()
 	s := &Server{loopback: &rest.Config{Host: "https://server", TLSClientConfig: rest.TLSClientConfig{CAFile: "/nonexistent"}}}
-	if err := s.WaitReady(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "could not build the loopback client: ") {
+	if err := s.WaitReady(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "creating the loopback client: ") {
 		t.Errorf("error is %v", err)
 	}
 	s = &Server{loopback: &rest.Config{Host: "https://server:port:port"}}
@@ -474,5 +470,54 @@ func TestWaitReadyWithoutAClient(t *testing.T) {
 	defer cancel()
 	if err := s.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), "https://server:port:port/readyz") {
 		t.Errorf("error is %v, want one that names the URL", err)
+	}
+}
+
+// A server with an expired certificate is live but not ready.
+func TestExpiredServingCertificate(t *testing.T) {
+	t.Parallel()
+	c := newConfig(t, completed(t, t.TempDir(), nil))
+	clock := clocktesting.NewFakePassiveClock(time.Now())
+	c.Clock = clock
+	s, _ := newServerOf(t, c, nil)
+	stop := run(t, s)
+	defer func() {
+		if err := stop(); err != nil {
+			t.Error(err)
+		}
+	}()
+	if err := s.WaitReady(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	client, err := rest.HTTPClientFor(s.loopback)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		after   time.Duration
+		failing []string
+	}{{364 * 24 * time.Hour, nil}, {366 * 24 * time.Hour, []string{"serving-certificate"}}} {
+		clock.SetTime(time.Now().Add(test.after))
+		var unready *UnreadyError
+		var failing []string
+		if err := readyz(t.Context(), client, s.loopback.Host); errors.As(err, &unready) {
+			failing = unready.Failing()
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(test.failing, failing); diff != "" {
+			t.Errorf("checks that fail after %s (-want +got):\n%s", test.after, diff)
+		}
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/livez", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		response, err := client.Do(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
+			t.Errorf("after %s /livez returned %s", test.after, response.Status)
+		}
 	}
 }

@@ -50,7 +50,7 @@ func serve(c *Config, group registry.Group) {
 	c.Served = append(c.Served, scheme.Served{Group: group.Group, As: group.GroupVersion()})
 }
 
-func TestNewUndoesAFailure(t *testing.T) {
+func TestNewCleansUpOnError(t *testing.T) {
 	broken := errors.New("broken")
 	none := func() (map[string]rest.Storage, error) { return nil, nil }
 	tests := map[string]struct {
@@ -61,7 +61,7 @@ func TestNewUndoesAFailure(t *testing.T) {
 			change: func(_ *testing.T, c *Config) {
 				serve(c, toys(func() (map[string]rest.Storage, error) { return nil, broken }))
 			},
-			want: "could not build the storage of toys.example.com/v1: broken",
+			want: "creating storage for toys.example.com/v1: broken",
 		},
 		"a resource without a type": {
 			change: func(_ *testing.T, c *Config) {
@@ -77,7 +77,7 @@ func TestNewUndoesAFailure(t *testing.T) {
 			},
 			want: "could not build the OpenAPI models: cannot find model definition for ",
 		},
-		"an endpoint that is none": {
+		"an invalid resource path": {
 			change: func(_ *testing.T, c *Config) {
 				serve(c, toys(func() (map[string]rest.Storage, error) { return map[string]rest.Storage{"a/b/c": &empty{}}, nil }))
 			},
@@ -91,9 +91,9 @@ func TestNewUndoesAFailure(t *testing.T) {
 			},
 			want: `unable to add "storage-readiness" because it was already registered by: `,
 		},
-		"a library that refuses": {
+		"an invalid generic config": {
 			change: func(_ *testing.T, c *Config) { c.Generic.LoopbackClientConfig = nil },
-			want:   "could not build the generic API server: ",
+			want:   "creating the generic API server: ",
 		},
 	}
 	for name, test := range tests {
@@ -103,7 +103,7 @@ func TestNewUndoesAFailure(t *testing.T) {
 			c := newConfig(t, completed(t, dir, nil))
 			port := portOf(t, c.listener)
 			j := &journal{}
-			c.backend = &watched{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
+			c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
 			c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 			test.change(t, c)
 			s, err := New(t.Context(), c.Complete())
@@ -111,7 +111,7 @@ func TestNewUndoesAFailure(t *testing.T) {
 				t.Errorf("error is %v, want one that begins with %s", err, test.want)
 			}
 			if s != nil {
-				t.Error("a server comes with the error")
+				t.Error("got both a server and an error")
 			}
 			if events := j.all(); len(events) == 0 || events[len(events)-1] != "close etcd" || slices.Contains(events, "still listening") {
 				t.Errorf("what was released is %q, want storages, the listener, and then etcd", events)
@@ -135,7 +135,7 @@ func TestNewDestroysWhatItHasBuilt(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))
 	j := &journal{}
-	c.backend = &watched{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
+	c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
 	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 	serve(c, toys(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
 	if _, err := New(t.Context(), c.Complete()); err == nil {
@@ -148,7 +148,7 @@ func TestNewDestroysWhatItHasBuilt(t *testing.T) {
 	}
 }
 
-// A start that was given up still waits for etcd to leave its directory.
+// A canceled startup still waits for etcd to stop.
 func TestNewReleasesWhenItsContextHasEnded(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -180,13 +180,12 @@ func TestServerIsClosedWithoutRun(t *testing.T) {
 	checkReleased(t, dir, port)
 }
 
-// listener is a listener at an address, that does not listen.
+// listener is a stub with a fixed address.
 type listener struct {
 	net.Listener
 	address net.Addr
 }
 
-// Addr is the address.
 func (l listener) Addr() net.Addr { return l.address }
 
 func TestURL(t *testing.T) {
@@ -195,16 +194,16 @@ func TestURL(t *testing.T) {
 		address net.Addr
 		want    string
 	}{
-		"loopback":                           {address: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 7443}, want: "https://127.0.0.1:7443"},
-		"an address of the machine":          {address: &net.TCPAddr{IP: net.IPv4(192, 0, 2, 7), Port: 443}, want: "https://192.0.2.7:443"},
-		"IPv6":                               {address: &net.TCPAddr{IP: net.ParseIP("2001:db8::7"), Port: 7443}, want: "https://[2001:db8::7]:7443"},
-		"every IPv4 address":                 {address: &net.TCPAddr{IP: net.IPv4zero, Port: 7443}, want: "https://127.0.0.1:7443"},
-		"every address":                      {address: &net.TCPAddr{IP: net.IPv6unspecified, Port: 7443}, want: "https://127.0.0.1:7443"},
-		"what is no address and port at all": {address: &net.UnixAddr{Net: "unix", Name: "/run/pinnace"}, want: "https:///run/pinnace"},
+		"loopback":                  {address: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 7443}, want: "https://127.0.0.1:7443"},
+		"an address of the machine": {address: &net.TCPAddr{IP: net.IPv4(192, 0, 2, 7), Port: 443}, want: "https://192.0.2.7:443"},
+		"IPv6":                      {address: &net.TCPAddr{IP: net.ParseIP("2001:db8::7"), Port: 7443}, want: "https://[2001:db8::7]:7443"},
+		"every IPv4 address":        {address: &net.TCPAddr{IP: net.IPv4zero, Port: 7443}, want: "https://127.0.0.1:7443"},
+		"every address":             {address: &net.TCPAddr{IP: net.IPv6unspecified, Port: 7443}, want: "https://127.0.0.1:7443"},
+		"not a TCP address":         {address: &net.UnixAddr{Net: "unix", Name: "/run/pinnace"}, want: "https:///run/pinnace"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := &Server{holdings: holdings{listener: listener{address: test.address}}}
+			s := &Server{resources: resources{listener: listener{address: test.address}}}
 			if got := s.URL(); got != test.want {
 				t.Errorf("URL is %s, want %s", got, test.want)
 			}
@@ -212,7 +211,7 @@ func TestURL(t *testing.T) {
 	}
 }
 
-// The library asks an endpoint what else it can do, so the one that counts can do all that the generated one can.
+// k8s.io/apiserver detects optional interfaces by type assertion, so the wrapper must keep every method.
 func TestCountIssuedHidesNothing(t *testing.T) {
 	t.Parallel()
 	const status = "certificatesigningrequests/status"
@@ -235,13 +234,13 @@ func hasMethod(of reflect.Type, name string) bool {
 	return ok
 }
 
-// The limits on requests in flight bind those whom nobody knows, and no administrator.
+// The in-flight limit applies to anonymous users, but not to system:masters.
 func TestMaxInFlight(t *testing.T) {
 	t.Parallel()
 	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) { o.ServerRun.MaxRequestsInFlight = 1 })), nil)
 	var armed atomic.Bool
 	entered, leave := make(chan struct{}), make(chan struct{})
-	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("tide", func(*http.Request) error {
+	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("custom", func(*http.Request) error {
 		if armed.CompareAndSwap(true, false) {
 			close(entered)
 			<-leave
@@ -256,8 +255,8 @@ func TestMaxInFlight(t *testing.T) {
 	armed.Store(true)
 	var asking sync.WaitGroup
 	asking.Go(func() {
-		for armed.Load() { // the server's own clients may have the one place for a moment
-			answer(t, anonymous, "/readyz")
+		for armed.Load() { // a loopback client may briefly hold the only slot
+			get(t, anonymous, "/readyz")
 		}
 	})
 	defer asking.Wait()
@@ -266,14 +265,14 @@ func TestMaxInFlight(t *testing.T) {
 	select {
 	case <-entered:
 	case <-time.After(time.Minute):
-		t.Fatal("nobody gets in")
+		t.Fatal("no request reached the check")
 	}
 	for who, test := range map[string]struct {
 		*Server
 		code int
-	}{"anybody": {anonymous, http.StatusTooManyRequests}, "an administrator": {s, http.StatusOK}} {
-		if code, body := answer(t, test.Server, "/version"); code != test.code {
-			t.Errorf("%s is answered %d, want %d: %s", who, code, test.code, body)
+	}{"an anonymous user": {anonymous, http.StatusTooManyRequests}, "an administrator": {s, http.StatusOK}} {
+		if code, body := get(t, test.Server, "/version"); code != test.code {
+			t.Errorf("%s got %d, want %d: %s", who, code, test.code, body)
 		}
 	}
 }
@@ -311,7 +310,7 @@ func TestWriteKubeconfig(t *testing.T) {
 	}
 
 	path = filepath.Join(file(t, ""), "admin.kubeconfig")
-	if _, err := s.WriteKubeconfig(path); err == nil || !strings.HasPrefix(err.Error(), "could not write the admin kubeconfig: ") {
+	if _, err := s.WriteKubeconfig(path); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
 		t.Errorf("error is %v, want one that the kubeconfig could not be written", err)
 	}
 }
@@ -321,13 +320,13 @@ func TestStorageName(t *testing.T) {
 	dir := t.TempDir()
 	c := newConfig(t, completed(t, dir, nil))
 	defer func() { _ = c.Close(t.Context()) }()
-	s := &Server{holdings: holdings{backend: c.backend}}
+	s := &Server{resources: resources{backend: c.backend}}
 	if got, want := s.StorageName(), fmt.Sprintf("etcd in %s/etcd", dir); got != want {
 		t.Errorf("name is %s, want %s", got, want)
 	}
 }
 
-// Two groups may have resources of one name, and those of kube-apiserver have its keys.
+// Built-in resources use kube-apiserver's keys. Out-of-tree keys include the group, so equal names do not collide.
 func TestKeysOfResources(t *testing.T) {
 	t.Parallel()
 	navy := fleet() // with the same Go types
@@ -350,16 +349,16 @@ func TestKeysOfResources(t *testing.T) {
 	}
 }
 
-func TestRenamed(t *testing.T) {
+func TestWithGroupSuffix(t *testing.T) {
 	t.Parallel()
 	for group, want := range map[string]string{"certificates.k8s.io": "certificates.pinnace.dev", "apps": "apps.pinnace.dev", "fleet.example.com": "fleet.example.com"} {
-		if got := renamed(group, "pinnace.dev"); got != want {
+		if got := withGroupSuffix(group, "pinnace.dev"); got != want {
 			t.Errorf("%s becomes %s, want %s", group, got, want)
 		}
 	}
 }
 
-// A resource whose options the library doesn't know is an error, not a resource without the backend's storage.
+// An unknown resource is an error, and does not fall back to the default storage.
 func TestRESTOptionsOfTheBackend(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))

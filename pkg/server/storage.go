@@ -4,25 +4,99 @@
 package server
 
 import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"time"
+
 	"k8s.io/apiserver/pkg/registry/generic"
-	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/patch"
 	"github.com/pinnace-io/pinnace/internal/storage"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // applyStorage connects the registries to etcd.
-func (c *Config) applyStorage(config *genericapiserver.Config) error {
+func (c *Config) applyStorage() error {
+	// Each line wraps the ones above it: a call from a registry enters at the bottom.
 	decorate := func(d generic.StorageDecorator) generic.StorageDecorator {
 		d = storage.WithShardSelectorErrors(d)
 		d = patch.WithCostLimit(d)
-		if c.cluster != nil {
+		if c.failFast {
 			d = storage.WithFailFast(d, c.backend.HealthChecks())
 		}
 		return d
 	}
 	return storage.Config{
-		Etcd: *c.options.Etcd, Scheme: c.Scheme, Served: c.Served, Backend: c.backend, Embedded: c.options.Embedded(),
-		Cached: storage.WithSharedWatches(decorate(c.backend.Decorator())), Uncached: decorate(c.backend.Uncached()),
-	}.ApplyTo(config)
+		Etcd:     *c.options.Etcd,
+		Scheme:   c.Scheme,
+		Served:   c.Served,
+		Backend:  c.backend,
+		Embedded: c.options.Embedded(),
+		Cached:   storage.WithSharedWatches(decorate(c.backend.Decorator())),
+		Uncached: decorate(c.backend.Uncached()),
+	}.ApplyTo(c.Generic)
+}
+
+// openEtcd starts the embedded etcd or connects to the external one, and waits until it is ready.
+func (c *Config) openEtcd(ctx context.Context) error {
+	o := c.options
+	config := o.Etcd.StorageConfig
+	// Zero disables compaction in k8s.io/apiserver, but selects the default interval in pkg/etcd.
+	compaction := config.CompactionInterval
+	if compaction == 0 {
+		compaction = -1
+	}
+	if o.Embedded() {
+		embedded, err := etcd.Start(ctx, etcd.EmbeddedConfig{
+			DataDir:            filepath.Join(o.DataDir, etcdDir),
+			Prefix:             config.Prefix,
+			QuotaBackendBytes:  o.QuotaBytes,
+			CompactionInterval: compaction,
+		})
+		if err != nil {
+			return err
+		}
+		c.backend = embedded
+		return nil
+	}
+	external, err := etcd.Connect(ctx, etcd.ExternalConfig{
+		Endpoints:          config.Transport.ServerList,
+		CertFile:           config.Transport.CertFile,
+		KeyFile:            config.Transport.KeyFile,
+		CAFile:             config.Transport.TrustedCAFile,
+		Prefix:             config.Prefix,
+		CompactionInterval: compaction,
+	})
+	if err != nil {
+		return err
+	}
+	c.backend = external
+	return waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout)
+}
+
+const etcdWaitLogPeriod = 10 * time.Second
+
+// waitForEtcd waits for an external etcd to respond, and logs its progress. A timeout of 0 means no limit.
+func waitForEtcd(ctx context.Context, external *etcd.External, timeout time.Duration) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if timeout > 0 {
+		ctx, cancel = context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no response within %s (--storage-initialization-timeout)", timeout))
+		defer cancel()
+	}
+	ticker := time.NewTicker(etcdWaitLogPeriod)
+	defer ticker.Stop()
+	go func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticker.C:
+				klog.FromContext(ctx).Error(external.Pending(), "Still waiting for etcd", "etcd", external.String())
+			}
+		}
+	}()
+	return etcd.WaitReady(ctx, external)
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// encrypted is a server whose objects are encrypted with the help of a KMS plugin that is away.
+// encrypted returns a server whose KMS plugin is unavailable.
 func encrypted(t *testing.T, reload bool) *Server {
 	t.Helper()
 	config := fmt.Sprintf(`apiVersion: apiserver.config.k8s.io/v1
@@ -36,7 +36,7 @@ resources:
 	return s
 }
 
-// A server that can't encrypt gets no traffic, and is not restarted for it.
+// An unavailable KMS plugin fails readiness, but not liveness.
 func TestEncryptionIsChecked(t *testing.T) {
 	t.Parallel()
 	const hook = "start-encryption-provider-config-automatic-reload"
@@ -59,11 +59,11 @@ func TestEncryptionIsChecked(t *testing.T) {
 				"/livez/kms-providers":   http.StatusNotFound,
 				"/livez":                 http.StatusOK,
 			} {
-				if got, body := answer(t, s, path); got != want {
+				if got, body := get(t, s, path); got != want {
 					t.Errorf("%s answers %d, want %d: %s", path, got, want, body)
 				}
 			}
-			_, listed := answer(t, s, "/readyz?verbose")
+			_, listed := get(t, s, "/readyz?verbose")
 			if got := slices.Contains(strings.Fields(listed), "[+]poststarthook/"+hook); got != reload {
 				t.Errorf("the file is reloaded: %t, want %t", got, reload)
 			}
@@ -71,8 +71,8 @@ func TestEncryptionIsChecked(t *testing.T) {
 	}
 }
 
-// answer asks s for a path through its own loopback client.
-func answer(t *testing.T, s *Server, path string) (int, string) {
+// get requests path with the loopback client, and returns the status code and body.
+func get(t *testing.T, s *Server, path string) (int, string) {
 	t.Helper()
 	client, err := rest.HTTPClientFor(s.loopback)
 	if err != nil {

@@ -1,0 +1,168 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/hex"
+	"fmt"
+	"os"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"k8s.io/client-go/util/retry"
+	"k8s.io/klog/v2"
+	"k8s.io/utils/ptr"
+)
+
+const (
+	leaseName = "pinnace-certificates"
+
+	// Failover after a crash takes at most 13 s: candidates poll every one to two retry periods and wait for
+	// leaseDuration. A leader that cannot renew the Lease stops 6 s after its last renewal.
+	leaseDuration = 8 * time.Second
+	renewDeadline = 5 * time.Second
+	retryPeriod   = time.Second
+
+	// caLabel is the Lease label that holds the fingerprint of the leader's CA.
+	caLabel = "pinnace.dev/authority"
+)
+
+// LeaseReleaseTimeout is the longest that Manager.PreShutdownHook delays shutdown.
+const LeaseReleaseTimeout = renewDeadline
+
+// LeaderElectionConfig configures leader election among replicas that share an etcd cluster.
+type LeaderElectionConfig struct {
+	// ClientConfig connects to the server that stores the Lease. It must not use GracefulTransport: a renewal that
+	// outlives its deadline would keep a former leader running.
+	ClientConfig *rest.Config
+	Namespace    string
+	// CA is compared with the leader's, to detect misconfigured replicas.
+	CA *x509.Certificate
+}
+
+// candidate runs a function on one replica at a time.
+type candidate struct {
+	leases    coordinationclient.LeasesGetter
+	namespace string
+	// caFingerprint should be equal on all replicas.
+	caFingerprint string
+	// lead runs while this replica is the leader. It must return when its context is done.
+	lead func(context.Context)
+}
+
+func newCandidate(c LeaderElectionConfig, lead func(context.Context)) (*candidate, error) {
+	config := clientConfigFor(c.ClientConfig, "leader-election")
+	config.Timeout = renewDeadline
+	leases, err := coordinationclient.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	return &candidate{leases: leases, namespace: c.Namespace, caFingerprint: fingerprint(c.CA), lead: lead}, nil
+}
+
+// Run takes part in the election until ctx is done. It releases the Lease before it returns.
+func (c *candidate) Run(ctx context.Context) {
+	host, err := os.Hostname()
+	if err != nil {
+		host = "unknown"
+	}
+	identity := host + "_" + string(uuid.NewUUID())
+	for ctx.Err() == nil {
+		if err := c.runTerm(ctx, identity); err != nil {
+			klog.FromContext(ctx).Error(err, "Failed to start leader election")
+			return
+		}
+	}
+}
+
+// runTerm acquires the Lease and leads until the Lease is lost or ctx is done.
+func (c *candidate) runTerm(ctx context.Context, identity string) error {
+	// Keep renewing the Lease until lead has returned, even after ctx is done.
+	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
+	defer resign()
+	elected := make(chan context.Context, 1)
+	lock := &resourcelock.LeaseLock{
+		LeaseMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: leaseName}, Client: c.leases,
+		Labels: map[string]string{caLabel: c.caFingerprint}, LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
+	}
+	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
+		Name: leaseName, Lock: lock,
+		// ReleaseOnCancel would release the Lease, or block on an unresponsive server, before it stops lead.
+		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: retryPeriod,
+		Callbacks: leaderelection.LeaderCallbacks{
+			OnStartedLeading: func(leading context.Context) { elected <- leading },
+			OnStoppedLeading: func() {},
+			OnNewLeader: func(leader string) {
+				if leader != "" && leader != identity {
+					c.checkLeaderCA(electionCtx)
+				}
+			},
+		},
+	})
+	if err != nil {
+		return fmt.Errorf("leader election: %w", err)
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		elector.Run(electionCtx)
+	}()
+	select {
+	case <-ctx.Done():
+	case leading := <-elected:
+		leadCtx, cancel := context.WithCancel(leading)
+		stop := context.AfterFunc(ctx, cancel)
+		c.lead(leadCtx)
+		stop()
+		cancel()
+	}
+	resign()
+	<-done
+	if err := release(context.WithoutCancel(ctx), lock); err != nil {
+		klog.FromContext(ctx).Info("Failed to release the leader Lease; it will expire", "reason", err)
+	}
+	return nil
+}
+
+// checkLeaderCA logs an error if the leader has a different CA. The only other symptom is intermittent 401s.
+func (c *candidate) checkLeaderCA(ctx context.Context) {
+	lease, err := c.leases.Leases(c.namespace).Get(ctx, leaseName, metav1.GetOptions{})
+	if err != nil {
+		return // best effort; checked again for the next leader
+	}
+	if theirs, known := lease.Labels[caLabel]; known && theirs != c.caFingerprint {
+		klog.FromContext(ctx).Error(nil, "The leader has a different CA, so the replicas reject each other's clients; "+
+			"copy pki/ca.crt and pki/ca.key from the leader's data directory and restart this replica",
+			"leader", ptr.Deref(lease.Spec.HolderIdentity, ""))
+	}
+}
+
+// fingerprint identifies a CA by its key, so it is stable across renewals. The result is a valid label value.
+func fingerprint(ca *x509.Certificate) string {
+	sum := sha256.Sum256(ca.RawSubjectPublicKeyInfo)
+	return hex.EncodeToString(sum[:16])
+}
+
+// release gives up the Lease, if this replica holds it, so that the next leader need not wait for it to expire.
+func release(ctx context.Context, lock resourcelock.Interface) error {
+	ctx, cancel := context.WithTimeout(ctx, renewDeadline)
+	defer cancel()
+	// A canceled renewal may still commit and cause a conflict.
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		record, _, err := lock.Get(ctx)
+		if err != nil || record.HolderIdentity != lock.Identity() {
+			return err
+		}
+		record.HolderIdentity, record.LeaseDurationSeconds, record.RenewTime = "", 1, metav1.Now()
+		return lock.Update(ctx, *record)
+	})
+}

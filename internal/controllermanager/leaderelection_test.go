@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/go-logr/logr/funcr"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/fake"
+	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/klog/v2"
+)
+
+// flakyLeases is a Lease client whose requests can be made to hang.
+type flakyLeases struct {
+	coordinationclient.LeaseInterface
+	hanging *atomic.Bool
+}
+
+func (s flakyLeases) Leases(string) coordinationclient.LeaseInterface { return s }
+
+// await simulates a client timeout while hanging is set.
+func (s flakyLeases) await(ctx context.Context) error {
+	if !s.hanging.Load() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, renewDeadline)
+	defer cancel()
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func (s flakyLeases) Get(ctx context.Context, name string, options metav1.GetOptions) (*coordinationv1.Lease, error) {
+	if err := s.await(ctx); err != nil {
+		return nil, err
+	}
+	return s.LeaseInterface.Get(ctx, name, options)
+}
+
+func (s flakyLeases) Update(ctx context.Context, lease *coordinationv1.Lease, options metav1.UpdateOptions) (*coordinationv1.Lease, error) {
+	if err := s.await(ctx); err != nil {
+		return nil, err
+	}
+	return s.LeaseInterface.Update(ctx, lease, options)
+}
+
+// A leader that cannot renew stops before its Lease expires, and leads again later. On shutdown it releases the Lease
+// only after lead has returned.
+func TestLeaderElection(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		leases := flakyLeases{fake.NewClientset().CoordinationV1().Leases(metav1.NamespaceSystem), &atomic.Bool{}}
+		lease := func() coordinationv1.LeaseSpec {
+			t.Helper()
+			found, err := leases.LeaseInterface.Get(t.Context(), leaseName, metav1.GetOptions{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return found.Spec
+		}
+		var started, ended []time.Time
+		leader := &candidate{leases: leases, namespace: metav1.NamespaceSystem, lead: func(ctx context.Context) {
+			started = append(started, time.Now())
+			<-ctx.Done()
+			time.Sleep(time.Second) // finish in-flight work
+			if holder := lease().HolderIdentity; holder == nil || *holder == "" {
+				t.Error("the Lease was released before lead returned")
+			}
+			ended = append(ended, time.Now())
+		}}
+		ctx, stop := context.WithCancel(t.Context())
+		stopped := make(chan struct{})
+		go func() {
+			defer close(stopped)
+			leader.Run(ctx)
+		}()
+
+		time.Sleep(10 * leaseDuration)
+		leases.hanging.Store(true)
+		time.Sleep(10 * leaseDuration)
+		synctest.Wait()
+		if len(started) != 1 || len(ended) != 1 {
+			t.Fatalf("terms started at %s and ended at %s, want once each", started, ended)
+		}
+		if free := lease().RenewTime.Add(leaseDuration); !ended[0].Before(free) {
+			t.Errorf("it ended at %s, and another may lead from %s on", ended[0], free)
+		}
+
+		leases.hanging.Store(false)
+		time.Sleep(10 * leaseDuration)
+		synctest.Wait()
+		if len(started) != 2 || len(ended) != 1 {
+			t.Errorf("terms started at %s and ended at %s: it doesn't lead again", started, ended)
+		}
+		stop()
+		<-stopped
+		if holder := lease().HolderIdentity; len(ended) != 2 || holder != nil && *holder != "" {
+			t.Errorf("after shutdown the Lease is held by %v", holder)
+		}
+	})
+}
+
+func TestCAMismatchIsLogged(t *testing.T) {
+	t.Parallel()
+	for caFingerprint, want := range map[string]int{"a": 0, "b": 1} {
+		synctest.Test(t, func(t *testing.T) {
+			leases := fake.NewClientset().CoordinationV1()
+			var logged atomic.Int64
+			ctx, stop := context.WithCancel(klog.NewContext(t.Context(), funcr.New(func(_, args string) {
+				if strings.Contains(args, "has a different CA") {
+					logged.Add(1)
+				}
+			}, funcr.Options{})))
+			var running sync.WaitGroup
+			for _, server := range []string{"a", caFingerprint} {
+				running.Go(func() {
+					(&candidate{leases: leases, namespace: metav1.NamespaceSystem, caFingerprint: server, lead: func(ctx context.Context) { <-ctx.Done() }}).Run(ctx)
+				})
+			}
+			time.Sleep(10 * leaseDuration)
+			if got := int(logged.Load()); got != want {
+				t.Errorf("CAs a and %s: logged %d times, want %d", caFingerprint, got, want)
+			}
+			stop()
+			running.Wait()
+		})
+	}
+}

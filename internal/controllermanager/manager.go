@@ -1,0 +1,152 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package controllermanager runs controllers inside the API server process, in place of kube-controller-manager.
+// The controllers are ordinary API clients: their requests are authorized, admitted and audited.
+package controllermanager
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
+	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
+	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// Config configures a Manager.
+type Config struct {
+	// ClientConfig connects to the API server.
+	ClientConfig *rest.Config
+	// Informers watch the same server. The caller starts them after New.
+	Informers informers.SharedInformerFactory
+	// Enabled reports whether the named controller should run.
+	Enabled func(name string) bool
+
+	// SignersFile is the path of a SignersConfiguration, or empty for the built-in one.
+	SignersFile string
+	Signing     signing.Options
+
+	// LeaderElection, if set, runs the CSR controllers on one replica at a time. The others run on every replica.
+	LeaderElection *LeaderElectionConfig
+	// WaitForWrites, if set, blocks until all in-flight writes have completed. Only a single replica can provide it.
+	WaitForWrites func(context.Context)
+}
+
+// runFunc runs a controller until its context is done.
+type runFunc func(context.Context)
+
+// Manager runs the enabled controllers.
+type Manager struct {
+	controllers []runFunc
+	// started is closed when the API server accepts requests.
+	started chan struct{}
+	// leaseReleased is closed when this replica has left the leader election. It is nil if there is no election.
+	leaseReleased chan struct{}
+}
+
+// New creates the enabled controllers and registers their informers.
+func New(ctx context.Context, c Config) (*Manager, error) {
+	m := &Manager{started: make(chan struct{})}
+	for _, controller := range []struct {
+		name  string
+		build func(kubernetes.Interface, metadata.Interface) runFunc
+	}{
+		{namespace.Name, c.newNamespaceController},
+		{garbagecollection.Name, c.newGarbageCollector},
+		{roleaggregation.Name, c.newRoleAggregationController},
+	} {
+		if !c.Enabled(controller.name) {
+			continue
+		}
+		config := clientConfigFor(c.ClientConfig, controller.name)
+		client, err := kubernetes.NewForConfig(config)
+		if err != nil {
+			return nil, err
+		}
+		metadataClient, err := metadata.NewForConfig(config)
+		if err != nil {
+			return nil, err
+		}
+		m.controllers = append(m.controllers, controller.build(client, metadataClient))
+	}
+	if slices.ContainsFunc(csrControllerNames(), c.Enabled) {
+		csr, err := newCSRControllers(ctx, c)
+		if err != nil {
+			return nil, err
+		}
+		m.controllers, m.leaseReleased = append(m.controllers, csr.Run), csr.leaseReleased
+	}
+	return m, nil
+}
+
+// clientConfigFor gives each controller its own user agent, which identifies it in the audit log.
+func clientConfigFor(base *rest.Config, name string) *rest.Config {
+	return rest.AddUserAgent(rest.CopyConfig(base), name)
+}
+
+func (c Config) newNamespaceController(client kubernetes.Interface, metadataClient metadata.Interface) runFunc {
+	return namespace.New(namespace.Config{
+		Namespaces: client.CoreV1().Namespaces(),
+		Informer:   c.Informers.Core().V1().Namespaces().Informer(),
+		Discovery:  discovery.ToServerResourcesInterfaceWithContext(client.Discovery()),
+		Metadata:   metadataClient,
+		Grace:      namespace.DefaultGrace,
+		Settle:     c.WaitForWrites,
+	}).Run
+}
+
+func (c Config) newGarbageCollector(client kubernetes.Interface, metadataClient metadata.Interface) runFunc {
+	return garbagecollection.New(discovery.ToServerResourcesInterfaceWithContext(client.Discovery()), metadataClient, client.CoreV1()).Run
+}
+
+func (c Config) newRoleAggregationController(client kubernetes.Interface, _ metadata.Interface) runFunc {
+	return roleaggregation.New(client.RbacV1().ClusterRoles(), c.Informers.Rbac().V1().ClusterRoles()).Run
+}
+
+// Empty reports whether no controller is enabled.
+func (m *Manager) Empty() bool { return len(m.controllers) == 0 }
+
+// Run waits for PostStartHook and then runs the controllers until ctx is done. It returns when all have stopped.
+func (m *Manager) Run(ctx context.Context) {
+	select {
+	case <-m.started:
+	case <-ctx.Done():
+		if m.leaseReleased != nil {
+			close(m.leaseReleased) // never acquired
+		}
+		return
+	}
+	var wg sync.WaitGroup
+	for _, run := range m.controllers {
+		wg.Go(func() { run(ctx) })
+	}
+	wg.Wait()
+}
+
+// PostStartHook lets Run start the controllers.
+func (m *Manager) PostStartHook(genericapiserver.PostStartHookContext) error {
+	close(m.started)
+	return nil
+}
+
+// PreShutdownHook keeps the API server serving until the leader Lease has been released through it.
+func (m *Manager) PreShutdownHook() error {
+	if m.leaseReleased != nil {
+		select {
+		case <-m.leaseReleased:
+		case <-time.After(LeaseReleaseTimeout):
+		}
+	}
+	return nil
+}

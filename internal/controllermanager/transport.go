@@ -1,0 +1,67 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"time"
+)
+
+// requestGrace is how long a request may outlive its context. It bounds shutdown when etcd is unavailable.
+const requestGrace = 10 * time.Second
+
+type gracefulTransport struct{ http.RoundTripper }
+
+// GracefulTransport lets in-flight requests, except watches, complete after their context is canceled. Loopback
+// clients are canceled when shutdown begins; aborting their requests would log errors and leave the outcome of
+// writes unknown.
+func GracefulTransport(next http.RoundTripper) http.RoundTripper { return gracefulTransport{next} }
+
+// RoundTrip implements http.RoundTripper.
+func (t gracefulTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	caller := r.Context()
+	if r.URL.Query().Has("watch") {
+		response, err := t.RoundTripper.RoundTrip(r)
+		if err != nil && caller.Err() != nil {
+			// Canceled before the watch started. client-go logs an error for that, but not for an empty watch.
+			return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: http.NoBody, Request: r}, nil
+		}
+		if err == nil && response.StatusCode == http.StatusTooManyRequests {
+			// The watch cache is initializing. Leave the retry to the reflector: the REST client logs an error if it is canceled
+			// while it waits.
+			response.Header.Del("Retry-After")
+		}
+		return response, err
+	}
+	if caller.Err() != nil {
+		return t.RoundTripper.RoundTrip(r)
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(caller))
+	stop := context.AfterFunc(caller, func() { time.AfterFunc(requestGrace, cancel) })
+	done := func() { stop(); cancel() }
+	response, err := t.RoundTripper.RoundTrip(r.WithContext(ctx))
+	if err != nil {
+		done()
+		return nil, err
+	}
+	response.Body = cancelingBody{ReadCloser: response.Body, done: done}
+	return response, nil
+}
+
+// WrappedRoundTripper implements utilnet.RoundTripperWrapper, so that idle connections can be closed.
+func (t gracefulTransport) WrappedRoundTripper() http.RoundTripper { return t.RoundTripper }
+
+// cancelingBody releases the request's context when it is closed.
+type cancelingBody struct {
+	io.ReadCloser
+	done func()
+}
+
+// Close implements io.Closer.
+func (r cancelingBody) Close() error {
+	defer r.done()
+	return r.ReadCloser.Close()
+}

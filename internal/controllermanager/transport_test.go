@@ -1,0 +1,116 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+)
+
+type roundTrip func(*http.Request) (*http.Response, error)
+
+func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+func TestRequestsOutliveCancellation(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		method, url string
+		// canceledEarly cancels the context before the request is sent.
+		canceledEarly bool
+		// takes is the time from cancellation to the response.
+		takes time.Duration
+		want  bool
+	}{
+		"a write":                               {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", takes: requestGrace / 2, want: true},
+		"a read":                                {method: http.MethodGet, url: "/apis/apps/v1/daemonsets?limit=500", takes: requestGrace / 2, want: true},
+		"a write that exceeds the grace period": {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", takes: 2 * requestGrace},
+		"a write canceled before it is sent":    {method: http.MethodDelete, url: "/apis/apps/v1/daemonsets", canceledEarly: true, takes: requestGrace / 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				client, cancel := context.WithCancel(t.Context())
+				defer cancel()
+				if test.canceledEarly {
+					cancel()
+				}
+				request, err := http.NewRequestWithContext(client, test.method, test.url, http.NoBody)
+				if err != nil {
+					t.Fatal(err)
+				}
+				var ctx context.Context
+				response, err := GracefulTransport(roundTrip(func(r *http.Request) (*http.Response, error) {
+					ctx = r.Context()
+					cancel()
+					select {
+					case <-ctx.Done():
+						return nil, ctx.Err()
+					case <-time.After(test.takes):
+						return &http.Response{Body: http.NoBody}, nil
+					}
+				})).RoundTrip(request)
+				if completed := err == nil; completed != test.want {
+					t.Fatalf("the error is %v", err)
+				}
+				if err != nil {
+					return
+				}
+				if ctx.Err() != nil {
+					t.Error("the response can't be read")
+				}
+				if err := response.Body.Close(); err != nil || ctx.Err() == nil {
+					t.Errorf("closing the response doesn't end the request: %v", err)
+				}
+			})
+		})
+	}
+}
+
+// client-go sees an empty watch, and so logs no error.
+func TestWatchCanceledBeforeStart(t *testing.T) {
+	t.Parallel()
+	config := &rest.Config{Host: "https://server", WrapTransport: GracefulTransport}
+	config.Transport = roundTrip(func(r *http.Request) (*http.Response, error) {
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	})
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	time.AfterFunc(10*time.Millisecond, cancel)
+	events, err := client.CoreV1().Namespaces().Watch(ctx, metav1.ListOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if event, ok := <-events.ResultChan(); ok {
+		t.Errorf("got %v", event)
+	}
+}
+
+// The 429 must reach the reflector, which backs off without logging on cancellation.
+func TestThrottledWatchIsNotRetried(t *testing.T) {
+	t.Parallel()
+	config := &rest.Config{Host: "https://server", WrapTransport: GracefulTransport}
+	config.Transport = roundTrip(func(*http.Request) (*http.Response, error) {
+		header := http.Header{"Retry-After": {"3600"}}
+		return &http.Response{StatusCode: http.StatusTooManyRequests, Header: header, Body: http.NoBody}, nil
+	})
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := client.CoreV1().Namespaces().Watch(t.Context(), metav1.ListOptions{}); !apierrors.IsTooManyRequests(err) {
+		t.Errorf("got %v", err)
+	}
+}

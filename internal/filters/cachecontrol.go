@@ -1,0 +1,34 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package filters
+
+import (
+	"context"
+	"net/http"
+)
+
+type proxiedKey struct{}
+
+// WithProxyDetection marks requests that were forwarded by kube-aggregator. It must run before authentication, which
+// removes the X-Remote-User header. The mark is unverified: do not base security decisions on it.
+func WithProxyDetection(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("X-Remote-User") != "" {
+			r = r.WithContext(context.WithValue(r.Context(), proxiedKey{}, true))
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// WithoutDuplicateCacheControl omits Cache-Control from responses to requests marked by WithProxyDetection.
+// kube-aggregator adds its own header, so clients would see two.
+func WithoutDuplicateCacheControl(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Context().Value(proxiedKey{}) != nil {
+			// Deleting the key has no effect, because the timeout filter merges this map into the original header.
+			w.Header()["Cache-Control"] = nil
+		}
+		next.ServeHTTP(w, r)
+	})
+}

@@ -1,0 +1,21 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package filters
+
+import "net/http"
+
+// WithConnectionDrain adds "Connection: close" to HTTP/1 responses once shutdown is closed, so that clients reconnect
+// to another replica. HTTP/2 connections are drained with GOAWAY instead.
+func WithConnectionDrain(next http.Handler, shutdown <-chan struct{}) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case <-shutdown:
+			if r.ProtoMajor == 1 {
+				w.Header().Set("Connection", "close")
+			}
+		default:
+		}
+		next.ServeHTTP(w, r)
+	})
+}

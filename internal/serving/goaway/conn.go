@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package goaway
+
+import (
+	"crypto/tls"
+	"encoding/binary"
+	"math"
+	"sync"
+
+	"golang.org/x/net/http2"
+)
+
+// goawayConn tracks the frames that the HTTP/2 server writes, so that it can insert a GOAWAY between two of them.
+type goawayConn struct {
+	*tls.Conn
+
+	mu sync.Mutex
+	// header is the partial header of the current frame. remaining counts its unwritten payload bytes.
+	header    []byte
+	remaining int
+	// started is set after the initial SETTINGS frame. continued is set while a header block is incomplete.
+	started, continued bool
+	// requested asks for a GOAWAY at the next frame boundary.
+	requested bool
+	// sent is set after any GOAWAY. A later one must not raise the last stream ID.
+	sent bool
+}
+
+const frameHeaderLen = 9
+
+// Write implements net.Conn.
+func (c *goawayConn) Write(data []byte) (int, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	n, err := c.Conn.Write(data)
+	for rest := data[:n]; len(rest) > 0; {
+		if part := min(c.remaining, len(rest)); part > 0 {
+			c.remaining, rest = c.remaining-part, rest[part:]
+			continue
+		}
+		part := min(frameHeaderLen-len(c.header), len(rest))
+		c.header, rest = append(c.header, rest[:part]...), rest[part:]
+		if len(c.header) == frameHeaderLen {
+			c.remaining = int(c.header[0])<<16 | int(c.header[1])<<8 | int(c.header[2])
+			frame := http2.FrameType(c.header[3])
+			c.sent = c.sent || frame == http2.FrameGoAway
+			c.started, c.continued = true, isContinued(frame, http2.Flags(c.header[4]))
+			c.header = c.header[:0]
+		}
+	}
+	if err == nil {
+		err = c.sendGoAway()
+	}
+	return n, err
+}
+
+// isContinued reports whether a CONTINUATION frame must follow immediately (RFC 9113, section 6.10).
+func isContinued(frame http2.FrameType, flags http2.Flags) bool {
+	switch frame {
+	case http2.FrameHeaders, http2.FramePushPromise, http2.FrameContinuation:
+		return !flags.Has(http2.FlagHeadersEndHeaders) // the same bit in all three frame types
+	default:
+		return false
+	}
+}
+
+// goAway asks the client to open no more streams. Streams that it has already opened are still served.
+func (c *goawayConn) goAway() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.requested = true
+	// The HTTP/2 server detects and closes a broken connection.
+	_ = c.sendGoAway()
+}
+
+func (c *goawayConn) sendGoAway() error {
+	if !c.requested || c.sent || !c.started || c.continued || c.remaining > 0 || len(c.header) > 0 {
+		return nil
+	}
+	c.sent = true
+	const payload, noError = 8, 0
+	frame := make([]byte, 0, frameHeaderLen+payload)
+	frame = append(frame, 0, 0, payload, byte(http2.FrameGoAway), 0, 0, 0, 0, 0)
+	// The maximum last stream ID accepts every stream that is in flight.
+	frame = binary.BigEndian.AppendUint32(frame, math.MaxInt32)
+	frame = binary.BigEndian.AppendUint32(frame, noError)
+	_, err := c.Conn.Write(frame)
+	return err
+}

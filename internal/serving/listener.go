@@ -1,0 +1,147 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package serving
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/klog/v2"
+)
+
+const (
+	// maxSilent limits the connections that have never sent a request and have been silent for silentAfter. Each uses
+	// about 40 KiB, needs no credentials, and would otherwise stay open for half a minute.
+	maxSilent   = 1000
+	silentAfter = time.Second
+)
+
+// trackingListener tracks open connections, to limit silent ones and to close those that block shutdown.
+type trackingListener struct {
+	net.Listener
+
+	mu   sync.Mutex
+	open map[*trackedConn]struct{}
+	// sweeping is true while closeSilent is scheduled.
+	sweeping bool
+}
+
+func newTrackingListener(listener net.Listener) *trackingListener {
+	return &trackingListener{Listener: listener, open: map[*trackedConn]struct{}{}}
+}
+
+type trackedConn struct {
+	net.Conn
+	listener *trackingListener
+	// used is set by the first request.
+	used atomic.Bool
+	// waitingSince is the start of the pending Read in Unix nanoseconds, or 0. It is maintained until used is set.
+	waitingSince atomic.Int64
+}
+
+// Accept implements net.Listener.
+func (l *trackingListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	c := &trackedConn{Conn: conn, listener: l}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.open[c] = struct{}{}
+	if len(l.open) > maxSilent && !l.sweeping {
+		l.sweeping = true
+		time.AfterFunc(silentAfter, l.closeSilent)
+	}
+	return c, nil
+}
+
+// closeSilent closes the longest-silent connections beyond maxSilent, and reschedules itself while many are open.
+// Connections that have been used are left to the HTTP server, which closes them gracefully.
+func (l *trackingListener) closeSilent() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.sweeping = len(l.open) > maxSilent; !l.sweeping {
+		return
+	}
+	defer time.AfterFunc(silentAfter/3, l.closeSilent)
+	type silent struct {
+		net.Conn
+		since int64
+	}
+	var found []silent
+	before := time.Now().Add(-silentAfter).UnixNano()
+	for c := range l.open {
+		if since := c.waitingSince.Load(); since != 0 && since < before && !c.used.Load() {
+			found = append(found, silent{c.Conn, since})
+		}
+	}
+	slices.SortFunc(found, func(a, b silent) int { return cmp.Compare(a.since, b.since) })
+	for _, c := range found[:max(0, len(found)-maxSilent)] {
+		_ = c.Close() // the reader then fails and closes the trackedConn
+	}
+}
+
+// Read implements net.Conn.
+func (c *trackedConn) Read(b []byte) (int, error) {
+	if !c.used.Load() {
+		c.waitingSince.Store(time.Now().UnixNano())
+		defer c.waitingSince.Store(0)
+	}
+	return c.Conn.Read(b)
+}
+
+// Close implements net.Conn.
+func (c *trackedConn) Close() error {
+	c.listener.mu.Lock()
+	delete(c.listener.open, c)
+	c.listener.mu.Unlock()
+	return c.Conn.Close()
+}
+
+// LocalAddr implements net.Conn. The address is the only link from a request to its connection.
+func (c *trackedConn) LocalAddr() net.Addr { return trackedAddr{c.Conn.LocalAddr(), c} }
+
+type trackedAddr struct {
+	net.Addr
+	conn *trackedConn
+}
+
+// WithConnectionTracking exempts a connection from the limit on silent connections once it has carried a request.
+func WithConnectionTracking(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if address, ok := r.Context().Value(http.LocalAddrContextKey).(trackedAddr); ok {
+			address.conn.used.Store(true)
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// closeAfter closes all connections when limit has passed since ctx was done, unless stopped is closed first.
+// k8s.io/apiserver waits indefinitely for a response to a client that does not read.
+func (l *trackingListener) closeAfter(ctx context.Context, limit time.Duration, stopped <-chan struct{}) {
+	select {
+	case <-ctx.Done():
+	case <-stopped:
+		return
+	}
+	select {
+	case <-time.After(limit):
+	case <-stopped:
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	klog.FromContext(ctx).Info("Closing connections that are blocking shutdown", "count", len(l.open), "after", limit)
+	for c := range l.open {
+		// Close below TLS, whose close_notify alert would block as well.
+		_ = c.Conn.Close()
+	}
+}

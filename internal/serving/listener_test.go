@@ -1,0 +1,117 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package serving
+
+import (
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// fakeConn records whether it was closed.
+type fakeConn struct {
+	net.Conn
+	closed bool
+}
+
+func (c *fakeConn) Close() error {
+	c.closed = true
+	return nil
+}
+
+func TestSilentConnectionsAreClosed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		l := newTrackingListener(nil)
+		add := func(silent time.Duration, used bool) *fakeConn {
+			conn := &fakeConn{}
+			c := &trackedConn{Conn: conn, listener: l}
+			c.used.Store(used)
+			if silent > 0 {
+				c.waitingSince.Store(time.Now().Add(-silent).UnixNano())
+			}
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.open[c] = struct{}{}
+			return conn
+		}
+		reset := func() {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			clear(l.open)
+		}
+		connections := map[string]struct {
+			*fakeConn
+			want bool
+		}{
+			"longest silent":           {add(3*time.Minute, false), true},
+			"second longest silent":    {add(2*time.Minute, false), true},
+			"silent, within the limit": {add(30*time.Second, false), false},
+			"used":                     {add(time.Hour, true), false},
+			"no pending read":          {add(0, false), false},
+		}
+		for range maxSilent - 1 {
+			add(time.Minute, false)
+		}
+		l.closeSilent()
+		for name, c := range connections {
+			if c.closed != c.want {
+				t.Errorf("%s: closed is %t", name, c.closed)
+			}
+		}
+		reset()
+		var recent []*fakeConn
+		for range 2 * maxSilent {
+			recent = append(recent, add(silentAfter/2, false))
+		}
+		l.closeSilent()
+		if slices.ContainsFunc(recent, func(c *fakeConn) bool { return c.closed }) {
+			t.Error("a recently active connection was closed")
+		}
+		reset()
+		time.Sleep(silentAfter)
+		synctest.Wait()
+		if l.mu.Lock(); l.sweeping {
+			t.Error("still sweeping without connections")
+		}
+		l.mu.Unlock()
+	})
+}
+
+func TestRequestMarksConnectionUsed(t *testing.T) {
+	t.Parallel()
+	for protocol, http2 := range map[string]bool{"HTTP/1.1": false, "HTTP/2.0": true} {
+		l := newTrackingListener(nil)
+		used := func() (sum int) {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			for c := range l.open {
+				if c.used.Load() {
+					sum++
+				}
+			}
+			return sum
+		}
+		server := httptest.NewUnstartedServer(WithConnectionTracking(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			if got := used(); got != 1 || r.Proto != protocol {
+				t.Errorf("%s: %d connections are marked as used, want 1", r.Proto, got)
+			}
+		})))
+		l.Listener, server.Listener, server.EnableHTTP2 = server.Listener, l, http2
+		server.StartTLS()
+		defer server.Close()
+		if used() != 0 {
+			t.Errorf("%s: a connection is marked as used before any request", protocol)
+		}
+		response, err := server.Client().Get(server.URL) //nolint:noctx // a test
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+	}
+}

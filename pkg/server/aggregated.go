@@ -1,0 +1,211 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/kubernetes"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/component-base/tracing"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/delegatedauth"
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/localpki"
+	"github.com/pinnace-io/pinnace/internal/serving/goaway"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// apiServiceLookupTimeout bounds the APIService lookups at startup.
+const apiServiceLookupTimeout = 30 * time.Second
+
+// aggregatedMode wires an extension API server. The cluster provides authentication, authorization, Namespaces and
+// admission configuration.
+type aggregatedMode struct {
+	*Config
+	// cluster connects to the cluster's kube-apiserver.
+	cluster *rest.Config
+}
+
+func newAggregatedMode(c *Config) (mode, error) {
+	cluster, err := loadKubeconfig(c.options.Cluster.Kubeconfig)
+	if err != nil {
+		return nil, err
+	}
+	return aggregatedMode{Config: c, cluster: cluster}, nil
+}
+
+// selectGroups skips standalone-only groups. With --api-group-suffix it renames the others; without, it keeps those
+// that kube-apiserver does not serve itself.
+func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.Group) error {
+	o := m.options.Cluster
+	client, err := dynamic.NewForConfig(m.cluster)
+	if err != nil {
+		return fmt.Errorf("--kubeconfig: %w", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiServiceLookupTimeout)
+	defer cancel()
+	var taken []string
+	for _, group := range available {
+		if group.StandaloneOnly {
+			continue
+		}
+		as := group.GroupVersion()
+		if o.GroupSuffix != "" {
+			as.Group = withGroupSuffix(as.Group, o.GroupSuffix)
+		} else if local, err := servedByCluster(ctx, client, as); err != nil {
+			return fmt.Errorf("querying %s for the APIService of %s: %w", m.cluster.Host, as, err)
+		} else if local {
+			taken = append(taken, as.String())
+			continue
+		}
+		m.Groups = append(m.Groups, group)
+		m.Served = append(m.Served, scheme.Served{Group: group.Group, As: as})
+	}
+	if len(m.Groups) == 0 {
+		return fmt.Errorf("the cluster serves %s itself: set --api-group-suffix to serve them under different group names", strings.Join(taken, " and "))
+	}
+	return nil
+}
+
+// prepareCertificates loads or generates the serving certificate that the replicas share in a Secret.
+func (m aggregatedMode) prepareCertificates(ctx context.Context) (genericoptions.GeneratableKeyCert, error) {
+	servingCert := m.options.SecureServing.ServerCert
+	if servingCert.CertKey.CertFile != "" {
+		return servingCert, nil
+	}
+	controller, err := m.newServingCertController(ctx)
+	if err != nil {
+		return servingCert, err
+	}
+	m.tasks = append(m.tasks, controller.Run)
+	servingCert.GeneratedCert = controller
+	return servingCert, nil
+}
+
+func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingcertificate.Controller, error) {
+	clusterClock, cluster := servingcertificate.NewClusterClock(clock.RealClock{}), rest.CopyConfig(m.cluster)
+	cluster.Wrap(clusterClock.Wrap)
+	client, err := corev1client.NewForConfig(cluster)
+	if err != nil {
+		return nil, fmt.Errorf("--kubeconfig: %w", err)
+	}
+	dynamicClient, err := dynamic.NewForConfig(cluster)
+	if err != nil {
+		return nil, fmt.Errorf("--kubeconfig: %w", err)
+	}
+	namespace, service := m.options.Cluster.ServiceName()
+	name := service + "." + namespace
+	var apiServices []string
+	for _, group := range m.Served {
+		apiServices = append(apiServices, apiServiceName(group.As))
+	}
+	return servingcertificate.New(ctx, servingcertificate.Config{
+		Secrets:      client,
+		Dynamic:      dynamicClient,
+		Namespace:    namespace,
+		Name:         m.options.Cluster.ServingSecret,
+		Service:      service,
+		APIServices:  apiServices,
+		ServingNames: append([]string{name, name + ".svc", name + ".svc.cluster.local"}, m.options.ServingNames...),
+		Clock:        clusterClock,
+	})
+}
+
+// coreClientConfig connects to the cluster.
+func (m aggregatedMode) coreClientConfig() *rest.Config {
+	config := rest.CopyConfig(m.cluster)
+	config.ContentType = runtime.ContentTypeProtobuf
+	config.Wrap(tracing.WrapperFor(m.Generic.TracerProvider))
+	return config
+}
+
+func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) error {
+	o, config := m.options, m.Generic
+	auth := delegatedauth.Config{
+		ClientConfig:      m.cluster,
+		Authentication:    o.Cluster.Authentication,
+		Authorization:     o.Cluster.Authorization,
+		AllowAnyProxyName: o.Cluster.AnyProxy,
+	}
+	if err := auth.ApplyTo(ctx, config); err != nil {
+		return err
+	}
+
+	m.proxied = true
+	// A hanging request stalls cluster controllers that visit every resource, such as namespace deletion.
+	m.failFast = true
+
+	if !o.SecureServing.DisableHTTP2Serving {
+		m.serving.GoAway = &goaway.Config{Chance: config.GoawayChance}
+		config.GoawayChance = 0 // disables the upstream filter
+		if frontProxy := config.Authentication.RequestHeaderConfig; frontProxy != nil {
+			m.serving.GoAway.FrontProxyCA = frontProxy.CAContentProvider
+		}
+	}
+	// A generated certificate exports its own metric. Expiry does not affect readiness in this mode, because the
+	// APIService may skip TLS verification.
+	if o.SecureServing.ServerCert.CertKey.CertFile != "" {
+		localpki.ExportServingExpiry(config.SecureServing.Cert)
+	}
+	return nil
+}
+
+// loadKubeconfig loads the file at path, or the in-cluster configuration if path is empty.
+func loadKubeconfig(path string) (*rest.Config, error) {
+	if path == "" {
+		config, err := rest.InClusterConfig()
+		if err != nil {
+			return nil, fmt.Errorf("loading in-cluster configuration (outside a cluster, set --kubeconfig): %w", err)
+		}
+		return config, nil
+	}
+	rules := &clientcmd.ClientConfigLoadingRules{ExplicitPath: path}
+	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, nil).ClientConfig()
+	if err != nil {
+		return nil, fmt.Errorf("--kubeconfig: %w", err)
+	}
+	return config, nil
+}
+
+// withGroupSuffix renames a Kubernetes group, such as certificates.k8s.io to certificates.pinnace.dev. Out-of-tree
+// groups keep their names.
+func withGroupSuffix(group, suffix string) string {
+	if !kubegroups.Contains(group) {
+		return group
+	}
+	first, _, _ := strings.Cut(group, ".")
+	return first + "." + suffix
+}
+
+// servedByCluster reports whether kube-apiserver serves gv itself, in which case its APIService has no Service.
+func servedByCluster(ctx context.Context, client dynamic.Interface, gv schema.GroupVersion) (bool, error) {
+	apiServices := schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"}
+	found, err := client.Resource(apiServices).Get(ctx, apiServiceName(gv), metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	service, _, err := unstructured.NestedMap(found.Object, "spec", "service")
+	return len(service) == 0, err
+}
+
+func apiServiceName(gv schema.GroupVersion) string { return gv.Version + "." + gv.Group }

@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"net/http"
+
+	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/internal/endpoints"
+	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
+	"github.com/pinnace-io/pinnace/internal/filters"
+	"github.com/pinnace-io/pinnace/internal/serving"
+)
+
+// buildHandlerChain wraps the API routes in all HTTP filters. As in k8s.io/apiserver, each line wraps the ones above
+// it: a request enters at the bottom.
+func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserver.Config) http.Handler {
+	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Proxied: c.proxied}
+
+	// These see only authorized requests.
+	handler = c.writes.Track(handler)
+	handler = watchhandler.WithRoutes(handler, c.watches)
+	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
+	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
+	if c.proxied {
+		handler = filters.WithoutDuplicateCacheControl(handler)
+	}
+
+	// Authorization, flow control, impersonation, audit, authentication, timeouts and panic recovery.
+	handler = genericapiserver.DefaultBuildHandlerChain(handler, config)
+
+	// These run before authentication and audit.
+	if c.proxied {
+		handler = filters.WithProxyDetection(handler)
+	}
+	handler = filters.WithConnectionDrain(handler, config.ShutdownInitiatedNotify())
+	handler = filters.WithLabelSelectorLimit(handler, config.Serializer)
+	handler = serving.WithConnectionTracking(handler)
+	return handler
+}

@@ -1,0 +1,234 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/localpki"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/authn"
+	"github.com/pinnace-io/pinnace/pkg/authz"
+	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// standaloneMode wires a self-contained server, with its own CA, authentication, RBAC and controllers.
+type standaloneMode struct{ *Config }
+
+// selectGroups serves all groups under their native names.
+func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
+	m.Groups = available
+	for _, group := range available {
+		m.Served = append(m.Served, scheme.Served{Group: group.Group, As: group.GroupVersion()})
+	}
+	return nil
+}
+
+// prepareCertificates loads or generates the CA and its certificates in the data directory.
+func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptions.GeneratableKeyCert, err error) {
+	servingCert := m.options.SecureServing.ServerCert
+	m.pki, err = localpki.New(ctx, localpki.Config{
+		Dir:             filepath.Join(m.options.DataDir, pkiDir),
+		BindAddress:     m.options.SecureServing.BindAddress,
+		ServingNames:    m.options.ServingNames,
+		ServingCertFile: servingCert.CertKey.CertFile,
+	})
+	if err != nil {
+		return servingCert, err
+	}
+	m.tasks = append(m.tasks, m.pki.Run)
+	if servingCert.CertKey.CertFile == "" {
+		bundle := m.pki.Bundle()
+		servingCert.CertKey = genericoptions.CertKey{CertFile: bundle.ServingCertFile, KeyFile: bundle.ServingKeyFile}
+	}
+	return servingCert, nil
+}
+
+// coreClientConfig connects to this server.
+func (m standaloneMode) coreClientConfig() *rest.Config {
+	config := m.loopbackConfig()
+	config.Wrap(controllermanager.GracefulTransport)
+	return config
+}
+
+func (m standaloneMode) loopbackConfig() *rest.Config {
+	config := rest.CopyConfig(m.Generic.LoopbackClientConfig)
+	// An idle HTTP/2 client does not close its connection on GOAWAY, which would delay shutdown by a second.
+	config.NextProtos = []string{"http/1.1"}
+	return config
+}
+
+func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interface) error {
+	now := func() time.Time { return m.Clock.Now() } // Clock may be replaced until Complete
+	m.Generic.AddReadyzChecks(m.pki.Monitor(m.Generic.SecureServing.Cert, now))
+
+	// Bursts of loopback requests leave connections that were dialed but never used. Unless they are closed, they
+	// delay shutdown by five seconds. All loopback clients share this transport.
+	transport, err := rest.TransportFor(m.loopbackConfig())
+	if err != nil {
+		return err
+	}
+	closeIdle := func() { utilnet.CloseIdleConnectionsFor(transport) }
+	m.preShutdownHooks = append(m.preShutdownHooks, preShutdownHook{"close-idle-connections", func() error {
+		closeIdle()
+		return nil
+	}})
+
+	if err := m.applyAuthentication(ctx); err != nil {
+		return err
+	}
+	if err := m.applyAuthorization(); err != nil {
+		return err
+	}
+	if err := m.addBootstrapHooks(client, closeIdle); err != nil {
+		return err
+	}
+	return m.addControllers(ctx, closeIdle)
+}
+
+// applyAuthentication accepts client certificates from the local CA, and the credentials that the options enable.
+func (m standaloneMode) applyAuthentication(ctx context.Context) error {
+	o, config := m.options.Authentication, m.Generic
+	localCA, err := dynamiccertificates.NewDynamicCAContentFromFile("client-ca", m.pki.Bundle().CAFile)
+	if err != nil {
+		return err
+	}
+	clientCAs := []dynamiccertificates.CAContentProvider{localCA}
+	extraCA, err := o.ClientCert.GetClientCAContentProvider()
+	if err != nil {
+		return fmt.Errorf("--client-ca-file: %w", err)
+	}
+	if extraCA != nil {
+		clientCAs = append(clientCAs, extraCA)
+	}
+	frontProxy, err := o.RequestHeader.ToAuthenticationRequestHeaderConfig()
+	if err != nil {
+		return fmt.Errorf("--requestheader-client-ca-file: %w", err)
+	}
+	handshakeCAs := slices.Clone(clientCAs)
+	if frontProxy != nil {
+		handshakeCAs = append(handshakeCAs, frontProxy.CAContentProvider)
+	}
+	for _, ca := range handshakeCAs {
+		if err := config.Authentication.ApplyClientCert(ca, config.SecureServing); err != nil {
+			return err
+		}
+	}
+	m.authenticator, err = authn.New(ctx, authn.Config{
+		ClientCAs:         clientCAs,
+		FrontProxy:        frontProxy,
+		TokenFile:         o.TokenFile,
+		ConfigurationFile: o.ConfigurationFile,
+		Anonymous:         o.Anonymous,
+		Audiences:         o.APIAudiences,
+		ServerID:          config.APIServerID,
+	})
+	if err != nil {
+		return fmt.Errorf("configuring authentication: %w", err)
+	}
+	config.Authentication.Authenticator = m.authenticator
+	config.Authentication.APIAudiences = o.APIAudiences
+	config.Authentication.RequestHeaderConfig = frontProxy
+	m.tasks = append(m.tasks, m.authenticator.Run)
+	return nil
+}
+
+// applyAuthorization allows system:masters everything, and authorizes other users with RBAC and optional webhooks.
+func (m standaloneMode) applyAuthorization() error {
+	chain, err := authz.New(authz.Config{
+		RBAC:     rbac.New(m.Informers.Rbac().V1()),
+		File:     m.options.AuthorizationConfigFile,
+		ServerID: m.Generic.APIServerID,
+	})
+	if err != nil {
+		return fmt.Errorf("--authorization-config: %w", err)
+	}
+	m.Generic.Authorization.Authorizer, m.ruleResolver = chain, chain
+	m.tasks = append(m.tasks, chain.Run)
+	return nil
+}
+
+// addBootstrapHooks creates the bootstrap roles and system namespaces at startup. Readiness waits for both hooks.
+func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle func()) error {
+	policy, err := rbac.NewPolicy()
+	if err != nil {
+		return err
+	}
+	// Unlike kube-apiserver, keep retrying instead of exiting: a full etcd can only be cleaned up through a running server.
+	bootstrapRoles := func(ctx genericapiserver.PostStartHookContext) error {
+		defer closeIdle()
+		policy.Reconcile(ctx, client.RbacV1())
+		return nil
+	}
+	m.postStartHooks = append(m.postStartHooks,
+		postStartHook{"rbac/bootstrap-roles", bootstrapRoles},
+		postStartHook{"start-system-namespaces-controller", controllermanager.SystemNamespacesHook(client, m.Informers)},
+	)
+	return nil
+}
+
+// addControllers runs the controllers that --controllers selects.
+func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) error {
+	ca := m.pki.Bundle().CA
+	config := controllermanager.Config{
+		ClientConfig: m.coreClientConfig(),
+		Informers:    m.Informers,
+		Enabled:      m.options.RunsController,
+		SignersFile:  m.options.SignersConfigFile,
+		Signing: signing.Options{
+			Dir:      filepath.Join(m.options.DataDir, signerCADir),
+			Own:      ca,
+			Believed: m.trustedCAs,
+			Clock:    m.Clock,
+		},
+	}
+	if m.options.Embedded() { // there can be no other replica
+		config.WaitForWrites = m.writes.Wait
+	} else {
+		config.LeaderElection = &controllermanager.LeaderElectionConfig{
+			ClientConfig: m.loopbackConfig(),
+			Namespace:    metav1.NamespaceSystem,
+			CA:           ca.Certificate,
+		}
+	}
+	manager, err := controllermanager.New(ctx, config)
+	if err != nil {
+		return fmt.Errorf("configuring controllers: %w", err)
+	}
+	if manager.Empty() {
+		return nil
+	}
+	m.postStartHooks = append(m.postStartHooks, postStartHook{"start-controllers", manager.PostStartHook})
+	m.preShutdownHooks = append(m.preShutdownHooks, preShutdownHook{"release-leader-lease", manager.PreShutdownHook})
+	m.serving.PreShutdownTimeout = controllermanager.LeaseReleaseTimeout
+	m.tasks = append(m.tasks, func(ctx context.Context) {
+		defer closeIdle()
+		manager.Run(ctx)
+	})
+	return nil
+}
+
+// trustedCAs returns the CAs that currently authenticate clients and front proxies.
+func (m standaloneMode) trustedCAs() []*x509.Certificate {
+	// The providers have already validated their bundles.
+	cas, _ := cert.ParseCertsPEM(m.Generic.SecureServing.ClientCA.CurrentCABundleContent())
+	return cas
+}
