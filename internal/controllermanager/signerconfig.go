@@ -8,11 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/follow"
@@ -59,7 +59,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 	defer s.mu.Unlock()
 	config, files := apissigners.Default(), map[string][]byte{}
 	if s.file != "" {
-		content, err := os.ReadFile(s.file)
+		content, err := userfile.Read(s.file)
 		if err != nil {
 			return err
 		}
@@ -72,7 +72,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 	for _, authority := range config.Authorities {
 		for _, path := range []string{authority.CertificateFile, authority.KeyFile} {
 			// signing.New reports unreadable files, with the field path.
-			if content, err := os.ReadFile(path); err == nil {
+			if content, err := userfile.Read(path); err == nil {
 				files[path] = content
 			}
 		}

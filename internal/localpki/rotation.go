@@ -10,13 +10,13 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -91,7 +91,7 @@ func (m *Manager) updateKubeconfig() error {
 	certificates := [][]byte{m.bundle.Admin.CertPEM}
 	if m.servingFile != "" {
 		// The local CA did not sign this certificate, so clients must trust it directly.
-		certificate, err := os.ReadFile(m.servingFile)
+		certificate, err := userfile.ReadCertificatesPEM(m.servingFile)
 		if err != nil {
 			return fmt.Errorf("--tls-cert-file: %w", err)
 		}

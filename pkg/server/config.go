@@ -33,6 +33,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/audit"
+	"github.com/pinnace-io/pinnace/internal/configfiles"
 	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/filters"
@@ -124,7 +125,11 @@ type preShutdownHook struct {
 // all components. On error it releases what it has opened. others are out-of-tree API groups to serve in addition
 // to the built-in ones.
 func NewConfig(ctx context.Context, o options.CompletedOptions, others ...registry.Group) (_ *Config, err error) {
-	c := &Config{options: o, Clock: clock.RealClock{}, watches: watchhandler.NewRoutes()}
+	o, files, err := o.OpenFiles(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c := &Config{options: o, Clock: clock.RealClock{}, watches: watchhandler.NewRoutes(), resources: resources{files: files}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, c.Close(ctx))
@@ -192,7 +197,7 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 
 	secureServing := *c.options.SecureServing.SecureServingOptions
 	secureServing.Listener, secureServing.ServerCert = c.listener, servingCert
-	if err := secureServing.WithLoopback().ApplyToConfig(config); err != nil {
+	if err := configfiles.ApplyServing(ctx, secureServing, config); err != nil {
 		return nil, err
 	}
 	config.PublicAddress = serving.PublicAddress(secureServing.BindAddress)

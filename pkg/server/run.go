@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"sync"
 	"time"
@@ -61,6 +62,7 @@ func (s *Server) Close(ctx context.Context) error {
 
 // resources holds what NewConfig has opened. A field is nil until it is opened.
 type resources struct {
+	files         io.Closer
 	dataDir       *etcd.DirLock
 	backend       etcd.Backend
 	listener      net.Listener
@@ -86,6 +88,9 @@ func (r resources) release(ctx context.Context) error {
 	}
 	if r.dataDir != nil {
 		errs = append(errs, r.dataDir.Release())
+	}
+	if r.files != nil {
+		errs = append(errs, r.files.Close())
 	}
 	return errors.Join(errs...)
 }

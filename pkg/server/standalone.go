@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/configfiles"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/localpki"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -107,19 +108,20 @@ func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interfa
 // applyAuthentication accepts client certificates from the local CA, and the credentials that the options enable.
 func (m standaloneMode) applyAuthentication(ctx context.Context) error {
 	o, config := m.options.Authentication, m.Generic
-	localCA, err := dynamiccertificates.NewDynamicCAContentFromFile("client-ca", m.pki.Bundle().CAFile)
+	bundle := m.pki.Bundle()
+	localCA, err := configfiles.OwnCA(ctx, bundle.CAFile, bundle.CAKeyFile)
 	if err != nil {
 		return err
 	}
 	clientCAs := []dynamiccertificates.CAContentProvider{localCA}
-	extraCA, err := o.ClientCert.GetClientCAContentProvider()
+	extraCA, err := configfiles.ClientCA(ctx, o.ClientCert)
 	if err != nil {
 		return fmt.Errorf("--client-ca-file: %w", err)
 	}
 	if extraCA != nil {
 		clientCAs = append(clientCAs, extraCA)
 	}
-	frontProxy, err := o.RequestHeader.ToAuthenticationRequestHeaderConfig()
+	frontProxy, err := configfiles.RequestHeader(ctx, o.RequestHeader)
 	if err != nil {
 		return fmt.Errorf("--requestheader-client-ca-file: %w", err)
 	}
