@@ -81,8 +81,10 @@ func (s *Server) GroupVersions() []string { return s.groupVersions }
 // StorageName returns a human-readable description of the etcd in use.
 func (s *Server) StorageName() string { return s.backend.String() }
 
-// LeavePages gives what this process has mapped of etcd's database, when that's inside, back to the system. What is used is mapped again.
-func (s *Server) LeavePages() error { return s.backend.LeavePages() }
+// LeavePages does nothing.
+//
+// Deprecated: The kernel reclaims the mapped pages of the database when it needs them.
+func (s *Server) LeavePages() error { return nil }
 
 // WriteKubeconfig writes an admin kubeconfig with mode 0600 to path, and returns path. The running server rewrites the
 // file when it renews the certificate. It fails in aggregated mode.
