@@ -12,7 +12,6 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -20,7 +19,8 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
-	"k8s.io/klog/v2"
+	rbacinternal "k8s.io/kubernetes/pkg/apis/rbac"
+	rbacregistry "k8s.io/kubernetes/pkg/registry/rbac"
 	"k8s.io/kubernetes/pkg/registry/rbac/validation"
 )
 
@@ -70,7 +70,7 @@ type guarded struct {
 
 // Create implements rest.Creater.
 func (g *guarded) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
-	if !isMaster(ctx) {
+	if !rbacregistry.EscalationAllowed(ctx) {
 		if err := g.check(ctx, g.resource, obj, nil); err != nil {
 			return nil, err
 		}
@@ -80,9 +80,9 @@ func (g *guarded) Create(ctx context.Context, obj runtime.Object, validate rest.
 
 // Update implements rest.Updater.
 func (g *guarded) Update(ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc, forceAllowCreate bool, options *metav1.UpdateOptions) (runtime.Object, bool, error) {
-	if !isMaster(ctx) {
+	if !rbacregistry.EscalationAllowed(ctx) {
 		info = rest.WrapUpdatedObjectInfo(info, func(ctx context.Context, obj, old runtime.Object) (runtime.Object, error) {
-			if isForCollector(obj, old) {
+			if rbacregistry.IsOnlyMutatingGCFields(obj, old, apiequality.Semantic) {
 				return obj, nil
 			}
 			return obj, g.check(ctx, g.resource, obj, old)
@@ -91,38 +91,13 @@ func (g *guarded) Update(ctx context.Context, name string, info rest.UpdatedObje
 	return g.endpoint.Update(ctx, name, info, validateCreate, validateUpdate, forceAllowCreate, options)
 }
 
-// isMaster tells whether a request comes from a member of system:masters, as those of the server itself do.
-func isMaster(ctx context.Context) bool {
-	u, ok := request.UserFrom(ctx)
-	return ok && slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup)
-}
-
-// isForCollector tells whether an update changes no more than the garbage collector has to.
-func isForCollector(obj, old runtime.Object) bool {
-	copied := obj.DeepCopyObject()
-	after, err := meta.Accessor(copied)
-	if err != nil {
-		return false
-	}
-	before, err := meta.Accessor(old)
-	if err != nil {
-		return false
-	}
-	after.SetOwnerReferences(before.GetOwnerReferences())
-	after.SetFinalizers(before.GetFinalizers())
-	after.SetSelfLink(before.GetSelfLink())
-	after.SetManagedFields(before.GetManagedFields())
-	// The objects, not what was made of them: that might be their metadata alone.
-	return apiequality.Semantic.DeepEqual(copied, old)
-}
-
 type guard struct {
 	authorizer authorizer.UnconditionalAuthorizer
 	rules      validation.AuthorizationRuleResolver
 }
 
 func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, obj, old runtime.Object) error {
-	if g.mayEscalate(ctx, resource) {
+	if rbacregistry.RoleEscalationAuthorized(ctx, g.authorizer) {
 		return nil
 	}
 	var name string
@@ -242,11 +217,6 @@ func everything() []rbacv1.PolicyRule {
 	return []rbacv1.PolicyRule{{Verbs: all, APIGroups: all, Resources: all}, {Verbs: all, NonResourceURLs: all}}
 }
 
-func (g *guard) mayEscalate(ctx context.Context, resource schema.GroupResource) bool {
-	info, ok := request.RequestInfoFrom(ctx)
-	return ok && g.allows(ctx, authorizer.AttributesRecord{Verb: "escalate", APIGroup: rbacv1.GroupName, Resource: resource.Resource, Name: info.Name, Namespace: info.Namespace})
-}
-
 func (g *guard) checkBinding(ctx context.Context, resource schema.GroupResource, obj, _ runtime.Object) error {
 	var name, namespace string
 	var ref rbacv1.RoleRef
@@ -257,7 +227,7 @@ func (g *guard) checkBinding(ctx context.Context, resource schema.GroupResource,
 		// The object's own is not filled in yet.
 		name, namespace, ref = binding.Name, request.NamespaceValue(ctx), binding.RoleRef
 	}
-	if g.mayBind(ctx, ref, namespace) {
+	if rbacregistry.BindingAuthorized(ctx, rbacinternal.RoleRef(ref), namespace, g.authorizer) {
 		return nil
 	}
 	rules, err := g.rules.GetRoleReferenceRules(ctx, ref, namespace)
@@ -268,24 +238,4 @@ func (g *guard) checkBinding(ctx context.Context, resource schema.GroupResource,
 		return apierrors.NewForbidden(resource, name, err)
 	}
 	return nil
-}
-
-// mayBind asks for the namespace of the binding, so that somebody may be allowed to bind a ClusterRole in one namespace alone. Of another group than
-// that of roles, it's left to validation to refuse the binding.
-func (g *guard) mayBind(ctx context.Context, ref rbacv1.RoleRef, namespace string) bool {
-	resource, ok := map[string]string{"Role": "roles", "ClusterRole": "clusterroles"}[ref.Kind]
-	return ok && g.allows(ctx, authorizer.AttributesRecord{Verb: "bind", APIGroup: ref.APIGroup, Resource: resource, Name: ref.Name, Namespace: namespace})
-}
-
-func (g *guard) allows(ctx context.Context, asked authorizer.AttributesRecord) bool {
-	u, ok := request.UserFrom(ctx)
-	if !ok {
-		return false
-	}
-	asked.User, asked.APIVersion, asked.ResourceRequest = u, "*", true
-	decision, _, err := g.authorizer.Authorize(ctx, asked)
-	if err != nil {
-		klog.FromContext(ctx).Error(err, "Could not ask whether a user may give permissions away", "user", u.GetName(), "verb", asked.Verb, "resource", asked.Resource)
-	}
-	return decision == authorizer.DecisionAllow
 }
