@@ -6,11 +6,15 @@ package patchcost
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	smdschema "sigs.k8s.io/structured-merge-diff/v6/schema"
 )
 
 const (
@@ -32,14 +36,48 @@ const (
 	small = 12 << 10
 )
 
-// Check returns an API error, with code 413, for a patch that would cost too much to apply to object. Patches that can't be read cost
-// nothing: they are refused by whoever applies them. The object is in the version that the patch is for, and isn't changed.
+// Estimator estimates costs from the same schemas that the field manager uses. It is safe for concurrent use once all kinds
+// are registered.
+type Estimator struct {
+	// Stored objects have a Go type but no kind; apply configurations are unstructured and have a kind.
+	byType map[reflect.Type]fieldType
+	byKind map[schema.GroupVersionKind]fieldType
+	sets   Sets
+}
+
+// NewEstimator returns an Estimator without registered kinds. Where no schema describes a field, it counts every map, every
+// list of maps, and the lists named in sets.
+func NewEstimator(sets Sets) *Estimator {
+	return &Estimator{byType: map[reflect.Type]fieldType{}, byKind: map[schema.GroupVersionKind]fieldType{}, sets: sets}
+}
+
+// Register adds the schema that converter has for empty, a typed object with only its apiVersion and kind set.
+func (e *Estimator) Register(converter managedfields.TypeConverter, empty runtime.Object) error {
+	kind := empty.GetObjectKind().GroupVersionKind()
+	value, err := converter.ObjectToTyped(empty)
+	if err != nil {
+		return fmt.Errorf("looking up the schema of %s: %w", kind, err)
+	}
+	root := fieldType{schema: value.Schema()}.child(value.TypeRef(), smdschema.Separable)
+	e.byType[reflect.TypeOf(empty)], e.byKind[kind] = root, root
+	return nil
+}
+
+// Check is Estimator.Check without schemas, which has to count atomic lists and maps in a server-side apply too.
+//
+// Deprecated: Use Estimator.Check.
 func Check(kind types.PatchType, patch []byte, object runtime.Object, sets Sets) error {
+	return NewEstimator(sets).Check(kind, patch, object)
+}
+
+// Check returns a 413 API error if patch is too expensive to apply to object, which it does not modify. A malformed patch
+// passes, so that the patch handler rejects it with the usual error.
+func (e *Estimator) Check(kind types.PatchType, patch []byte, object runtime.Object) error {
 	if sized, ok := object.(interface{ Size() int }); ok && len(patch)+sized.Size() <= small && !hasAliases(kind, patch) {
 		return nil
 	}
 	if kind == types.ApplyYAMLPatchType || kind == types.ApplyCBORPatchType {
-		items, err := ofConfiguration(kind, patch, object, sets)
+		items, err := e.keyedAfterApply(kind, patch, object)
 		if err != nil || items <= MaxKeyed {
 			return err
 		}

@@ -106,7 +106,7 @@ func nested(levels int, inner string) string {
 func TestCheck(t *testing.T) {
 	t.Parallel()
 	const variable, old = `{"name":"new#"}`, `{"name":"old#"}`
-	sets := sets()
+	sets, estimator := sets(), newEstimator(t)
 	long, path := `"`+strings.Repeat("a", 1<<20)+`"`, strings.Repeat("/x", 1000)
 	for name, test := range map[string]struct {
 		kind    types.PatchType
@@ -207,7 +207,10 @@ func TestCheck(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			err = patchcost.Check(test.kind, []byte(test.patch), test.object, sets)
+			err = estimator.Check(test.kind, []byte(test.patch), test.object)
+			if schemaless := patchcost.Check(test.kind, []byte(test.patch), test.object, sets); (schemaless != nil) != test.refused {
+				t.Errorf("without schemas: got %v, want rejected: %t", schemaless, test.refused)
+			}
 			if !test.refused && err != nil {
 				t.Errorf("got %v, want no error", err)
 			}
@@ -245,7 +248,10 @@ func TestKeyed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			items, err := patchcost.Keyed(test.object, sets())
+			if items, err := patchcost.Keyed(test.object, sets()); err != nil || (items > patchcost.MaxKeyed) != test.tooLong {
+				t.Errorf("without schemas: got %d items, error %v", items, err)
+			}
+			items, err := newEstimator(t).Keyed(test.object)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -278,7 +284,7 @@ func TestSetsOf(t *testing.T) {
 }
 
 func BenchmarkCheck(b *testing.B) {
-	sets := sets()
+	estimator := newEstimator(b)
 	for name, test := range map[string]struct{ variables, changed int }{
 		"an ordinary patch": {20, 1}, "a large object": {2000, 1}, "a large patch": {1000, 1000},
 	} {
@@ -286,7 +292,7 @@ func BenchmarkCheck(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if err := patchcost.Check(types.StrategicMergePatchType, patch, object, sets); err != nil {
+				if err := estimator.Check(types.StrategicMergePatchType, patch, object); err != nil {
 					b.Fatal(err)
 				}
 			}

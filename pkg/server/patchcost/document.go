@@ -21,6 +21,7 @@ func measure(content []byte, deepest int) document {
 	var d document
 	// lengths has a place for each list or map that is open.
 	var lengths []int
+	var isList []bool
 	for i := 0; i < len(content); i++ {
 		switch content[i] {
 		case '"':
@@ -32,18 +33,20 @@ func measure(content []byte, deepest int) document {
 			}
 			d.read += int64(i-start) * int64(min(len(lengths), deepest))
 		case '[', '{':
-			lengths = append(lengths, 1)
+			lengths, isList = append(lengths, 1), append(isList, content[i] == '[')
 			d.depth = max(d.depth, len(lengths))
 			d.squares++
 		case ',':
 			if open := len(lengths) - 1; open >= 0 {
 				d.squares += int64(2*lengths[open] + 1)
 				lengths[open]++
-				d.longest = max(d.longest, lengths[open])
+				if isList[open] {
+					d.longest = max(d.longest, lengths[open])
+				}
 			}
 		case ']', '}':
 			if open := len(lengths) - 1; open >= 0 {
-				lengths = lengths[:open]
+				lengths, isList = lengths[:open], isList[:open]
 			}
 		}
 		d.read += int64(min(len(lengths), deepest))

@@ -7,11 +7,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"math"
-	"slices"
+	"reflect"
 	"strings"
 	"unicode"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	cbor "k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 	"k8s.io/apimachinery/pkg/types"
@@ -52,58 +51,36 @@ func isSet(list spec.Extensions) bool {
 	return kind == "set" || !told && !keyed && strings.HasPrefix(strategy, "merge")
 }
 
-// Keyed returns how long a list would be that costs as much as all lists and maps in object whose items may have an owner each. It may return
-// more where that can't be above MaxKeyed.
-func Keyed(object runtime.Object, sets Sets) (int, error) {
+// Keyed is Estimator.Keyed without schemas, which has to count atomic lists and maps too.
+//
+// Deprecated: Use Estimator.Keyed.
+func Keyed(object runtime.Object, sets Sets) (int, error) { return NewEstimator(sets).Keyed(object) }
+
+// Keyed returns the length of a single list that would cost the field manager as much as all associative lists and granular
+// maps in object. A result of at most MaxKeyed may be an overestimate.
+func (e *Estimator) Keyed(object runtime.Object) (int, error) {
 	if sized, ok := object.(interface{ Size() int }); ok && sized.Size() <= MaxKeyed*smallestItem {
 		return sized.Size() / smallestItem, nil
 	}
-	return exactly(object, sets)
+	return e.count(object, nil)
 }
 
-// exactly is Keyed without a look at the size.
-func exactly(object runtime.Object, sets Sets) (int, error) {
+// count is Keyed for object merged with a decoded apply configuration, which may be nil.
+func (e *Estimator) count(object runtime.Object, configuration any) (int, error) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
 		return 0, err
 	}
-	// Who owns what isn't compared itself, and repeats each list for each of its owners.
-	managers, _, _ := unstructured.NestedFieldNoCopy(content, "metadata", "managedFields")
-	return int(math.Sqrt(sets.squares(content) - sets.squares(managers))), nil
-}
-
-// squares adds up the squares of the lengths in a decoded document.
-func (s Sets) squares(value any) float64 {
-	var sum float64
-	add := func(length int) { sum += float64(length) * float64(length) }
-	switch value := value.(type) {
-	case map[string]any:
-		add(len(value))
-		for name, field := range value {
-			if list, ok := field.([]any); ok && s[name] {
-				add(len(list))
-			}
-			sum += s.squares(field)
-		}
-	case []any:
-		if slices.ContainsFunc(value, isMap) {
-			add(len(value))
-		}
-		for _, item := range value {
-			sum += s.squares(item)
-		}
+	root, ok := e.byType[reflect.TypeOf(object)]
+	if !ok {
+		root = e.byKind[object.GetObjectKind().GroupVersionKind()]
 	}
-	return sum
+	return int(math.Sqrt(e.squares(root, "", content, configuration))), nil
 }
 
-func isMap(value any) bool {
-	_, ok := value.(map[string]any)
-	return ok
-}
-
-// ofConfiguration returns what Keyed can get to by server-side apply, or more where that can't be above MaxKeyed.
-func ofConfiguration(kind types.PatchType, patch []byte, object runtime.Object, sets Sets) (int, error) {
-	before, err := Keyed(object, sets)
+// keyedAfterApply returns an upper bound of Keyed for the result of a server-side apply.
+func (e *Estimator) keyedAfterApply(kind types.PatchType, patch []byte, object runtime.Object) (int, error) {
+	before, err := e.Keyed(object)
 	if err != nil {
 		return 0, err
 	}
@@ -111,9 +88,6 @@ func ofConfiguration(kind types.PatchType, patch []byte, object runtime.Object, 
 		if most := before + mostItems(kind, patch); most <= MaxKeyed {
 			return most, nil
 		}
-	}
-	if before, err = exactly(object, sets); err != nil {
-		return 0, err
 	}
 	var configuration any
 	if kind == types.ApplyCBORPatchType {
@@ -125,7 +99,7 @@ func ofConfiguration(kind types.PatchType, patch []byte, object runtime.Object, 
 	if err != nil {
 		return 0, nil //nolint:nilerr // as Check says
 	}
-	return before + int(math.Sqrt(sets.squares(configuration))), nil
+	return e.count(object, configuration)
 }
 
 // mostItems returns how many items a configuration without aliases has at most.

@@ -55,6 +55,8 @@ type change struct {
 	orders [][]any
 	// directed tells that a directive is in the name of the field: its list is compared whatever the strategy is.
 	directed bool
+	// replaced is true if the list contains "$patch: replace".
+	replaced bool
 }
 
 // pairs returns how many items are compared when patches are merged into a map, one after the other. There are several when a list
@@ -67,18 +69,25 @@ func pairs(object map[string]any, patches []map[string]any, schema strategicpatc
 			continue // it's taken as it is
 		}
 		if len(c.maps) > 0 {
-			inner, _, err := schema.LookupPatchMetadataForStruct(field)
+			inner, meta, err := schema.LookupPatchMetadataForStruct(field)
 			if err != nil {
 				continue // and so it is for whoever applies the patch
 			}
 			known, _ := old.(map[string]any)
-			sum += pairs(known, c.maps, inner, sorted)
+			if !slices.Contains(meta.GetPatchStrategies(), "replace") {
+				sum += pairs(known, c.maps, inner, sorted)
+			}
 		}
 		inner, merge, err := schema.LookupPatchMetadataForSlice(field)
 		if err != nil || !c.directed && !slices.Contains(merge.GetPatchStrategies(), "merge") {
 			continue
 		}
 		items, _ := old.([]any)
+		if c.replaced && c.patches == 1 && c.deleted == 1 && !c.directed {
+			// The stored items are discarded. The new ones are still sorted, which compares them with each other.
+			sum += int64(len(items)) + int64(c.written)*int64(c.written)
+			continue
+		}
 		all := int64(len(items) + c.written)
 		sum += max(c.patches, 1) * all * (all + int64(c.deleted+c.ordered))
 		key := merge.GetPatchMergeKey()
@@ -200,6 +209,7 @@ func (c *change) add(list []any) {
 		m, _ := item.(map[string]any)
 		if _, marked := m[directive]; marked {
 			c.deleted++
+			c.replaced = c.replaced || m[directive] == "replace"
 			continue
 		}
 		c.written++

@@ -1,0 +1,158 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package patchcost
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	smdschema "sigs.k8s.io/structured-merge-diff/v6/schema"
+)
+
+// fieldType is a position in a structured-merge-diff schema. In the zero value the type is unknown.
+type fieldType struct {
+	schema *smdschema.Schema
+	smdschema.Atom
+	// inAtomic is true below an atomic list or map, where map entries have no owner of their own.
+	inAtomic bool
+}
+
+func (t fieldType) child(ref smdschema.TypeRef, parent smdschema.ElementRelationship) fieldType {
+	atom, _ := t.schema.Resolve(ref) // an unresolved type is an unknown one
+	return fieldType{t.schema, atom, t.inAtomic || parent == smdschema.Atomic}
+}
+
+// field returns the type of a map entry.
+func (t fieldType) field(name string) fieldType {
+	if t.Map == nil {
+		return fieldType{inAtomic: t.inAtomic}
+	}
+	ref := t.Map.ElementType
+	if field, ok := t.Map.FindField(name); ok {
+		ref = field.Type
+	}
+	return t.child(ref, t.Map.ElementRelationship)
+}
+
+// item returns the type of a list item.
+func (t fieldType) item() fieldType {
+	if t.List == nil {
+		return fieldType{inAtomic: t.inAtomic}
+	}
+	return t.child(t.List.ElementType, t.List.ElementRelationship)
+}
+
+// key identifies an item of this type in an associative list with the given key fields. An item of a set is its own key.
+func (t fieldType) key(item any, names []string) string {
+	fields, ok := item.(map[string]any)
+	if !ok || t.Map == nil {
+		return fmt.Sprint(item)
+	}
+	var key strings.Builder
+	for _, name := range names {
+		value, ok := fields[name]
+		if !ok {
+			field, _ := t.Map.FindField(name)
+			value = field.Default
+		}
+		fmt.Fprintf(&key, "%q", fmt.Sprint(value))
+	}
+	return key.String()
+}
+
+// squares sums the squared lengths of the granular maps and associative lists that result from merging two decoded values of
+// the named field. Either value may be nil.
+func (e *Estimator) squares(t fieldType, name string, live, applied any) float64 {
+	var sum float64
+	liveMap, _ := live.(map[string]any)
+	appliedMap, _ := applied.(map[string]any)
+	if len(liveMap)+len(appliedMap) > 0 {
+		sum += e.mapSquares(t, liveMap, appliedMap)
+	}
+	liveList, _ := live.([]any)
+	appliedList, _ := applied.([]any)
+	if len(liveList)+len(appliedList) > 0 {
+		sum += e.listSquares(t, name, liveList, appliedList)
+	}
+	return sum
+}
+
+func (e *Estimator) mapSquares(t fieldType, live, applied map[string]any) float64 {
+	sum, length := 0.0, float64(len(live))
+	for name, value := range live {
+		sum += e.squares(t.field(name), name, value, applied[name])
+	}
+	for name, value := range applied {
+		if _, counted := live[name]; !counted {
+			length++
+			sum += e.squares(t.field(name), name, nil, value)
+		}
+	}
+	if t.inAtomic || t.Map != nil && t.Map.ElementRelationship == smdschema.Atomic {
+		return sum
+	}
+	return sum + length*length
+}
+
+func (e *Estimator) listSquares(t fieldType, name string, live, applied []any) float64 {
+	// Schema validation indexes an associative list even below an atomic one, so inAtomic does not exempt it.
+	if t.List != nil && t.List.ElementRelationship == smdschema.Associative {
+		return e.associativeSquares(t, live, applied)
+	}
+	if t.List == nil && name == "managedFields" {
+		return 0 // atomic in every kind
+	}
+	itemType := t.item()
+	sumOf := func(items []any) (sum float64) {
+		for _, item := range items {
+			sum += e.squares(itemType, "", item, nil)
+		}
+		return sum
+	}
+	before, after := sumOf(live), sumOf(applied)
+	if t.List != nil {
+		return max(before, after) // one list replaces the other
+	}
+	// Without a schema, assume the worst: the list is associative, and all nested items end up in one list.
+	sum := before + after + 2*math.Sqrt(before*after)
+	if e.sets[name] || slices.ContainsFunc(live, isMap) || slices.ContainsFunc(applied, isMap) {
+		length := float64(len(live) + len(applied))
+		sum += length * length
+	}
+	return sum
+}
+
+// associativeSquares counts an item that is in both lists once, so that a configuration that was accepted can be applied again.
+func (e *Estimator) associativeSquares(t fieldType, live, applied []any) float64 {
+	itemType := t.item()
+	unmatched := map[string][]any{}
+	for _, item := range applied {
+		key := itemType.key(item, t.List.Keys)
+		unmatched[key] = append(unmatched[key], item)
+	}
+	sum, length := 0.0, float64(len(live))
+	for _, item := range live {
+		var match any
+		if len(applied) > 0 {
+			if key := itemType.key(item, t.List.Keys); len(unmatched[key]) > 0 {
+				match, unmatched[key] = unmatched[key][0], unmatched[key][1:]
+			}
+		}
+		sum += e.squares(itemType, "", item, match)
+	}
+	for _, items := range unmatched {
+		for _, item := range items {
+			length++
+			sum += e.squares(itemType, "", nil, item)
+		}
+	}
+	return sum + length*length
+}
+
+func isMap(value any) bool {
+	_, ok := value.(map[string]any)
+	return ok
+}
