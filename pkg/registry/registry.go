@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package registry lists what is served: every declared API group with the constructor of its storage. The list
-// is written by registry-gen; each group below it is pkg/registry/<group>/rest, each resource
-// pkg/registry/<group>/<resource>, decisions by hand beside generated plumbing.
+// Package registry lists the served API groups and their storage constructors. registry-gen generates the list,
+// pkg/registry/<group>/rest and each resource's storage package. The strategies in pkg/registry/<group>/<resource> are
+// hand-written.
 package registry
 
 import (

@@ -68,7 +68,7 @@ func (p *Policy) Reconcile(ctx context.Context, client rbacclient.RbacV1Interfac
 	_ = delays.DelayFunc().Until(ctx, true, false, func(ctx context.Context) (bool, error) {
 		err := p.reconcile(ctx, client)
 		if err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Could not make the roles that everybody needs, trying again")
+			klog.FromContext(ctx).Error(err, "Failed to reconcile bootstrap roles; retrying")
 		}
 		return err == nil, nil
 	})
@@ -128,8 +128,8 @@ func report(ctx context.Context, kind, name string, done reconciliation.Reconcil
 	switch {
 	case done == reconciliation.ReconcileNone:
 	case protected:
-		logger.Info("Left a role of the server's policy as it is: its annotation says so", "annotation", rbacv1.AutoUpdateAnnotationKey)
+		logger.Info("Skipped reconciling bootstrap RBAC object because auto-update is disabled", "annotation", rbacv1.AutoUpdateAnnotationKey)
 	default:
-		logger.V(2).Info("Brought a role of the server's policy up to date", "operation", done)
+		logger.V(2).Info("Reconciled bootstrap RBAC object", "operation", done)
 	}
 }

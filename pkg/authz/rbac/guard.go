@@ -24,16 +24,15 @@ import (
 	"k8s.io/kubernetes/pkg/registry/rbac/validation"
 )
 
-// Guard puts checks before the endpoints of roles, clusterroles, rolebindings and clusterrolebindings, so that nobody gives away what
-// he doesn't have: who writes a role needs all of its rules or the verb "escalate", who binds one needs its rules or the verb "bind".
-// Members of system:masters may do both. The endpoints are replaced in the map, which has to have all four.
-// Rules: pkg/registry/rbac/*/policybased of k8s.io/kubernetes.
+// Guard wraps the roles, clusterroles, rolebindings and clusterrolebindings storage in endpoints with privilege escalation
+// checks. To write a role, a user needs all of its permissions or the "escalate" verb; to bind one, all of its permissions or
+// the "bind" verb. Members of system:masters are exempt. This matches pkg/registry/rbac/*/policybased in k8s.io/kubernetes.
 func Guard(endpoints map[string]rest.Storage, a authorizer.UnconditionalAuthorizer) error {
 	stored := map[string]endpoint{}
 	for _, resource := range []string{"roles", "clusterroles", "rolebindings", "clusterrolebindings"} {
 		e, ok := endpoints[resource].(endpoint)
 		if !ok {
-			return fmt.Errorf("there is no endpoint of %s that could be guarded, but %T", resource, endpoints[resource])
+			return fmt.Errorf("cannot add escalation checks to %s: unsupported storage type %T", resource, endpoints[resource])
 		}
 		stored[resource] = e
 	}
@@ -122,7 +121,7 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 	return nil
 }
 
-// kube-apiserver has no limit: three lists of 1000 words each, 20 kB together, are more than it has memory for.
+// Limits on the cost of an escalation check.
 const (
 	// maxCompared is how many single permissions are compared with what a user has, which takes 100 MB.
 	maxCompared = 200_000
@@ -141,20 +140,20 @@ func (g *guard) confirm(ctx context.Context, rules []rbacv1.PolicyRule) error {
 		single := product(left, named...) + product(left, len(rule.NonResourceURLs), len(rule.Verbs))
 		left, text = left-single, text-single*longest(rule)
 		if text < 0 {
-			return errors.New("the rules have names that are too long for so many single permissions, which only a user with the verb \"escalate\" or \"bind\" may give")
+			return errors.New("the rules expand to too much text to check for privilege escalation; granting them requires the \"escalate\" or \"bind\" verb")
 		}
 		if left < 0 {
-			return fmt.Errorf("the rules combine to more than %d single permissions, which only a user with the verb \"escalate\" or \"bind\" may give", maxCompared)
+			return fmt.Errorf("the rules expand to more than %d individual permissions; granting them requires the \"escalate\" or \"bind\" verb", maxCompared)
 		}
 	}
 	u, ok := request.UserFrom(ctx)
 	if !ok {
-		return errors.New("there is no user")
+		return errors.New("no user on context")
 	}
 	held := resolved{AuthorizationRuleResolver: g.rules}
 	held.rules, held.err = g.rules.RulesFor(ctx, u, request.NamespaceValue(ctx))
 	if (maxCompared-left)*held.words() > maxSteps {
-		return errors.New("the rules combine to more single permissions than can be compared with those of the user, who needs the verb \"escalate\" or \"bind\" for them")
+		return errors.New("the rules expand to too many permissions to compare with the user's own; granting them requires the \"escalate\" or \"bind\" verb")
 	}
 	return validation.ConfirmNoEscalation(ctx, held, rules)
 }

@@ -28,7 +28,7 @@ import (
 func TestGuardNeedsAllEndpoints(t *testing.T) {
 	t.Parallel()
 	err := rbac.Guard(map[string]rest.Storage{}, nil)
-	if err == nil || !strings.Contains(err.Error(), "there is no endpoint of roles") {
+	if err == nil || !strings.Contains(err.Error(), "cannot add escalation checks to roles") {
 		t.Errorf("the error is %v", err)
 	}
 }

@@ -1,8 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rbac decides by Roles and their bindings what a request may do. The deciding itself is that of k8s.io/kubernetes, to which
-// this package is an adapter (plugin/pkg/auth/authorizer/rbac, pkg/registry/rbac/validation): where it errs, it should err alike.
+// Package rbac provides the RBAC authorizer, privilege escalation checks and bootstrap roles for standalone mode. It is an
+// adapter for plugin/pkg/auth/authorizer/rbac and pkg/registry/rbac in k8s.io/kubernetes, so its decisions match
+// kube-apiserver's.
 package rbac
 
 import (

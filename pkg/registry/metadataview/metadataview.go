@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package metadataview shows clients that ask for metadata alone (as=PartialObjectMetadata) what they see of
-// kube-apiserver. There such an answer is made from the internal type, whose metadata can differ from that of the
-// served version; here one type is both, so a resource that has a difference says what is to be shown.
+// Package metadataview makes PartialObjectMetadata responses match kube-apiserver's. kube-apiserver builds them from the
+// internal type, whose metadata can differ from that of the served version. Pinnace has no separate internal type, so an
+// affected resource supplies the conversion.
 package metadataview
 
 import (

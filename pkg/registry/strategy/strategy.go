@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package strategy holds what the hand-written strategies of all resources share: the decisions that most of
-// them leave open, and the requests that hooks are given.
+// Package strategy provides default implementations and shared types for the hand-written REST strategies.
 package strategy
 
 import (

@@ -1,11 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package table answers a request for meta.k8s.io Table: it turns objects of one kind, or lists of them, into rows.
+// Package table converts objects and lists to meta.k8s.io Tables.
 //
-// A resource states its columns and the cells of one object; everything a client sees around them (which object a
-// row carries, the table's own list metadata, headers that are left out on request) is decided here, and is what
-// kube-apiserver does in pkg/printers/tablegenerator.go and pkg/printers/storage/storage.go.
+// A resource supplies its columns and the cells of a row. Row objects, list metadata and the noHeaders option are handled here,
+// as in pkg/printers of k8s.io/kubernetes.
 package table
 
 import (

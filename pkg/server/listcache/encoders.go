@@ -16,14 +16,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// chunk is how many bytes are written at once. The library writes each object by itself, and HTTP/2 has frames and a wait for each.
+// chunk is the write size. Upstream writes each item separately, which costs an HTTP/2 frame and a wait per item.
 const chunk = 64 << 10
 
-// prefix is what all protobuf of Kubernetes begins with.
+// prefix is the magic number of the Kubernetes protobuf encoding.
 const prefix = "k8s\x00"
 
-// without returns a list like this one that has no items. It isn't one with null for them.
-func without(list runtime.Object) runtime.Object {
+// withoutItems returns a shallow copy of list with empty, non-nil Items.
+func withoutItems(list runtime.Object) runtime.Object {
 	empty := reflect.New(reflect.TypeOf(list).Elem())
 	empty.Elem().Set(reflect.ValueOf(list).Elem())
 	items := empty.Elem().FieldByName("Items")
@@ -31,7 +31,7 @@ func without(list runtime.Object) runtime.Object {
 	return empty.Interface().(runtime.Object)
 }
 
-// jsonEncoder encodes lists to what the library's own encoder makes of them (k8s.io/apimachinery/pkg/runtime/serializer/json/collections.go).
+// jsonEncoder produces the same bytes as k8s.io/apimachinery/pkg/runtime/serializer/json/collections.go.
 type jsonEncoder struct {
 	runtime.Encoder
 	cache *cache
@@ -44,15 +44,15 @@ func (e jsonEncoder) Encode(obj runtime.Object, w io.Writer) error {
 		return e.Encoder.Encode(obj, w)
 	}
 	var frame bytes.Buffer
-	if err := e.Encoder.Encode(without(obj), &frame); err != nil {
+	if err := e.Encoder.Encode(withoutItems(obj), &frame); err != nil {
 		return err
 	}
 	const end = "]}\n"
 	start, ok := bytes.CutSuffix(frame.Bytes(), []byte(end))
 	if !ok {
-		return fmt.Errorf("a list that ends with %q has no place for its items", frame.Bytes()[max(0, frame.Len()-len(end)):])
+		return fmt.Errorf("encoding list: expected items to be the last field, but the JSON ends with %q", frame.Bytes()[max(0, frame.Len()-len(end)):])
 	}
-	// The library compresses what begins with as short a write as this.
+	// k8s.io/apiserver recognizes a streamed list, which it may compress, by this short first write.
 	if _, err := w.Write(start[:1]); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (e jsonEncoder) Encode(obj runtime.Object, w io.Writer) error {
 	return out.Flush()
 }
 
-// protobufEncoder encodes lists to what the library's own encoder makes of them (k8s.io/apimachinery/pkg/runtime/serializer/protobuf/collections.go).
+// protobufEncoder produces the same bytes as k8s.io/apimachinery/pkg/runtime/serializer/protobuf/collections.go.
 type protobufEncoder struct {
 	runtime.Encoder
 	cache *cache
@@ -104,9 +104,9 @@ func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, me
 		}
 		return e.Encoder.Encode(obj, w)
 	}
-	empty, ok := without(obj).(runtime.ProtobufMarshaller)
+	empty, ok := withoutItems(obj).(runtime.ProtobufMarshaller)
 	if !ok {
-		return fmt.Errorf("%T has no protobuf", obj)
+		return fmt.Errorf("%T does not support protobuf", obj)
 	}
 	start := make([]byte, empty.Size())
 	if _, err := empty.MarshalTo(start); err != nil {
@@ -122,7 +122,7 @@ func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, me
 		head = appendHeader(head[:0], of)
 		size += len(head) + of
 	}
-	// The library compresses what begins with as short a write as this.
+	// k8s.io/apiserver recognizes a streamed list, which it may compress, by this short first write.
 	if _, err := w.Write([]byte(prefix)); err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, me
 	return out.Flush()
 }
 
-// writeItems writes items that have so many bytes.
+// writeItems writes items, whose encoded sizes are given.
 func (e protobufEncoder) writeItems(out io.Writer, items []item, sizes []int) error {
 	var head, fresh []byte
 	for i, size := range sizes {
@@ -174,7 +174,7 @@ func (e protobufEncoder) sizes(items []item) ([]int, error) {
 			runtime.ProtobufReverseMarshaller
 		})
 		if !ok {
-			return nil, fmt.Errorf("%T has no protobuf", item.object)
+			return nil, fmt.Errorf("%T does not support protobuf", item.object)
 		}
 		if sizes[i] == 0 {
 			sizes[i] = object.Size()
@@ -183,7 +183,7 @@ func (e protobufEncoder) sizes(items []item) ([]int, error) {
 	return sizes, nil
 }
 
-// appendHeader begins an item of so many bytes: field 2 of a list, which has a length.
+// appendHeader appends the tag (field 2, length-delimited) and the length of a list item.
 func appendHeader(to []byte, size int) []byte {
 	return binary.AppendUvarint(append(to, 2<<3|2), uint64(size))
 }

@@ -16,32 +16,33 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// WatchCodecs are the codecs of watches. Objects are written from what is kept, to the same bytes.
+// WatchCodecs encodes watch events from the cache. Its output is byte for byte that of the wrapped serializer.
 type WatchCodecs struct {
 	Codecs
 	run func(func())
-	// made has the encoders by madeFor. They keep nothing of a watch, and thousands of watches would each hold some of their own.
-	made *sync.Map
+	// versioned maps encoderKey to runtime.Encoder. The encoders are stateless, so all watches share them.
+	versioned *sync.Map
 }
 
-type madeFor struct {
+type encoderKey struct {
 	encoder runtime.Encoder
 	version schema.GroupVersion
 }
 
-// Watches returns codecs that have objects encoded by run, which returns when its argument has. That takes a deep stack.
+// Watches returns codecs for watches. They pass each cache miss to run, which must wait for it, so that the deep stack that
+// encoding needs can be on another goroutine.
 func (c Codecs) Watches(run func(func())) WatchCodecs {
-	return WatchCodecs{Codecs: c, run: run, made: &sync.Map{}}
+	return WatchCodecs{Codecs: c, run: run, versioned: &sync.Map{}}
 }
 
-// Begin tells that a watch begins with all objects of a kind. That's a list in another form, and what it encodes is kept like a list's.
+// Begin activates the cache for a watch that sends initial events, which is equivalent to a list.
 func (c WatchCodecs) Begin(object runtime.Object) {
 	for _, cache := range c.caches {
 		if !cache.kinds[reflect.TypeOf(object)] {
 			continue
 		}
 		cache.mu.Lock()
-		cache.begin()
+		cache.activate()
 		cache.mu.Unlock()
 	}
 }
@@ -52,45 +53,46 @@ func (c WatchCodecs) EncoderForVersion(encoder runtime.Encoder, gv runtime.Group
 	if !ok {
 		return c.NegotiatedSerializer.EncoderForVersion(encoder, gv)
 	}
-	key := madeFor{encoder, version}
-	made, ok := c.made.Load(key)
+	key := encoderKey{encoder, version}
+	versioned, ok := c.versioned.Load(key)
 	if !ok {
-		made, _ = c.made.LoadOrStore(key, c.encoderFor(encoder, version))
+		versioned, _ = c.versioned.LoadOrStore(key, c.encoderFor(encoder, version))
 	}
-	return made.(runtime.Encoder)
+	return versioned.(runtime.Encoder)
 }
 
 func (c WatchCodecs) encoderFor(encoder runtime.Encoder, version schema.GroupVersion) runtime.Encoder {
-	library := c.NegotiatedSerializer.EncoderForVersion(encoder, version)
-	// The library gives a watch memory of its own for encoders that take it. These don't: it would be kept as long as the watch lasts.
-	kept := keptObjects{Encoder: library, version: version, run: c.run}
+	upstream := c.NegotiatedSerializer.EncoderForVersion(encoder, version)
+	// These encoders do not implement EncoderWithAllocator, because each watch would retain its buffer while idle. The price is
+	// that initial events allocate more than in kube-apiserver.
+	base := eventEncoder{Encoder: upstream, version: version, run: c.run}
 	switch ours := c.encoders[encoder].(type) {
 	case jsonEncoder:
-		kept.cache = ours.cache
-		return jsonEvents{kept}
+		base.cache = ours.cache
+		return jsonEvents{base}
 	case protobufEncoder:
-		kept.cache = ours.cache
-		return protobufEvents{kept}
+		base.cache = ours.cache
+		return protobufEvents{base}
 	}
-	return library
+	return upstream
 }
 
-// keptObjects is what both formats have in common.
-type keptObjects struct {
+// eventEncoder is the part that is common to JSON and protobuf.
+type eventEncoder struct {
 	runtime.Encoder
 	cache   *cache
 	version schema.GroupVersion
 	run     func(func())
 }
 
-// encode has the library encode an object.
-func (k keptObjects) encode(obj runtime.Object) (_ []byte, err error) {
+// encode encodes an object with the upstream encoder.
+func (k eventEncoder) encode(obj runtime.Object) (_ []byte, err error) {
 	var out bytes.Buffer
 	k.run(func() { err = k.Encoder.Encode(obj, &out) })
 	return out.Bytes(), err
 }
 
-// write hands bytes over to w, which then has them for itself.
+// write passes all to w, which may take ownership of it.
 func write(w io.Writer, all []byte) error {
 	if to, ok := w.(runtime.Splice); ok {
 		to.Splice(all)
@@ -101,17 +103,17 @@ func write(w io.Writer, all []byte) error {
 }
 
 // jsonEvents encodes the object of an event, and then the event with it.
-type jsonEvents struct{ keptObjects }
+type jsonEvents struct{ eventEncoder }
 
 // Encode implements runtime.Encoder.
 func (e jsonEvents) Encode(obj runtime.Object, w io.Writer) error {
 	if event, ok := obj.(*metav1.WatchEvent); ok {
 		return e.encodeEvent(event, w)
 	}
-	key, keeps := e.cache.key(obj)
-	// An item of a list has no kind, an object of an event begins with it.
+	key, cacheable := e.cache.key(obj)
+	// List items have no kind and apiVersion; the object of an event starts with them.
 	start := fmt.Appendf(nil, `{"kind":%q,"apiVersion":%q,`, reflect.TypeOf(obj).Elem().Name(), e.version)
-	if keeps {
+	if cacheable {
 		if encoded := e.cache.load(key); encoded != nil {
 			return write(w, append(append(start, encoded[1:]...), '\n'))
 		}
@@ -120,13 +122,13 @@ func (e jsonEvents) Encode(obj runtime.Object, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if rest, ok := bytes.CutPrefix(all, start); ok && keeps {
+	if rest, ok := bytes.CutPrefix(all, start); ok && cacheable {
 		e.cache.store(key, []byte("{"), bytes.TrimSuffix(rest, []byte("\n")))
 	}
 	return write(w, all)
 }
 
-// encodeEvent puts an object that is JSON already into an event. The library would read through it again.
+// encodeEvent wraps encoded JSON in an event. The upstream encoder would scan it again.
 func (e jsonEvents) encodeEvent(event *metav1.WatchEvent, w io.Writer) error {
 	switch watch.EventType(event.Type) {
 	case watch.Added, watch.Modified, watch.Deleted, watch.Bookmark, watch.Error:
@@ -143,12 +145,12 @@ func (e jsonEvents) encodeEvent(event *metav1.WatchEvent, w io.Writer) error {
 }
 
 // protobufEvents encodes the object of an event. The event around it is cheap.
-type protobufEvents struct{ keptObjects }
+type protobufEvents struct{ eventEncoder }
 
 // Encode implements runtime.Encoder.
 func (e protobufEvents) Encode(obj runtime.Object, w io.Writer) error {
-	key, keeps := e.cache.key(obj)
-	if keeps {
+	key, cacheable := e.cache.key(obj)
+	if cacheable {
 		if encoded := e.cache.load(key); encoded != nil {
 			envelope := runtime.Unknown{
 				TypeMeta: runtime.TypeMeta{APIVersion: e.version.String(), Kind: reflect.TypeOf(obj).Elem().Name()},
@@ -165,7 +167,7 @@ func (e protobufEvents) Encode(obj runtime.Object, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if rest, ok := bytes.CutPrefix(all, []byte(prefix)); ok && keeps {
+	if rest, ok := bytes.CutPrefix(all, []byte(prefix)); ok && cacheable {
 		var envelope runtime.Unknown
 		if err := envelope.Unmarshal(rest); err != nil {
 			return err

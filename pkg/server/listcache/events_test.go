@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// event encodes an object and then an event with it, as the library's watches do.
+// event encodes an object and then an event with it, as upstream's watches do.
 func event(t *testing.T, codecs runtime.NegotiatedSerializer, mediaType string, object runtime.Object) []byte {
 	t.Helper()
 	info, ok := runtime.SerializerInfoForMediaType(codecs.SupportedMediaTypes(), mediaType)
@@ -37,8 +37,8 @@ func event(t *testing.T, codecs runtime.NegotiatedSerializer, mediaType string, 
 	return outer.Bytes()
 }
 
-func TestEventsAreTheLibrarys(t *testing.T) {
-	theirs := newLibrary(t)
+func TestEventsMatchUpstream(t *testing.T) {
+	theirs := upstreamCodecs(t)
 	objects := []runtime.Object{
 		// An error, and a bookmark, which has next to nothing.
 		&metav1.Status{Status: metav1.StatusFailure, Message: "<gone>", Code: 410},
@@ -65,21 +65,21 @@ func TestEventsAreTheLibrarys(t *testing.T) {
 					t.Fatalf("%s, %s, object %d: %s", mediaType, when, i, cmp.Diff(string(want), string(got)))
 				}
 			}
-			if kept := when == "again"; kept != (encoded <= 2) {
-				t.Errorf("%s, %s: the library has encoded %d objects", mediaType, when, encoded)
+			if entry := when == "again"; entry != (encoded <= 2) {
+				t.Errorf("%s, %s: upstream encoded %d objects", mediaType, when, encoded)
 			}
 		}
 	}
 }
 
-// What an event has brought needn't be encoded for a list, and the other way round.
-func TestEventsAndListsShareWhatIsKept(t *testing.T) {
+// An object that was encoded for an event is cached for lists, and vice versa.
+func TestEventsAndListsShareCache(t *testing.T) {
 	list := sets("a", "b")
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {
 		ours := newCodecs(t, DefaultSize)
-		want := event(t, newLibrary(t), mediaType, &list.Items[1])
+		want := event(t, upstreamCodecs(t), mediaType, &list.Items[1])
 		encode(t, ours, usual, list)
-		got := event(t, ours.Watches(func(func()) { t.Errorf("%s: the object of an event was encoded anew", mediaType) }), mediaType, &list.Items[1])
+		got := event(t, ours.Watches(func(func()) { t.Errorf("%s: the object of an event was encoded again", mediaType) }), mediaType, &list.Items[1])
 		if !bytes.Equal(want, got) {
 			t.Errorf("%s: %s", mediaType, cmp.Diff(string(want), string(got)))
 		}
@@ -87,7 +87,7 @@ func TestEventsAndListsShareWhatIsKept(t *testing.T) {
 }
 
 // Informers list with a watch, and do so again after a restart.
-func TestWatchesThatBeginWithAllKeepIt(t *testing.T) {
+func TestInitialEventsFillCache(t *testing.T) {
 	object := &sets("a").Items[0]
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {
 		encoded := 0
@@ -95,13 +95,13 @@ func TestWatchesThatBeginWithAllKeepIt(t *testing.T) {
 		event(t, watches, mediaType, object)
 		event(t, watches, mediaType, object)
 		if encoded != 2 {
-			t.Errorf("%s: before such a watch, the library has encoded %d objects, want 2", mediaType, encoded)
+			t.Errorf("%s: before such a watch, upstream encoded %d objects, want 2", mediaType, encoded)
 		}
 		watches.Begin(object)
 		event(t, watches, mediaType, object)
 		event(t, watches, mediaType, object)
 		if encoded != 3 {
-			t.Errorf("%s: the library has encoded %d objects, want 3", mediaType, encoded)
+			t.Errorf("%s: upstream encoded %d objects, want 3", mediaType, encoded)
 		}
 	}
 }
@@ -109,7 +109,7 @@ func TestWatchesThatBeginWithAllKeepIt(t *testing.T) {
 // Many watches see an event at once, and each may have encoded it.
 func TestAnObjectCountsOnce(t *testing.T) {
 	c := newCache(nil, DefaultSize)
-	c.begin()
+	c.activate()
 	first, other := one(1000), one(2000)
 	for range 3 {
 		c.store(first.key, first.encoded)

@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package listcache writes lists and events of watches without encoding each object anew. An object that was read from etcd stays as it is,
-// and so do its bytes. Most of what a list costs is to make them, and informers that connect again, as all do after a restart, ask for the
-// same objects.
+// Package listcache caches the encoded form of objects for list responses and watch events. Encoding is most of the cost of a
+// list, objects in the watch cache are immutable, and relisting informers all request the same objects. See ADR 0015.
 package listcache
 
 import (
@@ -19,26 +18,26 @@ import (
 )
 
 const (
-	// DefaultSize is how many bytes each format keeps: those of 10,000 requests for certificates, twice.
+	// DefaultSize is the cache size per media type, in bytes: two generations of 10,000 CSRs.
 	DefaultSize = 64 << 20
-	// idle is how long they are kept after the last list.
-	idle = 5 * time.Minute
-	// lasting is how long a generation lasts at least.
-	lasting = time.Minute
-	// overhead is about what an object takes beside its bytes.
+	// idleTimeout is the time after the last list at which the cache is emptied.
+	idleTimeout = 5 * time.Minute
+	// minGenerationAge is the minimum time between generation changes.
+	minGenerationAge = time.Minute
+	// overhead is the approximate size of an entry without its encoded bytes.
 	overhead = 200
 )
 
-// Codecs are the codecs of answers. Lists of some kinds are written from what is kept, to the same bytes.
+// Codecs encodes lists from the cache. Its output is byte for byte that of the wrapped serializer.
 type Codecs struct {
 	runtime.NegotiatedSerializer
-	// encoders write such lists, by those of the library.
+	// encoders maps upstream encoders to caching ones.
 	encoders map[runtime.Encoder]runtime.Encoder
 	caches   []*cache // of the encoders
 }
 
-// New returns codecs that keep at most size bytes in JSON, and as many in protobuf, of objects such as those given, whose kind is the name of
-// their Go type. Answers with these must have nothing but what etcd has, and nobody may change one in place.
+// New returns codecs that cache up to size bytes each of JSON and protobuf for the types of objects. The kind of each must be
+// the name of its Go type. Objects of these types must be served as stored, and never modified in place.
 func New(codecs runtime.NegotiatedSerializer, objects []runtime.Object, size int) Codecs {
 	kinds := map[reflect.Type]bool{}
 	for _, object := range objects {
@@ -68,24 +67,24 @@ func (c Codecs) EncoderForVersion(encoder runtime.Encoder, gv runtime.GroupVersi
 	return c.NegotiatedSerializer.EncoderForVersion(encoder, gv)
 }
 
-// key tells what an object is and how it was when it was read.
+// key identifies one state of an object.
 type key struct {
-	copied
+	identity
 	kind reflect.Type
-	// resourceVersion differs for two states with the same strings: when an object leaves the selector of a watch, the library reports the last
-	// one that was in it, with the resource version of the next.
+	// resourceVersion is needed in addition to identity: when an object stops matching a watch's selector, the watch cache sends
+	// its previous state with the new resource version.
 	resourceVersion string
 }
 
-// copied are copies of an object that are alike.
-type copied struct {
-	// uid is where its UID was read to: copies share their strings, and what was read anew doesn't.
+// identity is equal for unmodified copies of one decoded object.
+type identity struct {
+	// uid is the address of the UID string. Deep copies share it; an object that is decoded again does not.
 	uid *byte
 	// Copies may lack annotations or managedFields, as the audit log's do.
 	annotations, managedFields int32
 }
 
-// key returns none for an object that isn't kept.
+// key returns false for an object that cannot be cached.
 func (c *cache) key(object runtime.Object) (key, bool) {
 	kind := reflect.TypeOf(object)
 	if !c.kinds[kind] || object.GetObjectKind().GroupVersionKind() != (schema.GroupVersionKind{}) {
@@ -96,7 +95,7 @@ func (c *cache) key(object runtime.Object) (key, bool) {
 		return key{}, false
 	}
 	return key{
-		copied: copied{
+		identity: identity{
 			uid:           unsafe.StringData(string(accessor.GetUID())),
 			annotations:   int32(len(accessor.GetAnnotations())),
 			managedFields: int32(len(accessor.GetManagedFields())),
@@ -106,40 +105,40 @@ func (c *cache) key(object runtime.Object) (key, bool) {
 	}, true
 }
 
-// item is an object of a list. It has no bytes: whoever stops to read in the middle of a list would hold them all.
+// item is a list item. It does not reference the encoded bytes, which a stalled client would otherwise keep from being freed.
 type item struct {
 	key    key
 	object runtime.Object
 }
 
-// kept are the bytes of an object.
-type kept struct {
+// entry is an encoded object.
+type entry struct {
 	key     key
 	encoded []byte
 }
 
-func (k kept) size() int { return len(k.encoded) + overhead }
+func (k entry) size() int { return len(k.encoded) + overhead }
 
-// cache has two generations: a new one begins when one is full, and what nobody asked for since goes with the one before. Not at once,
-// though: whoever reads more than fits, in one list or in many pages, would drive out all there is, and what he has read himself.
+// cache has two generations. When the young one is full it becomes the old one, and entries that were not used since the last
+// change are dropped. minGenerationAge keeps a scan that is larger than the cache from evicting everything.
 type cache struct {
 	kinds map[reflect.Type]bool
 	// limit is the size of a generation in bytes.
 	limit int
 
 	mu         sync.Mutex
-	young, old map[copied]kept
-	size       int       // of the young
-	born       time.Time // the young
-	used       time.Time
-	forget     *time.Timer // nil while there are no lists, and nothing is kept
+	young, old map[identity]entry
+	size       int // of the young generation
+	youngSince time.Time
+	lastUsed   time.Time
+	idleTimer  *time.Timer // nil while the cache is inactive and empty
 }
 
 func newCache(kinds map[reflect.Type]bool, size int) *cache {
 	return &cache{kinds: kinds, limit: size / 2}
 }
 
-// items returns the objects of a list, and none when this list isn't to be written from here.
+// items returns the items of a list, or nil if any of them cannot be cached.
 func (c *cache) items(list runtime.Object) []item {
 	if !meta.IsListType(list) {
 		return nil
@@ -158,11 +157,11 @@ func (c *cache) items(list runtime.Object) []item {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.begin()
+	c.activate()
 	return items
 }
 
-// lengths are how many bytes the items have that are known, and 0 for others.
+// lengths returns the encoded size of each item, or 0 if it is not cached.
 func (c *cache) lengths(items []item) []int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -174,74 +173,74 @@ func (c *cache) lengths(items []item) []int {
 }
 
 func (c *cache) get(k key) []byte {
-	if found := c.young[k.copied]; found.key == k {
+	if found := c.young[k.identity]; found.key == k {
 		return found.encoded
 	}
-	found := c.old[k.copied]
+	found := c.old[k.identity]
 	if found.key != k {
 		return nil
 	}
-	// A new generation would end the old one, of which the same list may need more.
+	// Promotion must not start a generation: the same list may need more entries from the old one.
 	if c.size+found.size() <= c.limit {
 		c.put(found)
 	}
 	return found.encoded
 }
 
-// room is how many bytes more can be kept now.
-func (c *cache) room() int {
+// freeSpace returns the number of bytes that can be added now.
+func (c *cache) freeSpace() int {
 	switch {
-	case c.forget == nil:
+	case c.idleTimer == nil:
 		return 0
-	case time.Since(c.born) >= lasting:
+	case time.Since(c.youngSince) >= minGenerationAge:
 		return c.limit
 	}
 	return c.limit - c.size
 }
 
-// put keeps an object if there's room. One that is there already counts once: several watches may encode an event at the same time.
-func (c *cache) put(one kept) {
-	before, replaces := c.young[one.key.copied]
+// put adds an entry if it fits. Duplicates count once: several watches may encode an event concurrently.
+func (c *cache) put(one entry) {
+	before, replaces := c.young[one.key.identity]
 	if replaces {
 		if before.key == one.key {
 			return
 		}
 		c.size -= before.size()
-		delete(c.young, one.key.copied)
+		delete(c.young, one.key.identity)
 	}
-	if one.size() > c.room() {
+	if one.size() > c.freeSpace() {
 		return
 	}
 	if c.young == nil || c.size+one.size() > c.limit {
-		c.young, c.old, c.size, c.born = map[copied]kept{}, c.young, 0, time.Now()
+		c.young, c.old, c.size, c.youngSince = map[identity]entry{}, c.young, 0, time.Now()
 	}
-	c.young[one.key.copied] = one
+	c.young[one.key.identity] = one
 	c.size += one.size()
 }
 
-// begin has what is encoded from now on kept, for a while.
-func (c *cache) begin() {
-	c.used = time.Now()
-	if c.forget == nil {
-		c.forget = time.AfterFunc(idle, c.forgetIdle)
+// activate enables caching for idleTimeout. The caller holds mu.
+func (c *cache) activate() {
+	c.lastUsed = time.Now()
+	if c.idleTimer == nil {
+		c.idleTimer = time.AfterFunc(idleTimeout, c.evictIfIdle)
 	}
 }
 
-// load returns the bytes of one object, nil when they aren't known.
+// load returns the encoded object, or nil on a cache miss.
 func (c *cache) load(k key) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.get(k)
 }
 
-// store keeps a copy of one object for the lists to come, if there was one of late and there's room. The copy consists of parts.
+// store caches the concatenation of parts if the cache is active and has space.
 func (c *cache) store(k key, parts ...[]byte) {
 	size := overhead
 	for _, part := range parts {
 		size += len(part)
 	}
 	if c.fits(size) {
-		one := kept{k, slices.Concat(parts...)}
+		one := entry{k, slices.Concat(parts...)}
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.put(one)
@@ -251,16 +250,16 @@ func (c *cache) store(k key, parts ...[]byte) {
 func (c *cache) fits(size int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return size <= c.room()
+	return size <= c.freeSpace()
 }
 
-// forgetIdle forgets all when there was no list for a while.
-func (c *cache) forgetIdle() {
+// evictIfIdle empties the cache if there was no list for idleTimeout.
+func (c *cache) evictIfIdle() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if left := idle - time.Since(c.used); left > 0 {
-		c.forget.Reset(left)
+	if left := idleTimeout - time.Since(c.lastUsed); left > 0 {
+		c.idleTimer.Reset(left)
 		return
 	}
-	c.young, c.old, c.size, c.forget = nil, nil, 0, nil
+	c.young, c.old, c.size, c.idleTimer = nil, nil, 0, nil
 }

@@ -33,8 +33,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 )
 
-// newLibrary returns codecs as every API server has them.
-func newLibrary(t testing.TB) serializer.CodecFactory {
+// upstreamCodecs returns codecs as every API server has them.
+func upstreamCodecs(t testing.TB) serializer.CodecFactory {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{appsv1.AddToScheme, certificatesv1.AddToScheme} {
@@ -47,10 +47,10 @@ func newLibrary(t testing.TB) serializer.CodecFactory {
 
 func newCodecs(t testing.TB, size int) Codecs {
 	t.Helper()
-	return New(newLibrary(t), []runtime.Object{&appsv1.DaemonSet{}, &certificatesv1.CertificateSigningRequest{}}, size)
+	return New(upstreamCodecs(t), []runtime.Object{&appsv1.DaemonSet{}, &certificatesv1.CertificateSigningRequest{}}, size)
 }
 
-// encode returns list as an answer.
+// encode returns the response bodies for list.
 func encode(t testing.TB, codecs runtime.NegotiatedSerializer, choose func(runtime.SerializerInfo) runtime.Serializer, list runtime.Object) []byte {
 	t.Helper()
 	var all bytes.Buffer
@@ -68,7 +68,7 @@ func encode(t testing.TB, codecs runtime.NegotiatedSerializer, choose func(runti
 	return all.Bytes()
 }
 
-// usual is what is kept. YAML isn't, and what the library makes of it changes from time to time.
+// usual selects the cached media types. YAML is not cached, and its output is not deterministic.
 func usual(info runtime.SerializerInfo) runtime.Serializer {
 	if info.MediaType == runtime.ContentTypeYAML {
 		return nil
@@ -81,7 +81,7 @@ func pretty(info runtime.SerializerInfo) runtime.Serializer { return info.Pretty
 // random fills list, and gives each item what it has in etcd.
 func random(t testing.TB, seed int64, list runtime.Object) runtime.Object {
 	t.Helper()
-	filler := fuzzer.FuzzerFor(metafuzzer.Funcs, rand.NewSource(seed), newLibrary(t)).NumElements(2, 5)
+	filler := fuzzer.FuzzerFor(metafuzzer.Funcs, rand.NewSource(seed), upstreamCodecs(t)).NumElements(2, 5)
 	filler.Fill(list)
 	list.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	items := reflect.ValueOf(list).Elem().FieldByName("Items")
@@ -97,8 +97,8 @@ func random(t testing.TB, seed int64, list runtime.Object) runtime.Object {
 	return list
 }
 
-func TestListsAreTheLibrarys(t *testing.T) {
-	ours, theirs := newCodecs(t, DefaultSize), newLibrary(t)
+func TestListsMatchUpstream(t *testing.T) {
+	ours, theirs := newCodecs(t, DefaultSize), upstreamCodecs(t)
 	for seed := range int64(200) {
 		for _, list := range []runtime.Object{&appsv1.DaemonSetList{}, &certificatesv1.CertificateSigningRequestList{}} {
 			list := random(t, seed, list)
@@ -114,7 +114,7 @@ func TestListsAreTheLibrarys(t *testing.T) {
 	}
 }
 
-// sets is a list of DaemonSets whose image is what they are told by.
+// sets returns a list with one DaemonSet per image.
 func sets(images ...string) *appsv1.DaemonSetList {
 	list := &appsv1.DaemonSetList{ListMeta: metav1.ListMeta{ResourceVersion: "9"}, Items: []appsv1.DaemonSet{}}
 	for i, image := range images {
@@ -125,24 +125,24 @@ func sets(images ...string) *appsv1.DaemonSetList {
 	return list
 }
 
-func TestWhatIsKept(t *testing.T) {
+func TestCacheKey(t *testing.T) {
 	for name, test := range map[string]struct {
-		// change makes another object of one that was shown. Nobody changes an object's content alone: it shows here which bytes are written.
+		// change modifies an object that was already encoded. The test also changes the content, to detect a cache hit.
 		change func(*appsv1.DaemonSet)
-		kept   bool
+		cached bool
 	}{
-		"an object with the same UID and resource version is the same": {change: func(*appsv1.DaemonSet) {}, kept: true},
+		"an object with the same UID and resource version is the same": {change: func(*appsv1.DaemonSet) {}, cached: true},
 		"another resource version is another object":                   {change: func(set *appsv1.DaemonSet) { set.ResourceVersion = "2" }},
 		"another UID is another object":                                {change: func(set *appsv1.DaemonSet) { set.UID = "uid-2" }},
-		"what was read anew may be another state, reported with this resource version": {
+		"an object that was decoded again may be another state, reported with this resource version": {
 			change: func(set *appsv1.DaemonSet) { set.UID = types.UID(strings.Clone(string(set.UID))) }},
 		"a copy with other annotations is another object":   {change: func(set *appsv1.DaemonSet) { set.Annotations = map[string]string{"a": "b"} }},
 		"a copy with other managedFields is another object": {change: func(set *appsv1.DaemonSet) { set.ManagedFields = make([]metav1.ManagedFieldsEntry, 1) }},
-		"an object that isn't from etcd isn't kept":         {change: func(set *appsv1.DaemonSet) { set.ResourceVersion = "" }},
-		"an object that says its kind isn't kept":           {change: func(set *appsv1.DaemonSet) { set.Kind = "DaemonSet" }},
+		"an object that isn't from etcd is not cached":      {change: func(set *appsv1.DaemonSet) { set.ResourceVersion = "" }},
+		"an object that says its kind is not cached":        {change: func(set *appsv1.DaemonSet) { set.Kind = "DaemonSet" }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			ours, theirs := newCodecs(t, DefaultSize), newLibrary(t)
+			ours, theirs := newCodecs(t, DefaultSize), upstreamCodecs(t)
 			first := sets("a", "b")
 			before := encode(t, theirs, usual, first)
 			encode(t, ours, usual, first)
@@ -150,7 +150,7 @@ func TestWhatIsKept(t *testing.T) {
 			test.change(&second.Items[1])
 			second.Items[1].Labels = map[string]string{"image": "changed"}
 			want := encode(t, theirs, usual, second)
-			if test.kept {
+			if test.cached {
 				want = before
 			}
 			if diff := cmp.Diff(string(want), string(encode(t, ours, usual, second))); diff != "" {
@@ -163,7 +163,7 @@ func TestWhatIsKept(t *testing.T) {
 func TestListsWithoutItems(t *testing.T) {
 	for name, list := range map[string]runtime.Object{"empty": sets(), "null": &appsv1.DaemonSetList{}, "of another kind": &appsv1.DeploymentList{}} {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(string(encode(t, newLibrary(t), usual, list)), string(encode(t, newCodecs(t, DefaultSize), usual, list))); diff != "" {
+			if diff := cmp.Diff(string(encode(t, upstreamCodecs(t), usual, list)), string(encode(t, newCodecs(t, DefaultSize), usual, list))); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -171,15 +171,15 @@ func TestListsWithoutItems(t *testing.T) {
 }
 
 // one is an object of its own that counts as size bytes.
-func one(size int) kept {
-	return kept{key{copied: copied{uid: new(byte)}}, make([]byte, size-overhead)}
+func one(size int) entry {
+	return entry{key{identity: identity{uid: new(byte)}}, make([]byte, size-overhead)}
 }
 
 func TestTheCacheHasALimit(t *testing.T) {
 	const limit = 100_000
 	c := newCache(nil, limit)
 	held := func() (size int) {
-		for _, generation := range []map[copied]kept{c.young, c.old} {
+		for _, generation := range []map[identity]entry{c.young, c.old} {
 			for _, object := range generation {
 				size += object.size()
 			}
@@ -187,7 +187,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 		return size
 	}
 	often, first := one(1000), one(1000)
-	c.begin()
+	c.activate()
 	c.put(often)
 	c.put(first)
 	for range 1000 {
@@ -198,7 +198,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 	}
 	for i := range 500 {
 		if i%25 == 0 { // half a generation
-			c.born = c.born.Add(-lasting)
+			c.youngSince = c.youngSince.Add(-minGenerationAge)
 		}
 		c.put(one(1000))
 		if c.get(often.key) == nil {
@@ -211,8 +211,8 @@ func TestTheCacheHasALimit(t *testing.T) {
 	if c.get(first.key) != nil {
 		t.Error("what nobody asked for is still there")
 	}
-	c.used = time.Now().Add(-idle)
-	c.forgetIdle()
+	c.lastUsed = time.Now().Add(-idleTimeout)
+	c.evictIfIdle()
 	if held() != 0 {
 		t.Errorf("after all is forgotten, %d bytes are held", held())
 	}
@@ -222,8 +222,8 @@ func TestTheCacheHasALimit(t *testing.T) {
 	}
 }
 
-// Whoever reads more than fits, in whatever form, leaves what others read, and finds a part of it again.
-func TestMoreThanFits(t *testing.T) {
+// A scan that is larger than the cache evicts nothing, and is itself cached in part.
+func TestScanResistance(t *testing.T) {
 	small, large := sets("a", "b"), sets(make([]string, 100)...)
 	for name, read := range map[string]func(*testing.T, Codecs){
 		"in one list": func(t *testing.T, ours Codecs) { encode(t, ours, usual, large) },
@@ -261,15 +261,15 @@ func TestMoreThanFits(t *testing.T) {
 					t.Errorf("%d objects are left of a list of 2", n)
 				}
 				if n := count(large); n < 10 || n > 90 {
-					t.Errorf("%d of 100 objects are kept, want those that fit", n)
+					t.Errorf("%d of 100 objects are cached, want those that fit", n)
 				}
 			}
 		})
 	}
 }
 
-// Who has read all but the end of a list holds none of its bytes, however long he waits, and whoever lists meanwhile finds them.
-func TestListsThatAreNotRead(t *testing.T) {
+// A client that stalls near the end of a list does not pin its bytes, and other clients get cache hits.
+func TestStalledReader(t *testing.T) {
 	list := sets(make([]string, 1000)...)
 	for i := range list.Items {
 		list.Items[i].Labels["image"] = strings.Repeat("x", 500)
@@ -291,7 +291,7 @@ func TestListsThatAreNotRead(t *testing.T) {
 				case protobufEncoder:
 					cache = ours.cache
 				}
-				reader := &waits{after: 300_000, begun: make(chan struct{}), end: make(chan struct{})}
+				reader := &blockingWriter{after: 300_000, begun: make(chan struct{}), end: make(chan struct{})}
 				done := make(chan error)
 				one := *list // its kind is set while it's encoded
 				go func() {
@@ -306,9 +306,9 @@ func TestListsThatAreNotRead(t *testing.T) {
 				held := weak.Make(&encoded[0])
 				encoded = nil
 				cache.mu.Lock()
-				cache.used = time.Now().Add(-idle)
+				cache.lastUsed = time.Now().Add(-idleTimeout)
 				cache.mu.Unlock()
-				cache.forgetIdle()
+				cache.evictIfIdle()
 				goruntime.GC()
 				if held.Value() != nil {
 					t.Error("it holds the bytes of the first object")
@@ -322,15 +322,15 @@ func TestListsThatAreNotRead(t *testing.T) {
 	}
 }
 
-// waits takes some bytes, and others only when it may go on.
-type waits struct {
+// blockingWriter accepts some bytes and then blocks until it is released.
+type blockingWriter struct {
 	after      int
 	begun, end chan struct{}
 	once       sync.Once
 }
 
 // Write implements io.Writer.
-func (w *waits) Write(data []byte) (int, error) {
+func (w *blockingWriter) Write(data []byte) (int, error) {
 	if w.after -= len(data); w.after < 0 {
 		w.once.Do(func() { close(w.begun) })
 		<-w.end
@@ -338,8 +338,8 @@ func (w *waits) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// The audit log may leave managedFields out. It gets its copy before the answer is written.
-func TestCopiesThatLackSomething(t *testing.T) {
+// The audit log may leave managedFields out. It gets its copy before the response is written.
+func TestRedactedCopies(t *testing.T) {
 	ours, list := newCodecs(t, DefaultSize), sets("a", "b")
 	for i := range list.Items {
 		list.Items[i].ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "x"}}
@@ -350,32 +350,32 @@ func TestCopiesThatLackSomething(t *testing.T) {
 	}
 	for range 2 {
 		for name, list := range map[string]*appsv1.DaemonSetList{"audited": audited, "answered": list} {
-			if want, got := encode(t, newLibrary(t), usual, list), encode(t, ours, usual, list); !bytes.Equal(want, got) {
+			if want, got := encode(t, upstreamCodecs(t), usual, list), encode(t, ours, usual, list); !bytes.Equal(want, got) {
 				t.Errorf("%s: %s", name, cmp.Diff(string(want), string(got)))
 			}
 		}
 	}
 	for _, c := range ours.caches {
 		if len(c.young) != 4 {
-			t.Errorf("%d objects are kept, want 2 and the copies of both", len(c.young))
+			t.Errorf("%d objects are cached, want 2 and the copies of both", len(c.young))
 		}
 	}
 }
 
-func TestListsAtTheSameTime(t *testing.T) {
+func TestConcurrentLists(t *testing.T) {
 	ours := newCodecs(t, 20_000) // too little for all
 	var lists []*appsv1.DaemonSetList
-	var answers [][]byte
+	var responses [][]byte
 	for i := range 20 {
 		lists = append(lists, sets(strings.Repeat("x", 500), fmt.Sprint(i)))
-		answers = append(answers, encode(t, newLibrary(t), usual, lists[i]))
+		responses = append(responses, encode(t, upstreamCodecs(t), usual, lists[i]))
 	}
 	var group sync.WaitGroup
 	for i := range 16 {
 		group.Go(func() {
 			for j := range 50 {
-				// The library gives the list a kind while it encodes it. Each request has its own list, of the same items.
-				list, want := *lists[i*j%len(lists)], answers[i*j%len(lists)]
+				// k8s.io/apiserver gives the list a kind while it encodes it. Each request has its own list, of the same items.
+				list, want := *lists[i*j%len(lists)], responses[i*j%len(lists)]
 				if got := encode(t, ours, usual, &list); !bytes.Equal(got, want) {
 					t.Error(cmp.Diff(string(want), string(got)))
 				}
@@ -385,7 +385,7 @@ func TestListsAtTheSameTime(t *testing.T) {
 	group.Wait()
 }
 
-// The library compresses a list by how long its first write is.
+// k8s.io/apiserver compresses a list by how long its first write is.
 func TestCompression(t *testing.T) {
 	for name, test := range map[string]struct {
 		list *appsv1.DaemonSetList
@@ -396,26 +396,26 @@ func TestCompression(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, accept := range []string{"application/json", "application/vnd.kubernetes.protobuf"} {
-				answers := map[string]string{}
-				for who, codecs := range map[string]runtime.NegotiatedSerializer{"ours": newCodecs(t, DefaultSize), "theirs": newLibrary(t)} {
-					encode(t, codecs, usual, test.list) // so that the next one is kept
+				responses := map[string]string{}
+				for who, codecs := range map[string]runtime.NegotiatedSerializer{"ours": newCodecs(t, DefaultSize), "theirs": upstreamCodecs(t)} {
+					encode(t, codecs, usual, test.list) // so that the next one is cached
 					r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 					r.Header.Set("Accept", accept)
 					r.Header.Set("Accept-Encoding", "gzip")
 					w := httptest.NewRecorder()
 					responsewriters.WriteObjectNegotiated(codecs, negotiation.DefaultEndpointRestrictions, appsv1.SchemeGroupVersion, w, r, http.StatusOK, test.list, false)
-					answer := w.Result()
-					if got := answer.Header.Get("Content-Encoding"); got != test.want {
+					response := w.Result()
+					if got := response.Header.Get("Content-Encoding"); got != test.want {
 						t.Errorf("%s: %s has the encoding %q, want %q", accept, who, got, test.want)
 					}
-					body, err := io.ReadAll(answer.Body)
+					body, err := io.ReadAll(response.Body)
 					if err != nil {
 						t.Fatal(err)
 					}
-					answers[who] = fmt.Sprint(len(body) > 100_000)
+					responses[who] = fmt.Sprint(len(body) > 100_000)
 				}
-				if answers["ours"] != answers["theirs"] {
-					t.Errorf("%s: the answers are not alike: %v", accept, answers)
+				if responses["ours"] != responses["theirs"] {
+					t.Errorf("%s: the responses differ: %v", accept, responses)
 				}
 			}
 		})
@@ -430,7 +430,7 @@ func BenchmarkList(b *testing.B) {
 			spec.Containers = append(spec.Containers, corev1.Container{Name: "agent", Image: "registry.example/agent:1", Args: []string{"--verbose"}})
 		}
 	}
-	for name, codecs := range map[string]runtime.NegotiatedSerializer{"library": newLibrary(b), "kept": newCodecs(b, DefaultSize)} {
+	for name, codecs := range map[string]runtime.NegotiatedSerializer{"library": upstreamCodecs(b), "kept": newCodecs(b, DefaultSize)} {
 		for _, info := range codecs.SupportedMediaTypes() {
 			if info.MediaType == runtime.ContentTypeYAML {
 				continue

@@ -18,22 +18,22 @@ import (
 )
 
 const (
-	// limit is what a patch may cost, in steps. One takes about a nanosecond.
-	limit = 1_500_000_000
+	// maxSteps is the cost limit of a patch. A step takes about a nanosecond.
+	maxSteps = 1_500_000_000
 
-	// pair is the cost of an item of a merged list for each item of it.
-	pair = 50
-	// disorder is how many times as much it costs at most to merge a list whose items are in another order.
-	disorder = 20
-	// move is the cost of an item that makes room for another one, or closes the gap.
-	move = 15
-	// reading is the cost of a byte for each list or map around it. It also takes 3 bytes of memory.
-	reading = 25
-	// writing is the cost of such a byte when the object is put together again.
-	writing = 10
+	// comparisonCost is the cost of comparing two items of a merged list.
+	comparisonCost = 50
+	// maxReorderFactor bounds how much more a merge costs when it also reorders the list.
+	maxReorderFactor = 20
+	// shiftCost is the cost of shifting one list item for an insertion or a removal.
+	shiftCost = 15
+	// decodeCost is the cost of decoding one byte, per enclosing list or map. It also allocates 3 bytes.
+	decodeCost = 25
+	// encodeCost is the cost of encoding one byte, per enclosing list or map.
+	encodeCost = 10
 
-	// small is how many bytes patch and object may have together without any patch coming near the limit. Nearly all have fewer.
-	small = 12 << 10
+	// uncheckedSize is the combined size of patch and object below which no patch approaches the limit.
+	uncheckedSize = 12 << 10
 )
 
 // Estimator estimates costs from the same schemas that the field manager uses. It is safe for concurrent use once all kinds
@@ -73,7 +73,7 @@ func Check(kind types.PatchType, patch []byte, object runtime.Object, sets Sets)
 // Check returns a 413 API error if patch is too expensive to apply to object, which it does not modify. A malformed patch
 // passes, so that the patch handler rejects it with the usual error.
 func (e *Estimator) Check(kind types.PatchType, patch []byte, object runtime.Object) error {
-	if sized, ok := object.(interface{ Size() int }); ok && len(patch)+sized.Size() <= small && !hasAliases(kind, patch) {
+	if sized, ok := object.(interface{ Size() int }); ok && len(patch)+sized.Size() <= uncheckedSize && !hasAliases(kind, patch) {
 		return nil
 	}
 	if kind == types.ApplyYAMLPatchType || kind == types.ApplyCBORPatchType {
@@ -82,37 +82,37 @@ func (e *Estimator) Check(kind types.PatchType, patch []byte, object runtime.Obj
 			return err
 		}
 		return apierrors.NewRequestEntityTooLargeError(
-			fmt.Sprintf("The allowed maximum of items in lists and maps that are applied is %d, got %d: replace the object instead", MaxKeyed, items))
+			fmt.Sprintf("Server-side apply can merge at most %d list items and map entries, got %d: replace the object instead", MaxKeyed, items))
 	}
 	if accessor, err := meta.Accessor(object); err != nil || accessor.GetUID() == "" {
-		return nil //nolint:nilerr // nothing that is served is without metadata, and what isn't there is patched by server-side apply alone
+		return nil //nolint:nilerr // only server-side apply can patch an object that does not exist
 	}
 	cost, err := steps(kind, patch, object)
-	if err != nil || cost <= limit {
+	if err != nil || cost <= maxSteps {
 		return err
 	}
 	return apierrors.NewRequestEntityTooLargeError(
-		fmt.Sprintf("The allowed maximum cost of a patch is %d steps, got %d: replace the object instead", limit, cost))
+		fmt.Sprintf("The allowed maximum cost of a patch is %d steps, got %d: replace the object instead", maxSteps, cost))
 }
 
 func steps(kind types.PatchType, patch []byte, object runtime.Object) (int64, error) {
 	switch kind {
 	case types.StrategicMergePatchType:
-		return ofStrategicMergePatch(patch, object)
+		return strategicMergePatchCost(patch, object)
 	case types.MergePatchType:
-		return ofMergePatch(patch, object)
+		return mergePatchCost(patch, object)
 	case types.JSONPatchType:
-		return ofJSONPatch(patch, object)
+		return jsonPatchCost(patch, object)
 	}
 	return 0, nil
 }
 
-func ofMergePatch(patch []byte, object runtime.Object) (int64, error) {
+func mergePatchCost(patch []byte, object runtime.Object) (int64, error) {
 	stored, err := json.Marshal(object)
 	if err != nil {
 		return 0, err
 	}
 	changes := measure(patch, maxDepth)
-	// Of the object that is read which the patch has, too.
-	return reading * (changes.read + measure(stored, changes.depth).read), nil
+	// The object is decoded only as deep as the patch reaches.
+	return decodeCost * (changes.read + measure(stored, changes.depth).read), nil
 }

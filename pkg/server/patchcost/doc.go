@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package patchcost tells what it costs to apply a patch, before that is done. The libraries that do it take time and memory that
-// grow with the square of what they are given, and can't be stopped: a patch of a few bytes can keep a core busy for minutes, another
-// one can take all the memory that there is.
+// Package patchcost estimates the cost of a patch before it is applied. Applying a patch cannot be canceled, and its cost is
+// not linear in its size, so the request size limit does not bound it. See ADR 0012.
 //
-// What the costs are was read in, and measured with, k8s.io/apimachinery/pkg/util/strategicpatch, gopkg.in/evanphx/json-patch.v4 and
-// sigs.k8s.io/structured-merge-diff/v6.
+// The estimates model k8s.io/apimachinery/pkg/util/strategicpatch, gopkg.in/evanphx/json-patch.v4 and
+// sigs.k8s.io/structured-merge-diff/v6, and must be reviewed when those change.
 package patchcost

@@ -6,20 +6,20 @@ package patchcost
 // maxDepth is how deep JSON may be nested (encoding/json).
 const maxDepth = 10_000
 
-// document is what there is to know of a JSON document.
+// document holds the statistics of a JSON document.
 type document struct {
 	// depth is how deep lists and maps are nested, and longest is the length of the longest list.
 	depth, longest int
-	// read is how many bytes are read when one list or map after the other is decoded, each with all that is in it.
+	// read is the number of bytes scanned when each nesting level is decoded separately.
 	read int64
 	// squares is the sum of the squares of the lengths of all lists and maps.
 	squares int64
 }
 
-// measure goes over valid JSON once. What is nested deeper than deepest isn't decoded.
+// measure scans valid JSON once. Levels below deepest do not count as decoded.
 func measure(content []byte, deepest int) document {
 	var d document
-	// lengths has a place for each list or map that is open.
+	// One entry per open list or map.
 	var lengths []int
 	var isList []bool
 	for i := 0; i < len(content); i++ {

@@ -20,17 +20,17 @@ import (
 )
 
 const (
-	// MaxKeyed is how long a list or map may be whose items have an owner each, if it's the only one. Who has which is found out in a time that
-	// grows with the square of the length (sigs.k8s.io/structured-merge-diff/v6/fieldpath), half a second for so many.
+	// MaxKeyed is the maximum length of a single associative list or granular map. Tracking the ownership of that many items takes
+	// about half a second.
 	MaxKeyed = 15_000
-	// smallestItem is the length of such an item in protobuf, in bytes.
-	smallestItem = 5
+	// minItemSize is the minimum size of such an item in protobuf, in bytes.
+	minItemSize = 5
 )
 
-// Sets are the names of fields whose lists are sets of strings or numbers: each item has an owner, as those of lists of maps have.
+// Sets holds the names of fields with list type "set".
 type Sets map[string]bool
 
-// SetsOf returns those in OpenAPI definitions.
+// SetsOf returns the set fields in OpenAPI definitions.
 func SetsOf(definitions map[string]common.OpenAPIDefinition) Sets {
 	sets := Sets{}
 	for _, definition := range definitions {
@@ -45,10 +45,10 @@ func SetsOf(definitions map[string]common.OpenAPIDefinition) Sets {
 
 // isSet decides as k8s.io/kube-openapi/pkg/schemaconv does.
 func isSet(list spec.Extensions) bool {
-	kind, told := list.GetString("x-kubernetes-list-type")
+	kind, declared := list.GetString("x-kubernetes-list-type")
 	strategy, _ := list.GetString("x-kubernetes-patch-strategy")
 	_, keyed := list.GetString("x-kubernetes-patch-merge-key")
-	return kind == "set" || !told && !keyed && strings.HasPrefix(strategy, "merge")
+	return kind == "set" || !declared && !keyed && strings.HasPrefix(strategy, "merge")
 }
 
 // Keyed is Estimator.Keyed without schemas, which has to count atomic lists and maps too.
@@ -59,8 +59,8 @@ func Keyed(object runtime.Object, sets Sets) (int, error) { return NewEstimator(
 // Keyed returns the length of a single list that would cost the field manager as much as all associative lists and granular
 // maps in object. A result of at most MaxKeyed may be an overestimate.
 func (e *Estimator) Keyed(object runtime.Object) (int, error) {
-	if sized, ok := object.(interface{ Size() int }); ok && sized.Size() <= MaxKeyed*smallestItem {
-		return sized.Size() / smallestItem, nil
+	if sized, ok := object.(interface{ Size() int }); ok && sized.Size() <= MaxKeyed*minItemSize {
+		return sized.Size() / minItemSize, nil
 	}
 	return e.count(object, nil)
 }
@@ -85,7 +85,7 @@ func (e *Estimator) keyedAfterApply(kind types.PatchType, patch []byte, object r
 		return 0, err
 	}
 	if !hasAliases(kind, patch) {
-		if most := before + mostItems(kind, patch); most <= MaxKeyed {
+		if most := before + maxItems(kind, patch); most <= MaxKeyed {
 			return most, nil
 		}
 	}
@@ -93,17 +93,17 @@ func (e *Estimator) keyedAfterApply(kind types.PatchType, patch []byte, object r
 	if kind == types.ApplyCBORPatchType {
 		err = cbor.Unmarshal(patch, &configuration)
 	} else if err = json.Unmarshal(patch, &configuration); err != nil {
-		// JSON is read much faster, and most of it is.
+		// JSON is tried first because it is more common and parses much faster.
 		err = yaml.Unmarshal(patch, &configuration)
 	}
 	if err != nil {
-		return 0, nil //nolint:nilerr // as Check says
+		return 0, nil //nolint:nilerr // the patch handler reports it
 	}
 	return e.count(object, configuration)
 }
 
-// mostItems returns how many items a configuration without aliases has at most.
-func mostItems(kind types.PatchType, patch []byte) int {
+// maxItems returns how many items a configuration without aliases has at most.
+func maxItems(kind types.PatchType, patch []byte) int {
 	if kind != types.ApplyYAMLPatchType {
 		return len(patch)
 	}
@@ -115,13 +115,13 @@ func mostItems(kind types.PatchType, patch []byte) int {
 	return most
 }
 
-// hasAliases tells whether a configuration may have more items than it spells: in YAML, *name stands for all that is marked with &name. What isn't
-// in UTF-8 spells line breaks in another way.
+// hasAliases reports whether a configuration may expand to more items than maxItems finds: it may use YAML aliases, or is not
+// UTF-8.
 func hasAliases(kind types.PatchType, patch []byte) bool {
 	return kind == types.ApplyYAMLPatchType && (bytes.IndexByte(patch, 0) >= 0 || hasName(patch, '&') && hasName(patch, '*'))
 }
 
-// hasName tells whether a name follows mark somewhere. In a script, mostly something else does.
+// hasName reports whether mark is followed by a YAML anchor name anywhere. In embedded shell scripts it rarely is.
 func hasName(patch []byte, mark byte) bool {
 	for {
 		at := bytes.IndexByte(patch, mark) + 1

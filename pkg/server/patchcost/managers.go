@@ -6,22 +6,22 @@ package patchcost
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 const (
-	// smallestField is the length of a field in managedFields, in bytes.
-	smallestField = 8
-	// gathering is the cost of a byte for each manager, since the library makes one of the oldest, and copies all that it has for each. To put one
-	// item before another costs 1.
-	gathering = 2
+	// minFieldSize is the length of a field in managedFields, in bytes.
+	minFieldSize = 8
+	// managerMergeCost is the cost per byte and manager of merging the oldest entries, which the field manager does to cap their
+	// number. The unit is the cost of shifting one item.
+	managerMergeCost = 2
 )
 
-// TooManyOwned tells whether managedFields that a client has made would take as long to read as those of an object that is above MaxKeyed.
+// TooManyOwned reports whether client-supplied managedFields cost more to decode than those of an object at MaxKeyed.
 func TooManyOwned(managers []metav1.ManagedFieldsEntry) bool {
 	size := 0
 	for i := range managers {
 		size += managers[i].FieldsV1.Size()
 	}
 	const most = MaxKeyed * MaxKeyed
-	cost := int64(gathering * len(managers) * size)
-	if fields := int64(size / smallestField); cost+fields*fields <= most {
+	cost := int64(managerMergeCost * len(managers) * size)
+	if fields := int64(size / minFieldSize); cost+fields*fields <= most {
 		return false
 	}
 	for i := range managers {

@@ -22,10 +22,10 @@ const (
 	deleteFrom = "$deleteFromPrimitiveList/"
 )
 
-func ofStrategicMergePatch(patch []byte, object runtime.Object) (int64, error) {
+func strategicMergePatchCost(patch []byte, object runtime.Object) (int64, error) {
 	var changes map[string]any
 	if err := json.Unmarshal(patch, &changes); err != nil {
-		return 0, nil //nolint:nilerr // as Check says
+		return 0, nil //nolint:nilerr // the patch handler reports it
 	}
 	stored, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
@@ -35,47 +35,47 @@ func ofStrategicMergePatch(patch []byte, object runtime.Object) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	cost := pair * pairs(stored, []map[string]any{changes}, schema, false)
-	// It takes a while to look at the order of items, and matters to few.
-	if cost > limit/disorder && cost <= limit {
-		cost = pair * pairs(stored, []map[string]any{changes}, schema, true)
+	cost := comparisonCost * comparisons(stored, []map[string]any{changes}, schema, false)
+	// Estimating the sort is itself expensive, so do it only when it can change the outcome.
+	if cost > maxSteps/maxReorderFactor && cost <= maxSteps {
+		cost = comparisonCost * comparisons(stored, []map[string]any{changes}, schema, true)
 	}
 	return cost, nil
 }
 
 // change is what patches do to a field.
 type change struct {
-	// patches is how many have a value for the field.
+	// patches is the number of patches that set the field.
 	patches int64
-	// maps are for a map, items for those in a list of maps.
+	// maps are the patches for a map, and items those for the items of a list of maps.
 	maps, items []map[string]any
-	// written is how many items of lists stay, deleted how many say what is to go, and ordered how many say in which order others are.
+	// The numbers of ordinary items, $patch directives and $setElementOrder entries.
 	written, deleted, ordered int
 	// orders are the lists that others are sorted by.
 	orders [][]any
-	// directed tells that a directive is in the name of the field: its list is compared whatever the strategy is.
+	// directed is true if the field name has a directive prefix. The list is then compared regardless of its patch strategy.
 	directed bool
 	// replaced is true if the list contains "$patch: replace".
 	replaced bool
 }
 
-// pairs returns how many items are compared when patches are merged into a map, one after the other. There are several when a list
-// has items with the same key. sorted tells to count what it takes to sort them as well.
-func pairs(object map[string]any, patches []map[string]any, schema strategicpatch.LookupPatchMeta, sorted bool) int64 {
+// comparisons returns the number of item comparisons needed to merge patches into a map in order. Duplicate merge keys give
+// several patches. If sorted is true, it includes the cost of reordering.
+func comparisons(object map[string]any, patches []map[string]any, schema strategicpatch.LookupPatchMeta, sorted bool) int64 {
 	var sum int64
 	for field, c := range changes(patches) {
-		old, there := object[field]
-		if !there && c.patches < 2 && c.ordered == 0 {
-			continue // it's taken as it is
+		old, exists := object[field]
+		if !exists && c.patches < 2 && c.ordered == 0 {
+			continue // copied without merging
 		}
 		if len(c.maps) > 0 {
 			inner, meta, err := schema.LookupPatchMetadataForStruct(field)
 			if err != nil {
-				continue // and so it is for whoever applies the patch
+				continue // the patch handler fails in the same way
 			}
 			known, _ := old.(map[string]any)
 			if !slices.Contains(meta.GetPatchStrategies(), "replace") {
-				sum += pairs(known, c.maps, inner, sorted)
+				sum += comparisons(known, c.maps, inner, sorted)
 			}
 		}
 		inner, merge, err := schema.LookupPatchMetadataForSlice(field)
@@ -95,48 +95,48 @@ func pairs(object map[string]any, patches []map[string]any, schema strategicpatc
 			sum += c.sorting(items, key)
 		}
 		if key != "" {
-			sum += pairsWithin(items, c.items, key, inner, sorted)
+			sum += nestedComparisons(items, c.items, key, inner, sorted)
 		}
 	}
 	return sum
 }
 
-// pairsWithin is the sum of pairs for the items of a list, which are told apart by key.
-func pairsWithin(items []any, changes []map[string]any, key string, schema strategicpatch.LookupPatchMeta, sorted bool) int64 {
+// nestedComparisons sums comparisons over the items of a list with the given merge key.
+func nestedComparisons(items []any, changes []map[string]any, key string, schema strategicpatch.LookupPatchMeta, sorted bool) int64 {
 	patches := map[any][]map[string]any{}
 	for _, c := range changes {
-		if name := nameOf(c, key); name != nil {
+		if name := mergeKeyOf(c, key); name != nil {
 			patches[name] = append(patches[name], c)
 		}
 	}
 	var sum int64
 	for _, item := range items {
 		object, _ := item.(map[string]any)
-		if name := nameOf(object, key); len(patches[name]) > 0 {
-			sum += pairs(object, patches[name], schema, sorted)
+		if name := mergeKeyOf(object, key); len(patches[name]) > 0 {
+			sum += comparisons(object, patches[name], schema, sorted)
 			// Further items with that key are left alone.
 			delete(patches, name)
 		}
 	}
 	for _, added := range patches {
-		if len(added) > 1 { // one alone is taken as it is
-			sum += pairs(nil, added, schema, sorted)
+		if len(added) > 1 { // a single new item is copied without merging
+			sum += comparisons(nil, added, schema, sorted)
 		}
 	}
 	return sum
 }
 
-// sorting returns how many items are looked at to bring those of a list into the order of the patches, beyond what pairs counts for a list that has it.
+// sorting returns the additional comparisons needed to put a list in the order of the patches.
 func (c *change) sorting(items []any, key string) int64 {
 	var sum int64
 	for _, order := range c.orders {
 		places := make(map[any]int, len(order))
 		for i, item := range order {
-			places[nameOf(item, key)] = i
+			places[mergeKeyOf(item, key)] = i
 		}
 		var found []int
 		for _, item := range items {
-			if place, ok := places[nameOf(item, key)]; ok {
+			if place, ok := places[mergeKeyOf(item, key)]; ok {
 				found = append(found, place)
 			}
 		}
@@ -144,7 +144,7 @@ func (c *change) sorting(items []any, key string) int64 {
 			if found[i] >= found[j] {
 				return false
 			}
-			// A comparison looks for two of them from the beginning of the order, and half of all end here.
+			// Each comparison searches the order for both items, and half of all comparisons get here.
 			sum += 2 * int64(found[i]+found[j])
 			return true
 		})
@@ -155,8 +155,8 @@ func (c *change) sorting(items []any, key string) int64 {
 	return sum
 }
 
-// nameOf returns what an item is told apart by: its key, if it's a map. It's nil for what can't be compared.
-func nameOf(item any, key string) any {
+// mergeKeyOf returns the merge key of a map, or the item itself. It returns nil if that is not comparable.
+func mergeKeyOf(item any, key string) any {
 	if m, ok := item.(map[string]any); ok {
 		item = m[key]
 	}
@@ -166,7 +166,7 @@ func nameOf(item any, key string) any {
 	return item
 }
 
-// changes gathers what patches say of each field.
+// changes groups the content of patches by field.
 func changes(patches []map[string]any) map[string]*change {
 	out := map[string]*change{}
 	for _, patch := range patches {

@@ -13,28 +13,27 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// operations is what a JSON patch does, added up.
+// operations summarizes a JSON patch.
 type operations struct {
-	// shifts is how many items are put into lists or taken out, growing how many lists or maps get something, copies how many of them
-	// a copy.
+	// shifts counts list insertions and removals, growing counts additions, and copies counts copy operations.
 	shifts, growing, copies int64
 	// longest is the length of the longest list that is there or is written.
 	longest int
-	// depth is how deep the object can be nested in the end, and reach how deep in it something is looked at.
+	// depth is the maximum nesting of the result, and reach the deepest level that is accessed.
 	depth, reach int
 	// read is as in document, for what is written.
 	read int64
-	// carried tells whether something changes its place, and so how deep it is.
-	carried bool
+	// relocates is true if a value is moved or copied, which can change its depth.
+	relocates bool
 }
 
-// mostOperations is how many the library applies (maxJSONPatchOperations in pkg/endpoints/handlers/patch.go). It refuses a patch of more.
-const mostOperations = 10_000
+// maxOperations is maxJSONPatchOperations in k8s.io/apiserver/pkg/endpoints/handlers, which rejects longer patches.
+const maxOperations = 10_000
 
-func ofJSONPatch(patch []byte, object runtime.Object) (int64, error) {
+func jsonPatchCost(patch []byte, object runtime.Object) (int64, error) {
 	decoded, err := jsonpatch.DecodePatch(patch)
-	if err != nil || len(decoded) > mostOperations {
-		return 0, nil //nolint:nilerr // as Check says
+	if err != nil || len(decoded) > maxOperations {
+		return 0, nil //nolint:nilerr // the patch handler reports it
 	}
 	stored, err := json.Marshal(object)
 	if err != nil {
@@ -46,18 +45,18 @@ func ofJSONPatch(patch []byte, object runtime.Object) (int64, error) {
 		o.add(operation)
 	}
 	all := int64(len(patch) + len(stored))
-	// The library has a limit for all copies together.
+	// json-patch limits the total size of copies.
 	copied := min(o.copies*all, atomic.LoadInt64(&jsonpatch.AccumulatedCopySizeLimit))
 	o.read += measure(stored, o.reach).read + copied*int64(o.reach)
 	var written int64
-	if o.carried {
+	if o.relocates {
 		written = (all + copied) * int64(min(o.depth, maxDepth))
 	}
-	// A list that grows has on average half of what it gets.
-	return move*o.shifts*(int64(o.longest)+o.growing/2) + reading*o.read + writing*written, nil
+	// On average, half of the additions precede an operation.
+	return shiftCost*o.shifts*(int64(o.longest)+o.growing/2) + decodeCost*o.read + encodeCost*written, nil
 }
 
-// add counts an operation. One that can't be read ends the patch, and what it seems to do matters to nobody.
+// add counts an operation. Errors are ignored because a malformed operation fails the patch anyway.
 func (o *operations) add(operation jsonpatch.Operation) {
 	path, _ := operation.Path()
 	from, _ := operation.From()
@@ -74,7 +73,7 @@ func (o *operations) add(operation jsonpatch.Operation) {
 	kind := operation.Kind()
 	switch kind {
 	case "copy", "move":
-		o.carried = true
+		o.relocates = true
 		o.depth = max(o.depth, o.depth+place-source)
 		if kind == "copy" {
 			o.copies++
@@ -90,7 +89,7 @@ func (o *operations) add(operation jsonpatch.Operation) {
 	}
 }
 
-// shift returns 1 if an operation at path changes the places of the items behind, should it be in a list.
+// shift returns 1 if path may be a list index.
 func shift(path string) int64 {
 	if _, err := strconv.Atoi(path[strings.LastIndexByte(path, '/')+1:]); err != nil {
 		return 0

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package sharedwatch serves watches that want the same from one watch of the storage. An event is encoded once for all of them, and each has
-// but one goroutine, which writes. ADR 0017 has the figures.
+// Package sharedwatch serves identical watch requests from one storage watch. Each event is encoded once, and each request
+// needs a single goroutine. See ADR 0017.
 //
-// A Storage notices that somebody wants what another has already, and gives him a seat in place of a watch of his own. The library's handler
-// answers the request up to the headers, finds that the watch has ended, and what is left is Request.Serve.
+// When Storage finds that an identical watch is open, it subscribes the request to a group and returns a closed watch. The
+// k8s.io/apiserver handler then writes the response headers and returns, and Request.Serve writes the events.
 package sharedwatch

@@ -15,13 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// Format is how events of a resource are written. It makes the bytes that the library makes (k8s.io/apiserver/pkg/endpoints/handlers/watch.go).
+// Format encodes the events of a resource, to the same bytes as k8s.io/apiserver/pkg/endpoints/handlers/watch.go.
 type Format struct {
 	object, event runtime.Encoder
 	framer        runtime.Framer
 }
 
-// NewFormat returns the format of one of the codecs' media types, which has to be one for streams, and of a version.
+// NewFormat returns the Format for a media type and version. info must have a StreamSerializer.
 func NewFormat(codecs runtime.NegotiatedSerializer, info runtime.SerializerInfo, version schema.GroupVersion) *Format {
 	return &Format{
 		object: codecs.EncoderForVersion(info.Serializer, version),
@@ -30,17 +30,17 @@ func NewFormat(codecs runtime.NegotiatedSerializer, info runtime.SerializerInfo,
 	}
 }
 
-// event is one with what it has been encoded to.
+// event is a watch event with its encoded forms.
 type event struct {
 	Type    watch.EventType
 	version uint64
-	// bytes are counted in all, as long as the group keeps the event.
+	// bytes is the encoded size. It is included in the group's total, all, until the event is released.
 	bytes atomic.Int64
 	all   *atomic.Int64
 
 	lock   sync.Mutex
 	object runtime.Object // guarded by lock
-	// frames are replaced, with lock held.
+	// frames is copy-on-write; writers hold lock.
 	frames atomic.Pointer[[]frame]
 }
 
@@ -48,58 +48,58 @@ type event struct {
 type frame struct {
 	format *Format
 	all    []byte
-	// size is without what separates it from others.
+	// size excludes the framing.
 	size int
 }
 
 // frame encodes the event if that hasn't been done.
 func (e *event) frame(format *Format) (frame, error) {
-	if made, ok := e.made(format); ok {
-		return made, nil
+	if cached, ok := e.cached(format); ok {
+		return cached, nil
 	}
 	e.lock.Lock()
 	defer e.lock.Unlock()
-	if made, ok := e.made(format); ok {
-		return made, nil
+	if cached, ok := e.cached(format); ok {
+		return cached, nil
 	}
-	// What the watch cache hands out has all bytes that it was ever encoded to, which would be kept with it.
+	// A CacheableObject retains all of its serializations, so unwrap it.
 	if shared, ok := e.object.(runtime.CacheableObject); ok {
 		e.object = shared.GetObject()
 	}
-	made, err := format.encode(e.Type, e.object)
+	cached, err := format.encode(e.Type, e.object)
 	if err != nil {
 		return frame{}, err
 	}
-	frames := []frame{made}
+	frames := []frame{cached}
 	if others := e.frames.Load(); others != nil {
 		frames = append(frames, *others...)
 	}
 	e.frames.Store(&frames)
-	if size := int64(len(made.all)); e.bytes.Add(size) > 0 {
+	if size := int64(len(cached.all)); e.bytes.Add(size) > 0 {
 		e.all.Add(size)
 	}
-	return made, nil
+	return cached, nil
 }
 
-// prepare encodes the event for those who are about to write it. What goes wrong does so again for each of them.
+// prepare encodes the event in advance. Errors and panics are ignored because they recur in each subscriber's request.
 func (e *event) prepare(format *Format) {
 	defer func() { _ = recover() }()
 	_, _ = e.frame(format)
 }
 
-func (e *event) made(format *Format) (frame, bool) {
+func (e *event) cached(format *Format) (frame, bool) {
 	if frames := e.frames.Load(); frames != nil {
-		for _, made := range *frames {
-			if made.format == format {
-				return made, true
+		for _, cached := range *frames {
+			if cached.format == format {
+				return cached, true
 			}
 		}
 	}
 	return frame{}, false
 }
 
-// discount has the event's bytes not counted any more, nor those that it may still be encoded to.
-func (e *event) discount() { e.all.Add(-max(0, e.bytes.Swap(math.MinInt64/2))) }
+// release removes the event's current and future encodings from the group's total.
+func (e *event) release() { e.all.Add(-max(0, e.bytes.Swap(math.MinInt64/2))) }
 
 func (f *Format) encode(kind watch.EventType, object runtime.Object) (frame, error) {
 	var inner, event, all bytes.Buffer

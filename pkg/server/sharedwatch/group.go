@@ -16,275 +16,274 @@ import (
 )
 
 const (
-	// kept is how many events are there for those who come later, with an older resource version, and keptBytes how much they may take.
-	kept, keptBytes = 100, 1 << 20
-	// ahead is how many events are collected before anybody has taken them, and aheadBytes what they may have been encoded to. A watch may begin
-	// with all that the watch cache knows of.
-	ahead, aheadBytes = 1000, 16 << 20
-	// behind is how many events one may be behind the others, and behindBytes what they may have been encoded to.
-	behind, behindBytes = 10 * ahead, aheadBytes
+	// The history that is retained for subscribers that join with an older resource version.
+	historyEvents, historyBytes = 100, 1 << 20
+	// How far the group reads ahead of its fastest subscriber. A watch may start with the watch cache's whole history.
+	maxPendingEvents, maxPendingBytes = 1000, 16 << 20
+	// How far a subscriber may fall behind before it is terminated.
+	maxLagEvents, maxLagBytes = 10 * maxPendingEvents, maxPendingBytes
 )
 
-// group are seats that share a watch.
+// group is a storage watch and its subscribers.
 type group struct {
 	storage  *Storage
-	want     wanted
+	key      watchKey
 	upstream watch.Interface
 	// shutdown is closed when the server begins to stop.
 	shutdown <-chan struct{}
-	// came has something when events have come that nobody was told of. It's closed after the last.
-	came chan struct{}
-	// begin starts to collect, with the first seat.
+	// added signals events that have not been dispatched. It is closed after the last event.
+	added chan struct{}
+	// begin starts collect and dispatch when the first subscriber joins.
 	begin sync.Once
-	// waits tells that events have to be taken before others are collected, and taken has something when that may have happened.
-	waits atomic.Bool
-	taken chan struct{}
+	// paused is true while collect waits for subscribers, and consumed signals that they may have made progress.
+	paused   atomic.Bool
+	consumed chan struct{}
 
 	lock sync.RWMutex
-	// events are the last ones, and first is the number of the first of them. The slice is appended to or replaced.
+	// events is the buffer, and first the sequence number of events[0]. Elements are never overwritten.
 	events []*event
 	first  int64
-	// bytes is what they have been encoded to.
+	// bytes is the encoded size of events.
 	bytes atomic.Int64
-	// since is the resource version after which no event is missing, version that up to which none is.
+	// The buffer has every event in the resource version range (since, version].
 	since, version uint64
-	// seats are appended to or replaced, too.
-	seats []*seat
-	// over tells that no more events will come.
-	over bool
+	// Elements of subscribers are never overwritten either, so a copy of the slice can be read without the lock.
+	subscribers []*subscriber
+	// done is true once no more events will be added.
+	done bool
 }
 
-// collect takes events as long as somebody takes them here, and does next to nothing else: the watch cache ends a watch that it has to wait for.
+// collect reads the storage watch into the buffer. It does no other work, because the watch cache terminates slow watchers.
 func (g *group) collect() {
 	defer g.end()
 	events := g.upstream.ResultChan()
 	for {
 		from := events
-		if g.waits.Store(true); !g.isFarAhead() {
-			g.waits.Store(false)
+		if g.paused.Store(true); !g.isBacklogged() {
+			g.paused.Store(false)
 		} else {
 			from = nil
 		}
 		select {
 		case <-g.shutdown:
 			return
-		case <-g.taken:
-		case what, ok := <-from:
+		case <-g.consumed:
+		case received, ok := <-from:
 			if !ok {
 				return
 			}
-			g.add(what)
+			g.add(received)
 		}
 	}
 }
 
-// isFarAhead tells whether even the first of those who read is far behind.
-func (g *group) isFarAhead() bool {
+// isBacklogged reports whether even the fastest subscriber has too many pending events.
+func (g *group) isBacklogged() bool {
 	g.lock.RLock()
 	defer g.lock.RUnlock()
-	if g.over || len(g.events) <= ahead && g.bytes.Load() <= aheadBytes {
+	if g.done || len(g.events) <= maxPendingEvents && g.bytes.Load() <= maxPendingBytes {
 		return false
 	}
-	_, foremost := g.positions()
-	left := g.first + int64(len(g.events)) - foremost
-	return left > ahead || left > 0 && g.bytes.Load() > aheadBytes
+	_, fastest := g.positions()
+	left := g.first + int64(len(g.events)) - fastest
+	return left > maxPendingEvents || left > 0 && g.bytes.Load() > maxPendingBytes
 }
 
-// positions are the numbers of the events that the last and the first of those who read need next. The lock is held.
-func (g *group) positions() (last, foremost int64) {
-	last, foremost = math.MaxInt64, g.first
-	for _, s := range g.seats {
-		if next := s.next.Load(); next >= g.first { // or he has lost some already
-			last, foremost = min(last, next), max(foremost, next)
+// positions returns the next sequence numbers of the slowest and the fastest subscriber. The caller holds the lock.
+func (g *group) positions() (slowest, fastest int64) {
+	slowest, fastest = math.MaxInt64, g.first
+	for _, s := range g.subscribers {
+		if next := s.next.Load(); next >= g.first { // otherwise it has missed events and will be terminated
+			slowest, fastest = min(slowest, next), max(fastest, next)
 		}
 	}
-	return last, foremost
+	return slowest, fastest
 }
 
-// goOn has events collected again if that has stopped.
-func (g *group) goOn() {
-	if g.waits.Load() {
+// resume wakes collect if it is paused.
+func (g *group) resume() {
+	if g.paused.Load() {
 		select {
-		case g.taken <- struct{}{}:
+		case g.consumed <- struct{}{}:
 		default:
 		}
 	}
 }
 
 func (g *group) end() {
-	g.storage.forget(g)
+	g.storage.removeGroup(g)
 	g.lock.Lock()
-	g.over = true
+	g.done = true
 	g.lock.Unlock()
-	g.tellOf()
-	close(g.came)
+	g.notify()
+	close(g.added)
 }
 
-func (g *group) tellOf() {
+func (g *group) notify() {
 	select {
-	case g.came <- struct{}{}:
+	case g.added <- struct{}{}:
 	default:
 	}
 }
 
 // add appends an event.
-func (g *group) add(what watch.Event) {
-	next := &event{Type: what.Type, version: math.MaxUint64, object: what.Object, all: &g.bytes}
-	if what.Type != watch.Error {
-		next.version, _ = storage.APIObjectVersioner{}.ObjectResourceVersion(what.Object) // all objects of a storage have one
+func (g *group) add(received watch.Event) {
+	next := &event{Type: received.Type, version: math.MaxUint64, object: received.Object, all: &g.bytes}
+	if received.Type != watch.Error {
+		next.version, _ = storage.APIObjectVersioner{}.ObjectResourceVersion(received.Object) // all objects of a storage have one
 	}
 	g.lock.Lock()
 	g.events = append(g.events, next)
-	if what.Type != watch.Error {
+	if received.Type != watch.Error {
 		g.version = next.version
 	}
 	g.lock.Unlock()
-	g.tellOf()
+	g.notify()
 }
 
-// tell encodes what has come and wakes the seats, until no more comes.
-func (g *group) tell() {
-	var told int64
-	for range g.came {
+// dispatch encodes new events and wakes the subscribers until the group ends.
+func (g *group) dispatch() {
+	var dispatched int64
+	for range g.added {
 		g.trim(true)
 		g.lock.RLock()
-		news, seats := g.events[max(0, told-g.first):], g.seats
-		told = g.first + int64(len(g.events))
+		fresh, subscribers := g.events[max(0, dispatched-g.first):], g.subscribers
+		dispatched = g.first + int64(len(g.events))
 		g.lock.RUnlock()
-		// More is history that one has asked for. It's encoded as he gets there.
-		if len(news) <= kept {
-			for _, e := range news {
-				for _, s := range seats {
-					if g.bytes.Load() <= aheadBytes {
+		// A larger batch is replayed history, which is encoded on demand.
+		if len(fresh) <= historyEvents {
+			for _, e := range fresh {
+				for _, s := range subscribers {
+					if g.bytes.Load() <= maxPendingBytes {
 						e.prepare(s.format)
 					}
 				}
 			}
 		}
-		g.trim(false) // nobody has had the time to take what has just come
-		for _, s := range seats {
+		g.trim(false) // subscribers have not had a chance to read the new events
+		for _, s := range subscribers {
 			s.wake()
 		}
 	}
 }
 
-// trim drops events that nobody waits for, and if strict those that only somebody needs who is too slow.
+// trim drops consumed events beyond the history limits and, if strict, events that only lagging subscribers need.
 func (g *group) trim(strict bool) {
 	g.lock.Lock()
 	defer g.lock.Unlock()
-	last, foremost := g.positions()
+	slowest, fastest := g.positions()
 	drop := 0
 	for ; drop < len(g.events); drop++ {
 		count, bytes, number := len(g.events)-drop, g.bytes.Load(), g.first+int64(drop)
-		spare := number < last
-		if late := strict && number < foremost && (count > behind || bytes > behindBytes); !late && (!spare || count <= kept && bytes <= keptBytes) {
+		spare := number < slowest
+		if late := strict && number < fastest && (count > maxLagEvents || bytes > maxLagBytes); !late && (!spare || count <= historyEvents && bytes <= historyBytes) {
 			break
 		}
 		g.since = g.events[drop].version
-		g.events[drop].discount()
+		g.events[drop].release()
 	}
 	if drop > 0 {
 		g.events, g.first = slices.Clone(g.events[drop:]), g.first+int64(drop)
-		g.goOn()
+		g.resume()
 	}
 }
 
-// join returns a seat for somebody who has seen all up to a resource version, or nil if events that he needs are gone, or nobody reads those that
-// are there.
-func (g *group) join(format *Format, after uint64, deadline time.Time, bookmarks bool) *seat {
-	if g.isFarAhead() {
+// join subscribes to the events after a resource version. It returns nil if the group no longer has them, is backlogged, or has
+// ended.
+func (g *group) join(format *Format, after uint64, deadline time.Time, bookmarks bool) *subscriber {
+	if g.isBacklogged() {
 		return nil
 	}
-	g.begin.Do(func() { go g.collect(); go g.tell() })
+	g.begin.Do(func() { go g.collect(); go g.dispatch() })
 	g.lock.Lock()
 	defer g.lock.Unlock()
-	if g.over || after < g.since {
+	if g.done || after < g.since {
 		return nil
 	}
-	s := &seat{group: g, format: format, after: after, deadline: deadline, bookmarks: bookmarks, woken: make(chan struct{}, 1)}
+	s := &subscriber{group: g, format: format, after: after, deadline: deadline, bookmarks: bookmarks, woken: make(chan struct{}, 1)}
 	seen := sort.Search(len(g.events), func(i int) bool { return g.events[i].version > after })
 	s.next.Store(g.first + int64(seen))
 	s.joined = g.first + int64(len(g.events))
 	s.wake()
-	g.seats = append(g.seats, s)
-	g.goOn()
+	g.subscribers = append(g.subscribers, s)
+	g.resume()
 	return s
 }
 
-// leave gives a seat back. The last one who leaves ends the watch.
-func (g *group) leave(s *seat) {
+// leave removes a subscriber, and stops the storage watch if none is left.
+func (g *group) leave(s *subscriber) {
 	g.lock.Lock()
-	g.seats = slices.DeleteFunc(slices.Clone(g.seats), func(other *seat) bool { return other == s })
-	empty := len(g.seats) == 0
-	g.over = g.over || empty
+	g.subscribers = slices.DeleteFunc(slices.Clone(g.subscribers), func(other *subscriber) bool { return other == s })
+	empty := len(g.subscribers) == 0
+	g.done = g.done || empty
 	g.lock.Unlock()
-	g.goOn()
+	g.resume()
 	if empty {
-		g.storage.forget(g)
+		g.storage.removeGroup(g)
 	}
 }
 
-// news are what a seat has missed.
-type news struct {
+// batch is a run of events for one subscriber.
+type batch struct {
 	events []*event
-	// first is the number of the first.
+	// first is the sequence number of events[0].
 	first int64
-	// version is the resource version that one has seen all of with them.
+	// version is the resource version up to which the batch is complete.
 	version uint64
-	// more tells that there are more already, and over that no more will come.
-	more, over bool
+	// more is true if further events are buffered, and done if this is the last batch.
+	more, done bool
 }
 
-// take returns what there is since the last time, but not too much at once. It's false if some of that is gone. The events are the seat's until the
-// next time.
-func (g *group) take(s *seat) (news, bool) {
+// take returns the subscriber's next batch, which is valid until the next call. It returns false if events were dropped before
+// the subscriber read them.
+func (g *group) take(s *subscriber) (batch, bool) {
 	g.lock.RLock()
 	defer g.lock.RUnlock()
 	at := s.next.Load() - g.first
 	if at < 0 {
-		return news{}, false
+		return batch{}, false
 	}
 	select {
 	case <-g.shutdown:
-		return news{over: true}, true
+		return batch{done: true}, true
 	default:
 	}
-	defer g.goOn()
-	// A copy, or one who is slow to write would hold on to all that are next to them.
-	s.buffer = append(s.buffer[:0], g.events[at:min(at+kept, int64(len(g.events)))]...)
+	defer g.resume()
+	// Copy, so that a slow subscriber does not pin the whole buffer.
+	s.buffer = append(s.buffer[:0], g.events[at:min(at+historyEvents, int64(len(g.events)))]...)
 	events := s.buffer
 	s.next.Add(int64(len(events)))
 	if int(at)+len(events) < len(g.events) {
-		return news{events: events, first: g.first + at, version: events[len(events)-1].version, more: true}, true
+		return batch{events: events, first: g.first + at, version: events[len(events)-1].version, more: true}, true
 	}
-	return news{events: events, first: g.first + at, version: g.version, over: g.over}, true
+	return batch{events: events, first: g.first + at, version: g.version, done: g.done}, true
 }
 
-// seat is the place of one who watches.
-type seat struct {
+// subscriber is the position of one watch request in a group.
+type subscriber struct {
 	group  *group
 	format *Format
-	// after is the resource version that he has seen when he comes.
+	// after is the requested resource version.
 	after     uint64
 	deadline  time.Time
 	bookmarks bool
-	// joined is the number of the first event that comes after him, next that of the one that he needs next.
+	// joined is the sequence number of the first event added after the subscriber, and next that of the next one to read.
 	joined int64
 	next   atomic.Int64
-	// woken has something when there's something to do.
+	// woken signals new events, a timer or cancellation.
 	woken chan struct{}
 	// buffer has the events that are being written.
 	buffer []*event
 }
 
-func (s *seat) wake() {
+func (s *subscriber) wake() {
 	select {
 	case s.woken <- struct{}{}:
 	default:
 	}
 }
 
-// wants tells whether an event is for the seat. Like the watch cache, it takes no bookmark of what had been seen before.
-func (s *seat) wants(e *event, number int64) bool {
+// wants reports whether to send an event. Like the watch cache, it does not replay old bookmarks.
+func (s *subscriber) wants(e *event, number int64) bool {
 	return e.version > s.after && (e.Type != watch.Bookmark || s.bookmarks && number >= s.joined)
 }

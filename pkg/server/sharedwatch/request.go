@@ -23,27 +23,27 @@ import (
 
 // Request is a request to watch that can be served from a shared watch. The caller of NewRequest calls Close.
 type Request struct {
-	resource schema.GroupVersionResource
-	format   *Format
-	seat     *seat
-	// begun tells that the library has answered with the headers of a watch, and not with an error.
+	resource   schema.GroupVersionResource
+	format     *Format
+	subscriber *subscriber
+	// begun is true once the handler has written the headers of a successful response.
 	begun bool
 }
 
 // NewRequest returns a request for events of a resource.
 func NewRequest(resource schema.GroupVersionResource) *Request { return &Request{resource: resource} }
 
-// Close gives the seat back if there's one.
+// Close unsubscribes the request if it is subscribed.
 func (r *Request) Close() {
-	if r.seat != nil {
-		r.seat.group.leave(r.seat)
-		r.seat = nil
+	if r.subscriber != nil {
+		r.subscriber.group.leave(r.subscriber)
+		r.subscriber = nil
 	}
 }
 
 type requestKey struct{}
 
-// With returns a context in which a Storage finds the request, which wants events in a format. Without one it isn't found, and nothing is shared.
+// With returns a context that lets Storage share the watch, with events in format. A nil format disables sharing.
 func (r *Request) With(ctx context.Context, format *Format) context.Context {
 	if format == nil {
 		return ctx
@@ -57,7 +57,7 @@ func requestFrom(ctx context.Context) *Request {
 	return r
 }
 
-// Watcher returns one that gives up a seat when somebody between it and the storage has his hands on the events.
+// Watcher wraps inner so that a request falls back to an unshared watch if inner filters or transforms the storage's events.
 func Watcher(inner rest.Watcher) rest.Watcher { return watcher{inner} }
 
 type watcher struct{ rest.Watcher }
@@ -66,10 +66,10 @@ type watcher struct{ rest.Watcher }
 func (w watcher) Watch(ctx context.Context, options *metainternalversion.ListOptions) (watch.Interface, error) {
 	got, err := w.Watcher.Watch(ctx, options)
 	r := requestFrom(ctx)
-	if r == nil || r.seat == nil {
+	if r == nil || r.subscriber == nil {
 		return got, err
 	}
-	if _, untouched := got.(taken); untouched && err == nil {
+	if _, untouched := got.(placeholderWatch); untouched && err == nil {
 		return got, nil
 	}
 	r.Close()
@@ -82,10 +82,9 @@ func (w watcher) Watch(ctx context.Context, options *metainternalversion.ListOpt
 // lastBookmark is how long before the end of a watch its last bookmark is sent, as by the watch cache.
 const lastBookmark = 2 * time.Second
 
-// Serve writes events, after the headers that the library has written, until the watch ends, and returns how many bytes they had. Without a seat
-// there's nothing to do.
+// Serve writes events until the watch ends, and returns the number of bytes written. It does nothing for an unshared watch.
 func (r *Request) Serve(w http.ResponseWriter, req *http.Request) (written int) {
-	if r.seat == nil || !r.begun {
+	if r.subscriber == nil || !r.begun {
 		return 0
 	}
 	info, _ := request.RequestInfoFrom(req.Context())
@@ -94,46 +93,46 @@ func (r *Request) Serve(w http.ResponseWriter, req *http.Request) (written int) 
 }
 
 func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) {
-	// What is around the writer has seen the headers, and would pass on each event at some cost.
+	// The filters' response wrappers only need the headers, and would add cost to each event.
 	w = responsewriter.GetOriginal(w)
 	flusher, ok := w.(http.Flusher)
 	if !ok {
-		return 0 // the library has refused it already
+		return 0 // the handler has already rejected the request
 	}
-	ctx, s := req.Context(), r.seat
-	var over, due atomic.Bool
-	defer s.at(s.deadline, &over)()
+	ctx, s := req.Context(), r.subscriber
+	var done, due atomic.Bool
+	defer s.at(s.deadline, &done)()
 	if last := s.deadline.Add(-lastBookmark); s.bookmarks && time.Now().Before(last) {
 		defer s.at(last, &due)()
 	}
-	defer context.AfterFunc(ctx, func() { over.Store(true); s.wake() })()
+	defer context.AfterFunc(ctx, func() { done.Store(true); s.wake() })()
 
 	count := metrics.WatchEvents.WithContext(ctx).WithLabelValues(r.resource.Group, r.resource.Version, r.resource.Resource)
 	sizes := metrics.WatchEventsSizes.WithContext(ctx).WithLabelValues(r.resource.Group, r.resource.Version, r.resource.Resource)
 	for {
 		<-s.woken
-		if over.Load() {
+		if done.Load() {
 			return written
 		}
-		news, ok := s.group.take(s)
+		batch, ok := s.group.take(s)
 		if !ok {
-			s.group.storage.sendAway(ctx)
+			s.group.storage.recordTermination(ctx)
 			return written
 		}
-		if !news.more && due.Swap(false) {
-			news.events = append(news.events, s.group.bookmark(news.version))
+		if !batch.more && due.Swap(false) {
+			batch.events = append(batch.events, s.group.bookmark(batch.version))
 		}
 		before := written
-		for i, e := range news.events {
-			if over.Load() {
+		for i, e := range batch.events {
+			if done.Load() {
 				return written
 			}
-			if !s.wants(e, news.first+int64(i)) {
+			if !s.wants(e, batch.first+int64(i)) {
 				continue
 			}
 			frame, err := e.frame(s.format)
 			if err != nil {
-				klog.FromContext(ctx).Error(err, "Can't encode an event", "resource", r.resource)
+				klog.FromContext(ctx).Error(err, "Failed to encode watch event", "resource", r.resource)
 				return written
 			}
 			if _, err := w.Write(frame.all); err != nil {
@@ -143,37 +142,37 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 			count.Inc()
 			sizes.Observe(float64(frame.size))
 		}
-		clear(s.buffer) // or it would hold on to them while nothing happens
+		clear(s.buffer) // an idle subscriber must not pin events
 		if written > before {
 			flusher.Flush()
 		}
-		if news.over {
+		if batch.done {
 			return written
 		}
-		if news.more {
+		if batch.more {
 			s.group.trim(false)
 			s.wake()
 		}
 	}
 }
 
-// at notes when a time has come, and wakes the seat.
-func (s *seat) at(when time.Time, come *atomic.Bool) (stop func() bool) {
-	return time.AfterFunc(time.Until(when), func() { come.Store(true); s.wake() }).Stop
+// at sets fired and wakes the subscriber at the given time.
+func (s *subscriber) at(when time.Time, fired *atomic.Bool) (stop func() bool) {
+	return time.AfterFunc(time.Until(when), func() { fired.Store(true); s.wake() }).Stop
 }
 
-// sendAway notes that a watch ends since its client doesn't keep up.
-func (s *Storage) sendAway(ctx context.Context) {
+// recordTermination counts and logs a watch that is terminated because its client is too slow.
+func (s *Storage) recordTermination(ctx context.Context) {
 	cachermetrics.TerminatedWatchersCounter.WithLabelValues(s.resource.Group, s.resource.Resource).Inc()
-	klog.FromContext(ctx).V(1).Info("A watch has ended, since its client doesn't keep up", "resource", s.resource)
+	klog.FromContext(ctx).V(1).Info("Terminated watch because the client is too slow", "resource", s.resource)
 }
 
-// bookmark returns one that tells of a resource version.
+// bookmark returns a bookmark event for a resource version.
 func (g *group) bookmark(version uint64) *event {
 	object := g.storage.newFunc()
-	// It fails for what has no resource version, which is in no storage.
+	// Cannot fail: every stored type has a resource version.
 	_ = storage.APIObjectVersioner{}.UpdateObject(object, version)
 	e := &event{Type: watch.Bookmark, version: version, object: object, all: &g.bytes}
-	e.discount()
+	e.release()
 	return e
 }

@@ -34,7 +34,7 @@ import (
 	"k8s.io/apiserver/pkg/util/flowcontrol"
 )
 
-// source is a storage of which nothing but watches is wanted.
+// source is a storage that only implements Watch.
 type source struct {
 	storage.Interface
 	lock sync.Mutex
@@ -83,15 +83,15 @@ func pod(version int) *examplev1.Pod {
 	return &examplev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p", ResourceVersion: strconv.Itoa(version)}}
 }
 
-// asking is what somebody wants, as from a resource version.
-type asking struct {
+// watchParams describes a watch request.
+type watchParams struct {
 	namespace, name, key, labels string
 	after                        int
 	bookmarks                    bool
 	lasts                        time.Duration
 }
 
-func (a asking) options() storage.ListOptions {
+func (a watchParams) options() storage.ListOptions {
 	selector, _ := labels.Parse(a.labels)
 	return storage.ListOptions{
 		ResourceVersion: strconv.Itoa(a.after), Recursive: true,
@@ -99,8 +99,8 @@ func (a asking) options() storage.ListOptions {
 	}
 }
 
-// ask begins a watch, and tells whether it's shared. It ends with the test.
-func ask(t *testing.T, s *Storage, format *Format, a asking) (r *Request, shared bool) {
+// startWatch starts a watch that ends with the test, and reports whether it is shared.
+func startWatch(t *testing.T, s *Storage, format *Format, a watchParams) (r *Request, shared bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), max(a.lasts, time.Minute))
 	t.Cleanup(cancel)
@@ -112,98 +112,98 @@ func ask(t *testing.T, s *Storage, format *Format, a asking) (r *Request, shared
 		t.Fatal(err)
 	}
 	t.Cleanup(w.Stop)
-	return r, r.seat != nil
+	return r, r.subscriber != nil
 }
 
-func TestWhoShares(t *testing.T) {
-	first := asking{namespace: "ns", key: "/pods/ns", labels: "a=b", after: 7}
+func TestSharingConditions(t *testing.T) {
+	first := watchParams{namespace: "ns", key: "/pods/ns", labels: "a=b", after: 7}
 	for name, test := range map[string]struct {
-		change func(*asking)
+		change func(*watchParams)
 		want   bool
 	}{
-		"the same":            {func(*asking) {}, true},
-		"from another state":  {func(a *asking) { a.after = 9 }, true},
-		"with bookmarks":      {func(a *asking) { a.bookmarks = true }, true},
-		"with all there is":   {func(a *asking) { a.after = 0 }, false},
-		"of another key":      {func(a *asking) { a.key = "/pods" }, false},
-		"of another selector": {func(a *asking) { a.labels = "a=c" }, false},
-		"of one object":       {func(a *asking) { a.name = "x" }, false},
-		"of another place":    {func(a *asking) { a.namespace = "" }, false},
+		"the same":             {func(*watchParams) {}, true},
+		"from another state":   {func(a *watchParams) { a.after = 9 }, true},
+		"with bookmarks":       {func(a *watchParams) { a.bookmarks = true }, true},
+		"with initial events":  {func(a *watchParams) { a.after = 0 }, false},
+		"of another key":       {func(a *watchParams) { a.key = "/pods" }, false},
+		"of another selector":  {func(a *watchParams) { a.labels = "a=c" }, false},
+		"of one object":        {func(a *watchParams) { a.name = "x" }, false},
+		"of another namespace": {func(a *watchParams) { a.namespace = "" }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, format := newStorage(&source{}), newFormat(t)
-			if _, shared := ask(t, s, format, first); shared {
-				t.Fatal("there was nobody to share with")
+			if _, shared := startWatch(t, s, format, first); shared {
+				t.Fatal("the first watch is shared")
 			}
 			second := first
 			test.change(&second)
-			if _, shared := ask(t, s, format, second); shared != test.want {
+			if _, shared := startWatch(t, s, format, second); shared != test.want {
 				t.Errorf("shared: %v, want %v", shared, test.want)
 			}
-			if _, shared := ask(t, s, nil, second); shared {
-				t.Error("somebody shares who wants another format")
+			if _, shared := startWatch(t, s, nil, second); shared {
+				t.Error("a watch without a format is shared")
 			}
 		})
 	}
 }
 
-// An error, such as that a resource version is too old, isn't that of others, who may have come with a newer one.
+// An error such as "too old resource version" must not reach requests with a newer resource version.
 func TestErrorsAreNotShared(t *testing.T) {
 	from := &source{first: &watch.Event{Type: watch.Error, Object: &metav1.Status{Code: http.StatusGone}}}
 	s, format := newStorage(from), newFormat(t)
 	for n := range 3 {
-		if _, shared := ask(t, s, format, asking{after: 7}); shared {
+		if _, shared := startWatch(t, s, format, watchParams{after: 7}); shared {
 			t.Errorf("watch %d is shared", n)
 		}
 	}
 }
 
-func TestTheLastOneEndsTheWatch(t *testing.T) {
+func TestLastSubscriberStopsWatch(t *testing.T) {
 	from := &source{}
 	s, format := newStorage(from), newFormat(t)
-	ask(t, s, format, asking{after: 7})
-	second, _ := ask(t, s, format, asking{after: 7})
-	third, _ := ask(t, s, format, asking{after: 7})
+	startWatch(t, s, format, watchParams{after: 7})
+	second, _ := startWatch(t, s, format, watchParams{after: 7})
+	third, _ := startWatch(t, s, format, watchParams{after: 7})
 	shared := from.watches()[1]
 	if second.Close(); shared.IsStopped() {
-		t.Fatal("somebody is still there")
+		t.Fatal("the watch stopped with a subscriber left")
 	}
 	third.Close()
 	third.Close() // again, which changes nothing
 	if !shared.IsStopped() {
-		t.Error("nobody is there any more, and the watch goes on")
+		t.Error("the watch is still open without subscribers")
 	}
-	if _, shares := ask(t, s, format, asking{after: 7}); !shares || len(from.watches()) != 3 {
-		t.Errorf("who comes after that shares: %v, and there were %d watches, want 3", shares, len(from.watches()))
+	if _, shares := startWatch(t, s, format, watchParams{after: 7}); !shares || len(from.watches()) != 3 {
+		t.Errorf("the next watch is shared: %v, and there were %d watches, want 3", shares, len(from.watches()))
 	}
 }
 
-// filter is what stands between the library and a storage if somebody decides who sees what.
+// filter is a rest.Watcher that hides all events.
 type filter struct{ storage *Storage }
 
 func (f filter) Watch(ctx context.Context, _ *metainternalversion.ListOptions) (watch.Interface, error) {
-	w, err := f.storage.Watch(ctx, "", asking{after: 7}.options())
+	w, err := f.storage.Watch(ctx, "", watchParams{after: 7}.options())
 	return watch.Filter(w, func(e watch.Event) (watch.Event, bool) { return e, false }), err
 }
 
 // Priority and fairness counts a watch among the requests that are served until it has begun.
-func TestAWatchBegins(t *testing.T) {
+func TestWatchSignalsInitialization(t *testing.T) {
 	s, format := newStorage(&source{}), newFormat(t)
-	ask(t, s, format, asking{after: 7})
+	startWatch(t, s, format, watchParams{after: 7})
 	r := NewRequest(schema.GroupVersionResource{})
 	defer r.Close()
 	begun := flowcontrol.NewInitializationSignal()
 	ctx, cancel := context.WithTimeout(flowcontrol.WithInitializationSignal(r.With(t.Context(), format), begun), time.Minute)
 	defer cancel()
-	if _, err := s.Watch(ctx, "", asking{after: 7}.options()); err != nil || r.seat == nil {
+	if _, err := s.Watch(ctx, "", watchParams{after: 7}.options()); err != nil || r.subscriber == nil {
 		t.Fatalf("the second watch isn't shared: %v", err)
 	}
 	begun.Wait()
 }
 
-func TestFiltersAreNotPassedBy(t *testing.T) {
+func TestFiltersAreNotBypassed(t *testing.T) {
 	s, format := newStorage(&source{}), newFormat(t)
-	ask(t, s, format, asking{after: 7})
+	startWatch(t, s, format, watchParams{after: 7})
 	r := NewRequest(schema.GroupVersionResource{})
 	defer r.Close()
 	ctx, cancel := context.WithTimeout(r.With(t.Context(), format), time.Minute)
@@ -213,7 +213,7 @@ func TestFiltersAreNotPassedBy(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer w.Stop()
-	if r.seat != nil {
+	if r.subscriber != nil {
 		t.Error("events would be served that a filter holds back")
 	}
 }
@@ -229,8 +229,8 @@ type served struct {
 	group    *group
 	upstream *watch.RaceFreeFakeWatcher
 	shutdown shutdown
-	// asked is how many requests have got a watch.
-	asked *atomic.Int32
+	// started is how many requests have got a watch.
+	started *atomic.Int32
 	// holder keeps the group alive, and waits for no event.
 	holder *Request
 }
@@ -239,7 +239,7 @@ type served struct {
 func serve(t *testing.T) *served {
 	t.Helper()
 	from, format := &source{}, newFormat(t)
-	s, stop, asked := newStorage(from), make(shutdown), &atomic.Int32{}
+	s, stop, started := newStorage(from), make(shutdown), &atomic.Int32{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
 		after, _ := strconv.Atoi(query.Get("after"))
@@ -248,33 +248,33 @@ func serve(t *testing.T) *served {
 		defer cancel()
 		shared := NewRequest(schema.GroupVersionResource{Resource: "pods"})
 		defer shared.Close()
-		got, err := s.Watch(shared.With(ctx, format), "", asking{after: after, bookmarks: query.Has("bookmarks")}.options())
+		got, err := s.Watch(shared.With(ctx, format), "", watchParams{after: after, bookmarks: query.Has("bookmarks")}.options())
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
 		defer got.Stop()
-		asked.Add(1)
-		if shared.seat == nil {
+		started.Add(1)
+		if shared.subscriber == nil {
 			http.Error(w, "", http.StatusNotFound)
 			return
 		}
 		for range got.ResultChan() {
-			t.Error("there's an event for the library to write")
+			t.Error("the placeholder watch delivered an event")
 		}
 		shared.Serve(w, r)
 	}))
 	t.Cleanup(server.Close)
-	ask(t, s, format, asking{after: 1})
+	startWatch(t, s, format, watchParams{after: 1})
 	r := NewRequest(schema.GroupVersionResource{})
 	t.Cleanup(r.Close)
 	ctx, cancel := context.WithTimeout(request.WithServerShutdownSignal(r.With(t.Context(), format), stop), time.Minute)
 	t.Cleanup(cancel)
-	if _, err := s.Watch(ctx, "", asking{after: 1}.options()); err != nil || r.seat == nil {
+	if _, err := s.Watch(ctx, "", watchParams{after: 1}.options()); err != nil || r.subscriber == nil {
 		t.Fatalf("the second watch isn't shared: %v", err)
 	}
-	r.seat.next.Store(math.MaxInt64)
-	return &served{server, r.seat.group, from.watches()[1], stop, asked, r}
+	r.subscriber.next.Store(math.MaxInt64)
+	return &served{server, r.subscriber.group, from.watches()[1], stop, started, r}
 }
 
 // send has an event happen, and waits until the group has it.
@@ -291,7 +291,7 @@ func (s *served) send(kind watch.EventType, version int) {
 	}
 }
 
-// received are the events that somebody gets until the watch ends, such as "ADDED 7".
+// received returns the events of a whole watch, such as "ADDED 7".
 func received(t *testing.T, server *served, query string) []string {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"?"+query, nil)
@@ -324,7 +324,7 @@ func received(t *testing.T, server *served, query string) []string {
 	return got
 }
 
-func TestWhatIsServed(t *testing.T) {
+func TestServedEvents(t *testing.T) {
 	server := serve(t)
 	for version := range 4 {
 		server.send(watch.Modified, 10+version)
@@ -348,7 +348,7 @@ func TestWhatIsServed(t *testing.T) {
 	}
 }
 
-// TestNothingIsMissed: whoever comes at whatever time gets each event once.
+// A subscriber gets each event exactly once, whenever it joins.
 func TestNothingIsMissed(t *testing.T) {
 	const last = 3000
 	server := serve(t)
@@ -363,18 +363,18 @@ func TestNothingIsMissed(t *testing.T) {
 		if version%50 != 0 {
 			continue
 		}
-		after := version - version%kept/2
+		after := version - version%historyEvents/2
 		watching.Go(func() {
 			got := received(t, server, fmt.Sprintf("bookmarks&lasts=1m&after=%d", after))
 			if slices.Equal(got, []string{"404 Not Found"}) {
-				return // he was so slow to come that what he needs was gone
+				return // its events left the history before it joined
 			}
 			served.Add(1)
 			seen := after
 			for _, event := range got {
 				kind, text, _ := strings.Cut(event, " ")
 				version, _ := strconv.Atoi(text)
-				// Bookmarks have the tens, and those from before he came are over.
+				// Every tenth version is a bookmark, and those from before the subscriber joined are skipped.
 				if next := seen + 1; version != next && (next%10 != 0 || version != next+1) || (kind == "BOOKMARK") != (version%10 == 0) {
 					t.Errorf("after %d: %s comes after %d", after, event, seen)
 				}
@@ -386,7 +386,7 @@ func TestNothingIsMissed(t *testing.T) {
 		})
 		time.Sleep(time.Millisecond)
 	}
-	for server.asked.Load() < last/50 {
+	for server.started.Load() < last/50 {
 		time.Sleep(time.Millisecond)
 	}
 	server.upstream.Stop()
@@ -396,7 +396,7 @@ func TestNothingIsMissed(t *testing.T) {
 	}
 }
 
-// The bookmark before the end of a watch tells of what has been sent on it, whatever has happened since.
+// The final bookmark has the resource version of the last event that was sent, even if newer ones exist.
 func TestTheLastBookmark(t *testing.T) {
 	server := serve(t)
 	var watching sync.WaitGroup
@@ -425,8 +425,8 @@ func TestTheLastBookmark(t *testing.T) {
 	watching.Wait()
 }
 
-// keeps waits until a group has as many events.
-func (s *served) keeps(t *testing.T, want int) {
+// waitForHistory waits until a group has as many events.
+func (s *served) waitForHistory(t *testing.T, want int) {
 	t.Helper()
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
 		s.group.lock.RLock()
@@ -441,40 +441,40 @@ func (s *served) keeps(t *testing.T, want int) {
 	}
 }
 
-func TestWhoComesTooLate(t *testing.T) {
+func TestResourceVersionOlderThanHistory(t *testing.T) {
 	server := serve(t)
-	for version := range 3 * kept {
+	for version := range 3 * historyEvents {
 		server.send(watch.Added, 2+version)
 	}
-	server.keeps(t, kept)
-	for query, want := range map[string]int{"after=1": 1, fmt.Sprint("after=", 2*kept): 1, fmt.Sprint("after=", 2*kept+1): kept} {
+	server.waitForHistory(t, historyEvents)
+	for query, want := range map[string]int{"after=1": 1, fmt.Sprint("after=", 2*historyEvents): 1, fmt.Sprint("after=", 2*historyEvents+1): historyEvents} {
 		if got := received(t, server, query+"&lasts=100ms"); len(got) != want {
 			t.Errorf("%s: got %d events, %.3q, want %d", query, len(got), got, want)
 		}
 	}
 }
 
-func TestWhoIsBehind(t *testing.T) {
-	group := &group{storage: newStorage(&source{}), upstream: watch.NewRaceFreeFake(), came: make(chan struct{}, 1), taken: make(chan struct{}, 1)}
+func TestSlowSubscriberIsTerminated(t *testing.T) {
+	group := &group{storage: newStorage(&source{}), upstream: watch.NewRaceFreeFake(), added: make(chan struct{}, 1), consumed: make(chan struct{}, 1)}
 	group.begin.Do(func() {}) // or it collects
 	slow := group.join(nil, 1, time.Now().Add(time.Minute), false)
-	group.join(nil, 1, time.Now().Add(time.Minute), false).next.Store(behind + 1)
+	group.join(nil, 1, time.Now().Add(time.Minute), false).next.Store(maxLagEvents + 1)
 	event := watch.Event{Type: watch.Added, Object: pod(2)}
-	for range behind {
+	for range maxLagEvents {
 		group.add(event)
 	}
-	if group.trim(true); len(group.events) != behind {
-		t.Errorf("%d events are kept for somebody, want %d", len(group.events), behind)
+	if group.trim(true); len(group.events) != maxLagEvents {
+		t.Errorf("%d events are buffered for a slow subscriber, want %d", len(group.events), maxLagEvents)
 	}
 	group.add(event)
-	if group.trim(true); len(group.events) != behind {
-		t.Errorf("%d events are kept for somebody, want %d", len(group.events), behind)
+	if group.trim(true); len(group.events) != maxLagEvents {
+		t.Errorf("%d events are buffered for a slow subscriber, want %d", len(group.events), maxLagEvents)
 	}
 	if _, ok := group.take(slow); ok {
-		t.Error("somebody has missed events, and doesn't learn of it")
+		t.Error("a subscriber that missed events was not terminated")
 	}
-	if group.trim(true); len(group.events) != kept {
-		t.Errorf("%d events are kept when he has lost some, want %d", len(group.events), kept)
+	if group.trim(true); len(group.events) != historyEvents {
+		t.Errorf("%d events are buffered after the termination, want %d", len(group.events), historyEvents)
 	}
 }
 
@@ -484,7 +484,7 @@ func TestLongHistory(t *testing.T) {
 	server := serve(t)
 	history := make(chan []string)
 	go func() { history <- received(t, server, "after=1&lasts=1m") }()
-	for server.asked.Load() < 1 {
+	for server.started.Load() < 1 {
 		time.Sleep(time.Millisecond)
 	}
 	server.holder.Close()
@@ -504,10 +504,10 @@ func TestLongHistory(t *testing.T) {
 
 func TestLargeEventsAreNotKept(t *testing.T) {
 	server := serve(t)
-	slow := server.group.join(server.group.seats[0].format, 1, time.Now().Add(time.Minute), false)
+	slow := server.group.join(server.group.subscribers[0].format, 1, time.Now().Add(time.Minute), false)
 	for version := range 40 {
 		large := pod(2 + version)
-		large.Annotations = map[string]string{"a": strings.Repeat("x", behindBytes/32)}
+		large.Annotations = map[string]string{"a": strings.Repeat("x", maxLagBytes/32)}
 		server.upstream.Add(large)
 	}
 	// It's done when more comes after they have been encoded.
@@ -517,26 +517,26 @@ func TestLargeEventsAreNotKept(t *testing.T) {
 			return
 		}
 		if version == 5000 {
-			t.Fatalf("%d bytes are kept for somebody", server.group.bytes.Load())
+			t.Fatalf("%d bytes are buffered for a slow subscriber", server.group.bytes.Load())
 		}
-		slow.next.Store(0) // he has written nothing
+		slow.next.Store(0) // simulate a stalled subscriber
 		time.Sleep(time.Millisecond)
 	}
 }
 
-// Large events that nobody has had the time to write cost nobody his watch.
+// A burst of large events does not terminate a subscriber that keeps reading.
 func TestLargeEventsAreWaitedFor(t *testing.T) {
 	server := serve(t)
 	got := make(chan []string)
 	go func() { got <- received(t, server, "after=1&lasts=1m") }()
-	for server.asked.Load() < 1 {
+	for server.started.Load() < 1 {
 		time.Sleep(time.Millisecond)
 	}
 	server.holder.Close()
 	const last = 100
 	for version := 2; version <= last; version++ {
 		large := pod(version)
-		large.Annotations = map[string]string{"a": strings.Repeat("x", aheadBytes/40)}
+		large.Annotations = map[string]string{"a": strings.Repeat("x", maxPendingBytes/40)}
 		server.upstream.Add(large)
 	}
 	server.upstream.Stop()
@@ -545,7 +545,7 @@ func TestLargeEventsAreWaitedFor(t *testing.T) {
 	}
 }
 
-func TestTheEnd(t *testing.T) {
+func TestTermination(t *testing.T) {
 	for name, end := range map[string]func(*served){
 		"of the watch":  func(s *served) { s.upstream.Stop() },
 		"of the server": func(s *served) { close(s.shutdown) },
@@ -554,7 +554,7 @@ func TestTheEnd(t *testing.T) {
 			server := serve(t)
 			ended := make(chan []string)
 			go func() { ended <- received(t, server, "after=1&lasts=1m") }()
-			for server.asked.Load() < 1 {
+			for server.started.Load() < 1 {
 				time.Sleep(time.Millisecond)
 			}
 			end(server)

@@ -15,30 +15,31 @@ import (
 	"k8s.io/apiserver/pkg/util/flowcontrol"
 )
 
-// Storage is one whose watches may be shared. Make one with NewStorage.
+// Storage is a storage decorator that shares identical watches. Create it with NewStorage.
 type Storage struct {
 	storage.Interface
 	resource schema.GroupResource
 	newFunc  func() runtime.Object
 
 	lock sync.Mutex
-	// alone is how many have a watch of their own, and groups are those who share one.
-	alone  map[wanted]int
-	groups map[wanted]*group
+	// unshared counts the open watches that are not in a group.
+	unshared map[watchKey]int
+	groups   map[watchKey]*group
 }
 
-// NewStorage returns a storage over that of a resource, whose objects newFunc makes.
+// NewStorage wraps the storage of a resource. newFunc returns an empty object of that resource.
 func NewStorage(inner storage.Interface, resource schema.GroupResource, newFunc func() runtime.Object) *Storage {
-	return &Storage{Interface: inner, resource: resource, newFunc: newFunc, alone: map[wanted]int{}, groups: map[wanted]*group{}}
+	return &Storage{Interface: inner, resource: resource, newFunc: newFunc, unshared: map[watchKey]int{}, groups: map[watchKey]*group{}}
 }
 
-// wanted is what watches that are shared have in common. The watch cache finds the namespace and the name in the context.
-type wanted struct {
+// watchKey is equal for watches that can be shared. It includes namespace and name because the watch cache reads them from the
+// context.
+type watchKey struct {
 	key, namespace, name, labels, fields string
 	recursive                            bool
 }
 
-// Watch implements storage.Interface. Whoever is the first to want something has a watch of his own; those after him share one.
+// Watch implements storage.Interface. The first request for a watchKey gets its own watch; later ones share a second.
 func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
 	r := requestFrom(ctx)
 	after, err := storage.APIObjectVersioner{}.ParseResourceVersion(opts.ResourceVersion)
@@ -46,60 +47,60 @@ func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOption
 	if r == nil || err != nil || after == 0 || !limited || opts.SendInitialEvents != nil || opts.Predicate.ShardSelector != nil {
 		return s.Interface.Watch(ctx, key, opts)
 	}
-	want := wanted{
+	id := watchKey{
 		key: key, namespace: request.NamespaceValue(ctx), recursive: opts.Recursive,
 		labels: opts.Predicate.Label.String(), fields: opts.Predicate.Field.String(),
 	}
 	if info, ok := request.RequestInfoFrom(ctx); ok {
-		want.name = info.Name
+		id.name = info.Name
 	}
-	if g := s.group(ctx, want, after, opts); g != nil {
-		if r.seat = g.join(r.format, after, deadline, opts.Predicate.AllowWatchBookmarks); r.seat != nil {
+	if g := s.group(ctx, id, after, opts); g != nil {
+		if r.subscriber = g.join(r.format, after, deadline, opts.Predicate.AllowWatchBookmarks); r.subscriber != nil {
 			// Priority and fairness counts a watch until it has begun.
 			flowcontrol.WatchInitialized(ctx)
-			return taken{r}, nil
+			return placeholderWatch{r}, nil
 		}
-		g.leave(nil) // it may have no seat at all
+		g.leave(nil) // stops the group if it is empty
 	}
 	own, err := s.Interface.Watch(ctx, key, opts)
 	if err != nil {
 		return nil, err
 	}
-	s.count(want, 1)
-	return lone{own, sync.OnceFunc(func() { s.count(want, -1) })}, nil
+	s.count(id, 1)
+	return unsharedWatch{own, sync.OnceFunc(func() { s.count(id, -1) })}, nil
 }
 
-func (s *Storage) count(want wanted, more int) {
+func (s *Storage) count(id watchKey, delta int) {
 	s.lock.Lock()
 	defer s.lock.Unlock()
-	if s.alone[want] += more; s.alone[want] == 0 {
-		delete(s.alone, want)
+	if s.unshared[id] += delta; s.unshared[id] == 0 {
+		delete(s.unshared, id)
 	}
 }
 
-// group returns who shares what is wanted, or nil when nobody does.
-func (s *Storage) group(ctx context.Context, want wanted, after uint64, opts storage.ListOptions) *group {
+// group returns the group for id, and starts one if an identical unshared watch is open. Otherwise it returns nil.
+func (s *Storage) group(ctx context.Context, id watchKey, after uint64, opts storage.ListOptions) *group {
 	s.lock.Lock()
 	defer s.lock.Unlock()
-	if g := s.groups[want]; g != nil || s.alone[want] == 0 {
+	if g := s.groups[id]; g != nil || s.unshared[id] == 0 {
 		return g
 	}
-	lasting := context.Background() //nolint:forbidigo // what is shared lasts longer than the request, and holds nothing of it
-	lasting = request.WithRequestInfo(request.WithNamespace(lasting, want.namespace), &request.RequestInfo{Name: want.name})
+	detached := context.Background() //nolint:forbidigo // the group outlives the request and must not retain its values
+	detached = request.WithRequestInfo(request.WithNamespace(detached, id.namespace), &request.RequestInfo{Name: id.name})
 	opts.Predicate.AllowWatchBookmarks = true
-	upstream, err := s.Interface.Watch(lasting, want.key, opts)
+	upstream, err := s.Interface.Watch(detached, id.key, opts)
 	if err != nil {
 		return nil
 	}
 	g := &group{
-		storage: s, want: want, upstream: upstream, came: make(chan struct{}, 1), taken: make(chan struct{}, 1), since: after, version: after,
+		storage: s, key: id, upstream: upstream, added: make(chan struct{}, 1), consumed: make(chan struct{}, 1), since: after, version: after,
 	}
 	if signals := request.ServerShutdownSignalFrom(ctx); signals != nil {
 		g.shutdown = signals.ShuttingDown()
 	}
 	select {
 	case event, ok := <-upstream.ResultChan():
-		// An error, such as that the resource version is too old, is but for who came with it.
+		// An error such as "too old resource version" applies only to this request.
 		if !ok || event.Type == watch.Error {
 			upstream.Stop()
 			return nil
@@ -107,40 +108,40 @@ func (s *Storage) group(ctx context.Context, want wanted, after uint64, opts sto
 		g.add(event)
 	default:
 	}
-	s.groups[want] = g
+	s.groups[id] = g
 	return g
 }
 
-// forget ends a group, if it hasn't ended by itself.
-func (s *Storage) forget(g *group) {
+// removeGroup stops a group. It is idempotent.
+func (s *Storage) removeGroup(g *group) {
 	s.lock.Lock()
-	if s.groups[g.want] == g {
-		delete(s.groups, g.want)
+	if s.groups[g.key] == g {
+		delete(s.groups, g.key)
 	}
 	s.lock.Unlock()
 	g.upstream.Stop()
 }
 
-// lone is a watch that isn't shared.
-type lone struct {
+// unsharedWatch is a watch that isn't shared.
+type unsharedWatch struct {
 	watch.Interface
 	stopped func()
 }
 
 // Stop implements watch.Interface.
-func (w lone) Stop() {
+func (w unsharedWatch) Stop() {
 	w.stopped()
 	w.Interface.Stop()
 }
 
-// taken stands for the watch of a request that has a seat. The library finds that it has ended.
-type taken struct{ request *Request }
+// placeholderWatch is the closed watch that the handler gets for a subscribed request.
+type placeholderWatch struct{ request *Request }
 
 // Stop implements watch.Interface.
-func (taken) Stop() {}
+func (placeholderWatch) Stop() {}
 
-// ResultChan implements watch.Interface. The library asks for it when it has written the headers.
-func (t taken) ResultChan() <-chan watch.Event {
+// ResultChan implements watch.Interface. The handler calls it after writing the response headers.
+func (t placeholderWatch) ResultChan() <-chan watch.Event {
 	t.request.begun = true
 	none := make(chan watch.Event)
 	close(none)

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package selfsubjectreview answers who the server takes the one who asks for.
+// Package selfsubjectreview implements SelfSubjectReview, which returns the authenticated user.
 package selfsubjectreview
 
 import (

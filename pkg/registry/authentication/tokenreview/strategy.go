@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package tokenreview answers whose a token is.
+// Package tokenreview implements TokenReview, which authenticates a bearer token.
 package tokenreview
 
 import (
@@ -59,7 +59,7 @@ func (s Strategy) Review(ctx context.Context, review *authenticationv1.TokenRevi
 		return review, nil
 	}
 	if len(audiences) > 0 && len(audiences.Intersect(answer.Audiences)) == 0 {
-		klog.FromContext(ctx).Error(nil, "A token was accepted for other audiences than those asked for", "want", audiences, "got", answer.Audiences)
+		klog.FromContext(ctx).Error(nil, "Token was authenticated for none of the requested audiences", "want", audiences, "got", answer.Audiences)
 		return nil, apierrors.NewInternalError(errors.New("error validating audiences"))
 	}
 	if answer.User != nil {

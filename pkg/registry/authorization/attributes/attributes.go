@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package attributes turns the questions of authorization.k8s.io into those that an authorizer understands, and its answers
-// into theirs.
+// Package attributes converts access review specs to authorizer attributes, and authorizer decisions to review statuses.
 package attributes
 
 import (

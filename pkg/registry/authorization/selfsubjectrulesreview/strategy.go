@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package selfsubjectrulesreview answers what the one who asks may do in a namespace.
+// Package selfsubjectrulesreview implements SelfSubjectRulesReview, which lists the authenticated user's permissions in a
+// namespace.
 package selfsubjectrulesreview
 
 import (

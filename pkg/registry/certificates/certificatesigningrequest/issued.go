@@ -87,8 +87,8 @@ func newIssued() issued {
 		}, []string{"signerName"})
 	}
 	return issued{
-		requested: counter("csr_requested_duration_total", "Certificates issued to CSRs that ask for a duration"),
-		honored:   counter("csr_honored_duration_total", "Certificates issued to CSRs that ask for a duration, and with that duration"),
+		requested: counter("csr_requested_duration_total", "Number of issued CSRs with a requested duration"),
+		honored:   counter("csr_honored_duration_total", "Number of issued CSRs whose requested duration was honored"),
 	}
 }
 

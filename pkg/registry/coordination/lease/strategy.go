@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package lease decides what happens to a Lease that is created or updated.
+// Package lease implements the REST strategy and table columns for Leases.
 package lease
 
 import (

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package event decides what happens to an Event that is created or updated by clients of the core group.
+// Package event implements the REST strategy and table columns for core/v1 Events.
 package event
 
 import (

@@ -1,10 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package namespace decides what happens to namespaces: how they're born active, who may change their finalizers and
-// their phase, and how their deletion takes two steps.
-//
-// The rules are those of pkg/registry/core/namespace in k8s.io/kubernetes.
+// Package namespace implements the REST strategies for Namespaces, including the status and finalize subresources and two-phase
+// deletion. It matches pkg/registry/core/namespace in k8s.io/kubernetes.
 package namespace
 
 import (

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package event decides what happens to an Event that is created or updated by clients of events.k8s.io. Tables and selectors are those
-// of the core group, whose Events these are.
+// Package event implements the REST strategy for events.k8s.io Events. They share storage, table columns and selectors with
+// core/v1 Events.
 package event
 
 import (

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package clusterrolebinding decides what happens to a ClusterRoleBinding that is created, updated, or shown in a table. Whether its author may
-// give the rights in it away is asked before that, by package authz/rbac.
+// Package clusterrolebinding implements the REST strategy and table columns for ClusterRoleBindings. Privilege escalation
+// checks are in pkg/authz/rbac.
 package clusterrolebinding
