@@ -253,7 +253,7 @@ func TestOnlyWhatIsKeptIsShared(t *testing.T) {
 		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: labels}}
 		must(t, s.Create(t.Context(), podsPrefix+"ns/"+name, pod, &example.Pod{}, 0))
 	}
-	s, destroy, err := storages{e, &e.alike}.newStorage(podConfig(t, false), podsPrefix, newPod, newPodList)
+	s, destroy, err := storageFactory{e, &e.alike}.newStorage(podConfig(t, false), podsPrefix, newPod, newPodList)
 	must(t, err)
 	defer destroy()
 	watching, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{ResourceVersion: "1", Predicate: storage.Everything, Recursive: true})

@@ -16,52 +16,48 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 )
 
-// DefaultPrefix is the key prefix under which every object is stored, kube-apiserver's own: a snapshot of a cluster can
-// be read by Pinnace and the other way round.
+// DefaultPrefix is the key prefix of all objects. It matches kube-apiserver's, so either can read the other's data.
 const DefaultPrefix = "/registry"
 
-// DefaultCompactionInterval is how often revisions older than one interval are dropped, as in kube-apiserver.
+// DefaultCompactionInterval is kube-apiserver's default compaction interval.
 const DefaultCompactionInterval = storagebackend.DefaultCompactInterval
 
 // checkTimeout bounds one health or readiness check, kube-apiserver's default for both.
 const checkTimeout = storagebackend.DefaultHealthcheckTimeout
 
-// Backend is what the server knows of etcd. [Embedded] and [External] implement it.
+// Backend is the server's interface to etcd. [Embedded] and [External] implement it.
 type Backend interface {
-	// Decorator returns the function that builds the storage of one resource: a watch cache over etcd3. It sets the
-	// transport, the key prefix and the compaction of the configuration that it is handed; the server sets the rest
-	// (codec, transformer, lease manager). The storage's owner calls the destroy function that comes with it.
+	// Decorator builds a resource's storage: a watch cache over an etcd3 store. It overrides the transport, key prefix
+	// and compaction interval of the configuration; the caller sets the rest and calls the destroy function.
 	Decorator() generic.StorageDecorator
 
-	// Uncached is Decorator for resources that have no watch cache: every read is one of etcd.
+	// Uncached is like Decorator, without the watch cache.
 	Uncached() generic.StorageDecorator
 
-	// HealthChecks returns the check named "etcd", for healthz, livez and readyz, as kube-apiserver has it.
+	// HealthChecks returns the "etcd" check for healthz, livez and readyz.
 	HealthChecks() []healthz.HealthChecker
 
-	// ReadyChecks returns the check named "etcd-readiness", for readyz alone. Until Ready is closed it fails with what
-	// the backend waits for.
+	// ReadyChecks returns the "etcd-readiness" check for readyz. It fails with Pending's error until Ready is closed.
 	ReadyChecks() []healthz.HealthChecker
 
-	// Monitors returns what reports the size of the database to the metric apiserver_storage_size_bytes. The server
-	// hands it to metrics.SetStorageMonitorGetter; the monitors belong to the backend and end with it.
+	// Monitors returns the sources of apiserver_storage_size_bytes, for metrics.SetStorageMonitorGetter. The backend
+	// owns them.
 	Monitors() []metrics.Monitor
 
-	// Quota returns the size of the database, in bytes, at which etcd refuses writes. It is 0 if an etcd before 3.6 was asked, which
-	// doesn't tell.
+	// Quota returns the database size in bytes at which etcd rejects writes, or 0 for etcd before 3.6.
 	Quota(ctx context.Context) (int64, error)
 
 	// LeavePages gives what this process has mapped of the database back to the system. What is used is mapped again.
 	LeavePages() error
 
-	// Ready returns a channel that is closed once etcd has answered a linearizable read. It is never reopened.
+	// Ready returns a channel that is closed once etcd has served a linearizable read.
 	Ready() <-chan struct{}
 
-	// Pending returns nil once Ready is closed, else what the backend waits for.
+	// Pending returns the reason why the backend is not ready yet, or nil.
 	Pending() error
 
-	// Err returns a channel that gets at most one error, when etcd has stopped by itself, and is closed by Close.
-	// An unreachable cluster is no such error: the client reconnects, and the checks fail meanwhile.
+	// Err returns a channel that receives an error if etcd stops unexpectedly. Close closes it. An unreachable cluster
+	// is reported by the health checks instead, while the client reconnects.
 	Err() <-chan error
 
 	// Version returns etcd's version, such as "3.7.3"; "" while it is not known.
@@ -70,8 +66,8 @@ type Backend interface {
 	// String names the backend in logs and errors, such as "etcd in /var/lib/pinnace/etcd".
 	String() string
 
-	// Close ends the backend and waits until it has ended, or for ctx: then it returns the context's error while the
-	// end goes on. It may be called often and from several goroutines. Destroy the storages first.
+	// Close shuts the backend down and waits. If ctx is done first, shutdown continues in the background. Close is
+	// idempotent and safe for concurrent use. Destroy all storage first.
 	Close(ctx context.Context) error
 }
 
@@ -80,8 +76,7 @@ var (
 	_ Backend = (*External)(nil)
 )
 
-// WaitReady returns nil once the backend is ready. When ctx ends first, or etcd stops, the error says what the backend
-// was waiting for.
+// WaitReady waits until the backend is ready. If ctx is done or etcd stops first, the error gives the reason.
 func WaitReady(ctx context.Context, backend Backend) error {
 	select {
 	case <-backend.Ready():
@@ -101,26 +96,25 @@ func WaitReady(ctx context.Context, backend Backend) error {
 	}
 }
 
-// namedCheck makes a health check of a function that takes a context, bounded by checkTimeout. Anybody may ask for a check, and it costs etcd a read.
-// So there's one at a time, and its result holds for half of that time. Upstream does nearly the same (newETCD3Check in
-// k8s.io/apiserver/pkg/storage/storagebackend/factory/etcd3.go).
+// namedCheck returns a health check bounded by checkTimeout. Anonymous clients can trigger checks, so they run one at a
+// time and results are cached briefly, much as in upstream's newETCD3Check.
 func namedCheck(name string, check func(context.Context) error) healthz.HealthChecker {
 	var (
-		mu    sync.Mutex
-		last  error
-		asked time.Time
+		mu        sync.Mutex
+		last      error
+		checkedAt time.Time
 	)
 	return healthz.NamedGroupedCheck(name, name, func(r *http.Request) error {
 		mu.Lock()
 		defer mu.Unlock()
-		if !asked.IsZero() && time.Since(asked) < checkTimeout/2 {
+		if !checkedAt.IsZero() && time.Since(checkedAt) < checkTimeout/2 {
 			return last
 		}
-		// Others are told of it, so it doesn't end with the request.
+		// The result is shared, so one request's cancellation must not affect it.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), checkTimeout)
 		defer cancel()
 		last = check(ctx)
-		asked = time.Now()
+		checkedAt = time.Now()
 		return last
 	})
 }
@@ -141,8 +135,8 @@ func (m monitor) Monitor(ctx context.Context) (metrics.StorageMetrics, error) {
 // Close implements metrics.Monitor.
 func (monitor) Close() error { return nil }
 
-// interval returns the compaction interval that a configuration asks for: zero is the default, a negative one is none.
-func interval(configured time.Duration) time.Duration {
+// compactionInterval maps zero to the default, and a negative value to 0, which disables compaction.
+func compactionInterval(configured time.Duration) time.Duration {
 	switch {
 	case configured == 0:
 		return DefaultCompactionInterval

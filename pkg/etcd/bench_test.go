@@ -24,18 +24,18 @@ func benchPod(name string) *example.Pod {
 	}}
 }
 
-// overBoth runs a benchmark over the etcd3 storage in process, and over gRPC on a unix socket to the same etcd in the same
-// process, so that the difference is the way alone.
-func overBoth(b *testing.B, run func(b *testing.B, s storage.Interface)) {
+// forEachTransport runs a benchmark with the in-process client and with gRPC over a unix socket. etcd is in this
+// process in both cases.
+func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface)) {
 	b.Helper()
-	b.Run("way=process", func(b *testing.B) {
+	b.Run("transport=process", func(b *testing.B) {
 		e := start(b)
-		s, destroy, err := storages{e, nil}.newStorage(podConfig(b, false), podsPrefix, newPod, newPodList)
+		s, destroy, err := storageFactory{e, nil}.newStorage(podConfig(b, false), podsPrefix, newPod, newPodList)
 		must(b, err)
 		defer destroy()
 		run(b, s)
 	})
-	b.Run("way=unix", func(b *testing.B) {
+	b.Run("transport=unix", func(b *testing.B) {
 		socket := url.URL{Scheme: "unix", Path: filepath.Join(b.TempDir(), "etcd.sock")}
 		server(b, socket)
 		config := podConfig(b, false)
@@ -68,7 +68,7 @@ func inParallel(b *testing.B, goroutines int, f func(n int64) error) {
 func BenchmarkCreate(b *testing.B) {
 	for _, goroutines := range []int{1, 8, 32} {
 		b.Run(fmt.Sprintf("goroutines=%d", goroutines), func(b *testing.B) {
-			overBoth(b, func(b *testing.B, s storage.Interface) {
+			forEachTransport(b, func(b *testing.B, s storage.Interface) {
 				b.Helper()
 				inParallel(b, goroutines, func(n int64) error {
 					pod := benchPod(fmt.Sprintf("pod-%d", n))
@@ -82,7 +82,7 @@ func BenchmarkCreate(b *testing.B) {
 func BenchmarkGet(b *testing.B) {
 	for _, goroutines := range []int{1, 32} {
 		b.Run(fmt.Sprintf("goroutines=%d", goroutines), func(b *testing.B) {
-			overBoth(b, func(b *testing.B, s storage.Interface) {
+			forEachTransport(b, func(b *testing.B, s storage.Interface) {
 				b.Helper()
 				key := podsPrefix + "ns/pod"
 				must(b, s.Create(b.Context(), key, benchPod("pod"), &example.Pod{}, 0))

@@ -41,7 +41,7 @@ const (
 func newPod() runtime.Object     { return &example.Pod{} }
 func newPodList() runtime.Object { return &example.PodList{} }
 
-// podConfig is a storage configuration for the library's example pods, stored as protobuf or as JSON.
+// podConfig is a storage configuration for upstream's example pods, stored as protobuf or as JSON.
 func podConfig(t testing.TB, json bool) *storagebackend.ConfigForResource {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -56,19 +56,19 @@ func podConfig(t testing.TB, json bool) *storagebackend.ConfigForResource {
 	return config
 }
 
-// swappable is a transformer that a test can replace.
-type swappable struct {
+// swappableTransformer is a transformer that a test can replace.
+type swappableTransformer struct {
 	current atomic.Pointer[value.Transformer]
 }
 
-func (s *swappable) set(t value.Transformer) { s.current.Store(&t) }
-func (s *swappable) get() value.Transformer  { return *s.current.Load() }
+func (s *swappableTransformer) set(t value.Transformer) { s.current.Store(&t) }
+func (s *swappableTransformer) get() value.Transformer  { return *s.current.Load() }
 
-func (s *swappable) TransformFromStorage(ctx context.Context, data []byte, dataCtx value.Context) ([]byte, bool, error) {
+func (s *swappableTransformer) TransformFromStorage(ctx context.Context, data []byte, dataCtx value.Context) ([]byte, bool, error) {
 	return s.get().TransformFromStorage(ctx, data, dataCtx)
 }
 
-func (s *swappable) TransformToStorage(ctx context.Context, data []byte, dataCtx value.Context) ([]byte, error) {
+func (s *swappableTransformer) TransformToStorage(ctx context.Context, data []byte, dataCtx value.Context) ([]byte, error) {
 	return s.get().TransformToStorage(ctx, data, dataCtx)
 }
 
@@ -80,27 +80,27 @@ type rawStore struct {
 	client      *kubernetes.Client
 	kv          *storagetesting.KVRecorder
 	lists       *storagetesting.KubernetesRecorder
-	transformer *swappable
+	transformer *swappableTransformer
 }
 
 func newRawStore(t *testing.T) *rawStore {
 	t.Helper()
-	s := &rawStore{embedded: start(t), transformer: &swappable{}}
+	s := &rawStore{embedded: start(t), transformer: &swappableTransformer{}}
 	s.transformer.set(storagetesting.NewPrefixTransformer([]byte(valuePrefix), false))
 	config := podConfig(t, true) // a test stores what JSON only allows, a leading space
 	config.Transformer = s.transformer
 	s.codec = config.Codec
 	var err error
-	s.client, err = s.embedded.gate.newClient(s.embedded.etcd.Server)
+	s.client, err = s.embedded.gate.NewClient(s.embedded.etcd.Server)
 	must(t, err)
 	s.lists = storagetesting.NewKubernetesRecorder(s.client.Kubernetes)
 	s.kv = storagetesting.NewKVRecorder(s.client.KV, s.lists)
 	s.client.KV, s.client.Kubernetes = s.kv, s.lists
-	store, closeStore, err := storages{s.embedded, &s.embedded.alike}.newStore(s.client, config, podsPrefix, newPod, newPodList)
+	store, closeStore, err := storageFactory{s.embedded, &s.embedded.alike}.newStore(s.client, config, podsPrefix, newPod, newPodList)
 	must(t, err)
 	t.Cleanup(closeStore)
 	s.Interface = store
-	// So that no test counts the one call by which the library learns it.
+	// Keep the call that detects RangeStream out of the counts.
 	feature.DefaultFeatureSupportChecker.MarkUnsupported(storage.RangeStream)
 	return s
 }
@@ -186,7 +186,7 @@ func increaseRV(client *clientv3.Client) storagetesting.IncreaseRVFunc {
 	}
 }
 
-// sequential names the tests that set feature gates, which are the process's, and the one whose object lives for a second.
+// sequential reports whether a test sets process-wide feature gates or relies on a one-second TTL.
 func sequential(name string) bool {
 	switch name {
 	case "Get", "WatchSemantics", "WatchSemanticInitialEventsExtended", "WatchListMatchSingle", "SendInitialEventsCompatible":
@@ -195,7 +195,7 @@ func sequential(name string) bool {
 	return false
 }
 
-// TestStoreConformance runs the library's own suite for storages over the in-process client. Three of its tests can't be
+// TestStoreConformance runs upstream's suite for storages over the in-process client. Three of its tests can't be
 // run from outside the store's package (TransformationFailure, GetListWithErrorAggregation, …WithoutErrorAggregation): they
 // put their failing transformer below the one that marks errors as those of corrupt objects, and we build both.
 func TestStoreConformance(t *testing.T) {

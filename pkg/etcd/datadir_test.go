@@ -16,7 +16,11 @@ import (
 	"time"
 
 	"go.etcd.io/bbolt"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 )
 
 func TestDataDirHeldByAnotherProcess(t *testing.T) {
@@ -36,10 +40,10 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 	prefix := fmt.Sprintf("data directory %s is in use by process %d (%s) since ", dir, first.Process.Pid, os.Args[0])
 	suffix := ": stop that process, or choose another data directory\n"
 	if got := second.stderr.String(); !strings.HasPrefix(got, prefix) || !strings.HasSuffix(got, suffix) {
-		t.Errorf("it says %q, want %q…%q", got, prefix, suffix)
+		t.Errorf("got %q, want %q…%q", got, prefix, suffix)
 	}
 
-	// The same in this process, with what the error knows.
+	// The error carries the same details in this process.
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir, LockTimeout: 100 * time.Millisecond})
 	var held *InUseError
 	if !errors.As(err, &held) {
@@ -49,7 +53,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 		t.Errorf("error: %+v", held)
 	}
 
-	// A start waits for a process that is ending.
+	// Start waits for a terminating process.
 	time.AfterFunc(300*time.Millisecond, func() { _ = first.stdin.Close() })
 	start(t, inDir(dir))
 	if code := first.exitCode(t); code != 0 {
@@ -84,13 +88,13 @@ func TestDataDirHeldByPlainEtcd(t *testing.T) {
 	dir := newDir(t)
 	closeBackend(t, start(t, inDir(dir)))
 	// A plain etcd locks its database, and knows nothing of our lock.
-	db, err := bbolt.Open(dbPath(dir), fileMode, nil)
+	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	// It ends when the copy is gone that it writes as it defragments.
-	copied := dbPath(dir) + ".tmp.1"
+	// A running etcd exits if its defragmentation file is removed.
+	copied := etcddatadir.ToBackendFileName(dir) + ".tmp.1"
 	writeFile(t, copied, "x")
 	defer func() {
 		if _, err := os.Stat(copied); err != nil {
@@ -105,7 +109,7 @@ func TestDataDirHeldByPlainEtcd(t *testing.T) {
 	}
 }
 
-func TestWaitingForTheLockEndsWithTheContext(t *testing.T) {
+func TestLockWaitIsCanceled(t *testing.T) {
 	t.Parallel()
 	e := start(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -121,24 +125,24 @@ func TestLockDir(t *testing.T) {
 	dir := filepath.Join(newDir(t), "data")
 	lock, err := LockDir(t.Context(), dir)
 	must(t, err)
-	if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != dirMode {
+	if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != datadir.DirMode {
 		t.Errorf("the directory: %v %v", info, err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	_, err = LockDir(ctx, dir)
-	wantError(t, err, "waiting for %s: context deadline exceeded", filepath.Join(dir, lockName))
+	wantError(t, err, "waiting for %s: context deadline exceeded", filepath.Join(dir, datadir.LockName))
 	must(t, lock.Release())
 	must(t, lock.Release())
 	lock, err = LockDir(t.Context(), dir)
 	must(t, err)
 	must(t, lock.Release())
 
-	// What somebody else has put there instead stays as it is.
+	// A symlink in place of the lock file is not followed.
 	other := filepath.Join(newDir(t), "other")
 	writeFile(t, other, "content")
-	must(t, os.Remove(filepath.Join(dir, lockName)))
-	must(t, os.Symlink(other, filepath.Join(dir, lockName)))
+	must(t, os.Remove(filepath.Join(dir, datadir.LockName)))
+	must(t, os.Symlink(other, filepath.Join(dir, datadir.LockName)))
 	_, err = LockDir(t.Context(), dir)
 	wantError(t, err, "data directory %s cannot be written: LOCK: too many levels of symbolic links", dir)
 	if content, err := os.ReadFile(other); err != nil || string(content) != "content" {
@@ -178,11 +182,11 @@ func TestDataDirErrors(t *testing.T) {
 			"data directory %[1]s cannot be read: %[1]s/member/snap/db: not a directory",
 		},
 		"the database is a directory": {
-			func(t *testing.T, dir string) { must(t, os.MkdirAll(dbPath(dir), 0o700)) },
+			func(t *testing.T, dir string) { must(t, os.MkdirAll(etcddatadir.ToBackendFileName(dir), 0o700)) },
 			"data directory %[1]s is damaged: %[1]s/member/snap/db is a directory",
 		},
 		"the log is a file": {
-			func(t *testing.T, dir string) { writeFile(t, walDir(dir), "") },
+			func(t *testing.T, dir string) { writeFile(t, etcddatadir.ToWALDir(dir), "") },
 			"data directory %[1]s cannot be read: %[1]s/member/wal: not a directory",
 		},
 	} {
@@ -202,19 +206,21 @@ func TestDataDirErrors(t *testing.T) {
 	}
 }
 
-// TestDataDirOfAnotherUser runs etcd as a user without rights, which takes root.
+// TestDataDirOfAnotherUser runs etcd as an unprivileged user, which requires root.
 func TestDataDirOfAnotherUser(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		testDataDirWithoutRights(t)
+		testDataDirUnprivileged(t)
 		return
 	}
 	const nobody = 65534
 	asNobody := func(c *exec.Cmd) {
 		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
-		// A copy that nobody can execute: the build's own directory may be closed to others.
+		// The build directory may be inaccessible to the user "nobody".
 		copied := filepath.Join(publicDir(t), "etcd.test")
-		must(t, copyFile(copied, os.Args[0]))
+		binary, err := os.ReadFile(os.Args[0])
+		must(t, err)
+		must(t, os.WriteFile(copied, binary, 0o700))
 		must(t, os.Chmod(copied, 0o755))
 		c.Path, c.Dir = copied, "/"
 	}
@@ -226,7 +232,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 			func(*testing.T, string) {},
 			"data directory %s cannot be made: permission denied\n",
 		},
-		"it belongs to somebody else": {
+		"owned by another user": {
 			func(t *testing.T, dir string) { must(t, os.Mkdir(dir, 0o777)) },
 			"data directory %s belongs to user 0, but this process runs as user 65534: run it as that user, or change the owner\n",
 		},
@@ -238,7 +244,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 			t.Errorf("%s: exit status %d", name, code)
 		}
 		if got, want := c.stderr.String(), fmt.Sprintf(tt.want, dir); got != want {
-			t.Errorf("%s: it says %q, want %q", name, got, want)
+			t.Errorf("%s: got %q, want %q", name, got, want)
 		}
 	}
 	dir := newDir(t)
@@ -248,7 +254,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 	if want := fmt.Sprintf("data directory %s belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner", dir); err == nil || err.Error() != want {
 		t.Errorf("error: %v, want %s", err, want)
 	}
-	// A link of somebody else's could lead to any directory of ours.
+	// Another user's symlink could point to any directory.
 	link := dir + ".link"
 	must(t, os.Symlink(t.TempDir(), link))
 	lock, err := LockDir(t.Context(), link)
@@ -265,7 +271,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 	}
 }
 
-func testDataDirWithoutRights(t *testing.T) {
+func testDataDirUnprivileged(t *testing.T) {
 	parent := t.TempDir()
 	must(t, os.Chmod(parent, 0o500))
 	dir := filepath.Join(parent, "etcd")
@@ -285,9 +291,9 @@ func publicDir(t *testing.T) string {
 	return dir
 }
 
-func TestDataDirIsClosedToOthers(t *testing.T) {
+func TestDataDirPermissionsAreRestricted(t *testing.T) {
 	t.Parallel()
-	ctx, log := logged(t, 0)
+	ctx, log := captureLogs(t, 0)
 	dir := newDir(t)
 	must(t, os.Mkdir(dir, 0o700))
 	must(t, os.Chmod(dir, 0o775))
@@ -304,8 +310,8 @@ func TestDataDirIsClosedToOthers(t *testing.T) {
 	}
 }
 
-// The directory around etcd's may be somebody else's too, but not everybody's.
-func TestLockDirLooksAtTheDirectory(t *testing.T) {
+// The server's data directory may be shared, but not world-writable.
+func TestLockDirChecksPermissions(t *testing.T) {
 	t.Parallel()
 	type directory struct {
 		mode, wantMode os.FileMode
@@ -317,11 +323,11 @@ func TestLockDirLooksAtTheDirectory(t *testing.T) {
 		"it is new and open":              {mode: 0o777, wantMode: 0o700},
 		"our own group writes to it":      {mode: 0o775, wantMode: 0o775, shared: true},
 		"it is shared":                    {mode: 0o755, wantMode: 0o755, shared: true},
-		"everybody writes to it":          {mode: 0o777 | os.ModeSticky, wantMode: 0o777, shared: true, want: "data directory DIR can be written by every user (mode 0777): choose one of its own, such as DIR/pinnace, or close it with chmod 700"},
+		"world-writable":                  {mode: 0o777 | os.ModeSticky, wantMode: 0o777, shared: true, want: "data directory DIR can be written by every user (mode 0777): choose one of its own, such as DIR/pinnace, or close it with chmod 700"},
 		"it is closed, and has been used": {mode: 0o700, wantMode: 0o700, shared: true},
 	}
-	if os.Geteuid() == 0 { // nobody else can give one away
-		tests["it belongs to somebody else"] = directory{
+	if os.Geteuid() == 0 { // chown requires root
+		tests["owned by another user"] = directory{
 			mode: 0o700, wantMode: 0o700, owner: 65534,
 			want: "data directory DIR belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner",
 		}
@@ -356,7 +362,7 @@ func TestLockDirLooksAtTheDirectory(t *testing.T) {
 	}
 }
 
-func TestInUseErrorSaysWhatItKnows(t *testing.T) {
+func TestInUseErrorMessage(t *testing.T) {
 	t.Parallel()
 	since := time.Date(2026, 1, 2, 3, 4, 5, 0, time.FixedZone("", 3600))
 	for want, err := range map[string]*InUseError{
@@ -370,102 +376,25 @@ func TestInUseErrorSaysWhatItKnows(t *testing.T) {
 	}
 }
 
-func TestParseLocks(t *testing.T) {
-	t.Parallel()
-	const locks = `1: POSIX  ADVISORY  READ 1 fe:00:42 128 128
-2: OFDLCK ADVISORY  WRITE -1 fe:00:42 0 EOF
-3: FLOCK  ADVISORY  WRITE 4711 fe:00:42 0 EOF
-3: -> FLOCK  ADVISORY  WRITE 4712 fe:00:42 0 EOF
-4: FLOCK  ADVISORY  WRITE 0 fe:00:43 0 EOF
-5: FLOCK
-6: FLOCK  ADVISORY  WRITE 4713 fd:01:44 0 EOF
-`
-	for file, want := range map[string]int{
-		"fe:00:42": 4711,
-		"fe:00:43": 0, // a process of another PID namespace
-		"fe:00:44": 0, // another device
-		"fe:00:4":  0,
-	} {
-		if got := parseLocks([]byte(locks), file); got != want {
-			t.Errorf("%s: %d, want %d", file, got, want)
-		}
-	}
-}
-
-func TestFlockHolderAndCommandLineOfNothing(t *testing.T) {
-	t.Parallel()
-	if pid := flockHolder(filepath.Join(t.TempDir(), "missing")); pid != 0 {
-		t.Errorf("flockHolder: %d", pid)
-	}
-	for _, pid := range []int{0, -1, 1 << 30} {
-		if got := commandLine(pid); got != "" {
-			t.Errorf("commandLine(%d): %q", pid, got)
-		}
-	}
-}
-
-func TestLockHolderOfAnOldFile(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	lock, err := lockDir(t.Context(), dir, time.Second)
-	must(t, err)
-	// The file names a process that is gone, and /proc/locks this one.
-	must(t, os.WriteFile(filepath.Join(dir, lockName), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: gone\n"), fileMode))
-	if got := lockHolder(dir, lock.file); got.PID != os.Getpid() || got.Command != strings.Join(os.Args, " ") || !got.Since.IsZero() {
-		t.Errorf("holder: %+v", got)
-	}
-	must(t, lock.Release())
-	// Nothing but the file is known where nobody has a lock that /proc/locks shows.
-	file, err := os.Open(filepath.Join(dir, lockName))
-	must(t, err)
-	defer file.Close()
-	must(t, os.WriteFile(file.Name(), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: far away\n"), fileMode))
-	got := lockHolder(dir, file)
-	if got.PID != 1<<30 || got.Command != "far away" || got.Since.Year() != 2026 {
-		t.Errorf("holder: %+v", got)
-	}
-}
-
-func TestRoomOnTheDisk(t *testing.T) {
+func TestFreeSpaceCheck(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
-	room := func(free uint64, err error) func(string) (uint64, error) {
+	freeSpace := func(free uint64, err error) func(string) (uint64, error) {
 		return func(string) (uint64, error) { return free, err }
 	}
 	inspect := func(free func(string) (uint64, error)) error {
-		return (&inspector{logger: klog.Background(), dir: dir, probe: time.Second, free: free}).inspect()
+		return (&preflight.Checker{Logger: klog.Background(), Dir: dir, LockTimeout: time.Second, FreeBytes: free}).Run()
 	}
-	wantError(t, inspect(room(100<<20, nil)), "data directory %s: only 100 MiB are free on its file system, etcd needs 138 MiB", dir)
-	wantError(t, inspect(room(0, errors.New("no idea"))), "data directory %s: the room on its file system can't be told: no idea", dir)
-	must(t, inspect(room(1<<30, nil)))
+	wantError(t, inspect(freeSpace(100<<20, nil)), "data directory %s: only 100 MiB are free on its file system, etcd needs 138 MiB", dir)
+	wantError(t, inspect(freeSpace(0, errors.New("no idea"))), "data directory %s: the room on its file system can't be told: no idea", dir)
+	must(t, inspect(freeSpace(1<<30, nil)))
 	closeBackend(t, start(t, inDir(dir)))
-	must(t, inspect(room(100<<20, nil)))
-	wantError(t, inspect(room(15<<20, nil)), "data directory %s: only 15 MiB are free on its file system, etcd needs 16 MiB", dir)
-	if free, err := freeBytes(dir); err != nil || free == 0 {
+	must(t, inspect(freeSpace(100<<20, nil)))
+	wantError(t, inspect(freeSpace(15<<20, nil)), "data directory %s: only 15 MiB are free on its file system, etcd needs 16 MiB", dir)
+	if free, err := datadir.FreeBytes(dir); err != nil || free == 0 {
 		t.Errorf("freeBytes: %d %v", free, err)
 	}
-	if _, err := freeBytes(filepath.Join(dir, "missing")); err == nil {
+	if _, err := datadir.FreeBytes(filepath.Join(dir, "missing")); err == nil {
 		t.Error("freeBytes of nothing")
 	}
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func wantError(t *testing.T, err error, format string, args ...any) {
-	t.Helper()
-	if want := fmt.Sprintf(format, args...); err == nil || err.Error() != want {
-		t.Errorf("error:\n%v\nwant:\n%s", err, want)
-	}
-}
-
-// writeFile writes a file and makes the directories above it.
-func writeFile(t *testing.T, path, content string) {
-	t.Helper()
-	must(t, os.MkdirAll(filepath.Dir(path), 0o700))
-	must(t, os.WriteFile(path, []byte(content), fileMode))
 }

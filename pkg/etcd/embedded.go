@@ -25,31 +25,36 @@ import (
 	"k8s.io/apiserver/pkg/storage/feature"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/inprocess"
+	"github.com/pinnace-io/pinnace/internal/etcd/logging"
+	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 )
 
-// Sizes and times of EmbeddedConfig.
+// Defaults and limits of EmbeddedConfig.
 const (
 	// DefaultQuotaBackendBytes is etcd's own default.
 	DefaultQuotaBackendBytes = 2 << 30
-	// MaxQuotaBackendBytes is twice what etcd recommends, since a start and defragmentation take time with the size. More than that is for a database
-	// that is full of what can't be deleted without a write.
+	// MaxQuotaBackendBytes is twice etcd's recommended maximum. The margin is for recovering a full database whose
+	// objects cannot be deleted without a write. Startup and defragmentation slow down with size.
 	MaxQuotaBackendBytes = 16 << 30
-	// MinQuotaBackendBytes leaves room for etcd's own pages and some objects.
+	// MinQuotaBackendBytes fits etcd's metadata and some objects.
 	MinQuotaBackendBytes = 16 << 20
 
-	// DefaultDefragmentBytes is the free room in the database file from which a start gives it back to the disk.
+	// DefaultDefragmentBytes is the default of EmbeddedConfig.DefragmentBytes.
 	DefaultDefragmentBytes = 64 << 20
 
-	// DefaultLockTimeout leaves a process that is just ending the time to close etcd.
+	// DefaultLockTimeout gives a terminating process time to close etcd.
 	DefaultLockTimeout = 5 * time.Second
-	// DefaultStartTimeout covers the reading of a database of the largest size.
+	// DefaultStartTimeout is enough to load a database of the maximum size.
 	DefaultStartTimeout = 2 * time.Minute
 )
 
-// EmbeddedConfig says how etcd runs in this process. It is not changed after Start.
+// EmbeddedConfig configures embedded etcd.
 type EmbeddedConfig struct {
-	// DataDir is the directory that holds the data. It is made with mode 0700, and tightened to it if it is ours.
-	// Required. It belongs to one process at a time, and must be on a local disk.
+	// DataDir is etcd's data directory, which must be on a local disk. Start creates it, restricts it to mode 0700 and
+	// locks it. Required.
 	DataDir string
 
 	// Prefix is the key prefix of all objects. Default DefaultPrefix.
@@ -60,28 +65,27 @@ type EmbeddedConfig struct {
 	// MaxQuotaBackendBytes.
 	QuotaBackendBytes int64
 
-	// CompactionInterval is how often old revisions are dropped: those older than one interval, after the second.
-	// Default DefaultCompactionInterval; negative is never, for tests. It holds for all storages: the interval in
-	// storagebackend.Config is not looked at.
+	// CompactionInterval is how often revisions older than one interval are compacted. It overrides the interval in
+	// storagebackend.Config. Default DefaultCompactionInterval; a negative value disables compaction.
 	CompactionInterval time.Duration
 
-	// DefragmentBytes is the free room inside the database file, in bytes, from which Start gives it back to the file
-	// system, if that is a fifth of the file, and there's room for a copy. It takes some seconds a gigabyte. Default
-	// DefaultDefragmentBytes; negative is never. While etcd runs, it is never defragmented but by Embedded.Defragment, or
-	// when it's full.
+	// DefragmentBytes is the unused space in the database file at which Start defragments it, provided that is at least
+	// a fifth of the file and the disk can hold a copy. That takes a few seconds per gigabyte. A running etcd is
+	// defragmented only when it is full or by Embedded.Defragment. Default DefaultDefragmentBytes; a negative value
+	// disables it.
 	DefragmentBytes int64
 
-	// LockTimeout is how long Start waits for another process to leave the data directory. Default DefaultLockTimeout.
+	// LockTimeout is how long Start waits for the data directory's lock. Default DefaultLockTimeout.
 	LockTimeout time.Duration
 
 	// StartTimeout is how long etcd may take to become ready. Default DefaultStartTimeout.
 	StartTimeout time.Duration
 
-	// Exit ends the process with a status when etcd cannot go on. It must not return. Default: klog is flushed, then
+	// Exit terminates the process after a fatal etcd error and must not return. The default flushes klog and calls
 	// os.Exit.
 	Exit func(code int)
 
-	// free tells how many bytes the file system of a directory has left. Default freeBytes.
+	// free returns the free space on a directory's file system. Default datadir.FreeBytes.
 	free func(dir string) (uint64, error)
 }
 
@@ -102,7 +106,7 @@ func (c EmbeddedConfig) withDefaults() EmbeddedConfig {
 		c.StartTimeout = DefaultStartTimeout
 	}
 	if c.free == nil {
-		c.free = freeBytes
+		c.free = datadir.FreeBytes
 	}
 	if c.Exit == nil {
 		c.Exit = func(code int) { klog.FlushAndExit(klog.ExitFlushTimeout, code) }
@@ -110,7 +114,7 @@ func (c EmbeddedConfig) withDefaults() EmbeddedConfig {
 	return c
 }
 
-// validate returns all that is wrong with a configuration that has its defaults.
+// validate returns all errors in a defaulted configuration.
 func (c EmbeddedConfig) validate() error {
 	var errs []error
 	if c.DataDir == "" {
@@ -131,7 +135,7 @@ func (c EmbeddedConfig) validate() error {
 	return errors.Join(errs...)
 }
 
-// validatePrefix refuses a key prefix that would not be taken as it is written.
+// validatePrefix rejects a key prefix that the storage layer would normalize.
 func validatePrefix(prefix string) error {
 	if prefix == "/" || !strings.HasPrefix(prefix, "/") || path.Clean(prefix) != prefix {
 		return fmt.Errorf("Prefix: %q is not a clean absolute path such as %q", prefix, DefaultPrefix) //nolint:staticcheck // the field's name
@@ -139,29 +143,28 @@ func validatePrefix(prefix string) error {
 	return nil
 }
 
-// What a cluster of one, in one process, needs less of than etcd's defaults.
+// Settings for a single in-process member.
 const (
 	// memberName and peerHost go into the cluster's identity, and into `etcdctl member list`. Nothing listens there.
 	memberName = "pinnace"
 	peerHost   = "127.0.0.1:2380"
 
-	// A lone member elects itself when its election timer runs out, which is the most of the time that a start takes.
-	// There is no peer that a short one could disturb.
+	// Startup time is dominated by the election timeout, which can be short because there are no peers.
 	tickMilliseconds     = 20
 	electionMilliseconds = 100
 
-	// snapshotCount is after how many entries the log may be cut: a quarter of etcd's, for a restart reads the rest into
-	// memory, and serves nothing while more than 5000 are to be applied. catchUpEntries stay in memory for members that
-	// lag; there are none. A log segment on disk is 64 MB.
+	// snapshotCount is the number of entries between Raft snapshots. It is a quarter of etcd's default because a
+	// restart replays them, and etcd rejects requests while more than 5000 are unapplied. catchUpEntries is small
+	// because there are no followers. Each WAL file takes 64 MB.
 	snapshotCount  = 2500
 	catchUpEntries = 100
 	maxWALFiles    = 2
 
-	// slowWarning is when etcd warns of a slow request. Its own 100 ms are for clusters that share a disk with nobody.
+	// slowWarning is the threshold for slow-request warnings. etcd's default of 100 ms assumes a dedicated disk.
 	slowWarning = time.Second
 )
 
-// embedConfig returns etcd's configuration. It listens nowhere, and syncs every write to the disk.
+// embedConfig returns etcd's configuration: no listeners, and fsync enabled.
 func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 	cfg := embed.NewConfig()
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(logger)
@@ -176,44 +179,43 @@ func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 	cfg.SnapshotCount, cfg.SnapshotCatchUpEntries = snapshotCount, catchUpEntries
 	cfg.MaxWalFiles = maxWALFiles
 	cfg.WarningApplyDuration, cfg.WarningUnaryRequestDuration = slowWarning, slowWarning
-	cfg.DowngradeCheckTime = 0 // there is nobody to downgrade with
+	cfg.DowngradeCheckTime = 0 // no peers
 	cfg.QuotaBackendBytes = c.QuotaBackendBytes
 	return cfg
 }
 
-// Embedded is etcd in this process. Make one with Start.
+// Embedded is an etcd server in this process, created by [Start].
 type Embedded struct {
 	config EmbeddedConfig
 	logger klog.Logger
-	lock   *DirLock
-	hook   *fatalHook
+	lock   *datadir.Lock
+	hook   *logging.FatalHook
 	etcd   *embed.Etcd
-	gate   *gate
-	// client is the backend's own, for checks and maintenance.
+	gate   *inprocess.Gate
+	// client is used for health checks and maintenance.
 	client    *clientv3.Client
-	compactor stoppable
+	compactor stoppableCompactor
 	alike     alike // of all storages
 
 	ready chan struct{} // closed before Start returns
-	// errc gets the error of an etcd that stopped by itself; its one writer is watchServer. Closed by shutdown, after
-	// that has returned.
+	// errc is written only by watchServer. shutdown closes it after that has returned.
 	errc chan error
 
-	closeOnce sync.Once
-	closing   chan struct{} // closed when Close is first called
-	closed    chan struct{} // closed by shutdown, when all has ended
-	closeErr  error         // written by shutdown before closed is closed
-	watching  sync.WaitGroup
+	closeOnce  sync.Once
+	closing    chan struct{} // closed when Close is first called
+	closed     chan struct{} // closed when shutdown completes
+	closeErr   error         // written by shutdown before closed is closed
+	background sync.WaitGroup
 }
 
-// stoppable is the compactor, whose type etcd3 does not export.
-type stoppable interface {
+// stoppableCompactor is the compactor, whose type etcd3 does not export.
+type stoppableCompactor interface {
 	etcd3.Compactor
 	Stop()
 }
 
-// Start starts etcd in this process and returns when it is ready. The package comment has the steps. It logs to ctx's
-// logger; ctx ends the start, not etcd. The caller calls Close.
+// Start starts etcd in this process and waits until it is ready. ctx provides the logger and can cancel startup, but
+// does not stop a running etcd: the caller must call Close.
 func Start(ctx context.Context, config EmbeddedConfig) (*Embedded, error) {
 	config = config.withDefaults()
 	if err := config.validate(); err != nil {
@@ -225,23 +227,23 @@ func Start(ctx context.Context, config EmbeddedConfig) (*Embedded, error) {
 	}
 	config.DataDir = dir
 	logger := klog.FromContext(ctx).WithName("etcd")
-	if err := prepareDir(logger, dir); err != nil {
+	if err := datadir.Prepare(logger, dir); err != nil {
 		return nil, err
 	}
 	lock, err := lockDir(ctx, dir, config.LockTimeout)
 	if err != nil {
 		return nil, err
 	}
-	inspector := &inspector{logger: logger, dir: dir, probe: config.LockTimeout, free: config.free}
-	if err := inspector.inspect(); err != nil {
-		return nil, errors.Join(err, lock.Release())
+	checker := &preflight.Checker{Logger: logger, Dir: dir, LockTimeout: config.LockTimeout, FreeBytes: config.free}
+	if err := checker.Run(); err != nil {
+		return nil, errors.Join(exportError(err), lock.Release())
 	}
 	e := &Embedded{
 		config:  config,
 		logger:  logger,
 		lock:    lock,
-		hook:    newFatalHook(logger, dir, config.Exit),
-		gate:    newGate(),
+		hook:    logging.NewFatalHook(logger, dir, config.Exit),
+		gate:    inprocess.NewGate(),
 		ready:   make(chan struct{}),
 		errc:    make(chan error, 1),
 		closing: make(chan struct{}),
@@ -261,29 +263,29 @@ func (e *Embedded) start(ctx context.Context) error {
 	}
 	err := e.awaitReady(ctx)
 	if err == nil {
-		err = e.awaitServing(ctx)
+		err = e.awaitInitialized(ctx)
 	}
-	if fatal := e.hook.running(); fatal != nil {
-		return fatal // etcd can't be closed any more: it waits for what has ended
+	if fatal := e.hook.MarkStarted(); fatal != nil {
+		return fatal // closing etcd would wait forever for the terminated goroutine
 	}
 	if err != nil {
 		e.closeOnce.Do(func() { close(e.closing) })
 		e.shutdown()
 		return errors.Join(err, e.closeErr)
 	}
-	e.watching.Go(e.watchServer)
-	e.watching.Go(e.keepRoom)
+	e.background.Go(e.watchServer)
+	e.background.Go(e.runSpaceRecovery)
 	close(e.ready)
 	e.logger.V(verbosityStart).Info("etcd is ready", "dataDir", e.config.DataDir, "version", version.Version, "took", time.Since(begin).Round(time.Millisecond))
 	return nil
 }
 
-// verbosityStart is that of the line which tells of a start: the server has one of its own for users.
+// verbosityStart is the verbosity of "etcd is ready". The server prints its own readiness message.
 const verbosityStart = 2
 
-// launch runs embed.StartEtcd, which may end the goroutine that it runs in (see fatalHook).
+// launch runs embed.StartEtcd in its own goroutine, which logging.FatalHook may terminate.
 func (e *Embedded) launch() error {
-	cfg := e.config.embedConfig(newZapLogger(e.logger, e.hook))
+	cfg := e.config.embedConfig(logging.NewZapLogger(e.logger, e.hook))
 	started := make(chan error, 1)
 	go func() {
 		var err error
@@ -296,8 +298,8 @@ func (e *Embedded) launch() error {
 			return errors.Join(err, e.lock.Release())
 		}
 		return nil
-	case err := <-e.hook.failed:
-		return err
+	case <-e.hook.Failed():
+		return e.hook.Err()
 	}
 }
 
@@ -310,9 +312,8 @@ func (e *Embedded) awaitReady(ctx context.Context) error {
 		return nil
 	case <-e.etcd.Server.StopNotify():
 		return errors.New("it stopped while it started")
-	case err := <-e.hook.failed:
-		e.hook.failed <- err // for running
-		return err
+	case <-e.hook.Failed():
+		return e.hook.Err()
 	case <-timeout.C:
 		return fmt.Errorf("it was not ready within %s", e.config.StartTimeout)
 	case <-ctx.Done():
@@ -320,39 +321,38 @@ func (e *Embedded) awaitReady(ctx context.Context) error {
 	}
 }
 
-// awaitServing calls serve, which may end the goroutine that it runs in, as launch does.
-func (e *Embedded) awaitServing(ctx context.Context) error {
+// awaitInitialized runs initialize in its own goroutine, for the same reason as launch.
+func (e *Embedded) awaitInitialized(ctx context.Context) error {
 	served := make(chan error, 1)
-	go func() { served <- e.serve(ctx) }()
+	go func() { served <- e.initialize(ctx) }()
 	select {
 	case err := <-served:
 		return err
-	case err := <-e.hook.failed:
-		e.hook.failed <- err // for running
-		return err
+	case <-e.hook.Failed():
+		return e.hook.Err()
 	}
 }
 
-// serve makes a ready etcd usable.
-func (e *Embedded) serve(ctx context.Context) error {
-	client, err := e.gate.newClient(e.etcd.Server)
+// initialize creates the backend's client, runs startup maintenance and starts compaction.
+func (e *Embedded) initialize(ctx context.Context) error {
+	client, err := e.gate.NewClient(e.etcd.Server)
 	if err != nil {
 		return err
 	}
 	e.client = client.Client
-	if err := e.shrink(ctx); err != nil {
+	if err := e.defragmentIfWorthwhile(ctx); err != nil {
 		e.logger.Error(err, "The database keeps the free room that is inside of it, until there's another start", "dataDir", e.config.DataDir)
 	}
 	if err := e.checkAlarms(ctx); err != nil {
 		return err
 	}
-	e.announceProgress()
-	// The library starts compaction once for the endpoints of a client, and ours has none.
-	e.compactor = etcd3.NewCompactor(client.Client, interval(e.config.CompactionInterval), clock.RealClock{}, nil)
+	e.registerWatchProgress()
+	// k8s.io/apiserver starts one compactor per set of endpoints, and this client has none.
+	e.compactor = etcd3.NewCompactor(client.Client, compactionInterval(e.config.CompactionInterval), clock.RealClock{}, nil)
 	return nil
 }
 
-// progressProbe shows the library's feature check an etcd that has no endpoints.
+// progressProbe stands in for the client in k8s.io/apiserver's feature check, which needs an endpoint.
 type progressProbe struct {
 	endpoint string
 }
@@ -360,21 +360,21 @@ type progressProbe struct {
 // Endpoints returns a name for the server in this process.
 func (p progressProbe) Endpoints() []string { return []string{p.endpoint} }
 
-// Status returns what the check looks at. It does not call etcd: the check runs on its own, and may outlive it.
+// Status returns etcd's version without calling it: the check is asynchronous and may outlive the server.
 func (p progressProbe) Status(context.Context, string) (*clientv3.StatusResponse, error) {
 	return &clientv3.StatusResponse{Version: version.Version}, nil
 }
 
-// announceProgressTimeout is ample: the check is one function call.
-const announceProgressTimeout = 2 * time.Second
+// featureCheckTimeout is ample: the check is one function call.
+const featureCheckTimeout = 2 * time.Second
 
-// announceProgress makes the storage layer learn that this etcd answers RequestWatchProgress. Otherwise it would turn off
-// consistent lists from the watch cache and streamed lists, silently: it asks every endpoint, and there is none.
-func (e *Embedded) announceProgress() {
-	// A check is made once a name, even if it does not come to an end: each start has one of its own.
+// registerWatchProgress registers that this etcd supports RequestWatchProgress. The storage layer detects that per
+// endpoint, and would otherwise silently disable streaming lists and consistent lists from the watch cache.
+func (e *Embedded) registerWatchProgress() {
+	// Each endpoint is checked only once, even if that check is canceled, so the name must be unique.
 	probe := progressProbe{endpoint: fmt.Sprintf("in-process:%s:%d", e.config.DataDir, time.Now().UnixNano())}
 	feature.DefaultFeatureSupportChecker.CheckClient(e.client.Ctx(), probe, storage.RequestWatchProgress)
-	for deadline := time.Now().Add(announceProgressTimeout); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(featureCheckTimeout); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
 		if feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress) {
 			return
 		}
@@ -382,7 +382,7 @@ func (e *Embedded) announceProgress() {
 	e.logger.Info("Consistent lists are read from etcd, not from the watch cache: another etcd that this process uses is too old for progress requests")
 }
 
-// watchServer reports an etcd that stops by itself.
+// watchServer reports an unexpected stop of etcd.
 func (e *Embedded) watchServer() {
 	select {
 	case <-e.closing:
@@ -409,15 +409,15 @@ func (e *Embedded) Close(ctx context.Context) error {
 	}
 }
 
-// shutdown ends everything in the reverse order of its start. Parts that a failed start did not come to are nil.
+// shutdown stops the components in reverse order. After a failed startup the compactor may be nil.
 func (e *Embedded) shutdown() {
 	defer close(e.closed)
 	if e.compactor != nil {
-		e.compactor.Stop() // before its client goes
+		e.compactor.Stop() // before its client is closed
 	}
-	e.gate.close()
+	e.gate.Close()
 	e.etcd.Close()
-	e.watching.Wait()
+	e.background.Wait()
 	close(e.errc)
 	if err := errors.Join(e.lock.Release(), e.alike.check()); err != nil {
 		e.closeErr = fmt.Errorf("closing %s: %w", e, err)
@@ -449,12 +449,12 @@ func (e *Embedded) ReadyChecks() []healthz.HealthChecker {
 	return []healthz.HealthChecker{namedCheck("etcd-readiness", e.check)}
 }
 
-// check makes a linearizable read, of the key that the library's check reads.
+// check is the health check.
 func (e *Embedded) check(ctx context.Context) error {
 	return checkRead(ctx, e.client, e.config.Prefix)
 }
 
-// checkRead reads the key that the library's health check reads; it need not exist.
+// checkRead makes a linearizable read of the key that kube-apiserver's health check uses. It need not exist.
 func checkRead(ctx context.Context, client *clientv3.Client, prefix string) error {
 	if _, err := client.Get(ctx, path.Join(prefix, "health")); err != nil {
 		return fmt.Errorf("error getting data from etcd: %w", err)

@@ -17,9 +17,9 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 )
 
-func TestEmbeddedLife(t *testing.T) {
+func TestEmbeddedLifecycle(t *testing.T) {
 	checkLeaks(t)
-	ctx, log := logged(t, 0)
+	ctx, log := captureLogs(t, 0)
 	dir := newDir(t)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
 	if err != nil {
@@ -82,13 +82,13 @@ func TestEmbeddedLife(t *testing.T) {
 	}
 	closeBackend(t, again)
 	if log := log.String(); log != "" {
-		t.Errorf("not quiet:\n%s", log)
+		t.Errorf("unexpected logs:\n%s", log)
 	}
 }
 
-func TestEmbeddedLogsItsStart(t *testing.T) {
+func TestEmbeddedLogsStartup(t *testing.T) {
 	t.Parallel()
-	ctx, log := logged(t, 4)
+	ctx, log := captureLogs(t, 4)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t)})
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +104,7 @@ func TestEmbeddedLogsItsStart(t *testing.T) {
 func TestEmbeddedCloseEndsWatchesAndClients(t *testing.T) {
 	checkLeaks(t)
 	e := start(t)
-	client, err := e.gate.newClient(e.etcd.Server)
+	client, err := e.gate.NewClient(e.etcd.Server)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,8 +121,8 @@ func TestEmbeddedCloseEndsWatchesAndClients(t *testing.T) {
 			t.Fatal("the watch is still open")
 		}
 	}
-	e.gate.closeClient(client.Client) // as a storage does that is destroyed too late
-	if _, err := e.gate.newClient(e.etcd.Server); err == nil {
+	e.gate.CloseClient(client.Client) // as a storage does that is destroyed too late
+	if _, err := e.gate.NewClient(e.etcd.Server); err == nil {
 		t.Error("a client after Close")
 	}
 	if _, err := e.Status(t.Context()); err == nil || !strings.HasSuffix(err.Error(), "server stopped") {
@@ -164,10 +164,10 @@ func TestEmbeddedCloseWhileCallsAreInFlight(t *testing.T) {
 	}
 }
 
-func TestEmbeddedCloseWaitsNoLongerThanItsContext(t *testing.T) {
+func TestEmbeddedCloseHonorsContext(t *testing.T) {
 	t.Parallel()
 	e := start(t)
-	if err := e.gate.enter(); err != nil { // a call that does not end
+	if err := e.gate.Enter(); err != nil { // a call that does not end
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -176,11 +176,11 @@ func TestEmbeddedCloseWaitsNoLongerThanItsContext(t *testing.T) {
 	if want := "closing " + e.String() + ": context deadline exceeded"; err == nil || err.Error() != want {
 		t.Errorf("Close: %v, want %s", err, want)
 	}
-	e.gate.leave()
+	e.gate.Leave()
 	closeBackend(t, e)
 }
 
-func TestEmbeddedReportsAnEtcdThatStops(t *testing.T) {
+func TestEmbeddedReportsUnexpectedStop(t *testing.T) {
 	t.Parallel()
 	e := start(t)
 	e.etcd.Server.HardStop()
@@ -230,7 +230,7 @@ func TestEmbeddedConfigErrors(t *testing.T) {
 	}
 }
 
-func TestStartEndsWithItsContext(t *testing.T) {
+func TestStartIsCanceled(t *testing.T) {
 	checkLeaks(t)
 	dir := newDir(t)
 	ctx, cancel := context.WithCancelCause(t.Context())
@@ -242,7 +242,7 @@ func TestStartEndsWithItsContext(t *testing.T) {
 	start(t, inDir(dir)) // all is released
 }
 
-func TestStartGivesUp(t *testing.T) {
+func TestStartTimeout(t *testing.T) {
 	checkLeaks(t)
 	dir := newDir(t)
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir, StartTimeout: time.Nanosecond})

@@ -34,15 +34,15 @@ import (
 )
 
 const (
-	// probeInterval is how often an etcd that is not ready is asked again; probeLogInterval how often that is logged.
+	// probeInterval is how often an unready etcd is probed, and probeLogInterval how often that is logged.
 	probeInterval    = 500 * time.Millisecond
 	probeLogInterval = 10 * time.Second
-	// keepAliveTime and keepAliveTimeout end a connection to a member that hangs, as those of the library's storages do.
+	// keepAliveTime and keepAliveTimeout close connections to unresponsive members. They match k8s.io/apiserver.
 	keepAliveTime    = 30 * time.Second
 	keepAliveTimeout = 10 * time.Second
 )
 
-// ExternalConfig says how an etcd cluster is reached. It is not changed after Connect.
+// ExternalConfig configures the connection to an etcd cluster.
 type ExternalConfig struct {
 	// Endpoints are the members' client URLs (http, https, unix, unixs, or host:port, which is http). Required.
 	Endpoints []string
@@ -55,8 +55,8 @@ type ExternalConfig struct {
 	// Prefix is the key prefix of all objects. Default DefaultPrefix.
 	Prefix string
 
-	// CompactionInterval is how often old revisions are dropped: those older than one interval. Replicas of the API
-	// server share the work. Default DefaultCompactionInterval; negative is never, as where something else compacts.
+	// CompactionInterval is how often revisions older than one interval are compacted. Replicas coordinate through
+	// etcd. Default DefaultCompactionInterval; a negative value disables compaction.
 	CompactionInterval time.Duration
 }
 
@@ -67,7 +67,7 @@ func (c ExternalConfig) withDefaults() ExternalConfig {
 	return c
 }
 
-// validate returns all that is wrong with a configuration that has its defaults.
+// validate returns all errors in a defaulted configuration.
 func (c ExternalConfig) validate() error {
 	var errs []error
 	if len(c.Endpoints) == 0 {
@@ -95,7 +95,7 @@ func (c ExternalConfig) validate() error {
 	return errors.Join(errs...)
 }
 
-// ValidateEndpoint returns what is wrong with an endpoint of ExternalConfig, which the client would dial in vain.
+// ValidateEndpoint checks the syntax of an entry of ExternalConfig.Endpoints.
 func ValidateEndpoint(endpoint string) error {
 	host := endpoint
 	if strings.Contains(endpoint, "://") {
@@ -125,7 +125,7 @@ func ValidateEndpoint(endpoint string) error {
 	return nil
 }
 
-// tlsConfig returns the client's TLS configuration, nil where no file is given, as upstream's client has it.
+// tlsConfig returns the client's TLS configuration. As upstream, it is nil if no file is set.
 func (c ExternalConfig) tlsConfig() (*tls.Config, error) {
 	if c.CertFile == "" && c.KeyFile == "" && c.CAFile == "" {
 		return nil, nil //nolint:nilnil // the client's zero value
@@ -133,12 +133,12 @@ func (c ExternalConfig) tlsConfig() (*tls.Config, error) {
 	return transport.TLSInfo{CertFile: c.CertFile, KeyFile: c.KeyFile, TrustedCAFile: c.CAFile}.ClientConfig()
 }
 
-// External is an etcd cluster that is reached over the network. Make one with Connect.
+// External is a connection to an etcd cluster, created by [Connect].
 type External struct {
 	config    ExternalConfig
 	transport storagebackend.TransportConfig
 	logger    klog.Logger
-	// client is the backend's own, for the checks. Every storage has one of its own, as upstream.
+	// client is used for health checks. As upstream, each storage has its own.
 	client *clientv3.Client
 
 	ready chan struct{} // closed by awaitCluster
@@ -148,15 +148,14 @@ type External struct {
 	pending error  // guarded by mu; nil once ready is closed
 	version string // guarded by mu
 
-	cancel    context.CancelFunc // ends awaitCluster
+	cancel    context.CancelFunc // stops awaitCluster
 	waiting   sync.WaitGroup
 	closeOnce sync.Once
 	closed    chan struct{} // closed by shutdown
 }
 
-// Connect returns a backend over an etcd cluster. It returns without waiting for the cluster, whose first answer closes
-// Ready; WaitReady waits for it. Errors are those of the configuration and its files. It logs to ctx's logger; the
-// connection outlives ctx. The caller calls Close.
+// Connect validates config and returns without waiting for the cluster; use [WaitReady] for that. ctx provides the
+// logger. The connection outlives it, and the caller must call Close.
 func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 	config = config.withDefaults()
 	if err := config.validate(); err != nil {
@@ -167,7 +166,7 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 		return nil, fmt.Errorf("external etcd: %w", err)
 	}
 	logger := klog.FromContext(ctx).WithName("etcd")
-	// gRPC's own backoff grows to two minutes; the checks would tell of a cluster that is back that much later.
+	// gRPC's default backoff reaches two minutes, which would delay readiness after an outage.
 	reconnect := backoff.DefaultConfig
 	reconnect.BaseDelay, reconnect.MaxDelay = probeInterval, 4*probeInterval
 	client, err := clientv3.New(clientv3.Config{
@@ -207,17 +206,16 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 	return x, nil
 }
 
-// failFast makes a call fail when the connection has failed, with the cause. The etcd client asks gRPC to wait for a
-// better one; all that is left then is that time was over.
+// failFast disables WaitForReady, so that a call returns the connection error instead of a bare timeout.
 func failFast(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 	return invoke(ctx, method, request, reply, conn, append(opts, grpc.WaitForReady(false))...)
 }
 
-// awaitCluster asks the cluster until it answers, and closes ready.
+// awaitCluster probes the cluster until it responds, then closes ready.
 func (x *External) awaitCluster(ctx context.Context) {
 	var logged time.Time
 	for {
-		err := x.ask(ctx)
+		err := x.probe(ctx)
 		if ctx.Err() != nil {
 			return
 		}
@@ -241,78 +239,77 @@ func (x *External) awaitCluster(ctx context.Context) {
 	}
 }
 
-// ask makes a linearizable read, within checkTimeout. If that fails, its error says why of each member.
-func (x *External) ask(ctx context.Context) error {
+// probe makes a linearizable read within checkTimeout. On failure, the error gives each member's reason.
+func (x *External) probe(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	if x.Version() == "" {
-		if _, err := x.askMembers(ctx); err != nil {
+		if _, err := x.memberStatus(ctx); err != nil {
 			return err
 		}
 	}
-	answers := make(chan error, 2)
+	results := make(chan error, 2)
 	read := func() {
 		for {
 			err := checkRead(ctx, x.client, x.config.Prefix)
-			// Each read that waits while a leader is elected is told so, and all servers would find themselves unready at once.
+			// An election fails all pending reads. Without a retry, every replica would become unready at once.
 			if !errors.Is(err, rpctypes.ErrLeaderChanged) || ctx.Err() != nil {
-				answers <- err
+				results <- err
 				return
 			}
 		}
 	}
 	go read()
 	select {
-	case err := <-answers:
+	case err := <-results:
 		if err == nil {
 			return nil
 		}
 		return x.diagnose(ctx, err)
 	case <-time.After(checkTimeout / 10):
 	}
-	// The second read goes to the next member. One that hangs says nothing of the others, and all servers would find themselves unready at once.
+	// Hedge with a read from the next member, so that one unresponsive member does not make every replica unready.
 	go read()
-	brief, cancel := context.WithTimeout(ctx, checkTimeout/2)
+	diagnoseCtx, cancel := context.WithTimeout(ctx, checkTimeout/2)
 	defer cancel()
-	problem := x.diagnose(brief, fmt.Errorf("a read isn't answered in %s", checkTimeout))
-	for range cap(answers) {
-		if err := <-answers; err == nil {
+	diagnosis := x.diagnose(diagnoseCtx, fmt.Errorf("a read isn't answered in %s", checkTimeout))
+	for range cap(results) {
+		if err := <-results; err == nil {
 			return nil
 		}
 	}
-	return problem
+	return diagnosis
 }
 
-// diagnose says why a read has failed.
+// diagnose explains a failed read.
 func (x *External) diagnose(ctx context.Context, read error) error {
-	if _, err := x.askMembers(ctx); err != nil {
+	if _, err := x.memberStatus(ctx); err != nil {
 		return err
 	}
 	return fmt.Errorf("etcd at %s answers, but has no quorum or no leader: %w", strings.Join(x.config.Endpoints, ", "), read)
 }
 
-// askMembers asks the members for their status, all at once, and returns the first answer. If none comes, the error has
-// those of all, each with its endpoint.
-func (x *External) askMembers(ctx context.Context) (*clientv3.StatusResponse, error) {
+// memberStatus queries all members concurrently and returns the first response, or the errors of all.
+func (x *External) memberStatus(ctx context.Context) (*clientv3.StatusResponse, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel() // ends the calls that nobody waits for any more: one to a member that is away lasts as long as ctx
-	answers := make(chan *clientv3.StatusResponse, len(x.config.Endpoints))
+	defer cancel() // a call to an unavailable member would last as long as ctx
+	results := make(chan *clientv3.StatusResponse, len(x.config.Endpoints))
 	errs := make([]error, len(x.config.Endpoints))
-	var asked sync.WaitGroup
+	var requests sync.WaitGroup
 	for n, endpoint := range x.config.Endpoints {
-		asked.Go(func() {
+		requests.Go(func() {
 			status, err := x.client.Status(ctx, endpoint)
 			if err != nil {
 				errs[n] = fmt.Errorf("etcd at %s: %w", endpoint, err)
 				return
 			}
-			answers <- status
+			results <- status
 			cancel()
 		})
 	}
-	asked.Wait()
+	requests.Wait()
 	select {
-	case status := <-answers:
+	case status := <-results:
 		x.mu.Lock()
 		x.version = status.Version
 		x.mu.Unlock()
@@ -323,9 +320,9 @@ func (x *External) askMembers(ctx context.Context) (*clientv3.StatusResponse, er
 }
 
 // Decorator implements Backend.
-func (x *External) Decorator() generic.StorageDecorator { return cached(x, x.Uncached()) }
+func (x *External) Decorator() generic.StorageDecorator { return withCacher(x, x.Uncached()) }
 
-// Uncached implements Backend: the library's own storages, over this transport.
+// Uncached implements Backend with the etcd3 storage of k8s.io/apiserver.
 func (x *External) Uncached() generic.StorageDecorator {
 	return func(
 		config *storagebackend.ConfigForResource,
@@ -336,17 +333,17 @@ func (x *External) Uncached() generic.StorageDecorator {
 		indexerFuncs storage.IndexerFuncs,
 		indexers *cache.Indexers,
 	) (storage.Interface, factory.DestroyFunc, error) {
-		ours := *config
-		ours.Type = storagebackend.StorageTypeETCD3
-		ours.Transport = x.transport
-		// Of the caller's transport this alone counts: the server's tracers are made after the connection.
-		ours.Transport.TracerProvider = config.Transport.TracerProvider
-		if ours.Transport.TracerProvider == nil {
-			ours.Transport.TracerProvider = noop.NewTracerProvider()
+		storageConfig := *config
+		storageConfig.Type = storagebackend.StorageTypeETCD3
+		storageConfig.Transport = x.transport
+		// Keep the caller's tracer provider, which is created after Connect.
+		storageConfig.Transport.TracerProvider = config.Transport.TracerProvider
+		if storageConfig.Transport.TracerProvider == nil {
+			storageConfig.Transport.TracerProvider = noop.NewTracerProvider()
 		}
-		ours.Prefix = x.config.Prefix
-		ours.CompactionInterval = interval(x.config.CompactionInterval)
-		s, destroy, err := generic.UndecoratedStorage(&ours, resourcePrefix, keyFunc, newFunc, newListFunc, getAttrs, indexerFuncs, indexers)
+		storageConfig.Prefix = x.config.Prefix
+		storageConfig.CompactionInterval = compactionInterval(x.config.CompactionInterval)
+		s, destroy, err := generic.UndecoratedStorage(&storageConfig, resourcePrefix, keyFunc, newFunc, newListFunc, getAttrs, indexerFuncs, indexers)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: storage of %s: %w", x, config.GroupResource, err)
 		}
@@ -369,7 +366,7 @@ func (x *External) shutdown() {
 	defer close(x.closed)
 	x.cancel()
 	x.waiting.Wait()
-	_ = x.client.Close() // what is open of the connection is of no further use
+	_ = x.client.Close() // the connection is discarded either way
 	close(x.errc)
 }
 
@@ -383,10 +380,10 @@ func (x *External) Pending() error {
 	return x.pending
 }
 
-// Err implements Backend: a cluster that can't be reached may come back.
+// Err implements Backend. It never receives an error, because an unreachable cluster may recover.
 func (x *External) Err() <-chan error { return x.errc }
 
-// Version implements Backend: the version of the member that answered last.
+// Version implements Backend with the version of the member that responded last.
 func (x *External) Version() string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -398,7 +395,7 @@ func (x *External) String() string { return "etcd at " + strings.Join(x.config.E
 
 // HealthChecks implements Backend.
 func (x *External) HealthChecks() []healthz.HealthChecker {
-	return []healthz.HealthChecker{namedCheck("etcd", x.ask)}
+	return []healthz.HealthChecker{namedCheck("etcd", x.probe)}
 }
 
 // ReadyChecks implements Backend.
@@ -407,16 +404,16 @@ func (x *External) ReadyChecks() []healthz.HealthChecker {
 		if err := x.Pending(); err != nil {
 			return fmt.Errorf("waiting for %s: %w", x, err)
 		}
-		return x.ask(ctx)
+		return x.probe(ctx)
 	})}
 }
 
-// Monitors implements Backend: one a cluster, which takes the first member's answer.
+// Monitors implements Backend with one monitor, which uses the first member to respond.
 func (x *External) Monitors() []metrics.Monitor {
 	return []metrics.Monitor{monitor{size: func(ctx context.Context) (int64, error) {
 		ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 		defer cancel()
-		status, err := x.askMembers(ctx)
+		status, err := x.memberStatus(ctx)
 		if err != nil {
 			return 0, err
 		}
@@ -427,11 +424,11 @@ func (x *External) Monitors() []metrics.Monitor {
 // LeavePages implements Backend: the database isn't here.
 func (x *External) LeavePages() error { return nil }
 
-// Quota implements Backend: the first member's answer.
+// Quota implements Backend with the quota of the first member to respond.
 func (x *External) Quota(ctx context.Context) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	status, err := x.askMembers(ctx)
+	status, err := x.memberStatus(ctx)
 	if err != nil {
 		return 0, err
 	}

@@ -35,18 +35,21 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/logging"
 )
 
-// server starts an etcd that listens, as somebody else's would.
+// server starts an etcd with a client listener.
 func server(t testing.TB, listen url.URL, change ...func(*embed.Config)) *listener {
 	t.Helper()
 	config := EmbeddedConfig{DataDir: newDir(t)}.withDefaults()
-	cfg := config.embedConfig(newZapLogger(logr.Discard(), newFatalHook(klog.Background(), "", nil)))
+	cfg := config.embedConfig(logging.NewZapLogger(logr.Discard(), logging.NewFatalHook(klog.Background(), "", nil)))
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{listen}, []url.URL{listen}
 	for _, f := range change {
 		f(cfg)
 	}
-	must(t, os.MkdirAll(cfg.Dir, dirMode))
+	must(t, os.MkdirAll(cfg.Dir, datadir.DirMode))
 	e, err := embed.StartEtcd(cfg)
 	must(t, err)
 	l := &listener{Etcd: e, close: sync.OnceFunc(e.Close)}
@@ -82,10 +85,10 @@ func connect(t testing.TB, config ExternalConfig) *External {
 	return x
 }
 
-func TestExternalLife(t *testing.T) {
+func TestExternalLifecycle(t *testing.T) {
 	checkLeaks(t)
 	address := freePort(t, "http")
-	ctx, log := logged(t, 2)
+	ctx, log := captureLogs(t, 2)
 	x, err := Connect(ctx, ExternalConfig{Endpoints: []string{address.String()}})
 	must(t, err)
 	t.Cleanup(func() { closeBackend(t, x) })
@@ -101,7 +104,7 @@ func TestExternalLife(t *testing.T) {
 	wantError(t, x.HealthChecks()[0].Check(request), "%s", refused)
 	for deadline := time.Now().Add(10 * time.Second); !strings.Contains(log.String(), "Waiting for etcd"); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("it says\n%s", log)
+			t.Fatalf("got\n%s", log)
 		}
 	}
 	wantError(t, x.ReadyChecks()[0].Check(request), "%s", "waiting for "+x.String()+": "+refused)
@@ -128,7 +131,7 @@ func TestExternalLife(t *testing.T) {
 	}
 	for _, want := range []string{`"Waiting for etcd" logger="etcd" endpoints=["` + address.String() + `"] err=`, `"etcd is ready" logger="etcd" endpoints=["` + address.String() + `"] version="3.7.3"`} {
 		if !strings.Contains(log.String(), want) {
-			t.Errorf("it says\n%swant\n%s", log, want)
+			t.Errorf("got\n%swant\n%s", log, want)
 		}
 	}
 
@@ -157,7 +160,7 @@ func TestWaitReadyOfAClosedBackend(t *testing.T) {
 	wantError(t, WaitReady(t.Context(), x), "etcd at %s: closed", address.String())
 }
 
-func TestExternalCloseWaitsNoLongerThanItsContext(t *testing.T) {
+func TestExternalCloseHonorsContext(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
@@ -169,7 +172,7 @@ func TestExternalCloseWaitsNoLongerThanItsContext(t *testing.T) {
 	close(hang)
 }
 
-// TestExternalWithOneMemberOfTwo: one that answers is enough, and of those that do not, each is named.
+// One available member is enough. If there is none, the error names each.
 func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	t.Parallel()
 	there, missing := freePort(t, "http"), freePort(t, "http")
@@ -184,7 +187,7 @@ func TestExternalWithOneMemberOfTwo(t *testing.T) {
 
 	other := freePort(t, "http")
 	y := connect(t, ExternalConfig{Endpoints: []string{missing.Host, other.String()}})
-	_, err := y.askMembers(ctx)
+	_, err := y.memberStatus(ctx)
 	for _, endpoint := range []string{missing.Host, other.String()} {
 		if err == nil || !strings.Contains(err.Error(), "etcd at "+endpoint+": ") {
 			t.Errorf("%s is not named by %v", endpoint, err)
@@ -197,7 +200,7 @@ func TestExternalWithAMemberThatHangs(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
 	server(t, address)
-	member := newRelay(t, address.Host)
+	member := newTCPProxy(t, address.Host)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String(), "http://" + member.Addr().String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
@@ -215,16 +218,16 @@ func TestExternalWithAMemberThatHangs(t *testing.T) {
 	}
 }
 
-// election is an etcd that elects a leader while it's asked first.
-type election struct {
+// electingKV fails the first read with ErrLeaderChanged.
+type electingKV struct {
 	clientv3.KV
 
-	asked atomic.Bool
+	called atomic.Bool
 }
 
 // Get implements clientv3.KV.
-func (e *election) Get(ctx context.Context, key string, options ...clientv3.OpOption) (*clientv3.GetResponse, error) {
-	if !e.asked.Swap(true) {
+func (e *electingKV) Get(ctx context.Context, key string, options ...clientv3.OpOption) (*clientv3.GetResponse, error) {
+	if !e.called.Swap(true) {
 		return nil, rpctypes.ErrLeaderChanged
 	}
 	return e.KV.Get(ctx, key, options...)
@@ -238,27 +241,27 @@ func TestExternalElectsALeader(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	must(t, WaitReady(ctx, x))
-	x.client.KV = &election{KV: x.client.KV}
-	must(t, x.ask(ctx))
+	x.client.KV = &electingKV{KV: x.client.KV}
+	must(t, x.probe(ctx))
 }
 
-// TestExternalThatHangs: its members are named.
+// The error names the unresponsive members.
 func TestExternalThatHangs(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
 	server(t, address)
-	only := newRelay(t, address.Host)
+	only := newTCPProxy(t, address.Host)
 	x := connect(t, ExternalConfig{Endpoints: []string{"http://" + only.Addr().String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	must(t, WaitReady(ctx, x))
 	only.hang.Lock()
 	t.Cleanup(only.hang.Unlock)
-	wantError(t, x.ask(ctx), "etcd at http://%s: context deadline exceeded", only.Addr().String())
+	wantError(t, x.probe(ctx), "etcd at http://%s: context deadline exceeded", only.Addr().String())
 }
 
-// TestChecksAreShared: whoever asks often costs etcd no more reads.
-func TestChecksAreShared(t *testing.T) {
+// Frequent health checks cause no additional reads.
+func TestCheckResultsAreCached(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		reads := 0
@@ -283,19 +286,19 @@ func TestChecksAreShared(t *testing.T) {
 	})
 }
 
-// relay hands on what it's sent, unless it hangs.
-type relay struct {
+// tcpProxy forwards connections, and stalls while hang is locked.
+type tcpProxy struct {
 	net.Listener
 	to   string
 	hang sync.RWMutex
 }
 
-func newRelay(t *testing.T, to string) *relay {
+func newTCPProxy(t *testing.T, to string) *tcpProxy {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // a test
 	must(t, err)
 	t.Cleanup(func() { _ = listener.Close() })
-	r := &relay{Listener: listener, to: to}
+	r := &tcpProxy{Listener: listener, to: to}
 	go func() {
 		for {
 			from, err := r.Accept()
@@ -314,7 +317,7 @@ func newRelay(t *testing.T, to string) *relay {
 	return r
 }
 
-func (r *relay) copy(to, from net.Conn) {
+func (r *tcpProxy) copy(to, from net.Conn) {
 	defer to.Close()
 	for buffer := make([]byte, 4096); ; {
 		n, err := from.Read(buffer)
@@ -350,14 +353,14 @@ func TestExternalDecorator(t *testing.T) {
 	}
 }
 
-// tracing is a tracer provider that counts how often it is asked for a tracer.
-type tracing struct {
+// countingTracerProvider is a tracer provider that counts how often it is asked for a tracer.
+type countingTracerProvider struct {
 	noop.TracerProvider
-	asked atomic.Int32
+	called atomic.Int32
 }
 
-func (p *tracing) Tracer(name string, options ...oteltrace.TracerOption) oteltrace.Tracer {
-	p.asked.Add(1)
+func (p *countingTracerProvider) Tracer(name string, options ...oteltrace.TracerOption) oteltrace.Tracer {
+	p.called.Add(1)
 	return p.TracerProvider.Tracer(name, options...)
 }
 
@@ -368,18 +371,18 @@ func TestExternalDecoratorTraces(t *testing.T) {
 	server(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
 	must(t, WaitReady(t.Context(), x))
-	provider := &tracing{}
+	provider := &countingTracerProvider{}
 	traced, untraced := podConfig(t, false), podConfig(t, false)
 	traced.Transport.TracerProvider, untraced.Transport.TracerProvider = provider, nil
 	for _, config := range []*storagebackend.ConfigForResource{untraced, traced} {
-		if provider.asked.Load() > 0 {
+		if provider.called.Load() > 0 {
 			t.Error("a storage asked another's provider")
 		}
 		_, destroy, err := x.Decorator()(config, "/pods", nil, newPod, newPodList, podAttrs, nil, nil)
 		must(t, err)
 		t.Cleanup(destroy)
 	}
-	if provider.asked.Load() == 0 {
+	if provider.called.Load() == 0 {
 		t.Error("the storage's provider was not asked for a tracer")
 	}
 }
@@ -424,7 +427,7 @@ func newPKI(t *testing.T) pki {
 		p.cert: {Type: "CERTIFICATE", Bytes: leafDER},
 		p.key:  {Type: "PRIVATE KEY", Bytes: keyDER},
 	} {
-		must(t, os.WriteFile(path, pem.EncodeToMemory(block), fileMode))
+		must(t, os.WriteFile(path, pem.EncodeToMemory(block), datadir.FileMode))
 	}
 	return p
 }
@@ -446,12 +449,12 @@ func TestExternalOverTLS(t *testing.T) {
 	createPods(t, s, 1)
 
 	// The errors say which member, and why.
-	stranger := connect(t, ExternalConfig{Endpoints: endpoints, CAFile: newPKI(t).ca})
-	if err := stranger.ask(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") || !strings.Contains(err.Error(), "certificate signed by unknown authority") {
+	untrusting := connect(t, ExternalConfig{Endpoints: endpoints, CAFile: newPKI(t).ca})
+	if err := untrusting.probe(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") || !strings.Contains(err.Error(), "certificate signed by unknown authority") {
 		t.Errorf("an unknown CA: %v", err)
 	}
 	anonymous := connect(t, ExternalConfig{Endpoints: endpoints, CAFile: p.ca})
-	if err := anonymous.ask(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") {
+	if err := anonymous.probe(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") {
 		t.Errorf("no client certificate: %v", err)
 	}
 }
@@ -479,7 +482,7 @@ func TestExternalConfigErrors(t *testing.T) {
 			ExternalConfig{Endpoints: []string{"https://a:1"}, CertFile: p.cert, KeyFile: newPKI(t).key},
 			"external etcd: tls: private key does not match public key",
 		},
-		"a CA that is none": {
+		"an invalid CA file": {
 			ExternalConfig{Endpoints: []string{"https://a:1"}, CAFile: p.key},
 			"external etcd: ",
 		},

@@ -25,10 +25,11 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/textlogger"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// Some tests need etcd in another process: to kill it, to take its disk away, to run it as another user. They run this
-// test binary again with these variables.
+// Tests that kill etcd, limit its file size or change its user re-execute the test binary with these variables.
 const (
 	childMode  = "PINNACE_ETCD_TEST_CHILD"
 	childDir   = "PINNACE_ETCD_TEST_DIR"
@@ -37,13 +38,12 @@ const (
 
 func TestMain(m *testing.M) {
 	if mode := os.Getenv(childMode); mode != "" {
-		syscall.Exit(runChild(mode)) // without the hooks of os.Exit: those of a test with coverage write to standard error
+		syscall.Exit(runChild(mode)) // skips the coverage hooks of os.Exit, which write to stderr
 	}
 	os.Exit(m.Run())
 }
 
-// runChild is the child process. It starts etcd, prints "ready", and does what its mode says until its standard input
-// ends.
+// runChild starts etcd, prints "ready", and runs the given mode until stdin is closed.
 func runChild(mode string) int {
 	signal.Ignore(syscall.SIGXFSZ) // a write beyond the file size limit is to fail, not to kill
 	if mode == "limited start" {
@@ -106,7 +106,7 @@ func write(ctx context.Context, e *Embedded) {
 	}
 }
 
-// child is a child process and what it says.
+// child is a child process and its output.
 type child struct {
 	*exec.Cmd
 	stdin  io.Closer
@@ -114,7 +114,7 @@ type child struct {
 	stderr *bytes.Buffer
 }
 
-// startChild runs the test binary in a mode on a data directory; the process ends with the test at the latest.
+// startChild starts a child process on a data directory and kills it at test cleanup.
 func startChild(t *testing.T, mode, dir string, change ...func(*exec.Cmd)) *child {
 	t.Helper()
 	c := &child{Cmd: exec.CommandContext(context.WithoutCancel(t.Context()), os.Args[0]), stderr: &bytes.Buffer{}} //nolint:gosec // this binary
@@ -137,7 +137,7 @@ func startChild(t *testing.T, mode, dir string, change ...func(*exec.Cmd)) *chil
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = c.Process.Kill() // it has ended, as a rule
+		_ = c.Process.Kill() // usually it has already exited
 		_ = c.Wait()
 	})
 	return c
@@ -148,7 +148,7 @@ func fileLimit(bytes int) func(*exec.Cmd) {
 	return func(c *exec.Cmd) { c.Env = append(c.Env, fmt.Sprintf("%s=%d", childLimit, bytes)) }
 }
 
-// awaitReady waits for the child's line.
+// awaitReady waits until the child prints "ready".
 func (c *child) awaitReady(t *testing.T) {
 	t.Helper()
 	if !c.lines.Scan() || c.lines.Text() != "ready" {
@@ -159,7 +159,7 @@ func (c *child) awaitReady(t *testing.T) {
 // childTimeout is when a child that should have ended is killed.
 const childTimeout = 2 * time.Minute
 
-// exitCode waits for the child's end, reading all it says.
+// exitCode drains the child's output and waits for it to exit.
 func (c *child) exitCode(t *testing.T) int {
 	t.Helper()
 	timeout := time.AfterFunc(childTimeout, func() { _ = c.Process.Kill() })
@@ -192,8 +192,8 @@ func (b *syncBuffer) String() string {
 	return b.buffer.String()
 }
 
-// logged returns a context whose logger writes to the buffer.
-func logged(t *testing.T, verbosity int) (context.Context, *syncBuffer) {
+// captureLogs returns a context whose logger writes to the buffer.
+func captureLogs(t *testing.T, verbosity int) (context.Context, *syncBuffer) {
 	t.Helper()
 	buffer := &syncBuffer{}
 	return klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(buffer), textlogger.Verbosity(verbosity)))), buffer
@@ -264,4 +264,25 @@ func goroutines() map[string]string {
 		}
 	}
 	return stacks
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantError(t *testing.T, err error, format string, args ...any) {
+	t.Helper()
+	if want := fmt.Sprintf(format, args...); err == nil || err.Error() != want {
+		t.Errorf("error:\n%v\nwant:\n%s", err, want)
+	}
+}
+
+// writeFile writes a file and makes the directories above it.
+func writeFile(t *testing.T, path, content string) {
+	t.Helper()
+	must(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	must(t, os.WriteFile(path, []byte(content), datadir.FileMode))
 }

@@ -15,27 +15,28 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 	"github.com/pinnace-io/pinnace/pkg/pages"
 )
 
-// Status is what an embedded etcd tells about itself.
+// Status is the state of an embedded etcd.
 type Status struct {
 	// Revision is the database's revision, the resourceVersion of the last write.
 	Revision int64
-	// DatabaseBytes is the size of the database file, InUseBytes what is used of it, QuotaBytes what it may grow to.
+	// DatabaseBytes is the size of the database file, InUseBytes the part in use, and QuotaBytes its limit.
 	DatabaseBytes, InUseBytes, QuotaBytes int64
-	// Alarms are the names of etcd's alarms: NOSPACE when the quota was reached, and writes are refused until it is
-	// cleared.
+	// Alarms lists the active alarms. etcd raises NOSPACE at the quota and rejects writes until it is cleared.
 	Alarms []string
 }
 
-// Status returns the state of the database, without a read of it.
+// Status returns the state of the database without reading from it.
 func (e *Embedded) Status(context.Context) (Status, error) {
-	if err := e.gate.enter(); err != nil {
+	if err := e.gate.Enter(); err != nil {
 		return Status{}, fmt.Errorf("%s: %w", e, err)
 	}
-	defer e.gate.leave()
+	defer e.gate.Leave()
 	server := e.etcd.Server
 	status := Status{
 		Revision:      server.KV().Rev(),
@@ -49,61 +50,60 @@ func (e *Embedded) Status(context.Context) (Status, error) {
 	return status, nil
 }
 
-// reliefPeriod is how often a full database is looked at while it is served: objects may have been deleted.
-const reliefPeriod = time.Minute
+// spaceRecoveryPeriod is how often a full database is checked for space freed by deletions.
+const spaceRecoveryPeriod = time.Minute
 
-// keepRoom has a full database accept writes again when it has room, until the server closes.
-func (e *Embedded) keepRoom() {
-	ticker := time.NewTicker(reliefPeriod)
+// runSpaceRecovery calls recoverSpace periodically until Close.
+func (e *Embedded) runSpaceRecovery() {
+	ticker := time.NewTicker(spaceRecoveryPeriod)
 	defer ticker.Stop()
 	for {
 		select {
 		case <-e.closing:
 			return
 		case <-ticker.C:
-			e.makeRoom()
+			e.recoverSpace()
 		}
 	}
 }
 
-// makeRoom is one look of keepRoom. Everybody waits while the file is written anew, so that old revisions are dropped first, and it's left at
-// that while a tenth of the room would not be won.
-func (e *Embedded) makeRoom() {
-	if len(e.etcd.Server.Alarms()) == 0 || e.gate.enter() != nil {
+// recoverSpace tries to clear a NOSPACE alarm. Defragmentation blocks all requests, so it only compacts while more than
+// 90% of the quota is in use.
+func (e *Embedded) recoverSpace() {
+	if len(e.etcd.Server.Alarms()) == 0 || e.gate.Enter() != nil {
 		return
 	}
-	defer e.gate.leave()
+	defer e.gate.Leave()
 	ctx := e.client.Ctx()
 	status, err := e.Status(ctx)
 	if err == nil && status.InUseBytes > status.QuotaBytes/10*9 {
-		err = e.dropRevisions(ctx, status.Revision)
+		err = e.compact(ctx, status.Revision)
 		if after, _ := e.Status(ctx); after.InUseBytes > status.QuotaBytes/10*9 {
-			e.tellFull(after)
+			e.logFull(after)
 		}
 	} else if err == nil {
 		err = e.checkAlarms(ctx)
 	}
 	if err != nil {
-		e.logger.Error(err, "Could not make room in etcd's database, trying again", "after", reliefPeriod)
+		e.logger.Error(err, "Could not make room in etcd's database, trying again", "after", spaceRecoveryPeriod)
 	}
 }
 
-// dropRevisions drops all before one. Nothing may have been written since the last time.
-func (e *Embedded) dropRevisions(ctx context.Context, revision int64) error {
+// compact compacts up to revision. It is not an error if that has already happened.
+func (e *Embedded) compact(ctx context.Context, revision int64) error {
 	if _, err := e.client.Compact(ctx, revision, clientv3.WithCompactPhysical()); err != nil && !errors.Is(err, rpctypes.ErrCompacted) {
 		return err
 	}
 	return nil
 }
 
-// checkAlarms deals with the alarms that are set. etcd keeps NOSPACE set, and refuses writes, even when
-// the quota was raised or the database has shrunk. The API server's compaction is one of those writes: a full database
-// would stay full.
+// checkAlarms handles active alarms. etcd never clears NOSPACE itself, even after the quota is raised, and the API
+// server's compactor cannot help because it needs a write.
 func (e *Embedded) checkAlarms(ctx context.Context) error {
 	for _, alarm := range e.etcd.Server.Alarms() {
 		switch alarm.Alarm {
 		case pb.AlarmType_NOSPACE:
-			if err := e.relieve(ctx, alarm); err != nil {
+			if err := e.resolveNoSpace(ctx, alarm); err != nil {
 				return fmt.Errorf("its NOSPACE alarm cannot be dealt with: %w", err)
 			}
 		case pb.AlarmType_CORRUPT:
@@ -113,23 +113,23 @@ func (e *Embedded) checkAlarms(ctx context.Context) error {
 	return nil
 }
 
-// relieve clears the NOSPACE alarm if the database is below its quota, or can be brought below it by dropping all old
-// revisions. Who is reading them has to begin anew, which is less than that nobody can write. etcd sets the alarm when the file
-// would get too large, however much is free inside: one that stayed nearly as large would have the alarm back with the next write.
-func (e *Embedded) relieve(ctx context.Context, alarm *pb.AlarmMember) error {
+// resolveNoSpace clears the NOSPACE alarm if the database is below its quota, or can be brought below it by compaction
+// and defragmentation. Readers of old revisions must then relist. The quota applies to the file size, so a file close
+// to it is defragmented too: otherwise the next write would raise the alarm again.
+func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) error {
 	status, err := e.Status(ctx)
 	if err != nil {
 		return err
 	}
 	if status.DatabaseBytes > status.QuotaBytes/10*9 {
-		if err := e.dropRevisions(ctx, status.Revision); err != nil {
+		if err := e.compact(ctx, status.Revision); err != nil {
 			return err
 		}
 		if status, err = e.Status(ctx); err != nil {
 			return err
 		}
 		if err := e.defragment(status); err != nil {
-			// It still answers reads and deletes, and the quota may be a higher one by now.
+			// Not fatal: reads and deletes still work, and the quota may have been raised.
 			e.logger.Error(err, "etcd's database is full (alarm NOSPACE), and can't be made smaller", "dataDir", e.config.DataDir)
 		}
 		if status, err = e.Status(ctx); err != nil {
@@ -137,7 +137,7 @@ func (e *Embedded) relieve(ctx context.Context, alarm *pb.AlarmMember) error {
 		}
 	}
 	if status.DatabaseBytes >= status.QuotaBytes {
-		e.tellFull(status)
+		e.logFull(status)
 		return nil
 	}
 	if _, err := e.client.AlarmDisarm(ctx, (*clientv3.AlarmMember)(alarm)); err != nil {
@@ -148,9 +148,9 @@ func (e *Embedded) relieve(ctx context.Context, alarm *pb.AlarmMember) error {
 	return nil
 }
 
-// shrink gives free room inside the database file back to the file system, if there's enough of it. etcd would do so itself at its start, and fail
-// when there's no room for a copy.
-func (e *Embedded) shrink(ctx context.Context) error {
+// defragmentIfWorthwhile applies EmbeddedConfig.DefragmentBytes. etcd's own option for this fails startup if the disk
+// cannot hold a copy.
+func (e *Embedded) defragmentIfWorthwhile(ctx context.Context) error {
 	status, err := e.Status(ctx)
 	if err != nil || e.config.DefragmentBytes < 0 || status.DatabaseBytes-status.InUseBytes < max(e.config.DefragmentBytes, status.DatabaseBytes/5) {
 		return err
@@ -158,30 +158,30 @@ func (e *Embedded) shrink(ctx context.Context) error {
 	return e.defragment(status)
 }
 
-// defragment writes the database anew, if the file system has room for both.
+// defragment rewrites the database if the file system can hold a copy.
 func (e *Embedded) defragment(status Status) error {
 	free, err := e.config.free(e.config.DataDir)
 	if err != nil {
 		return err
 	}
-	if need := uint64(status.InUseBytes) + freeBytesRestart; free < need { //nolint:gosec // a size
+	if need := uint64(status.InUseBytes) + preflight.MinFreeBytes; free < need { //nolint:gosec // a size
 		return fmt.Errorf("only %d MiB are free on its file system, and a copy needs %d MiB", free>>20, need>>20)
 	}
 	return e.etcd.Server.Defragment()
 }
 
-func (e *Embedded) tellFull(status Status) {
+func (e *Embedded) logFull(status Status) {
 	e.logger.Error(nil, "etcd's database is full (alarm NOSPACE): only reads and deletes are accepted. Delete objects, or restart with a higher quota",
 		"dataDir", e.config.DataDir, "databaseBytes", status.DatabaseBytes, "quotaBytes", status.QuotaBytes)
 }
 
 // LeavePages implements Backend.
 func (e *Embedded) LeavePages() error {
-	if err := e.gate.enter(); err != nil {
+	if err := e.gate.Enter(); err != nil {
 		return fmt.Errorf("%s: %w", e, err)
 	}
-	defer e.gate.leave()
-	file, err := filepath.EvalSymlinks(dbPath(e.config.DataDir))
+	defer e.gate.Leave()
+	file, err := filepath.EvalSymlinks(etcddatadir.ToBackendFileName(e.config.DataDir))
 	if err != nil {
 		return err
 	}
@@ -190,14 +190,13 @@ func (e *Embedded) LeavePages() error {
 	return pages.LeaveShared(file)
 }
 
-// Defragment gives the free room inside the database file back to the file system. Reads and writes wait meanwhile,
-// some seconds a gigabyte, and the disk must have room for a copy. It clears a NOSPACE alarm if the database is below
-// its quota then.
+// Defragment returns unused space in the database file to the file system. It blocks reads and writes for a few seconds
+// per gigabyte and needs disk space for a copy. It clears a NOSPACE alarm if the result is below the quota.
 func (e *Embedded) Defragment(ctx context.Context) error {
-	if err := e.gate.enter(); err != nil {
+	if err := e.gate.Enter(); err != nil {
 		return fmt.Errorf("%s: %w", e, err)
 	}
-	defer e.gate.leave()
+	defer e.gate.Leave()
 	status, err := e.Status(ctx)
 	if err != nil {
 		return err
@@ -219,14 +218,13 @@ func (e *Embedded) Defragment(ctx context.Context) error {
 	return nil
 }
 
-// Snapshot writes a consistent copy of the database to w, in the format of `etcdctl snapshot save`: the database, then its
-// SHA-256. Writes go on meanwhile. What was written to w before an error is no snapshot. A ctx that ends stops it at the
-// next write to w.
+// Snapshot writes a consistent copy of the database to w in the format of `etcdctl snapshot save`, without blocking
+// writes. Canceling ctx stops it at the next write to w. After an error, discard the output.
 func (e *Embedded) Snapshot(ctx context.Context, w io.Writer) (err error) {
-	if err := e.gate.enter(); err != nil {
+	if err := e.gate.Enter(); err != nil {
 		return fmt.Errorf("%s: %w", e, err)
 	}
-	defer e.gate.leave()
+	defer e.gate.Leave()
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("%s: snapshot: %w", e, err)
@@ -242,7 +240,7 @@ func (e *Embedded) Snapshot(ctx context.Context, w io.Writer) (err error) {
 	return err
 }
 
-// contextWriter is a writer that fails when its context ends.
+// contextWriter fails once its context is done.
 type contextWriter struct {
 	ctx context.Context
 	w   io.Writer

@@ -17,10 +17,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 )
 
-// fill writes values of half a mebibyte, over and over under the same few keys, until etcd refuses them. It always knows how large its file
-// is, which ends just below the quota.
+// fill overwrites a few keys with 512 KiB values until etcd rejects them. It commits after each write, so the file ends
+// just below the quota.
 func fill(t *testing.T, e *Embedded) {
 	t.Helper()
 	value := strings.Repeat("v", 512<<10)
@@ -49,8 +53,8 @@ func alarms(t *testing.T, e *Embedded) []string {
 	return status.Alarms
 }
 
-// activate sets an alarm.
-func activate(t *testing.T, e *Embedded, alarm pb.AlarmType) {
+// raiseAlarm sets an alarm.
+func raiseAlarm(t *testing.T, e *Embedded, alarm pb.AlarmType) {
 	t.Helper()
 	_, err := e.etcd.Server.Alarm(t.Context(), &pb.AlarmRequest{
 		Action: pb.AlarmRequest_ACTIVATE, Alarm: alarm, MemberID: uint64(e.etcd.Server.MemberID()),
@@ -66,7 +70,7 @@ func store20MiB(t *testing.T, e *Embedded, keys int) {
 		_, err := e.client.Put(t.Context(), fmt.Sprintf("/fill/%d", n%keys), value)
 		must(t, err)
 	}
-	activate(t, e, pb.AlarmType_NOSPACE)
+	raiseAlarm(t, e, pb.AlarmType_NOSPACE)
 }
 
 func TestFullDatabase(t *testing.T) {
@@ -81,9 +85,9 @@ func TestFullDatabase(t *testing.T) {
 		cleared       bool
 		line          string
 	}{
-		"the quota is raised":             {MinQuotaBackendBytes, 256 << 20, fill, true, clearedLine},
-		"its old revisions take the room": {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 4) }, true, clearedLine},
-		"its objects take the room":       {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 40) }, false, fullLine},
+		"the quota is raised":              {MinQuotaBackendBytes, 256 << 20, fill, true, clearedLine},
+		"its old revisions take the space": {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 4) }, true, clearedLine},
+		"its objects take the space":       {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 40) }, false, fullLine},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -103,16 +107,16 @@ func TestFullDatabase(t *testing.T) {
 				t.Errorf("a delete: %v", err)
 			}
 			closeBackend(t, e)
-			if !tt.cleared { // a start that could not help must not stand in the way of the next one
+			if !tt.cleared { // a failed recovery must not block the next startup
 				closeBackend(t, start(t, inDir(dir), quota(tt.after)))
 			}
 
-			ctx, log := logged(t, 0)
+			ctx, log := captureLogs(t, 0)
 			again, err := Start(ctx, EmbeddedConfig{DataDir: dir, QuotaBackendBytes: tt.after})
 			must(t, err)
 			t.Cleanup(func() { closeBackend(t, again) })
 			if !strings.Contains(log.String(), tt.line) {
-				t.Errorf("it says\n%swant\n%s", log, tt.line)
+				t.Errorf("got\n%swant\n%s", log, tt.line)
 			}
 			_, err = again.client.Put(t.Context(), "/key", "value")
 			switch {
@@ -125,10 +129,10 @@ func TestFullDatabase(t *testing.T) {
 	}
 }
 
-// As long as it stays full, it says what to do.
+// A database that stays full logs the remedy.
 func TestFullOfObjects(t *testing.T) {
 	t.Parallel()
-	ctx, log := logged(t, 0)
+	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t), QuotaBackendBytes: MinQuotaBackendBytes})
 	must(t, err)
 	t.Cleanup(func() { closeBackend(t, e) })
@@ -139,23 +143,23 @@ func TestFullOfObjects(t *testing.T) {
 			continue
 		}
 		// There may have been free pages in the file: then it isn't full after that.
-		if e.makeRoom(); strings.Contains(log.String(), want) {
+		if e.recoverSpace(); strings.Contains(log.String(), want) {
 			return
 		}
 	}
-	t.Errorf("it says\n%swant\n%s", log, want)
+	t.Errorf("got\n%swant\n%s", log, want)
 }
 
-// A full database that is served accepts writes again a while after enough was deleted.
-func TestRoomAfterDeletions(t *testing.T) {
+// A running etcd accepts writes again after enough data is deleted.
+func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	t.Parallel()
 	e := start(t, quota(MinQuotaBackendBytes))
 	fill(t, e)
-	e.makeRoom() // which may do already, since old revisions take most of it
+	e.recoverSpace() // may suffice, since old revisions take most of the space
 	_, err := e.client.Delete(t.Context(), "/", clientv3.WithPrefix())
 	must(t, err)
 	for deadline := time.Now().Add(time.Minute); len(alarms(t, e)) > 0 && time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		e.makeRoom() // what one look has dropped, the next one sees as free
+		e.recoverSpace() // space compacted by one call is seen as free by the next
 	}
 	if _, err := e.client.Put(t.Context(), "/key", "value"); err != nil || len(alarms(t, e)) != 0 {
 		t.Errorf("a write: %v, alarms %v", err, alarms(t, e))
@@ -170,7 +174,7 @@ func TestCorruptAlarm(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
 	e := start(t, inDir(dir))
-	activate(t, e, pb.AlarmType_CORRUPT)
+	raiseAlarm(t, e, pb.AlarmType_CORRUPT)
 	closeBackend(t, e)
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
 	wantError(t, err, "etcd in %s cannot start: its CORRUPT alarm is set, and it answers nothing: restore the directory from a snapshot", dir)
@@ -208,7 +212,7 @@ func TestDefragmentAtStart(t *testing.T) {
 		shrinks   bool
 	}{
 		"enough is free": {1 << 20, 1 << 30, true}, "not enough is free": {DefaultDefragmentBytes, 1 << 30, false}, "never": {-1, 1 << 30, false},
-		"the disk has no room for a copy": {1 << 20, freeBytesRestart, false},
+		"the disk has no space for a copy": {1 << 20, preflight.MinFreeBytes, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -224,17 +228,17 @@ func TestDefragmentAtStart(t *testing.T) {
 			_, err = e.client.Compact(t.Context(), before.Revision, clientv3.WithCompactPhysical())
 			must(t, err)
 			closeBackend(t, e)
-			closed, err := os.Stat(dbPath(dir))
+			closed, err := os.Stat(etcddatadir.ToBackendFileName(dir))
 			must(t, err)
-			left := dbPath(dir) + ".tmp.1" // by one that was killed
-			must(t, os.WriteFile(left, nil, fileMode))
+			left := etcddatadir.ToBackendFileName(dir) + ".tmp.1" // left by an interrupted defragmentation
+			must(t, os.WriteFile(left, nil, datadir.FileMode))
 			start(t, inDir(dir), func(c *EmbeddedConfig) {
 				c.DefragmentBytes, c.free = tt.threshold, func(string) (uint64, error) { return tt.disk, nil }
 			})
 			if _, err := os.Stat(left); !errors.Is(err, os.ErrNotExist) {
 				t.Errorf("what a killed defragmentation has left: %v", err)
 			}
-			got, err := os.Stat(dbPath(dir))
+			got, err := os.Stat(etcddatadir.ToBackendFileName(dir))
 			must(t, err)
 			if shrunk := got.Size() < closed.Size()/2; shrunk != tt.shrinks {
 				t.Errorf("%d bytes, before %d", got.Size(), closed.Size())
@@ -253,7 +257,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "snapshot")
 	snapshot := &bytes.Buffer{}
 	must(t, e.Snapshot(t.Context(), snapshot))
-	must(t, os.WriteFile(file, snapshot.Bytes(), fileMode))
+	must(t, os.WriteFile(file, snapshot.Bytes(), datadir.FileMode))
 	before, err := e.Status(t.Context())
 	must(t, err)
 
@@ -269,23 +273,23 @@ func TestSnapshotAndRestore(t *testing.T) {
 	}
 
 	var held *InUseError
-	if err := Restore(shortly(t), dir, file); err == nil || errors.As(err, &held) {
+	if err := Restore(shortContext(t), dir, file); err == nil || errors.As(err, &held) {
 		t.Errorf("restoring what runs: %v", err) // ends with the context, before the lock's timeout
 	}
 	closeBackend(t, restored)
 	wantError(t, Restore(t.Context(), dir, file), "data directory %s holds data already: move %s/member away first", dir, dir)
 
 	broken := newDir(t)
-	must(t, os.WriteFile(file, snapshot.Bytes()[:snapshot.Len()-100], fileMode))
+	must(t, os.WriteFile(file, snapshot.Bytes()[:snapshot.Len()-100], datadir.FileMode))
 	if err := Restore(t.Context(), broken, file); err == nil || !strings.HasPrefix(err.Error(), "restoring "+broken+" from snapshot "+file+": ") {
 		t.Errorf("restoring half a snapshot: %v", err)
 	}
-	if entries, err := os.ReadDir(broken); err != nil || len(entries) != 1 || entries[0].Name() != lockName {
+	if entries, err := os.ReadDir(broken); err != nil || len(entries) != 1 || entries[0].Name() != datadir.LockName {
 		t.Errorf("left in the directory: %v %v", entries, err)
 	}
 	damaged := bytes.Clone(snapshot.Bytes())
 	damaged[len(damaged)/2] ^= 1
-	must(t, os.WriteFile(file, damaged, fileMode))
+	must(t, os.WriteFile(file, damaged, datadir.FileMode))
 	if err := Restore(t.Context(), broken, file); err == nil || !strings.Contains(err.Error(), "sha256") {
 		t.Errorf("restoring a damaged snapshot: %v", err)
 	}
@@ -293,7 +297,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	wantError(t, Restore(t.Context(), file, file), "data directory %s cannot be made: not a directory", file)
 }
 
-// Clients that have seen what a restored server doesn't know any more have to hear of it.
+// Clients that have seen later revisions than the restored ones must be made to relist.
 func TestRenumber(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
@@ -308,8 +312,8 @@ func TestRenumber(t *testing.T) {
 	closeBackend(t, e)
 	revision, err := Renumber(t.Context(), dir)
 	must(t, err)
-	if revision != seen+ahead {
-		t.Errorf("it says %d, want %d", revision, seen+ahead)
+	if revision != seen+revisionBump {
+		t.Errorf("got %d, want %d", revision, seen+revisionBump)
 	}
 	e = start(t, inDir(dir))
 	if got, err := e.client.Get(t.Context(), "/kept"); err != nil || got.Count != 1 {
@@ -328,9 +332,9 @@ func TestRenumber(t *testing.T) {
 	}
 
 	// A kill between two steps loses nothing.
-	must(t, os.WriteFile(dbPath(dir)+".tmp.1", nil, 0o600))
-	must(t, os.Rename(memberDir(dir), formerDir(dir)))
-	must(t, os.Mkdir(unpacking{dir: dir}.path(), 0o700))
+	must(t, os.WriteFile(etcddatadir.ToBackendFileName(dir)+".tmp.1", nil, 0o600))
+	must(t, os.Rename(etcddatadir.ToMemberDir(dir), filepath.Join(dir, "member.former")))
+	must(t, os.Mkdir(datadir.StagingDir(dir), 0o700))
 	e = start(t, inDir(dir))
 	if got, err := e.client.Get(t.Context(), "/new"); err != nil || got.Count != 1 {
 		t.Errorf("the data after a kill: %v, %v", got, err)
@@ -341,8 +345,8 @@ func TestRenumber(t *testing.T) {
 	}
 }
 
-// shortly returns a context that ends soon.
-func shortly(t *testing.T) context.Context {
+// shortContext returns a context that ends soon.
+func shortContext(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 100e6)
 	t.Cleanup(cancel)

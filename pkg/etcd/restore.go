@@ -11,20 +11,24 @@ import (
 	"path/filepath"
 
 	"go.etcd.io/etcd/etcdutl/v3/snapshot"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/logging"
 )
 
-// Restore makes the data of an embedded etcd from a snapshot file of Snapshot or of `etcdctl snapshot save`. The data
-// directory must hold no data yet; nothing may be running in it. It is all there or not there at all afterwards.
+// Restore atomically creates the data of an embedded etcd from a file written by [Embedded.Snapshot] or `etcdctl
+// snapshot save`. The directory must hold no data and must not be in use.
 //
-// Revisions begin where the snapshot ends. See Renumber about clients that have seen later ones.
+// Revisions continue from the snapshot's. Call [Renumber] afterwards if clients may have seen later ones.
 func Restore(ctx context.Context, dataDir, file string) (err error) {
 	dir, err := filepath.Abs(dataDir)
 	if err != nil {
 		return fmt.Errorf("restoring %s: %w", dataDir, err)
 	}
 	logger := klog.FromContext(ctx).WithName("etcd")
-	if err := prepareDir(logger, dir); err != nil {
+	if err := datadir.Prepare(logger, dir); err != nil {
 		return err
 	}
 	lock, err := lockDir(ctx, dir, DefaultLockTimeout)
@@ -32,25 +36,25 @@ func Restore(ctx context.Context, dataDir, file string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
-	if err := errors.Join(bringBack(dir), removeLeftovers(dir)); err != nil {
+	if err := errors.Join(datadir.RecoverMember(dir), datadir.RemoveLeftovers(dir)); err != nil {
 		return fmt.Errorf("restoring %s: %w", dir, err)
 	}
-	if _, err := os.Stat(memberDir(dir)); err == nil {
-		return fmt.Errorf("data directory %s holds data already: move %s away first", dir, memberDir(dir))
+	if _, err := os.Stat(etcddatadir.ToMemberDir(dir)); err == nil {
+		return fmt.Errorf("data directory %s holds data already: move %s away first", dir, etcddatadir.ToMemberDir(dir))
 	}
-	u := unpacking{logger: logger, dir: dir, file: file}
-	defer func() { err = errors.Join(err, os.RemoveAll(u.path())) }()
-	if err := u.unpack(); err != nil {
+	r := restorer{logger: logger, dir: dir, file: file}
+	defer func() { err = errors.Join(err, os.RemoveAll(datadir.StagingDir(dir))) }()
+	if err := r.restore(); err != nil {
 		return err
 	}
-	if err := os.Rename(memberDir(u.path()), memberDir(dir)); err != nil {
+	if err := os.Rename(etcddatadir.ToMemberDir(datadir.StagingDir(dir)), etcddatadir.ToMemberDir(dir)); err != nil {
 		return fmt.Errorf("restoring %s from snapshot %s: %w", dir, file, err)
 	}
-	return syncDir(dir)
+	return datadir.Sync(dir)
 }
 
-// ahead is how many revisions Renumber leaves out. It's etcd's own advice for a restored cluster: more than a busy one has in a week.
-const ahead = 1_000_000_000
+// revisionBump is how many revisions Renumber leaves out. It's etcd's own advice for a restored cluster: more than a busy one has in a week.
+const revisionBump = 1_000_000_000
 
 // Renumber is for data that has been restored, by whatever means. Its revisions begin where the copy ends, so that clients which have seen later
 // ones would hear nothing until those come again, and take what they remember for true. Renumber has them go on far beyond, and forgets all
@@ -71,107 +75,53 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
-	// The database has all now that is in the log, and a snapshot of it would need room for another copy.
-	u := unpacking{logger: e.logger, dir: dir, file: dbPath(dir), ahead: ahead}
-	defer func() { err = errors.Join(err, os.RemoveAll(u.path())) }()
-	if err := u.unpack(); err != nil {
+	// etcd has applied the whole WAL, so the database file can serve as the snapshot without a further copy.
+	r := restorer{logger: e.logger, dir: dir, file: etcddatadir.ToBackendFileName(dir), revisionBump: revisionBump}
+	defer func() { err = errors.Join(err, os.RemoveAll(datadir.StagingDir(dir))) }()
+	if err := r.restore(); err != nil {
 		return 0, err
 	}
-	if err := replaceMember(dir, memberDir(u.path())); err != nil {
+	if err := datadir.ReplaceMember(dir, etcddatadir.ToMemberDir(datadir.StagingDir(dir))); err != nil {
 		return 0, fmt.Errorf("replacing the data of %s: %w", dir, err)
 	}
-	return status.Revision + ahead, nil
+	return status.Revision + revisionBump, nil
 }
 
-func ignoreMissing(err error) error {
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	return err
-}
-
-// formerDir is where the data is while other data takes its place.
-func formerDir(dir string) string { return filepath.Join(dir, "member.former") }
-
-// replaceMember puts other data in the place of what is there. bringBack undoes what a kill leaves of it.
-func replaceMember(dir, with string) error {
-	if err := os.Rename(memberDir(dir), formerDir(dir)); err != nil {
-		return err
-	}
-	if err := os.Rename(with, memberDir(dir)); err != nil {
-		return errors.Join(err, os.Rename(formerDir(dir), memberDir(dir)))
-	}
-	return errors.Join(syncDir(dir), os.RemoveAll(formerDir(dir)))
-}
-
-// bringBack puts data back in its place that was to be replaced and wasn't.
-func bringBack(dir string) error {
-	_, err := os.Stat(memberDir(dir))
-	switch {
-	case errors.Is(err, os.ErrNotExist):
-		err = ignoreMissing(os.Rename(formerDir(dir), memberDir(dir)))
-	case err == nil:
-		err = os.RemoveAll(formerDir(dir))
-	}
-	return err
-}
-
-// removeLeftovers removes copies of data that a process has left which was killed. None may be running.
-func removeLeftovers(dir string) error {
-	// One is etcd's, from a defragmentation.
-	copies, _ := filepath.Glob(dbPath(dir) + ".tmp.*") // the pattern is none that fails
-	var errs []error
-	for _, path := range copies {
-		errs = append(errs, ignoreMissing(os.Remove(path)))
-	}
-	return errors.Join(append(errs, os.RemoveAll(unpacking{dir: dir}.path()))...)
-}
-
-// unpacking makes data from a snapshot next to its place, so that it gets there whole or not at all.
-type unpacking struct {
+// restorer builds a member directory in datadir.StagingDir, from where it can be renamed into place atomically.
+type restorer struct {
 	logger klog.Logger
 	dir    string
-	// file is a snapshot, or a database when some revisions are left out.
+	// file is a snapshot or, if revisionBump is set, a database file.
 	file string
-	// ahead is how many revisions are left out.
-	ahead uint64
+	// revisionBump is added to the latest revision.
+	revisionBump uint64
 }
 
-func (u unpacking) path() string { return filepath.Join(u.dir, "restore.tmp") }
-
-// unpack needs a directory that bringBack has looked after.
-func (u unpacking) unpack() error {
-	hook := newFatalHook(u.logger, u.dir, func(int) {})
+// restore requires that the staging directory does not exist.
+func (r restorer) restore() error {
+	hook := logging.NewFatalHook(r.logger, r.dir, func(int) {})
 	restored := make(chan error, 1)
 	go func() {
-		restored <- snapshot.NewV3(newZapLogger(u.logger, hook)).Restore(snapshot.RestoreConfig{
-			SnapshotPath:        u.file,
-			SkipHashCheck:       u.ahead > 0, // a database has none
+		restored <- snapshot.NewV3(logging.NewZapLogger(r.logger, hook)).Restore(snapshot.RestoreConfig{
+			SnapshotPath:        r.file,
+			SkipHashCheck:       r.revisionBump > 0, // a database file has no trailing hash
 			Name:                memberName,
-			OutputDataDir:       u.path(),
+			OutputDataDir:       datadir.StagingDir(r.dir),
 			PeerURLs:            []string{"http://" + peerHost},
 			InitialCluster:      memberName + "=http://" + peerHost,
 			InitialClusterToken: "etcd-cluster", // embed.NewConfig's
-			RevisionBump:        u.ahead,
-			MarkCompacted:       u.ahead > 0,
+			RevisionBump:        r.revisionBump,
+			MarkCompacted:       r.revisionBump > 0,
 		})
 	}()
 	var err error
 	select {
 	case err = <-restored:
-	case err = <-hook.failed:
+	case <-hook.Failed():
+		err = hook.Err()
 	}
 	if err != nil {
-		return fmt.Errorf("restoring %s from snapshot %s: %w", u.dir, u.file, err)
+		return fmt.Errorf("restoring %s from snapshot %s: %w", r.dir, r.file, err)
 	}
 	return nil
-}
-
-// syncDir makes the names in a directory durable.
-func syncDir(dir string) error {
-	file, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(file.Sync(), file.Close())
 }

@@ -22,20 +22,20 @@ import (
 
 // Decorator implements Backend.
 func (e *Embedded) Decorator() generic.StorageDecorator {
-	return cached(e, storages{e, &e.alike}.decorate)
+	return withCacher(e, storageFactory{e, &e.alike}.decorate)
 }
 
 // Uncached implements Backend.
-func (e *Embedded) Uncached() generic.StorageDecorator { return storages{e, nil}.decorate }
+func (e *Embedded) Uncached() generic.StorageDecorator { return storageFactory{e, nil}.decorate }
 
-// storages are over clients in this process.
-type storages struct {
+// storageFactory builds etcd3 storage over in-process clients.
+type storageFactory struct {
 	*Embedded
 	// alike is what objects of lists and watches share, nil when nobody keeps them.
 	alike *alike
 }
 
-func (e storages) decorate(
+func (e storageFactory) decorate(
 	config *storagebackend.ConfigForResource,
 	resourcePrefix string,
 	_ func(runtime.Object) (string, error),
@@ -51,29 +51,28 @@ func (e storages) decorate(
 	return raw, destroy, nil
 }
 
-// newStorage builds the etcd3 storage of one resource over a client of its own.
-func (e storages) newStorage(
+// newStorage builds one resource's storage with its own client.
+func (e storageFactory) newStorage(
 	config *storagebackend.ConfigForResource, resourcePrefix string, newFunc, newListFunc func() runtime.Object,
 ) (storage.Interface, factory.DestroyFunc, error) {
-	client, err := e.gate.newClient(e.etcd.Server)
+	client, err := e.gate.NewClient(e.etcd.Server)
 	if err != nil {
 		return nil, nil, err
 	}
 	raw, closeStore, err := e.newStore(client, config, resourcePrefix, newFunc, newListFunc)
 	if err != nil {
-		e.gate.closeClient(client.Client)
+		e.gate.CloseClient(client.Client)
 		return nil, nil, err
 	}
 	return raw, sync.OnceFunc(func() {
 		closeStore()
-		e.gate.closeClient(client.Client)
+		e.gate.CloseClient(client.Client)
 	}), nil
 }
 
-// newStore builds the etcd3 storage of one resource, as newETCD3Storage of the library's storagebackend/factory does over
-// gRPC: with the latency tracker, the transformer, the decoder and the handling of corrupt objects. What belongs to gRPC
-// (its metrics and its spans) has no counterpart; compaction is one for all, see Start.
-func (e storages) newStore(
+// newStore follows newETCD3Storage in k8s.io/apiserver/pkg/storage/storagebackend/factory, without gRPC's metrics and
+// spans. All stores share one compactor.
+func (e storageFactory) newStore(
 	client *kubernetes.Client, config *storagebackend.ConfigForResource, resourcePrefix string, newFunc, newListFunc func() runtime.Object,
 ) (storage.Interface, func(), error) {
 	client.KV = etcd3.NewETCDLatencyTracker(client.KV)
@@ -90,7 +89,7 @@ func (e storages) newStore(
 	}
 	codec := config.Codec
 	if e.alike != nil {
-		// The store decodes nothing but watches' events by the codec that it's given.
+		// The store uses the codec to decode only watch events.
 		codec, decoder = alikeCodec{codec, e.alike}, alikeDecoder{decoder, e.alike}
 	}
 	store, err := etcd3.New(client, e.compactor, codec, newFunc, newListFunc, e.config.Prefix, resourcePrefix,

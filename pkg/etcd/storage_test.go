@@ -59,10 +59,10 @@ func resetFeatures(t *testing.T) {
 	t.Cleanup(func() { feature.DefaultFeatureSupportChecker = before })
 }
 
-// TestConsistentReadsFromTheCache: etcd's revision moves by writes of others, and the watch cache learns it only because it
-// asks for progress, which works if the library was told that etcd has it and if the request reaches the cache's stream.
+// After a write to another resource, the watch cache catches up only if RequestWatchProgress is registered as supported
+// and the request reaches the cache's stream.
 func TestConsistentReadsFromTheCache(t *testing.T) {
-	cachermetrics.Register() // or they count nothing
+	cachermetrics.Register() // unregistered metrics record nothing
 	resetFeatures(t)
 	if feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress) {
 		t.Fatal("a new check knows the feature already")
@@ -92,11 +92,11 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 		t.Errorf("%v lists were read from the cache, want 5", got)
 	}
 
-	// And without the feature they are not: the test would notice.
+	// Control: without the feature, lists bypass the cache.
 	feature.DefaultFeatureSupportChecker = feature.NewDefaultFeatureSupportChecker()
 	list(t, s, storage.ListOptions{Predicate: everything(0, "")})
 	if got := consistentReads(t, "consistentpods", "true"); got != 5 {
-		t.Errorf("%v lists were read from the cache though etcd can't tell of its progress", got)
+		t.Errorf("%v lists were read from the cache without progress notifications", got)
 	}
 }
 
@@ -107,7 +107,7 @@ func consistentReads(t *testing.T, resource, success string) float64 {
 	return got
 }
 
-// TestWatchList: a watch that begins with the objects there are, and says when it has sent them.
+// A watch sends initial events, followed by a bookmark.
 func TestWatchList(t *testing.T) {
 	resetFeatures(t)
 	e := start(t)
@@ -153,12 +153,12 @@ func TestWatchList(t *testing.T) {
 	}
 }
 
-// TestListsOfMoreThanAPage: RangeStream is not there, and lists work without it.
-func TestListsOfMoreThanAPage(t *testing.T) {
+// Large lists work without RangeStream.
+func TestPaginatedLists(t *testing.T) {
 	resetFeatures(t)
 	e := start(t)
 	config := podConfig(t, false)
-	raw, destroy, err := storages{e, nil}.newStorage(config, podsPrefix, newPod, newPodList)
+	raw, destroy, err := storageFactory{e, nil}.newStorage(config, podsPrefix, newPod, newPodList)
 	must(t, err)
 	t.Cleanup(destroy)
 	const count = 1201
@@ -184,8 +184,7 @@ func TestListsOfMoreThanAPage(t *testing.T) {
 	}
 }
 
-// TestKeysAreKubeAPIServers: what is stored, and where.
-func TestKeysAreKubeAPIServers(t *testing.T) {
+func TestKeysMatchKubeAPIServer(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ configured, key string }{
 		"the default": {"", "/registry/pods/ns/pod-00000"},
@@ -219,7 +218,7 @@ func TestDecoratorErrors(t *testing.T) {
 	if err := build(podsPrefix, foreign); err == nil || !strings.HasPrefix(err.Error(), e.String()+": watch cache of pods: storage codec doesn't seem to match given type: ") {
 		t.Errorf("error: %v", err)
 	}
-	if n := len(e.gate.clients); n != 1 {
+	if n := e.gate.OpenClients(); n != 1 {
 		t.Errorf("%d clients are open, want the backend's own", n)
 	}
 	closeBackend(t, e)
@@ -236,7 +235,7 @@ func TestDestroyedTwice(t *testing.T) {
 	createPods(t, s, 1)
 	destroy()
 	destroy()
-	if n := len(e.gate.clients); n != 1 {
+	if n := e.gate.OpenClients(); n != 1 {
 		t.Errorf("%d clients are open, want the backend's own", n)
 	}
 }
@@ -256,7 +255,7 @@ func TestStorageThatIsDestroyedAfterClose(t *testing.T) {
 	destroy()
 }
 
-func TestRequestsEndWithTheirContext(t *testing.T) {
+func TestRequestsAreCanceled(t *testing.T) {
 	t.Parallel()
 	e := start(t)
 	s := decorated(t, e, "pods", true)
@@ -271,7 +270,7 @@ func TestRequestsEndWithTheirContext(t *testing.T) {
 	}
 }
 
-// TestCompaction: old revisions are dropped, as kube-apiserver does it, so that either may run on the data.
+// Compaction uses kube-apiserver's protocol, so either server can run on the data.
 func TestCompaction(t *testing.T) {
 	t.Parallel()
 	e := start(t, func(c *EmbeddedConfig) { c.CompactionInterval = 200 * time.Millisecond })
@@ -292,26 +291,26 @@ func TestCompaction(t *testing.T) {
 	}
 }
 
-func TestInterval(t *testing.T) {
+func TestCompactionInterval(t *testing.T) {
 	t.Parallel()
 	for configured, want := range map[time.Duration]time.Duration{0: 5 * time.Minute, -1: 0, time.Second: time.Second} {
-		if got := interval(configured); got != want {
+		if got := compactionInterval(configured); got != want {
 			t.Errorf("%s: %s, want %s", configured, got, want)
 		}
 	}
 }
 
-// TestAnnouncementFails: an etcd that is too old, elsewhere in the process, turns the feature off for all.
-func TestAnnouncementFails(t *testing.T) {
+// One old etcd disables the feature for the whole process.
+func TestWatchProgressUnsupported(t *testing.T) {
 	before := feature.DefaultFeatureSupportChecker
 	feature.DefaultFeatureSupportChecker = unsupported{before}
 	t.Cleanup(func() { feature.DefaultFeatureSupportChecker = before })
-	ctx, log := logged(t, 0)
+	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t)})
 	must(t, err)
 	closeBackend(t, e)
 	if want := "Consistent lists are read from etcd, not from the watch cache"; !strings.Contains(log.String(), want) {
-		t.Errorf("it says\n%swant\n%s", log, want)
+		t.Errorf("got\n%swant\n%s", log, want)
 	}
 }
 

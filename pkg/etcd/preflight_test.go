@@ -8,7 +8,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -18,18 +18,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/version"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"go.etcd.io/etcd/server/v3/storage/schema"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// TestKilledWhileWriting: what was acknowledged is there after kill -9.
+// Acknowledged writes survive SIGKILL.
 func TestKilledWhileWriting(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
@@ -50,7 +52,7 @@ func TestKilledWhileWriting(t *testing.T) {
 	if len(stored) < 100 {
 		t.Fatalf("only %d keys were stored", len(stored))
 	}
-	ctx, log := logged(t, 0)
+	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
 	must(t, err)
 	t.Cleanup(func() { closeBackend(t, e) })
@@ -63,12 +65,12 @@ func TestKilledWhileWriting(t *testing.T) {
 		t.Errorf("%d keys that were acknowledged are lost", len(stored))
 	}
 	if log := log.String(); log != "" {
-		t.Errorf("not quiet:\n%s", log)
+		t.Errorf("unexpected logs:\n%s", log)
 	}
 }
 
-// TestKilledInItsFirstStart: whatever a first start leaves that is killed, the next one goes through.
-func TestKilledInItsFirstStart(t *testing.T) {
+// Startup succeeds wherever the first startup was killed.
+func TestKilledDuringFirstStart(t *testing.T) {
 	t.Parallel()
 	discarded := 0
 	for n := range 20 {
@@ -80,7 +82,7 @@ func TestKilledInItsFirstStart(t *testing.T) {
 			must(t, c.Process.Kill())
 			c.exitCode(t)
 		}
-		ctx, log := logged(t, 0)
+		ctx, log := captureLogs(t, 0)
 		e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
 		if err != nil {
 			t.Fatal(err)
@@ -95,8 +97,8 @@ func TestKilledInItsFirstStart(t *testing.T) {
 	t.Logf("%d of 20 began again", discarded)
 }
 
-// filled returns a data directory that was closed after 20 writes, and its one log segment.
-func filled(t *testing.T) (dir, segment string) {
+// populatedDir returns a data directory that was closed after 20 writes, and its one log segment.
+func populatedDir(t *testing.T) (dir, segment string) {
 	t.Helper()
 	dir = newDir(t)
 	e := start(t, inDir(dir))
@@ -105,12 +107,12 @@ func filled(t *testing.T) (dir, segment string) {
 		must(t, err)
 	}
 	closeBackend(t, e)
-	names, err := walNames(dir)
+	names, err := fs.Glob(os.DirFS(etcddatadir.ToWALDir(dir)), "*.wal")
 	must(t, err)
 	if len(names) != 1 {
 		t.Fatalf("segments: %v", names)
 	}
-	return dir, filepath.Join(walDir(dir), names[0])
+	return dir, filepath.Join(etcddatadir.ToWALDir(dir), names[0])
 }
 
 // frame is one record in a log segment.
@@ -170,7 +172,7 @@ func setApplied(t *testing.T, dir string, index uint64) {
 
 func setMeta(t *testing.T, dir string, key, value []byte) {
 	t.Helper()
-	db, err := bbolt.Open(dbPath(dir), fileMode, nil)
+	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
 	must(t, err)
 	must(t, errors.Join(db.Update(func(tx *bbolt.Tx) error {
 		return tx.Bucket(schema.Meta.Name()).Put(key, value)
@@ -195,7 +197,7 @@ func TestDamagedLog(t *testing.T) {
 				last := all[len(all)-1]
 				damage := make([]byte, 20)
 				if sector := (last.end() - 1) / 512 * 512; sector > last.offset && sector >= last.end()-20 {
-					// Zeros would be all that the last sector has of the record: it could be torn, and be cut off.
+					// Zeros would fill the record's part of its last sector and look like a torn write.
 					damage = bytes.Repeat([]byte{1}, 20)
 				}
 				overwrite(t, segment, last.end()-20, damage)
@@ -209,7 +211,7 @@ func TestDamagedLog(t *testing.T) {
 				overwrite(t, segment, last.end()-20, make([]byte, 20))
 				return last.offset
 			},
-			// Where these 20 bytes are all that a sector has of the record, it could be torn, but the database has it.
+			// This may look like a torn write, but the database has already applied the entry.
 			"data directory %[1]s is damaged: write-ahead log %[2]s",
 		},
 		"a byte in the middle": {
@@ -246,7 +248,7 @@ func TestDamagedLog(t *testing.T) {
 		},
 		"the log is gone": {
 			func(t *testing.T, dir, _ string, _ []frame) int {
-				must(t, os.RemoveAll(walDir(dir)))
+				must(t, os.RemoveAll(etcddatadir.ToWALDir(dir)))
 				return 0
 			},
 			"data directory %[1]s is damaged: its write-ahead log %[1]s/member/wal is missing, and without it what was written last is lost: restore the directory from a snapshot",
@@ -260,14 +262,14 @@ func TestDamagedLog(t *testing.T) {
 		},
 		"a segment is missing between two": {
 			func(t *testing.T, dir, _ string, _ []frame) int {
-				writeFile(t, filepath.Join(walDir(dir), "0000000000000002-0000000000000063.wal"), "")
+				writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir), "0000000000000002-0000000000000063.wal"), "")
 				return 0
 			},
 			"data directory %[1]s is damaged: write-ahead log %[1]s/member/wal: segment 1 is missing: restore the directory from a snapshot",
 		},
 		"a segment with another name": {
 			func(t *testing.T, dir, _ string, _ []frame) int {
-				writeFile(t, filepath.Join(walDir(dir), "a.wal"), "")
+				writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir), "a.wal"), "")
 				return 0
 			},
 			"data directory %[1]s is damaged: %[1]s/member/wal/a.wal: wal: file not found: not the name of a log segment",
@@ -276,7 +278,7 @@ func TestDamagedLog(t *testing.T) {
 			func(t *testing.T, dir, segment string, all []frame) int {
 				middle := all[len(all)/2]
 				must(t, os.Truncate(segment, int64(middle.offset+12)))
-				writeFile(t, filepath.Join(walDir(dir), "0000000000000001-0000000000000063.wal"), "")
+				writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir), "0000000000000001-0000000000000063.wal"), "")
 				return middle.offset
 			},
 			"data directory %[1]s is damaged: write-ahead log %[2]s, record at offset %[3]d: walpb: crc mismatch: unexpected EOF: [wal] max entry size limit exceeded",
@@ -285,7 +287,7 @@ func TestDamagedLog(t *testing.T) {
 			func(t *testing.T, dir, segment string, all []frame) int {
 				middle := all[len(all)/2]
 				overwrite(t, segment, middle.offset, make([]byte, 512))
-				writeFile(t, filepath.Join(walDir(dir), "0000000000000001-0000000000000063.wal"), "")
+				writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir), "0000000000000001-0000000000000063.wal"), "")
 				return middle.offset
 			},
 			"data directory %[1]s is damaged: write-ahead log %[2]s, record at offset %[3]d: walpb: crc mismatch: unexpected EOF: restore the directory from a snapshot",
@@ -301,9 +303,9 @@ func TestDamagedLog(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir, segment := filled(t)
+			dir, segment := populatedDir(t)
 			offset := tt.damage(t, dir, segment, frames(t, segment))
-			// In another process, as etcd would end this one if it came to that.
+			// Use a child process, because etcd exits if the check misses the damage.
 			c := startChild(t, "start", dir)
 			if code := c.exitCode(t); code != 1 {
 				t.Fatalf("exit status %d: %s", code, c.stderr)
@@ -311,19 +313,19 @@ func TestDamagedLog(t *testing.T) {
 			want := fmt.Sprintf(strings.NewReplacer("%[2]s", segment, "%[3]d", strconv.Itoa(offset)).Replace(tt.want), dir)
 			got := c.stderr.String()
 			if !strings.HasPrefix(got, want) || strings.Count(got, "\n") != 1 {
-				t.Errorf("it says\n%swant\n%s", got, want)
+				t.Errorf("got\n%swant\n%s", got, want)
 			}
 			if strings.Contains(want, segment) && offset >= 0 && !strings.Contains(got, "walpb: crc mismatch") {
 				t.Errorf("no checksum in\n%s", got)
 			}
-			if db, err := os.Stat(dbPath(dir)); err != nil || db.Size() < 16<<10 {
+			if db, err := os.Stat(etcddatadir.ToBackendFileName(dir)); err != nil || db.Size() < 16<<10 {
 				t.Errorf("the database was touched: %v %v", db, err)
 			}
 		})
 	}
 }
 
-// TestTornLog: what a power loss leaves of a write that nobody was told of is cut off, with a loud line.
+// An unacknowledged write torn by a power loss is truncated and logged.
 func TestTornLog(t *testing.T) {
 	t.Parallel()
 	for name, damage := range map[string]func(t *testing.T, segment string, all []frame) frame{
@@ -348,13 +350,13 @@ func TestTornLog(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir, segment := filled(t)
+			dir, segment := populatedDir(t)
 			last := damage(t, segment, frames(t, segment))
 			index := entryIndex(t, last)
 			// etcd commits to its database every 100 ms: the entry had not come that far.
 			setApplied(t, dir, index-1)
 
-			ctx, log := logged(t, 0)
+			ctx, log := captureLogs(t, 0)
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
 			must(t, err)
 			t.Cleanup(func() { closeBackend(t, e) })
@@ -397,7 +399,7 @@ func zeroFrom(t *testing.T, segment string, offset int) {
 
 func TestTornLogThatCannotBeSaved(t *testing.T) {
 	t.Parallel()
-	dir, segment := filled(t)
+	dir, segment := populatedDir(t)
 	last := lastEntry(t, frames(t, segment))
 	must(t, os.Truncate(segment, int64(last.end()-100)))
 	setApplied(t, dir, entryIndex(t, last)-1)
@@ -413,18 +415,20 @@ func TestDamagedDatabase(t *testing.T) {
 		want   string
 	}{
 		"it is cut short": {
-			func(t *testing.T, dir string) { must(t, os.Truncate(dbPath(dir), 16<<10)) },
+			func(t *testing.T, dir string) { must(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 16<<10)) },
 			"data directory %[1]s is damaged: %[1]s/member/snap/db: the file is cut short: 16384 bytes of ",
 		},
-		"it is no database": {
-			func(t *testing.T, dir string) { overwrite(t, dbPath(dir), 0, []byte(strings.Repeat("x", 16<<10))) },
+		"not a database": {
+			func(t *testing.T, dir string) {
+				overwrite(t, etcddatadir.ToBackendFileName(dir), 0, []byte(strings.Repeat("x", 16<<10)))
+			},
 			"data directory %[1]s is damaged: %[1]s/member/snap/db: invalid database: restore the directory from a snapshot",
 		},
-		"a page is another's": {
+		"corrupt pages": {
 			func(t *testing.T, dir string) {
-				info, err := os.Stat(dbPath(dir))
+				info, err := os.Stat(etcddatadir.ToBackendFileName(dir))
 				must(t, err)
-				overwrite(t, dbPath(dir), 8<<10, []byte(strings.Repeat("x", int(info.Size())-8<<10)))
+				overwrite(t, etcddatadir.ToBackendFileName(dir), 8<<10, []byte(strings.Repeat("x", int(info.Size())-8<<10)))
 			},
 			"data directory %[1]s is damaged: %[1]s/member/snap/db: ",
 		},
@@ -436,21 +440,21 @@ func TestDamagedDatabase(t *testing.T) {
 			func(t *testing.T, dir string) { setMeta(t, dir, schema.MetaStorageVersionName, []byte("4.0.0")) },
 			"data directory %[1]s was written by etcd 4.0, this is etcd 3.7.3: ",
 		},
-		"its version is none": {
+		"an invalid version": {
 			func(t *testing.T, dir string) { setMeta(t, dir, schema.MetaStorageVersionName, []byte("new")) },
 			"data directory %[1]s is damaged: %[1]s/member/snap/db: new is not in dotted-tri format: restore the directory from a snapshot",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir, _ := filled(t)
+			dir, _ := populatedDir(t)
 			tt.damage(t, dir)
 			c := startChild(t, "start", dir)
 			if code := c.exitCode(t); code != 1 {
 				t.Fatalf("exit status %d: %s", code, c.stderr)
 			}
 			if got, want := c.stderr.String(), fmt.Sprintf(tt.want, dir); !strings.HasPrefix(got, want) || strings.Count(got, "\n") != 1 {
-				t.Errorf("it says\n%swant\n%s", got, want)
+				t.Errorf("got\n%swant\n%s", got, want)
 			}
 		})
 	}
@@ -459,14 +463,14 @@ func TestDamagedDatabase(t *testing.T) {
 func TestMissingDatabase(t *testing.T) {
 	t.Parallel()
 	for name, damage := range map[string]func(t *testing.T, dir string){
-		"it is gone":      func(t *testing.T, dir string) { must(t, os.Remove(dbPath(dir))) },
-		"it is cut short": func(t *testing.T, dir string) { must(t, os.Truncate(dbPath(dir), 5000)) },
+		"it is gone":      func(t *testing.T, dir string) { must(t, os.Remove(etcddatadir.ToBackendFileName(dir))) },
+		"it is cut short": func(t *testing.T, dir string) { must(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 5000)) },
 	} {
 		t.Run(name+", the log is whole", func(t *testing.T) {
 			t.Parallel()
-			dir, _ := filled(t)
+			dir, _ := populatedDir(t)
 			damage(t, dir)
-			ctx, log := logged(t, 0)
+			ctx, log := captureLogs(t, 0)
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
 			must(t, err)
 			t.Cleanup(func() { closeBackend(t, e) })
@@ -475,7 +479,7 @@ func TestMissingDatabase(t *testing.T) {
 				t.Errorf("%d keys are left, %v", len(got.Kvs), err)
 			}
 			if !strings.Contains(log.String(), "The database is missing and will be made again from the log, which is whole") {
-				t.Errorf("it says\n%s", log)
+				t.Errorf("got\n%s", log)
 			}
 		})
 		t.Run(name+", the log begins later", func(t *testing.T) {
@@ -497,7 +501,7 @@ func TestMissingDatabase(t *testing.T) {
 			closeBackend(t, e)
 			damage(t, dir)
 			_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
-			want := fmt.Sprintf("data directory %s is damaged: the database %s is missing or older than its log (it ends at entry 0, the log begins after ", dir, dbPath(dir))
+			want := fmt.Sprintf("data directory %s is damaged: the database %s is missing or older than its log (it ends at entry 0, the log begins after ", dir, etcddatadir.ToBackendFileName(dir))
 			if err == nil || !strings.HasPrefix(err.Error(), want) {
 				t.Errorf("error:\n%v\nwant:\n%s", err, want)
 			}
@@ -505,37 +509,39 @@ func TestMissingDatabase(t *testing.T) {
 	}
 }
 
-// TestUnfinishedFirstStart goes through what a first start leaves at each of its steps.
+// TestUnfinishedFirstStart covers the state after each step of a first startup.
 func TestUnfinishedFirstStart(t *testing.T) {
 	t.Parallel()
 	makeWAL := func(t *testing.T, dir string) {
 		t.Helper()
-		w, err := wal.Create(nil, walDir(dir), []byte("metadata"))
+		w, err := wal.Create(nil, etcddatadir.ToWALDir(dir), []byte("metadata"))
 		must(t, err)
 		must(t, w.Close())
 	}
 	makeDB := func(t *testing.T, dir string) {
 		t.Helper()
-		must(t, os.MkdirAll(filepath.Dir(dbPath(dir)), 0o700))
-		db, err := bbolt.Open(dbPath(dir), fileMode, nil)
+		must(t, os.MkdirAll(filepath.Dir(etcddatadir.ToBackendFileName(dir)), 0o700))
+		db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
 		must(t, err)
 		must(t, db.Close())
 	}
 	for name, leave := range map[string]func(t *testing.T, dir string){
-		"an empty member directory": func(t *testing.T, dir string) { must(t, os.MkdirAll(memberDir(dir), 0o700)) },
-		"an empty database":         func(t *testing.T, dir string) { writeFile(t, dbPath(dir), "") },
-		"half a database":           func(t *testing.T, dir string) { writeFile(t, dbPath(dir), strings.Repeat("x", 4096)) },
-		"a database":                makeDB,
+		"an empty member directory": func(t *testing.T, dir string) { must(t, os.MkdirAll(etcddatadir.ToMemberDir(dir), 0o700)) },
+		"an empty database":         func(t *testing.T, dir string) { writeFile(t, etcddatadir.ToBackendFileName(dir), "") },
+		"half a database": func(t *testing.T, dir string) {
+			writeFile(t, etcddatadir.ToBackendFileName(dir), strings.Repeat("x", 4096))
+		},
+		"a database": makeDB,
 		"an unfinished log": func(t *testing.T, dir string) {
 			makeDB(t, dir)
-			writeFile(t, filepath.Join(walDir(dir)+".tmp", "0000000000000000-0000000000000000.wal"), "x")
+			writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir)+".tmp", "0000000000000000-0000000000000000.wal"), "x")
 		},
-		"an empty log directory": func(t *testing.T, dir string) { must(t, os.MkdirAll(walDir(dir), 0o700)) },
+		"an empty log directory": func(t *testing.T, dir string) { must(t, os.MkdirAll(etcddatadir.ToWALDir(dir), 0o700)) },
 		"a log without entries":  func(t *testing.T, dir string) { makeDB(t, dir); makeWAL(t, dir) },
 		"a log whose first entry is torn": func(t *testing.T, dir string) {
 			makeDB(t, dir)
 			makeWAL(t, dir)
-			segment := filepath.Join(walDir(dir), "0000000000000000-0000000000000000.wal")
+			segment := filepath.Join(etcddatadir.ToWALDir(dir), "0000000000000000-0000000000000000.wal")
 			all := frames(t, segment)
 			end := (all[len(all)-1].end() + 7) / 8 * 8
 			overwrite(t, segment, end, binary.LittleEndian.AppendUint64(nil, 1000))
@@ -545,45 +551,24 @@ func TestUnfinishedFirstStart(t *testing.T) {
 			t.Parallel()
 			dir := newDir(t)
 			leave(t, dir)
-			ctx, log := logged(t, 0)
+			ctx, log := captureLogs(t, 0)
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
 			must(t, err)
 			closeBackend(t, e)
-			if want := `"An earlier first start did not finish: starting over, nothing had been stored" logger="etcd" removed="` + memberDir(dir); !strings.Contains(log.String(), want) {
-				t.Errorf("it says\n%swant\n%s", log, want)
+			if want := `"An earlier first start did not finish: starting over, nothing had been stored" logger="etcd" removed="` + etcddatadir.ToMemberDir(dir); !strings.Contains(log.String(), want) {
+				t.Errorf("got\n%swant\n%s", log, want)
 			}
 		})
 	}
 }
 
-func TestReadWAL(t *testing.T) {
-	t.Parallel()
-	_, segment := filled(t)
-	dir := filepath.Dir(filepath.Dir(filepath.Dir(segment)))
-	state, err := readWAL(dir, []string{filepath.Base(segment)}, false)
-	must(t, err)
-	all := frames(t, segment)
-	last := entryIndex(t, lastEntry(t, all))
-	want := &walState{last: last, committed: last, snapshots: []uint64{0}}
-	if state.committed == last-1 {
-		want.committed = last - 1 // the last commit is written with the next entry
-	}
-	if diff := cmp.Diff(want, state, cmp.AllowUnexported(walState{}, walDamage{})); diff != "" {
-		t.Error(diff)
-	}
-	if _, err := readWAL(dir, []string{"0000000000000009-0000000000000000.wal"}, false); err == nil ||
-		!strings.HasSuffix(err.Error(), "0000000000000009-0000000000000000.wal: no such file or directory") {
-		t.Errorf("error: %v", err)
-	}
-}
-
-// etcd before 3.6 wrote a request of its second version at each start. Later ones end at it without saying why.
-func TestLogOfAnOldEtcd(t *testing.T) {
+// etcd before 3.6 logged a v2 request at each startup, on which later versions exit without explanation.
+func TestLegacyWAL(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
 	closeBackend(t, start(t, inDir(dir)))
 	setMeta(t, dir, schema.MetaStorageVersionName, nil)
-	log, err := wal.Open(nil, walDir(dir), &walpb.Snapshot{})
+	log, err := wal.Open(nil, etcddatadir.ToWALDir(dir), &walpb.Snapshot{})
 	must(t, err)
 	_, state, entries, err := log.ReadAll()
 	must(t, err)
@@ -595,81 +580,4 @@ func TestLogOfAnOldEtcd(t *testing.T) {
 	_, err = Start(t.Context(), EmbeddedConfig{DataDir: dir})
 	wantError(t, err, "data directory %s was written by etcd before 3.6, whose log etcd %s can't read: take a snapshot with that etcd, and restore it with \"etcdutl snapshot restore\"",
 		dir, version.Version)
-}
-
-func TestNonZeroFrom(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "file")
-	content := make([]byte, 200<<10)
-	content[150<<10] = 1
-	must(t, os.WriteFile(path, content, fileMode))
-	file, err := os.Open(path)
-	must(t, err)
-	for offset, want := range map[int64]int64{0: 150 << 10, 150 << 10: 150 << 10, 150<<10 + 1: -1, 300 << 10: -1} {
-		if got, err := nonZeroFrom(file, offset); got != want || err != nil {
-			t.Errorf("from %d: %d %v, want %d", offset, got, err, want)
-		}
-	}
-	must(t, file.Close())
-	if _, err := nonZeroFrom(file, 0); err == nil {
-		t.Error("no error of a closed file")
-	}
-	if _, err := committedBeyond(file, 0); err == nil {
-		t.Error("no error of a closed file")
-	}
-}
-
-func TestCommitOfFrame(t *testing.T) {
-	t.Parallel()
-	record := func(kind int64, crc uint32, data []byte) []byte {
-		content, err := proto.Marshal(&walpb.Record{Type: &kind, Crc: &crc, Data: data})
-		must(t, err)
-		return append(binary.LittleEndian.AppendUint64(nil, uint64(len(content))), content...)
-	}
-	term, vote, commit := uint64(2), uint64(3), uint64(4711)
-	state, err := proto.Marshal(&raftpb.HardState{Term: &term, Vote: &vote, Commit: &commit})
-	must(t, err)
-	for name, tt := range map[string]struct {
-		data []byte
-		want uint64
-	}{
-		"a hard state":              {record(wal.StateType, 1, state), 4711},
-		"an entry":                  {record(wal.EntryType, 1, state), 0},
-		"a record without checksum": {record(wal.StateType, 0, state), 0},
-		"a state without term":      {record(wal.StateType, 1, nil), 0},
-		"a state that is none":      {record(wal.StateType, 1, []byte("x")), 0},
-		"cut off":                   {record(wal.StateType, 1, state)[:12], 0},
-		"zeros":                     {make([]byte, 100), 0},
-		"no record":                 {append([]byte{4, 0, 0, 0, 0, 0, 0, 0}, "none"...), 0},
-		"an impossible length":      {[]byte{0, 0, 0, 0, 1, 0, 0, 0, 0}, 0},
-	} {
-		if got := commitOfFrame(tt.data); got != tt.want {
-			t.Errorf("%s: %d, want %d", name, got, tt.want)
-		}
-	}
-}
-
-func TestCopyFileErrors(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	if err := copyFile(filepath.Join(dir, "to"), filepath.Join(dir, "from")); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("no source: %v", err)
-	}
-	if err := copyFile(filepath.Join(dir, "to"), dir); err == nil {
-		t.Error("a directory was copied")
-	}
-}
-
-// TestWALCutInItsLength: a file that ends within the length of a record is torn.
-func TestWALCutInItsLength(t *testing.T) {
-	t.Parallel()
-	dir, segment := filled(t)
-	all := frames(t, segment)
-	last := all[len(all)-1]
-	must(t, os.Truncate(segment, int64(last.offset+3)))
-	state, err := readWAL(dir, []string{filepath.Base(segment)}, false)
-	must(t, err)
-	if state.damage == nil || !state.damage.torn || !errors.Is(state.damage.err, io.ErrUnexpectedEOF) {
-		t.Errorf("damage: %+v", state.damage)
-	}
 }

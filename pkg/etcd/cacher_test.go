@@ -16,9 +16,12 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/apis/example"
 	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/cacher"
 	cachermetrics "k8s.io/apiserver/pkg/storage/cacher/metrics"
 	"k8s.io/apiserver/pkg/storage/feature"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/etcd/watchprogress"
 )
 
 // backends start etcd, and return it with a client.
@@ -41,9 +44,9 @@ func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 }
 
 // TestReadsWhileOthersWrite: a write to another resource leaves a watch cache behind. Reads that have to be of now wait for it, but not
-// for the library's 100 ms, and miss nothing.
+// for upstream's 100 ms, and miss nothing.
 func TestReadsWhileOthersWrite(t *testing.T) {
-	cachermetrics.Register() // or they count nothing
+	cachermetrics.Register() // unregistered metrics record nothing
 	for name, connected := range backends() {
 		t.Run(name, func(t *testing.T) {
 			resetFeatures(t)
@@ -54,7 +57,7 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 					t.Fatal("consistent reads are not from the cache")
 				}
 			}
-			writeOthers(t, client)
+			writeUnrelatedKey(t, client)
 			const count = 20
 			before := consistentReads(t, name+"pods", "true")
 			for reading, read := range map[string]func(*testing.T, storage.Interface) []string{"list": listedNames, "watch list": watchedNames} {
@@ -71,7 +74,7 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 						t.Errorf("%s: %s was created before, and is not among %v", reading, pod.Name, names)
 					}
 				}
-				if slices.Sort(took); took[count/2] > progressPeriod/2 {
+				if slices.Sort(took); took[count/2] > 50*time.Millisecond {
 					t.Errorf("%s: half of them took more than %s", reading, took[count/2])
 				}
 			}
@@ -82,13 +85,12 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 	}
 }
 
-// TestAWatchIsToldOfItselfOnly: a watch cache that begins its watch again, after an error, must not hear how far the last one had been before
-// it has seen what came since.
-func TestAWatchIsToldOfItselfOnly(t *testing.T) {
+// A restarted watch must not receive its predecessor's progress notification ahead of its own backlog.
+func TestProgressIsPerWatch(t *testing.T) {
 	for name, connected := range backends() {
 		t.Run(name, func(t *testing.T) {
 			backend, client := connected(t)
-			s := &streamPerWatch{Interface: pods(t, backend.Uncached(), "pods", true)}
+			s := watchprogress.Accelerate(cacher.Config{Storage: pods(t, backend.Uncached(), "pods", true)}).Storage
 			begin := func(after int64) watch.Interface {
 				predicate := everything(0, "")
 				predicate.AllowWatchBookmarks = true
@@ -105,16 +107,16 @@ func TestAWatchIsToldOfItselfOnly(t *testing.T) {
 				pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprint("p", n)}}
 				must(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 				<-last.ResultChan()
-				for range 100 { // or all are answered in time
+				for range 100 { // enough that some are still pending
 					must(t, s.RequestWatchProgress(t.Context()))
 				}
 				next := begin(put.Header.Revision)
 				if event := <-next.ResultChan(); event.Type != watch.Added {
-					t.Errorf("before it has seen %s, a watch hears: %s %+v", pod.Name, event.Type, event.Object)
+					t.Errorf("before it has seen %s, a watch received: %s %+v", pod.Name, event.Type, event.Object)
 				}
 				must(t, s.RequestWatchProgress(t.Context()))
 				if event := <-next.ResultChan(); event.Type != watch.Bookmark {
-					t.Errorf("the answer to how far it is: %s %+v", event.Type, event.Object)
+					t.Errorf("response to the progress request: %s %+v", event.Type, event.Object)
 				}
 				last.Stop()
 				next.Stop()
@@ -124,8 +126,8 @@ func TestAWatchIsToldOfItselfOnly(t *testing.T) {
 	}
 }
 
-// writeOthers changes a key of no resource until the test ends.
-func writeOthers(t *testing.T, client *clientv3.Client) {
+// writeUnrelatedKey changes a key of no resource until the test ends.
+func writeUnrelatedKey(t *testing.T, client *clientv3.Client) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -143,7 +145,7 @@ func listedNames(t *testing.T, s storage.Interface) []string {
 	return podNames(list(t, s, storage.ListOptions{Predicate: everything(0, "")}).Items)
 }
 
-// watchedNames are those of the events up to the bookmark that ends the initial ones.
+// watchedNames returns the names in a watch's initial events.
 func watchedNames(t *testing.T, s storage.Interface) []string {
 	t.Helper()
 	predicate := everything(0, "")

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package etcd
+package preflight
 
 import (
 	"encoding/binary"
@@ -16,13 +16,16 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/client/pkg/v3/fileutil"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// walState is what the records of a write-ahead log say.
+// walState summarizes the records of a WAL.
 type walState struct {
 	// last is the index of the last entry, 0 when there is none.
 	last uint64
@@ -31,46 +34,47 @@ type walState struct {
 	// snapshot is the index of the last snapshot that etcd would start from: entries up to it are in the database.
 	snapshot  uint64
 	snapshots []uint64
-	// foreign is the index of the last entry that is no request of this etcd. To look for one takes time, so that it's done where old is set.
-	foreign uint64
-	old     bool
+	// legacyEntry is the index of the last entry that this etcd cannot decode. It is set only with detectLegacy,
+	// because decoding every entry is slow.
+	legacyEntry  uint64
+	detectLegacy bool
 
-	// damage is where the log can't be read on; nil when it is whole.
+	// damage is nil if the WAL is intact.
 	damage *walDamage
 }
 
-// unfinished tells of the log of a first start that was killed before its first write was whole. That write makes this
-// member the cluster's voter and commits it; everything that is acknowledged comes after it.
+// unfinished reports whether the first startup was interrupted before its first commit. That commit makes the member a
+// voter and precedes every acknowledged write.
 func (s *walState) unfinished() bool { return s.committed == 0 && s.snapshot == 0 }
 
-// walDamage is the place where a log can't be read on.
+// walDamage describes the first unreadable record.
 type walDamage struct {
 	file   string
 	offset int64
-	// err is why; it is walpb.ErrCRCMismatch unless the record is torn.
+	// err is walpb.ErrCRCMismatch unless the record is torn.
 	err error
-	// torn tells that a write that was cut short could have left this: it is in the last segment, and a whole sector of
-	// the record is missing, or the file ends in it.
+	// torn is true if an interrupted write could explain the damage: the record is in the last segment, and either
+	// lacks a whole sector or extends past the end of the file.
 	torn bool
-	// committed is the highest index that a record beyond the damage says is committed; 0 when none does.
+	// committed is the highest commit index recorded after the damage, or 0.
 	committed uint64
 }
 
-// errTorn is the cause of damage that a write which was cut short leaves.
+// errTorn marks damage that an interrupted write could have caused.
 var errTorn = errors.New("torn record")
 
-// readWAL reads a whole log. An error is one of reading; what is wrong with the records is in the result.
+// readWAL scans all segments. It returns an error for I/O failures and reports corruption in the result. Set
+// detectLegacy if etcd before 3.6 may have written the WAL: it logged a v2 request at each startup.
 //
-// etcd's own wal.Verify takes a torn record for the end of the log and says nothing of it, nor of records beyond. old says that an etcd before 3.6 may
-// have written it, which left an entry at each start that later ones can't read.
-func readWAL(dir string, names []string, old bool) (*walState, error) {
-	state := &walState{old: old}
+// wal.Verify is not enough: it silently treats a torn record as the end of the log.
+func readWAL(dir string, names []string, detectLegacy bool) (*walState, error) {
+	state := &walState{detectLegacy: detectLegacy}
 	var crc uint32
 	for n, name := range names {
-		path := filepath.Join(walDir(dir), name)
+		path := filepath.Join(etcddatadir.ToWALDir(dir), name)
 		var err error
 		if crc, err = state.readSegment(path, crc, n == len(names)-1); err != nil {
-			return nil, fmt.Errorf("data directory %s cannot be read: write-ahead log %s: %w", dir, path, cause(err))
+			return nil, fmt.Errorf("data directory %s cannot be read: write-ahead log %s: %w", dir, path, datadir.StripPath(err))
 		}
 		if state.damage != nil {
 			break
@@ -91,14 +95,14 @@ func (s *walState) readSegment(path string, crc uint32, last bool) (uint32, erro
 	if err != nil {
 		return 0, err
 	}
-	defer func() { _ = file.Close() }() // opened to read
+	defer func() { _ = file.Close() }() // read-only
 	decoder := wal.NewDecoder(fileutil.NewFileReader(file))
 	decoder.UpdateCRC(crc)
 	record := &walpb.Record{}
 	for {
 		err := decoder.Decode(record)
 		if err == nil {
-			err = s.note(decoder, record)
+			err = s.applyRecord(decoder, record)
 		}
 		switch {
 		case err == nil:
@@ -107,7 +111,7 @@ func (s *walState) readSegment(path string, crc uint32, last bool) (uint32, erro
 			err = s.checkEnd(file, decoder.LastOffset(), last)
 		case errors.Is(err, io.ErrUnexpectedEOF) && last:
 			err = s.setDamage(file, decoder.LastOffset(), fmt.Errorf("%w: %w", errTorn, err))
-		case !errors.As(err, new(*fs.PathError)): // that is one of reading
+		case !errors.As(err, new(*fs.PathError)): // not an I/O error
 			s.damage = &walDamage{file: path, offset: decoder.LastOffset(), err: checksumError(err)}
 			err = nil
 		}
@@ -115,7 +119,7 @@ func (s *walState) readSegment(path string, crc uint32, last bool) (uint32, erro
 	}
 }
 
-// checksumError returns an error that is walpb.ErrCRCMismatch: what can't be decoded can't have its checksum either.
+// checksumError wraps err as walpb.ErrCRCMismatch: an undecodable record cannot have a valid checksum.
 func checksumError(err error) error {
 	if errors.Is(err, walpb.ErrCRCMismatch) {
 		return walpb.ErrCRCMismatch
@@ -123,8 +127,8 @@ func checksumError(err error) error {
 	return fmt.Errorf("%w: %w", walpb.ErrCRCMismatch, err)
 }
 
-// note takes down what a record says.
-func (s *walState) note(decoder wal.Decoder, record *walpb.Record) error {
+// applyRecord updates the state from one record.
+func (s *walState) applyRecord(decoder wal.Decoder, record *walpb.Record) error {
 	switch record.GetType() {
 	case wal.CrcType:
 		// The first record of a segment repeats the checksum so far.
@@ -140,8 +144,8 @@ func (s *walState) note(decoder wal.Decoder, record *walpb.Record) error {
 			return err
 		}
 		s.last = entry.GetIndex()
-		if s.old && entry.GetType() == raftpb.EntryNormal && proto.Unmarshal(entry.GetData(), &etcdserverpb.InternalRaftRequest{}) != nil {
-			s.foreign = entry.GetIndex()
+		if s.detectLegacy && entry.GetType() == raftpb.EntryNormal && proto.Unmarshal(entry.GetData(), &etcdserverpb.InternalRaftRequest{}) != nil {
+			s.legacyEntry = entry.GetIndex()
 		}
 	case wal.StateType:
 		hard := &raftpb.HardState{}
@@ -160,8 +164,8 @@ func (s *walState) note(decoder wal.Decoder, record *walpb.Record) error {
 	return nil
 }
 
-// checkEnd looks beyond the end of a segment. There is nothing but preallocated zeros there, unless a sector is gone in
-// the middle: etcd would take that for the end of the log, and zero the rest.
+// checkEnd verifies that only preallocated zeros follow the last record. etcd would mistake a zeroed sector in the
+// middle for the end of the log and erase the rest.
 func (s *walState) checkEnd(file *os.File, offset int64, last bool) error {
 	rest, err := nonZeroFrom(file, offset)
 	if err != nil || rest < 0 {
@@ -174,7 +178,7 @@ func (s *walState) checkEnd(file *os.File, offset int64, last bool) error {
 	return s.setDamage(file, offset, fmt.Errorf("%w: empty, but %d bytes further the log goes on", errTorn, rest-offset))
 }
 
-// setDamage notes damage that may be a torn write.
+// setDamage records damage that may be a torn write.
 func (s *walState) setDamage(file *os.File, offset int64, err error) error {
 	damage := &walDamage{file: file.Name(), offset: offset, err: err, torn: true}
 	var readErr error
@@ -195,7 +199,7 @@ func nonZeroFrom(file *os.File, offset int64) (int64, error) {
 				offset = data
 			} else if errors.Is(err, syscall.ENXIO) {
 				return -1, nil
-			} // else the file system has no such thing: read everything
+			} // otherwise SEEK_DATA is unsupported: read everything
 		}
 		n, err := file.ReadAt(buffer, offset)
 		for k, b := range buffer[:n] {
@@ -213,9 +217,8 @@ func nonZeroFrom(file *os.File, offset int64) (int64, error) {
 	}
 }
 
-// committedBeyond searches the bytes after a damaged place for the records that say how far the log is committed, and
-// returns the highest index. Frames are aligned to 8 bytes and begin with their length (wal.encoder), so a place where a
-// frame could begin is one where its length fits and its content decodes as such a record.
+// committedBeyond returns the highest commit index recorded after offset. Frames are 8-byte aligned and start with
+// their length (wal.encoder), so it tries to decode a HardState at every aligned position.
 func committedBeyond(file *os.File, offset int64) (uint64, error) {
 	start, err := nonZeroFrom(file, offset)
 	if err != nil || start < 0 {
@@ -236,12 +239,12 @@ func committedBeyond(file *os.File, offset int64) (uint64, error) {
 	return committed, nil
 }
 
-// maxStateFrame is more than the length of any record of a hard state: three numbers in a message in a message.
+// maxStateFrame is an upper bound on the length of a HardState record.
 const maxStateFrame = 128
 
 // commitOfFrame returns the committed index of the frame at the start of data, 0 if there is no hard state there.
 func commitOfFrame(data []byte) uint64 {
-	// The low 56 bits are the length, the top bit and the lowest three of the rest tell of padding.
+	// The low 56 bits are the length; the top byte encodes the padding.
 	length := binary.LittleEndian.Uint64(data) &^ (0xff << 56)
 	if length == 0 || length > maxStateFrame || 8+length > uint64(len(data)) {
 		return 0
@@ -263,8 +266,8 @@ func copyFile(to, from string) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = source.Close() }() // opened to read
-	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, fileMode)
+	defer func() { _ = source.Close() }() // read-only
+	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, datadir.FileMode)
 	if err != nil {
 		return err
 	}
@@ -273,4 +276,43 @@ func copyFile(to, from string) (err error) {
 		return err
 	}
 	return target.Sync()
+}
+
+// walNames returns the names of the log's segments in order, as etcd would read them.
+func walNames(dir string) ([]string, error) {
+	entries, err := os.ReadDir(etcddatadir.ToWALDir(dir))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("data directory %s cannot be read: %s: %w", dir, etcddatadir.ToWALDir(dir), datadir.StripPath(err))
+	}
+	var names []string
+	for _, entry := range entries { // sorted by name, which begins with the sequence number in hexadecimal
+		if filepath.Ext(entry.Name()) == ".wal" {
+			names = append(names, entry.Name())
+		}
+	}
+	for n := range names {
+		sequence, err := walSequence(names[n])
+		if err != nil {
+			return nil, fmt.Errorf("data directory %s is damaged: %s: %w", dir, filepath.Join(etcddatadir.ToWALDir(dir), names[n]), err)
+		}
+		if n > 0 {
+			if before, _ := walSequence(names[n-1]); sequence != before+1 {
+				return nil, fmt.Errorf("data directory %s is damaged: write-ahead log %s: segment %d is missing: restore the directory from a snapshot",
+					dir, etcddatadir.ToWALDir(dir), before+1)
+			}
+		}
+	}
+	return names, nil
+}
+
+// walSequence reads the sequence number out of a segment's name, "<sequence>-<first index>.wal".
+func walSequence(name string) (uint64, error) {
+	var sequence, index uint64
+	if _, err := fmt.Sscanf(name, "%016x-%016x.wal", &sequence, &index); err != nil {
+		return 0, fmt.Errorf("%w: not the name of a log segment", wal.ErrFileNotFound)
+	}
+	return sequence, nil
 }

@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package etcd
+// Package inprocess provides etcd clients that call a server in the same process directly, without gRPC.
+package inprocess
 
 import (
 	"context"
@@ -20,19 +21,20 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// gate stands between the in-process clients and the server. A gRPC server drains its calls before etcd stops; without
-// one, a call could reach a database that is closed already, which is a panic.
-type gate struct {
+// Gate tracks the clients of a server and their calls in flight. It does the draining that a gRPC server would do at
+// shutdown: a call that reaches a closed database panics.
+type Gate struct {
 	mu      sync.RWMutex
 	closed  bool                      // guarded by mu
 	clients map[*clientv3.Client]bool // guarded by mu: the clients that are not closed
 	calls   sync.WaitGroup            // added to with mu held
 }
 
-func newGate() *gate { return &gate{clients: map[*clientv3.Client]bool{}} }
+// NewGate returns an open gate.
+func NewGate() *Gate { return &Gate{clients: map[*clientv3.Client]bool{}} }
 
-// enter admits a call, which must leave. After close it returns etcd's own error for a stopped server.
-func (g *gate) enter() error {
+// Enter admits a call, which must end with Leave. After Close it returns rpctypes.ErrStopped.
+func (g *Gate) Enter() error {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	if g.closed {
@@ -42,24 +44,25 @@ func (g *gate) enter() error {
 	return nil
 }
 
-func (g *gate) leave() { g.calls.Done() }
+// Leave ends a call admitted by Enter.
+func (g *Gate) Leave() { g.calls.Done() }
 
-// close turns away new calls, closes the clients, whose watches end thereby, and waits for the calls in flight.
-func (g *gate) close() {
+// Close rejects new calls, closes all clients and their watches, and waits for calls in flight.
+func (g *Gate) Close() {
 	g.mu.Lock()
 	g.closed = true
 	clients := g.clients
 	g.clients = nil
 	g.mu.Unlock()
 	for client := range clients {
-		_ = client.Close() // returns nothing but the end of its own context
+		_ = client.Close() // only ever context.Canceled
 	}
 	g.calls.Wait()
 }
 
-// newClient returns a client of a server in this process. Like upstream, every storage has one of its own: the watches of a
-// client share a stream, and a progress request is answered when all of its stream are in step. closeClient ends it.
-func (g *gate) newClient(server *etcdserver.EtcdServer) (*kubernetes.Client, error) {
+// NewClient returns a client of server, to be closed with CloseClient. As upstream, each storage needs its own: a
+// client's watches share a stream, and etcd answers a progress request only when all of them are synced.
+func (g *Gate) NewClient(server *etcdserver.EtcdServer) (*kubernetes.Client, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.closed {
@@ -75,38 +78,45 @@ func (g *gate) newClient(server *etcdserver.EtcdServer) (*kubernetes.Client, err
 	return wrapped, nil
 }
 
-// closeClient closes a client of newClient. It may be called after close.
-func (g *gate) closeClient(client *clientv3.Client) {
+// CloseClient closes a client from NewClient. It may be called after Close.
+func (g *Gate) CloseClient(client *clientv3.Client) {
 	g.mu.Lock()
 	open := g.clients[client]
 	delete(g.clients, client)
 	g.mu.Unlock()
 	if open {
-		_ = client.Close() // returns nothing but the end of its own context
+		_ = client.Close() // only ever context.Canceled
 	}
 }
 
-// gatedKV lets calls to a KV server through a gate. What goes through etcd's log alone (leases, alarms) needs none: a
-// stopped server refuses it.
+// OpenClients returns the number of clients that have not been closed.
+func (g *Gate) OpenClients() int {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	return len(g.clients)
+}
+
+// gatedKV passes KV calls through a Gate. Lease and alarm calls need none: they go through Raft, which a stopped server
+// rejects.
 type gatedKV struct {
 	pb.UnimplementedKVServer
 	server pb.KVServer
-	gate   *gate
+	gate   *Gate
 }
 
 var _ pb.KVServer = (*gatedKV)(nil)
 
 // admit makes a call if the gate is open.
-func admit[Request, Response any](ctx context.Context, g *gate, call func(context.Context, Request) (Response, error), request Request) (Response, error) {
-	if err := g.enter(); err != nil {
-		var none Response
-		return none, err
+func admit[Request, Response any](ctx context.Context, g *Gate, call func(context.Context, Request) (Response, error), request Request) (Response, error) {
+	if err := g.Enter(); err != nil {
+		var zero Response
+		return zero, err
 	}
-	defer g.leave()
-	// As gRPC has it. The server itself may answer a read whose context has ended.
+	defer g.Leave()
+	// Match gRPC: the server itself might serve a read whose context is done.
 	if err := ctx.Err(); err != nil {
-		var none Response
-		return none, err
+		var zero Response
+		return zero, err
 	}
 	return call(ctx, request)
 }
@@ -116,20 +126,20 @@ func (s *gatedKV) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeRespo
 	return admit(ctx, s.gate, s.server.Range, r)
 }
 
-// longestRequest is how many bytes a client of etcd sends at most (defaultMaxCallSendMsgSize in its options.go).
-const longestRequest = 2 << 20
+// maxRequestBytes is clientv3's defaultMaxCallSendMsgSize.
+const maxRequestBytes = 2 << 20
 
-// send returns the error that a client of etcd has for a request which it doesn't send, being too long.
-func send(r proto.Message) error {
-	if size := proto.Size(r); size > longestRequest {
-		return status.Errorf(codes.ResourceExhausted, "trying to send message larger than max (%d vs. %d)", size, longestRequest)
+// checkRequestSize returns the error that a gRPC client gives for an oversized request.
+func checkRequestSize(r proto.Message) error {
+	if size := proto.Size(r); size > maxRequestBytes {
+		return status.Errorf(codes.ResourceExhausted, "trying to send message larger than max (%d vs. %d)", size, maxRequestBytes)
 	}
 	return nil
 }
 
 // Put implements pb.KVServer.
 func (s *gatedKV) Put(ctx context.Context, r *pb.PutRequest) (*pb.PutResponse, error) {
-	if err := send(r); err != nil {
+	if err := checkRequestSize(r); err != nil {
 		return nil, err
 	}
 	return admit(ctx, s.gate, s.server.Put, r)
@@ -142,7 +152,7 @@ func (s *gatedKV) DeleteRange(ctx context.Context, r *pb.DeleteRangeRequest) (*p
 
 // Txn implements pb.KVServer.
 func (s *gatedKV) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error) {
-	if err := send(r); err != nil {
+	if err := checkRequestSize(r); err != nil {
 		return nil, err
 	}
 	return admit(ctx, s.gate, s.server.Txn, r)
@@ -153,17 +163,17 @@ func (s *gatedKV) Compact(ctx context.Context, r *pb.CompactionRequest) (*pb.Com
 	return admit(ctx, s.gate, s.server.Compact, r)
 }
 
-// gatedWatch lets watch streams through a gate: a stream reads previous values out of the database until it ends.
+// gatedWatch passes watch streams through a Gate: a stream reads previous values from the database while it is open.
 type gatedWatch struct {
 	pb.WatchServer
-	gate *gate
+	gate *Gate
 }
 
 // Watch implements pb.WatchServer.
 func (s *gatedWatch) Watch(stream pb.Watch_WatchServer) error {
-	if err := s.gate.enter(); err != nil {
+	if err := s.gate.Enter(); err != nil {
 		return err
 	}
-	defer s.gate.leave()
+	defer s.gate.Leave()
 	return s.WatchServer.Watch(stream)
 }

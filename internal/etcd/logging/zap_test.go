@@ -1,13 +1,13 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package etcd
+package logging
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,6 +17,7 @@ import (
 	etcderrors "go.etcd.io/etcd/server/v3/etcdserver/errors"
 	"go.uber.org/zap"
 	"k8s.io/klog/v2"
+	"k8s.io/klog/v2/textlogger"
 )
 
 func TestZapLinesBecomeKlogLines(t *testing.T) {
@@ -34,7 +35,7 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 		"a debug line":            {5, func(l *zap.Logger) { l.Debug("hello") }, ``},
 		"a debug line at 6":       {6, func(l *zap.Logger) { l.Debug("hello") }, `I "hello"`},
 		"fields of With":          {0, func(l *zap.Logger) { l.With(zap.String("a", "b")).With(zap.String("c", "d")).Warn("x", zap.Skip()) }, `I "x" a="b" c="d"`},
-		"a warning that is no news": {0, func(l *zap.Logger) {
+		"an expected warning": {0, func(l *zap.Logger) {
 			l.Warn("Running http and grpc server on single port. This is not recommended for production.")
 		}, ``},
 		"a warning of what was cancelled":      {0, func(l *zap.Logger) { l.Warn("failed", zap.Error(fmt.Errorf("x: %w", context.Canceled))) }, ``},
@@ -46,15 +47,15 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx, buffer := logged(t, tt.verbosity)
-			logger := newZapLogger(klog.FromContext(ctx), newFatalHook(klog.Background(), "", nil))
+			ctx, buffer := captureLogs(t, tt.verbosity)
+			logger := NewZapLogger(klog.FromContext(ctx), NewFatalHook(klog.Background(), "", nil))
 			tt.log(logger)
 			if err := logger.Sync(); err != nil {
 				t.Error(err)
 			}
 			got := strings.TrimSuffix(buffer.String(), "\n")
 			if header, line, ok := strings.Cut(got, "] "); ok {
-				if !strings.Contains(header, "logger_test.go:") {
+				if !strings.Contains(header, "zap_test.go:") {
 					t.Errorf("the line is said to come from %s", header)
 				}
 				got = header[:1] + " " + line
@@ -66,11 +67,11 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 	}
 }
 
-// TestFatalLineInAStart: the goroutine ends, and the start gets the error; what follows from it is not another one.
-func TestFatalLineInAStart(t *testing.T) {
+// During startup, a fatal entry terminates its goroutine, and only the first is recorded.
+func TestFatalDuringStartup(t *testing.T) {
 	t.Parallel()
-	hook := newFatalHook(klog.Background(), "/dir", func(int) { t.Error("the process was ended") })
-	logger := newZapLogger(klog.Background(), hook)
+	hook := NewFatalHook(klog.Background(), "/dir", func(int) { t.Error("the process was ended") })
+	logger := NewZapLogger(klog.Background(), hook)
 	for _, log := range []func(){
 		func() { logger.Fatal("failed to open", zap.Error(errors.New("why"))) },
 		func() { logger.Panic("failed again", zap.String("file", "x")) },
@@ -90,19 +91,21 @@ func TestFatalLineInAStart(t *testing.T) {
 			t.Error("the caller was resumed")
 		}
 	}
-	wantError(t, hook.running(), "failed to open: why")
-	if err := hook.running(); err != nil {
-		t.Errorf("a second error: %v", err)
+	<-hook.Failed()
+	for _, err := range []error{hook.MarkStarted(), hook.Err()} {
+		if err == nil || err.Error() != "failed to open: why" {
+			t.Errorf("got %v, want only the first entry", err)
+		}
 	}
 }
 
-func TestFatalLineAfterAStart(t *testing.T) {
+func TestFatalAfterStartup(t *testing.T) {
 	t.Parallel()
-	ctx, buffer := logged(t, 0)
+	ctx, buffer := captureLogs(t, 0)
 	var code int
-	hook := newFatalHook(klog.FromContext(ctx), "/dir", func(c int) { code = c })
-	logger := newZapLogger(klog.FromContext(ctx), hook)
-	must(t, hook.running())
+	hook := NewFatalHook(klog.FromContext(ctx), "/dir", func(c int) { code = c })
+	logger := NewZapLogger(klog.FromContext(ctx), hook)
+	must(t, hook.MarkStarted())
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -115,73 +118,38 @@ func TestFatalLineAfterAStart(t *testing.T) {
 	}
 	want := `"etcd cannot go on and ends this process: restart it once the cause is gone, nothing that was acknowledged is lost" err="failed to save file=x n=2" dataDir="/dir"`
 	if !strings.Contains(buffer.String(), want) {
-		t.Errorf("it says\n%swant\n%s", buffer, want)
+		t.Errorf("got\n%swant\n%s", buffer, want)
 	}
 }
 
-// TestSeveralFatalLinesAfterAStart: a full disk stops the log and the database at once, and is one cause.
-func TestSeveralFatalLinesAfterAStart(t *testing.T) {
+// A full disk fails the WAL and the database at the same time.
+func TestConcurrentFatalsExitOnce(t *testing.T) {
 	t.Parallel()
-	ctx, buffer := logged(t, 0)
+	ctx, buffer := captureLogs(t, 0)
 	var exits atomic.Int32
-	hook := newFatalHook(klog.FromContext(ctx), "/dir", func(int) { exits.Add(1) })
-	logger := newZapLogger(klog.FromContext(ctx), hook)
-	must(t, hook.running())
+	hook := NewFatalHook(klog.FromContext(ctx), "/dir", func(int) { exits.Add(1) })
+	logger := NewZapLogger(klog.FromContext(ctx), hook)
+	must(t, hook.MarkStarted())
 	var group sync.WaitGroup
 	for range 8 {
 		group.Go(func() { logger.Fatal("failed to save") })
 	}
 	group.Wait()
-	if said := strings.Count(buffer.String(), "etcd cannot go on"); said != 1 || exits.Load() != 1 {
-		t.Errorf("it ends %d times, and says %d times:\n%s", exits.Load(), said, buffer)
+	if output := strings.Count(buffer.String(), "etcd cannot go on"); output != 1 || exits.Load() != 1 {
+		t.Errorf("%d exits and %d log entries:\n%s", exits.Load(), output, buffer)
 	}
 }
 
-// TestDiskThatFailsWhileWriting: a log or a database that can't be written ends the process, with a sentence of ours.
-func TestDiskThatFailsWhileWriting(t *testing.T) {
-	t.Parallel()
-	dir := newDir(t)
-	c := startChild(t, "limited write", dir, fileLimit(64<<10))
-	if code := c.exitCode(t); code != 1 {
-		t.Errorf("exit status %d", code)
-	}
-	said := c.stderr.String()
-	// Which file is the first to fail is a matter of timing: the log (its segment was made in wal.tmp, and etcd still
-	// calls it by that name), or the database.
-	want := regexp.MustCompile(`"etcd cannot go on and ends this process: restart it once the cause is gone, nothing that was acknowledged is lost" ` +
-		`err="(failed to save Raft hard state and entries: write ` + walDir(dir) + `\S*/0000000000000000-0000000000000000.wal|failed to commit tx: write ` + dbPath(dir) + `): file too large" ` +
-		`logger="etcd" dataDir="` + dir + `"`)
-	if len(want.FindAllString(said, -1)) != 1 {
-		t.Errorf("it says\n%swant once\n%s", said, want)
-	}
-	if strings.Contains(said, "panic") || strings.Contains(said, "goroutine") {
-		t.Errorf("it panics:\n%s", said)
-	}
-	start(t, inDir(dir))
+// captureLogs returns a context whose logger writes to the buffer.
+func captureLogs(t *testing.T, verbosity int) (context.Context, *bytes.Buffer) {
+	t.Helper()
+	buffer := &bytes.Buffer{}
+	return klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(buffer), textlogger.Verbosity(verbosity)))), buffer
 }
 
-// TestDiskThatFailsInAStart: etcd's own end becomes the error of Start.
-func TestDiskThatFailsInAStart(t *testing.T) {
-	t.Parallel()
-	for name, tt := range map[string]struct {
-		limit int
-		want  string
-	}{
-		"the log can't be made":      {1 << 20, "etcd in %s cannot start: failed to create WAL: file too large\n"},
-		"the database can't be made": {4 << 10, "etcd in %[1]s cannot start: failed to open database: write %[1]s/member/snap/db: file too large\n"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			dir := newDir(t)
-			c := startChild(t, "limited start", dir, fileLimit(tt.limit))
-			if code := c.exitCode(t); code != 1 {
-				t.Errorf("exit status %d", code)
-			}
-			// etcd warns of its own of some causes; the last line is the error.
-			if got, want := c.stderr.String(), fmt.Sprintf(tt.want, dir); !strings.HasSuffix(got, want) || strings.Count(got, "\n") > 2 {
-				t.Errorf("it says\n%swant\n%s", got, want)
-			}
-			start(t, inDir(dir))
-		})
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

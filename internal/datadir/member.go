@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+)
+
+// StagingDir is where a new member directory is built before it is renamed into place.
+func StagingDir(dir string) string { return filepath.Join(dir, "restore.tmp") }
+
+// formerDir holds the old member directory during ReplaceMember.
+func formerDir(dir string) string { return filepath.Join(dir, "member.former") }
+
+// ReplaceMember replaces the etcd member directory in dir. RecoverMember cleans up after a crash.
+func ReplaceMember(dir, replacement string) error {
+	if err := os.Rename(etcddatadir.ToMemberDir(dir), formerDir(dir)); err != nil {
+		return err
+	}
+	if err := os.Rename(replacement, etcddatadir.ToMemberDir(dir)); err != nil {
+		return errors.Join(err, os.Rename(formerDir(dir), etcddatadir.ToMemberDir(dir)))
+	}
+	return errors.Join(Sync(dir), os.RemoveAll(formerDir(dir)))
+}
+
+// RecoverMember rolls back an interrupted ReplaceMember, or completes it if the new directory is in place.
+func RecoverMember(dir string) error {
+	_, err := os.Stat(etcddatadir.ToMemberDir(dir))
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		err = ignoreMissing(os.Rename(formerDir(dir), etcddatadir.ToMemberDir(dir)))
+	case err == nil:
+		err = os.RemoveAll(formerDir(dir))
+	}
+	return err
+}
+
+// RemoveLeftovers removes the temporary files of an interrupted restore or defragmentation. etcd must not be running in
+// dir.
+func RemoveLeftovers(dir string) error {
+	copies, _ := filepath.Glob(etcddatadir.ToBackendFileName(dir) + ".tmp.*") // the pattern is none that fails
+	var errs []error
+	for _, path := range copies {
+		errs = append(errs, ignoreMissing(os.Remove(path)))
+	}
+	return errors.Join(append(errs, os.RemoveAll(StagingDir(dir)))...)
+}

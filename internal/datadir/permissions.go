@@ -1,0 +1,102 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"k8s.io/klog/v2"
+)
+
+// Modes that give access to the owner only.
+const (
+	DirMode  = 0o700
+	FileMode = 0o600
+)
+
+// Prepare creates dir if needed and restricts it to its owner, who must be the current user.
+func Prepare(logger klog.Logger, dir string) error {
+	if err := os.MkdirAll(dir, DirMode); err != nil {
+		return fmt.Errorf("data directory %s cannot be made: %w", dir, StripPath(err))
+	}
+	if err := checkSymlink(dir); err != nil {
+		return err
+	}
+	info, err := os.Stat(dir)
+	if err != nil {
+		return fmt.Errorf("data directory %s cannot be read: %w", dir, StripPath(err))
+	}
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok && int(stat.Uid) != os.Geteuid() {
+		return fmt.Errorf("data directory %s belongs to user %d, but this process runs as user %d: run it as that user, or change the owner",
+			dir, stat.Uid, os.Geteuid())
+	}
+	if mode := info.Mode().Perm(); mode&^DirMode != 0 {
+		if err := os.Chmod(dir, DirMode); err != nil {
+			return fmt.Errorf("data directory %s is open to other users (mode %04o) and cannot be closed to them: %w", dir, mode, StripPath(err))
+		}
+		logger.Info("Closed the data directory to other users", "dataDir", dir, "oldMode", fmt.Sprintf("%04o", mode), "mode", fmt.Sprintf("%04o", DirMode))
+	}
+	return nil
+}
+
+// PrepareShared creates and checks a directory whose secrets are in private subdirectories. It may be readable by
+// others, or owned by root as a container volume is, but others must not be able to replace its entries. An empty
+// directory owned by the current user is made private.
+func PrepareShared(logger klog.Logger, dir string) error {
+	if err := os.MkdirAll(dir, DirMode); err != nil {
+		return fmt.Errorf("data directory %s cannot be made: %w", dir, StripPath(err))
+	}
+	if err := checkSymlink(dir); err != nil {
+		return err
+	}
+	info, err := os.Stat(dir)
+	if err != nil {
+		return fmt.Errorf("data directory %s cannot be read: %w", dir, StripPath(err))
+	}
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	if ok && int(stat.Uid) != os.Geteuid() && stat.Uid != 0 {
+		return fmt.Errorf("data directory %s belongs to user %d, but this process runs as user %d: run it as that user, or change the owner",
+			dir, stat.Uid, os.Geteuid())
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return fmt.Errorf("data directory %s cannot be read: %w", dir, StripPath(err))
+	}
+	if len(entries) == 0 && ok && int(stat.Uid) == os.Geteuid() {
+		return Prepare(logger, dir)
+	}
+	switch mode := info.Mode().Perm(); {
+	case mode&0o002 != 0:
+		return fmt.Errorf("data directory %s can be written by every user (mode %04o): choose one of its own, such as %s, or close it with chmod 700",
+			dir, mode, filepath.Join(dir, "pinnace"))
+	case mode&0o020 != 0 && ok && !inGroup(int(stat.Gid)):
+		// Write access for one of our groups is normal: user private groups and fsGroup volumes have it.
+		return fmt.Errorf("data directory %s can be written by group %d, which this process isn't in (mode %04o): choose one of its own, such as %s, or close it with chmod 700",
+			dir, stat.Gid, mode, filepath.Join(dir, "pinnace"))
+	}
+	return nil
+}
+
+// checkSymlink rejects a symlink owned by anyone but the current user or root, who could redirect it.
+func checkSymlink(dir string) error {
+	info, err := os.Lstat(dir)
+	if err != nil {
+		return fmt.Errorf("data directory %s cannot be read: %w", dir, StripPath(err))
+	}
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	if ok && info.Mode()&fs.ModeSymlink != 0 && stat.Uid != 0 && int(stat.Uid) != os.Geteuid() {
+		return fmt.Errorf("data directory %s is a link of user %d, but this process runs as user %d: make it anew as that user, or as root", dir, stat.Uid, os.Geteuid())
+	}
+	return nil
+}
+
+func inGroup(group int) bool {
+	groups, err := os.Getgroups()
+	return err == nil && slices.Contains(append(groups, os.Getegid()), group)
+}

@@ -1,0 +1,220 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package preflight checks an etcd data directory before etcd opens it. On a damaged directory etcd exits, hangs, or
+// starts without some of the data; these checks return an error that names the file and the remedy instead.
+//
+// The package depends on etcd's write-ahead log (WAL) format and on the keys of its meta bucket.
+package preflight
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"time"
+
+	"github.com/coreos/go-semver/semver"
+	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
+	"go.etcd.io/etcd/api/v3/version"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+	"go.etcd.io/etcd/server/v3/storage/schema"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+const (
+	// minFreeBytesFirstStart covers two preallocated WAL segments and a database.
+	minFreeBytesFirstStart = 2*64_000_000 + 16<<20
+	// MinFreeBytes is the free space required for a restart: etcd exits at the first failed write.
+	MinFreeBytes = 16 << 20
+
+	// boltInitialPages is the size of a new database.
+	boltInitialPages = 4
+)
+
+// Checker checks one data directory, which the caller has locked.
+type Checker struct {
+	Logger klog.Logger
+	Dir    string
+	// LockTimeout bounds the wait for bbolt's own lock on the database.
+	LockTimeout time.Duration
+	// FreeBytes returns the free space on a directory's file system.
+	FreeBytes func(dir string) (uint64, error)
+}
+
+// database is the metadata of member/snap/db.
+type database struct {
+	// initialized is false if the file is missing or its creation was interrupted.
+	initialized bool
+	// applied is the index of the last WAL entry applied to the database.
+	applied uint64
+	// version is the storage version, or nil before etcd 3.6.
+	version *semver.Version
+}
+
+// Run returns nil if etcd can start in the directory. It removes the remains of a first startup that was interrupted
+// before any write was acknowledged: etcd would wait forever for quorum there (etcd issue 16596).
+func (c *Checker) Run() error {
+	if err := datadir.RecoverMember(c.Dir); err != nil {
+		return fmt.Errorf("data directory %s: data that was to be replaced can't be put back: %w", c.Dir, err)
+	}
+	db, err := c.readDatabase()
+	if err != nil {
+		return err
+	}
+	if err := datadir.RemoveLeftovers(c.Dir); err != nil {
+		return fmt.Errorf("data directory %s: what a process has left that was killed can't be removed: %w", c.Dir, err)
+	}
+	names, err := walNames(c.Dir)
+	if err != nil {
+		return err
+	}
+	if len(names) == 0 {
+		if db.applied > 0 {
+			return fmt.Errorf("data directory %s is damaged: its write-ahead log %s is missing, and without it what was written last is lost: "+
+				"restore the directory from a snapshot", c.Dir, etcddatadir.ToWALDir(c.Dir))
+		}
+		return errors.Join(c.discardUnfinished(), c.checkFreeSpace(minFreeBytesFirstStart))
+	}
+	log, err := readWAL(c.Dir, names, db.version == nil)
+	if err != nil {
+		return err
+	}
+	if log.legacyEntry > log.snapshot {
+		return fmt.Errorf("data directory %s was written by etcd before 3.6, whose log etcd %s can't read: take a snapshot with that etcd, and restore it with \"etcdutl snapshot restore\"",
+			c.Dir, version.Version)
+	}
+	if log.damage != nil {
+		if err := c.checkWALDamage(log, db); err != nil {
+			return err
+		}
+	}
+	switch {
+	case log.unfinished() && db.applied == 0:
+		return errors.Join(c.discardUnfinished(), c.checkFreeSpace(minFreeBytesFirstStart))
+	case log.snapshot > db.applied:
+		return fmt.Errorf("data directory %s is damaged: the database %s is missing or older than its log (it ends at entry %d, the log begins after %d): "+
+			"restore the directory from a snapshot", c.Dir, etcddatadir.ToBackendFileName(c.Dir), db.applied, log.snapshot)
+	case !db.initialized:
+		if err := os.Remove(etcddatadir.ToBackendFileName(c.Dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("data directory %s is damaged: %s is cut short: remove it, it will be made again from the log: %w", c.Dir, etcddatadir.ToBackendFileName(c.Dir), datadir.StripPath(err))
+		}
+		c.Logger.Info("The database is missing and will be made again from the log, which is whole", "database", etcddatadir.ToBackendFileName(c.Dir))
+	}
+	return c.checkFreeSpace(MinFreeBytes)
+}
+
+func (c *Checker) checkFreeSpace(need uint64) error {
+	free, err := c.FreeBytes(c.Dir)
+	if err != nil {
+		return fmt.Errorf("data directory %s: the room on its file system can't be told: %w", c.Dir, err)
+	}
+	if free < need {
+		return fmt.Errorf("data directory %s: only %d MiB are free on its file system, etcd needs %d MiB", c.Dir, free>>20, need>>20)
+	}
+	return nil
+}
+
+// discardUnfinished removes a member directory in which nothing was ever acknowledged.
+func (c *Checker) discardUnfinished() error {
+	if _, err := os.Stat(etcddatadir.ToMemberDir(c.Dir)); errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	c.Logger.Info("An earlier first start did not finish: starting over, nothing had been stored", "removed", etcddatadir.ToMemberDir(c.Dir))
+	if err := os.RemoveAll(etcddatadir.ToMemberDir(c.Dir)); err != nil {
+		return fmt.Errorf("data directory %s holds an unfinished first start: remove %s: %w", c.Dir, etcddatadir.ToMemberDir(c.Dir), datadir.StripPath(err))
+	}
+	return nil
+}
+
+// readDatabase reads the database's metadata and detects whether another process has it open.
+func (c *Checker) readDatabase() (database, error) {
+	path := etcddatadir.ToBackendFileName(c.Dir)
+	info, err := os.Stat(path)
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		return database{}, nil
+	case err != nil:
+		return database{}, fmt.Errorf("data directory %s cannot be read: %s: %w", c.Dir, path, datadir.StripPath(err))
+	case info.IsDir():
+		return database{}, fmt.Errorf("data directory %s is damaged: %s is a directory", c.Dir, path)
+	case info.Size() < int64(boltInitialPages*os.Getpagesize()):
+		return database{}, nil // creation was interrupted; Run removes the file
+	}
+	bolt, err := bbolt.Open(path, datadir.FileMode, &bbolt.Options{ReadOnly: true, Timeout: c.LockTimeout})
+	switch {
+	case errors.Is(err, bolterrors.ErrTimeout):
+		return database{}, datadir.InUse(c.Dir, path)
+	case errors.As(err, new(*fs.PathError)):
+		return database{}, fmt.Errorf("data directory %s cannot be read: %s: %w", c.Dir, path, datadir.StripPath(err))
+	case err != nil:
+		return database{}, fmt.Errorf("data directory %s is damaged: %s: %w: restore the directory from a snapshot", c.Dir, path, datadir.StripPath(err))
+	}
+	defer func() { _ = bolt.Close() }() // read-only
+	db, err := readMeta(bolt, info.Size())
+	if err != nil {
+		return database{}, fmt.Errorf("data directory %s is damaged: %s: %w: restore the directory from a snapshot", c.Dir, path, err)
+	}
+	current := semver.New(version.Version)
+	if v := db.version; v != nil && (v.Major > current.Major || v.Major == current.Major && v.Minor > current.Minor) {
+		return database{}, fmt.Errorf("data directory %s was written by etcd %d.%d, this is etcd %s: use a build with that etcd, or run \"etcdutl migrate\" of it",
+			c.Dir, v.Major, v.Minor, version.Version)
+	}
+	return db, nil
+}
+
+// readMeta reads etcd's meta bucket. bbolt panics on a corrupt file; that becomes an error.
+func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
+	defer func() {
+		if recovered := recover(); recovered != nil {
+			err = fmt.Errorf("%v", recovered)
+		}
+	}()
+	db.initialized = true
+	err = bolt.View(func(tx *bbolt.Tx) error {
+		if tx.Size() > size { // reading a missing page would raise SIGBUS
+			return fmt.Errorf("the file is cut short: %d bytes of %d", size, tx.Size())
+		}
+		meta := tx.Bucket(schema.Meta.Name())
+		if meta == nil {
+			return nil
+		}
+		if index := meta.Get(schema.MetaConsistentIndexKeyName); len(index) == 8 {
+			db.applied = binary.BigEndian.Uint64(index)
+		}
+		if written := meta.Get(schema.MetaStorageVersionName); len(written) > 0 {
+			db.version, err = semver.NewVersion(string(written))
+		}
+		return err
+	})
+	return db, err
+}
+
+// checkWALDamage accepts only a torn final write, which was never acknowledged and which etcd truncates. If later
+// entries were committed, the damage happened afterwards and truncation would lose them.
+func (c *Checker) checkWALDamage(log *walState, db database) error {
+	damage := log.damage
+	if !damage.torn {
+		return fmt.Errorf("data directory %s is damaged: write-ahead log %s, record at offset %d: %w: restore the directory from a snapshot",
+			c.Dir, damage.file, damage.offset, damage.err)
+	}
+	if committed := max(db.applied, damage.committed); committed > log.last {
+		return fmt.Errorf("data directory %s is damaged: write-ahead log %s ends at offset %d with entry %d, but entries up to %d were acknowledged: %w: "+
+			"restore the directory from a snapshot", c.Dir, damage.file, damage.offset, log.last, committed, checksumError(damage.err))
+	}
+	backup := damage.file + brokenSuffix
+	if err := copyFile(backup, damage.file); err != nil {
+		return fmt.Errorf("data directory %s: write-ahead log %s ends in a torn record and cannot be saved before it is cut: %w",
+			c.Dir, damage.file, datadir.StripPath(err))
+	}
+	c.Logger.Error(damage.err, "The write-ahead log ends in a torn record, as a power loss leaves it; the log is cut there. "+
+		"Nothing that was acknowledged is known to be lost", "log", damage.file, "offset", damage.offset, "lastEntry", log.last, "copy", backup)
+	return nil
+}
+
+// brokenSuffix is the suffix that etcd uses for the backup of a repaired segment.
+const brokenSuffix = ".broken"

@@ -1,0 +1,67 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package watchprogress
+
+import (
+	"context"
+	"strconv"
+	"sync/atomic"
+
+	"google.golang.org/grpc/metadata"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apiserver/pkg/storage"
+)
+
+// streamPerWatch gives each of a watch cache's watches its own etcd stream. On a shared stream, a new watch can receive
+// a progress notification meant for its predecessor ahead of its own backlog. The cache would then consider itself
+// fresh, and would skip that backlog if the watch failed.
+type streamPerWatch struct {
+	storage.Interface
+	lastID atomic.Int64
+	// current is the ID of the open watch, or 0.
+	current atomic.Int64
+}
+
+// streamKey is a gRPC metadata key. clientv3 opens one stream for each distinct set of metadata.
+const streamKey = "pinnace-watch"
+
+func withStream(ctx context.Context, watch int64) context.Context {
+	return metadata.AppendToOutgoingContext(ctx, streamKey, strconv.FormatInt(watch, 10))
+}
+
+// Watch implements storage.Interface.
+func (s *streamPerWatch) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
+	if !opts.ProgressNotify { // not the cache's watch
+		return s.Interface.Watch(ctx, key, opts)
+	}
+	id := s.lastID.Add(1)
+	w, err := s.Interface.Watch(withStream(ctx, id), key, opts)
+	if err != nil {
+		return nil, err
+	}
+	s.current.Store(id)
+	return stopNotifyingWatch{w, func() { s.current.CompareAndSwap(id, 0) }}, nil
+}
+
+// RequestWatchProgress implements storage.Interface. It does nothing without an open watch, because the request would
+// open a stream that lives as long as the client. That can still happen if the watch fails concurrently.
+func (s *streamPerWatch) RequestWatchProgress(ctx context.Context) error {
+	id := s.current.Load()
+	if id == 0 {
+		return nil
+	}
+	return s.Interface.RequestWatchProgress(withStream(ctx, id))
+}
+
+// stopNotifyingWatch calls onStop when it is stopped.
+type stopNotifyingWatch struct {
+	watch.Interface
+	onStop func()
+}
+
+// Stop implements watch.Interface.
+func (w stopNotifyingWatch) Stop() {
+	w.onStop()
+	w.Interface.Stop()
+}

@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package etcd
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+)
+
+// A failed write to the WAL or the database logs the cause and exits.
+func TestDiskFailureWhileWriting(t *testing.T) {
+	t.Parallel()
+	dir := newDir(t)
+	c := startChild(t, "limited write", dir, fileLimit(64<<10))
+	if code := c.exitCode(t); code != 1 {
+		t.Errorf("exit status %d", code)
+	}
+	output := c.stderr.String()
+	// Which file is the first to fail is a matter of timing: the log (its segment was made in wal.tmp, and etcd still
+	// calls it by that name), or the database.
+	want := regexp.MustCompile(`"etcd cannot go on and ends this process: restart it once the cause is gone, nothing that was acknowledged is lost" ` +
+		`err="(failed to save Raft hard state and entries: write ` + etcddatadir.ToWALDir(dir) + `\S*/0000000000000000-0000000000000000.wal|failed to commit tx: write ` + etcddatadir.ToBackendFileName(dir) + `): file too large" ` +
+		`logger="etcd" dataDir="` + dir + `"`)
+	if len(want.FindAllString(output, -1)) != 1 {
+		t.Errorf("got\n%swant once\n%s", output, want)
+	}
+	if strings.Contains(output, "panic") || strings.Contains(output, "goroutine") {
+		t.Errorf("it panics:\n%s", output)
+	}
+	start(t, inDir(dir))
+}
+
+// A fatal error during startup is returned by Start.
+func TestDiskFailureDuringStartup(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		limit int
+		want  string
+	}{
+		"the log can't be made":      {1 << 20, "etcd in %s cannot start: failed to create WAL: file too large\n"},
+		"the database can't be made": {4 << 10, "etcd in %[1]s cannot start: failed to open database: write %[1]s/member/snap/db: file too large\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := newDir(t)
+			c := startChild(t, "limited start", dir, fileLimit(tt.limit))
+			if code := c.exitCode(t); code != 1 {
+				t.Errorf("exit status %d", code)
+			}
+			// etcd may log a warning first; the last line is the error.
+			if got, want := c.stderr.String(), fmt.Sprintf(tt.want, dir); !strings.HasSuffix(got, want) || strings.Count(got, "\n") > 2 {
+				t.Errorf("got\n%swant\n%s", got, want)
+			}
+			start(t, inDir(dir))
+		})
+	}
+}
