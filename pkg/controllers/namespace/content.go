@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -31,7 +32,7 @@ func (f *findings) err() error {
 
 // empty deletes all that is in a namespace and counts what is left. A kind that makes trouble doesn't protect the others. (Upstream
 // begins with pods, and waits for them. Those aren't served here.)
-func (c *Controller) empty(ctx context.Context, namespace string) *findings {
+func (c *Controller) empty(ctx context.Context, namespace instance) *findings {
 	found := &findings{objects: map[string]int{}, finalizers: map[string]int{}}
 	var lists []*metav1.APIResourceList
 	lists, found.discovery = c.config.Discovery.ServerPreferredNamespacedResourcesWithContext(ctx)
@@ -46,9 +47,9 @@ func (c *Controller) empty(ctx context.Context, namespace string) *findings {
 				continue
 			}
 			name := version.WithResource(resource.Name)
-			left, err := purge(ctx, c.config.Metadata.Resource(name).Namespace(namespace), resource.Verbs)
+			left, err := c.purge(ctx, namespace, name, resource.Verbs)
 			if err == nil && len(left) > 0 && !slices.ContainsFunc(left, func(m metav1.PartialObjectMetadata) bool { return len(m.Finalizers) > 0 }) {
-				err = fmt.Errorf("unexpected items still remain in namespace: %s for gvr: %v", namespace, name)
+				err = fmt.Errorf("unexpected items still remain in namespace: %s for gvr: %v", namespace.name, name)
 			}
 			if err != nil {
 				found.deletion = append(found.deletion, err)
@@ -70,34 +71,65 @@ func (f *findings) count(resource schema.GroupResource, left []metav1.PartialObj
 	}
 }
 
-// purge deletes the objects of one kind, together where the kind allows it, and returns those that are left.
-func purge(ctx context.Context, client metadata.ResourceInterface, verbs metav1.Verbs) ([]metav1.PartialObjectMetadata, error) {
-	// Nothing in the namespace outlives it, so that nobody has to be orphaned or waited for.
-	background := metav1.DeletePropagationBackground
-	options := metav1.DeleteOptions{PropagationPolicy: &background}
-	listed := slices.Contains(verbs, "list")
-	switch {
-	case slices.Contains(verbs, "deletecollection"):
-		if err := client.DeleteCollection(ctx, options, metav1.ListOptions{}); err != nil {
+// purge deletes the objects of one resource and returns those that remain. It avoids deletecollection, which takes no
+// precondition on the namespace and would empty a new namespace of the same name.
+func (c *Controller) purge(ctx context.Context, namespace instance, resource schema.GroupVersionResource, verbs metav1.Verbs) ([]metav1.PartialObjectMetadata, error) {
+	client := c.config.Metadata.Resource(resource).Namespace(namespace.name)
+	if !slices.Contains(verbs, "list") {
+		if !slices.Contains(verbs, "deletecollection") {
+			return nil, nil
+		}
+		// There is no other way to delete what cannot be listed.
+		if _, err := c.get(ctx, namespace); err != nil {
 			return nil, err
 		}
-	case listed:
-		list, err := client.List(ctx, metav1.ListOptions{})
-		if err != nil {
-			return nil, err
-		}
-		for _, object := range list.Items {
-			if err := client.Delete(ctx, object.Name, options); err != nil && !apierrors.IsNotFound(err) {
-				return nil, err
-			}
-		}
-	}
-	if !listed {
-		return nil, nil
+		return nil, client.DeleteCollection(ctx, deleteOptions(nil), metav1.ListOptions{})
 	}
 	list, err := client.List(ctx, metav1.ListOptions{})
-	if err != nil {
+	if err != nil || len(list.Items) == 0 {
+		return nil, err
+	}
+	// The first error stops further deletes but does not cancel those in flight, which the server would log as timeouts.
+	group, failed := errgroup.WithContext(ctx)
+	group.SetLimit(concurrentDeletes)
+	for i := 0; i < len(list.Items) && failed.Err() == nil; i++ {
+		if object := &list.Items[i]; needsDelete(object) {
+			group.Go(func() error { return c.deleteObject(ctx, namespace, client, object) })
+		}
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	if list, err = client.List(ctx, metav1.ListOptions{}); err != nil {
 		return nil, err
 	}
 	return list.Items, nil
+}
+
+// needsDelete is false for a terminating object that only waits for finalizers that a delete would not remove.
+func needsDelete(object *metav1.PartialObjectMetadata) bool {
+	return object.DeletionTimestamp == nil || len(object.Finalizers) == 0 ||
+		slices.Contains(object.Finalizers, metav1.FinalizerOrphanDependents) || slices.Contains(object.Finalizers, metav1.FinalizerDeleteDependents)
+}
+
+// deleteObject deletes a listed object. If the namespace still exists after the list, the object was listed in it, and
+// the preconditions keep the delete from reaching an object that has since been written in a new namespace.
+func (c *Controller) deleteObject(ctx context.Context, namespace instance, client metadata.ResourceInterface, object *metav1.PartialObjectMetadata) error {
+	for _, preconditions := range []*metav1.Preconditions{
+		{UID: &object.UID, ResourceVersion: &object.ResourceVersion},
+		{UID: &object.UID}, // an object that is updated constantly must not block the deletion
+	} {
+		if _, err := c.get(ctx, namespace); err != nil {
+			return err
+		}
+		if err := client.Delete(ctx, object.Name, deleteOptions(preconditions)); !apierrors.IsConflict(err) {
+			return ignoreNotFound(err)
+		}
+	}
+	return nil // another object has the name now
+}
+
+// deleteOptions uses background propagation: nothing outlives its namespace, so there is nothing to orphan or wait for.
+func deleteOptions(preconditions *metav1.Preconditions) metav1.DeleteOptions {
+	return metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground), Preconditions: preconditions}
 }

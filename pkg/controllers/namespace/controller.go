@@ -10,6 +10,7 @@ package namespace
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -17,6 +18,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/metadata"
@@ -37,6 +39,9 @@ const (
 
 	// workers are how many namespaces are emptied at once.
 	workers = 4
+
+	// concurrentDeletes is the number of deletes in flight per namespace.
+	concurrentDeletes = 8
 
 	// finalizersPeriod is how long objects get to lose their finalizers before somebody looks again.
 	finalizersPeriod = 8 * time.Second
@@ -63,6 +68,15 @@ type Config struct {
 	Settle func(context.Context)
 }
 
+// instance identifies one namespace among those that have had its name.
+type instance struct {
+	name string
+	uid  types.UID
+}
+
+// errNamespaceGone means that a namespace no longer exists, although another one may have its name.
+var errNamespaceGone = errors.New("the namespace no longer exists")
+
 // Controller empties namespaces.
 type Controller struct{ config Config }
 
@@ -71,14 +85,14 @@ func New(config Config) *Controller { return &Controller{config} }
 
 // Run works until ctx ends, and returns when nothing is left running.
 func (c *Controller) Run(ctx context.Context) {
-	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[string](firstRetry, lastRetry))
+	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[instance](firstRetry, lastRetry))
 	wait := c.config.Grace
 	if c.config.Settle != nil {
 		wait = 0
 	}
 	notice := func(object any) {
 		if namespace, ok := object.(*corev1.Namespace); ok && !namespace.DeletionTimestamp.IsZero() {
-			queue.AddAfter(namespace.Name, wait)
+			queue.AddAfter(instance{namespace.Name, namespace.UID}, wait)
 		}
 	}
 	registration, err := c.config.Informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: notice, UpdateFunc: func(_, now any) { notice(now) }})
@@ -101,34 +115,34 @@ func (c *Controller) Run(ctx context.Context) {
 }
 
 // work takes the next namespace from the queue. It returns false when there will be none.
-func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[string]) bool {
-	name, ended := queue.Get()
+func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[instance]) bool {
+	key, ended := queue.Get()
 	if ended {
 		return false
 	}
-	defer queue.Done(name)
-	again, err := c.advance(ctx, name)
+	defer queue.Done(key)
+	again, err := c.advance(ctx, key)
 	switch {
 	case err != nil:
 		// A conflict is another writer's success.
 		if !apierrors.IsConflict(err) && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Could not empty a deleted namespace, trying again", "namespace", name)
+			klog.FromContext(ctx).Error(err, "Could not empty a deleted namespace, trying again", "namespace", key.name)
 		}
-		queue.AddRateLimited(name)
+		queue.AddRateLimited(key)
 	case again > 0:
-		queue.AddAfter(name, again)
+		queue.AddAfter(key, again)
 	default:
-		queue.Forget(name)
+		queue.Forget(key)
 	}
 	return true
 }
 
 // advance takes a deleted namespace as far towards its end as it goes now. It returns when to look again, or zero when there is nothing
 // left to do.
-func (c *Controller) advance(ctx context.Context, name string) (again time.Duration, err error) {
-	namespace, err := c.config.Namespaces.Get(ctx, name, metav1.GetOptions{})
+func (c *Controller) advance(ctx context.Context, key instance) (again time.Duration, err error) {
+	namespace, err := c.get(ctx, key)
 	switch {
-	case apierrors.IsNotFound(err):
+	case errors.Is(err, errNamespaceGone):
 		return 0, nil
 	case err != nil:
 		return 0, err
@@ -140,9 +154,12 @@ func (c *Controller) advance(ctx context.Context, name string) (again time.Durat
 		c.config.Settle(settling)
 		cancel()
 	}
-	found := c.empty(ctx, name)
+	found := c.empty(ctx, key)
 	if ctx.Err() != nil {
 		return 0, ctx.Err() // which is no finding
+	}
+	if errors.Is(found.err(), errNamespaceGone) {
+		return 0, nil
 	}
 	if found.report(&namespace.Status) {
 		namespace, err = c.config.Namespaces.UpdateStatus(ctx, namespace, metav1.UpdateOptions{FieldManager: manager})
@@ -160,6 +177,15 @@ func (c *Controller) advance(ctx context.Context, name string) (again time.Durat
 	namespace.Spec.Finalizers = slices.DeleteFunc(slices.Compact(namespace.Spec.Finalizers), func(f corev1.FinalizerName) bool { return f == corev1.FinalizerKubernetes })
 	_, err = c.config.Namespaces.Finalize(ctx, namespace, metav1.UpdateOptions{FieldManager: manager})
 	return 0, ignoreNotFound(err)
+}
+
+// get reads a namespace from the server, or returns errNamespaceGone.
+func (c *Controller) get(ctx context.Context, key instance) (*corev1.Namespace, error) {
+	namespace, err := c.config.Namespaces.Get(ctx, key.name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) || err == nil && namespace.UID != key.uid {
+		return nil, errNamespaceGone
+	}
+	return namespace, err
 }
 
 // ignoreNotFound leaves out that somebody else has finished the work.
