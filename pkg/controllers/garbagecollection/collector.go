@@ -49,6 +49,9 @@ const (
 	// workers are how many objects are looked at at once.
 	workers = 4
 
+	// conflictRetries is the number of consecutive conflicts after which an object counts as contended.
+	conflictRetries = 10
+
 	// After a failure the next try comes soon, and then more and more rarely.
 	firstRetry, lastRetry = 5 * time.Millisecond, time.Minute
 

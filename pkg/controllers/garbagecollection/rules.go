@@ -37,7 +37,18 @@ func (c *Collector) attend(ctx context.Context, o *object) error {
 // letGo lets a deleted owner go that waits for nobody any more. Its dependents are collected before: one that hasn't kept it would find an
 // owner that stays, if that has other finalizers.
 func (c *Collector) letGo(ctx context.Context, owner *object) error {
-	for _, dependent := range c.graph.dependentsOf(owner.uid) {
+	owner, err := c.confirm(ctx, owner)
+	if owner == nil || err != nil {
+		return err
+	}
+	dependents, err := c.currentDependents(ctx, owner)
+	if err != nil {
+		return err
+	}
+	for _, dependent := range dependents {
+		if dependent.blocks(owner.uid) {
+			return staleGraphError(owner)
+		}
 		if dependent.phase != alive {
 			continue
 		}
@@ -52,26 +63,15 @@ func (c *Collector) letGo(ctx context.Context, owner *object) error {
 	return c.release(ctx, owner, metav1.FinalizerDeleteDependents)
 }
 
-// orphan takes a deleted owner out of its dependents, and lets it go.
+// orphan removes a terminating owner from its dependents' ownerReferences, then removes its finalizer.
 func (c *Collector) orphan(ctx context.Context, owner *object) error {
-	dependents := map[types.UID]*object{}
-	for _, dependent := range c.graph.dependentsOf(owner.uid) {
-		dependents[dependent.uid] = dependent
+	owner, err := c.confirm(ctx, owner)
+	if owner == nil || err != nil {
+		return err
 	}
-	for _, source := range c.sources {
-		if source.upTo(owner.version) || owner.kind.namespaced && !source.kind.namespaced {
-			continue
-		}
-		// There may be some that the graph doesn't know yet, and they would be deleted.
-		list, err := c.metadata.Resource(source.kind.resource).Namespace(owner.namespace).List(ctx, metav1.ListOptions{})
-		if err != nil {
-			return err
-		}
-		for i := range list.Items {
-			if dependent := newObject(source.kind, &list.Items[i]); dependent.refersTo(owner.uid) {
-				dependents[dependent.uid] = dependent
-			}
-		}
+	dependents, err := c.currentDependents(ctx, owner)
+	if err != nil {
+		return err
 	}
 	var errs []error
 	for _, dependent := range dependents {
@@ -83,8 +83,63 @@ func (c *Collector) orphan(ctx context.Context, owner *object) error {
 	return c.release(ctx, owner, metav1.FinalizerOrphanDependents)
 }
 
+// confirm rereads a terminating owner, because a second delete can change its propagation policy. It returns nil if
+// the owner is gone.
+func (c *Collector) confirm(ctx context.Context, owner *object) (*object, error) {
+	live, err := c.read(ctx, owner)
+	if live == nil || err != nil {
+		return nil, err
+	}
+	if phaseOf(live) != owner.phase {
+		return nil, staleGraphError(owner)
+	}
+	return newObject(owner.kind, live), nil
+}
+
+// staleGraphError is a conflict, so that the object is requeued without an error in the log.
+func staleGraphError(o *object) error {
+	return apierrors.NewConflict(o.kind.resource.GroupResource(), o.name, errors.New("the dependency graph is stale"))
+}
+
+// currentDependents returns an owner's dependents as of its resourceVersion or later. Kinds whose watch is behind that
+// version are listed from the server.
+func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[types.UID]*object, error) {
+	dependents := map[types.UID]*object{}
+	for _, source := range c.sources {
+		if source.upTo(owner.version) || owner.kind.namespaced && !source.kind.namespaced {
+			continue
+		}
+		list, err := c.metadata.Resource(source.kind.resource).Namespace(owner.namespace).List(ctx, metav1.ListOptions{})
+		if err != nil {
+			return nil, err
+		}
+		for i := range list.Items {
+			if dependent := newObject(source.kind, &list.Items[i]); dependent.refersTo(owner.uid) {
+				dependents[dependent.uid] = dependent
+			}
+		}
+	}
+	// The graph must be read last: upTo says nothing about what it held earlier.
+	for _, dependent := range c.graph.dependentsOf(owner.uid) {
+		if dependents[dependent.uid] == nil {
+			dependents[dependent.uid] = dependent
+		}
+	}
+	return dependents, nil
+}
+
 // collect deletes an object that has no owner left. It takes those that are gone out of one that has others.
 func (c *Collector) collect(ctx context.Context, o *object) error {
+	for range conflictRetries {
+		if err := c.tryCollect(ctx, o, false); !apierrors.IsConflict(err) {
+			return err
+		}
+	}
+	return c.tryCollect(ctx, o, true)
+}
+
+// tryCollect decides from a fresh read of the object and its owners. See delete for contended.
+func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil || live.DeletionTimestamp != nil || len(live.OwnerReferences) == 0 {
 		return err
@@ -126,7 +181,7 @@ func (c *Collector) collect(ctx context.Context, o *object) error {
 	case slices.Contains(live.Finalizers, metav1.FinalizerDeleteDependents):
 		policy = metav1.DeletePropagationForeground
 	}
-	return c.delete(ctx, o, live, policy)
+	return c.delete(ctx, o, live, policy, contended)
 }
 
 // isThere asks whether an owner is there still that nobody watches. If not, its dependents will be looked at.
@@ -164,18 +219,20 @@ func (c *Collector) read(ctx context.Context, o *object) (*metav1.PartialObjectM
 	return live, nil
 }
 
-// delete deletes an object as it was read, or with the same owners as then: one that is written all the time would stay for ever.
-func (c *Collector) delete(ctx context.Context, o *object, live *metav1.PartialObjectMetadata, policy metav1.DeletionPropagation) error {
+// delete deletes the version of an object that was read. A contended object, one that is updated faster than it can be
+// read and deleted, would never be collected that way: it is deleted by UID alone if its owners and finalizers are
+// unchanged.
+func (c *Collector) delete(ctx context.Context, o *object, live *metav1.PartialObjectMetadata, policy metav1.DeletionPropagation, contended bool) error {
 	options := metav1.DeleteOptions{
 		Preconditions: &metav1.Preconditions{UID: &live.UID, ResourceVersion: &live.ResourceVersion}, PropagationPolicy: &policy,
 	}
 	err := c.resource(o).Delete(ctx, o.name, options)
-	if apierrors.IsConflict(err) {
+	if contended && apierrors.IsConflict(err) {
 		now, readErr := c.read(ctx, o)
 		if now == nil || readErr != nil {
 			return readErr
 		}
-		if now.DeletionTimestamp == nil && apiequality.Semantic.DeepEqual(now.OwnerReferences, live.OwnerReferences) {
+		if now.DeletionTimestamp == nil && slices.Equal(now.Finalizers, live.Finalizers) && apiequality.Semantic.DeepEqual(now.OwnerReferences, live.OwnerReferences) {
 			options.Preconditions.ResourceVersion = nil
 			err = c.resource(o).Delete(ctx, o.name, options)
 		}
@@ -201,6 +258,9 @@ func (c *Collector) unblock(ctx context.Context, o *object) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil {
 		return err
+	}
+	if phaseOf(live) != o.phase || !apiequality.Semantic.DeepEqual(live.OwnerReferences, o.owners) {
+		return staleGraphError(o)
 	}
 	for i := range live.OwnerReferences {
 		live.OwnerReferences[i].BlockOwnerDeletion = ptr.To(false)
