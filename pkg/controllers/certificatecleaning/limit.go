@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/cert"
 	"k8s.io/klog/v2"
 
@@ -36,6 +37,10 @@ const (
 
 // keepLimit counts requests, and removes those beyond the limit before their time, until ctx ends.
 func (c *Controller) keepLimit(ctx context.Context) {
+	// A partial cache would evict pending CSRs while finished ones are still unknown.
+	if !cache.WaitForCacheSync(ctx.Done(), c.config.Informer.HasSynced) {
+		return
+	}
 	ticker := time.NewTicker(countPeriod)
 	defer ticker.Stop()
 	for {
@@ -90,7 +95,7 @@ func (c *Controller) rest(took time.Duration) time.Duration {
 // can't be removed.
 func (c *Controller) removeFirst(ctx context.Context, number, workers int) error {
 	spared := first(c.requests(), number, time.Now())
-	gone := make([]bool, len(spared))
+	gone, changed := make([]bool, len(spared)), make([]bool, len(spared))
 	removing, together := errgroup.WithContext(ctx)
 	removing.SetLimit(workers)
 	for i, csr := range spared {
@@ -100,7 +105,8 @@ func (c *Controller) removeFirst(ctx context.Context, number, workers int) error
 		removing.Go(func() error {
 			err := c.remove(together, csr, limited)
 			gone[i] = err == nil || apierrors.IsNotFound(err)
-			if gone[i] || apierrors.IsConflict(err) {
+			changed[i] = apierrors.IsConflict(err)
+			if gone[i] || changed[i] {
 				return nil // what has changed since will be looked at again
 			}
 			return err
@@ -108,8 +114,8 @@ func (c *Controller) removeFirst(ctx context.Context, number, workers int) error
 	}
 	err := removing.Wait()
 	for i, csr := range spared {
-		if gone[i] {
-			c.awaitGone(ctx, csr)
+		if gone[i] || changed[i] {
+			c.awaitObserved(ctx, csr, gone[i])
 		}
 	}
 	return err
@@ -148,11 +154,13 @@ func justCame(csr *certificatesv1.CertificateSigningRequest, now time.Time) bool
 	return err == nil && chain[0].NotBefore.After(since.Add(prompt)) && now.Sub(came(chain[0], since, now)) < fetching
 }
 
-// awaitGone returns when the informer has heard that a request is gone, or will be when its finalizers are. If it were counted once more, another would have to go for it.
-func (c *Controller) awaitGone(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) {
+// awaitObserved waits until the cache reflects that a CSR is gone or, after a conflict, that it has changed. Counting a
+// deleted CSR again would evict another in its place, and retrying a conflict would spin.
+func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, gone bool) {
 	for ctx.Err() == nil {
 		object, _, _ := c.config.Informer.GetStore().GetByKey(csr.Name) // a store of an informer has no errors
-		if found, ok := object.(*certificatesv1.CertificateSigningRequest); !ok || found.UID != csr.UID || !present(found) {
+		found, ok := object.(*certificatesv1.CertificateSigningRequest)
+		if !ok || found.UID != csr.UID || !present(found) || !gone && found.ResourceVersion != csr.ResourceVersion {
 			return
 		}
 		select {

@@ -98,7 +98,7 @@ func (c *Controller) gatherAll(ctx context.Context) error {
 		}
 		rules, err := gather(role, roles)
 		if err == nil && !apiequality.Semantic.DeepEqual(rules, role.Rules) {
-			err = c.apply(ctx, role.Name, rules)
+			err = c.apply(ctx, role, rules)
 		}
 		errs = append(errs, err)
 	}
@@ -134,8 +134,10 @@ func written(rule rbacv1.PolicyRule) string {
 	return fmt.Sprintf("%q", [][]string{rule.Verbs, rule.APIGroups, rule.Resources, rule.ResourceNames, rule.NonResourceURLs})
 }
 
-func (c *Controller) apply(ctx context.Context, name string, rules []rbacv1.PolicyRule) error {
-	role := rbacapply.ClusterRole(name)
+// apply sets the rules of the cached version of a role. The UID keeps it from recreating a deleted role, and the
+// resourceVersion from overwriting one that no longer aggregates.
+func (c *Controller) apply(ctx context.Context, cached *rbacv1.ClusterRole, rules []rbacv1.PolicyRule) error {
+	role := rbacapply.ClusterRole(cached.Name).WithUID(cached.UID).WithResourceVersion(cached.ResourceVersion)
 	for _, rule := range rules {
 		role.WithRules(&rbacapply.PolicyRuleApplyConfiguration{
 			Verbs: rule.Verbs, APIGroups: rule.APIGroups, Resources: rule.Resources,
@@ -143,8 +145,8 @@ func (c *Controller) apply(ctx context.Context, name string, rules []rbacv1.Poli
 		})
 	}
 	_, err := c.client.Apply(ctx, role, metav1.ApplyOptions{FieldManager: Name, Force: true})
-	if apierrors.IsNotFound(err) {
-		return nil
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+		return nil // the informer will deliver the change
 	}
 	return err
 }

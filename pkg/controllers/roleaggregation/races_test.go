@@ -1,0 +1,65 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package roleaggregation_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestStaleCacheOverwritesNothing(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: 2 * time.Minute}
+	config, err := server.Start(ctx)
+	must(t, err)
+	t.Cleanup(func() { must(t, server.Stop(context.WithoutCancel(ctx))) })
+	client := kubernetes.NewForConfigOrDie(config)
+	roles := client.RbacV1().ClusterRoles()
+
+	// The informer is never started, so its cache misses every later change.
+	informer := informers.NewSharedInformerFactory(client, 0).Rbac().V1().ClusterRoles()
+	must(t, informer.Informer().GetStore().Add(role("source", "x", "secrets")))
+	for _, name := range []string{"unchanged", "deleted", "recreated", "updated"} {
+		created, err := roles.Create(ctx, gathering(role(name, ""), "x"), metav1.CreateOptions{})
+		must(t, err)
+		must(t, informer.Informer().GetStore().Add(created))
+	}
+	must(t, roles.Delete(ctx, "deleted", metav1.DeleteOptions{}))
+	must(t, roles.Delete(ctx, "recreated", metav1.DeleteOptions{}))
+	_, err = roles.Create(ctx, role("recreated", "", "events"), metav1.CreateOptions{})
+	must(t, err)
+	_, err = roles.Update(ctx, role("updated", "", "events"), metav1.UpdateOptions{})
+	must(t, err)
+
+	must(t, roleaggregation.New(roles, informer).Sync(ctx))
+
+	if _, err := roles.Get(ctx, "deleted", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
+		t.Errorf("deleted: got %v, want NotFound", err)
+	}
+	for name, resource := range map[string]string{"unchanged": "secrets", "recreated": "events", "updated": "events"} {
+		got, err := roles.Get(ctx, name, metav1.GetOptions{})
+		must(t, err)
+		if diff := cmp.Diff(role(name, "", resource).Rules, got.Rules); diff != "" {
+			t.Errorf("%s: rules (-want +got):\n%s", name, diff)
+		}
+	}
+}
