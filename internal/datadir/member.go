@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 )
@@ -43,10 +44,13 @@ func RecoverMember(dir string) error {
 // RemoveLeftovers removes the temporary files of an interrupted restore or defragmentation. etcd must not be running in
 // dir.
 func RemoveLeftovers(dir string) error {
-	copies, _ := filepath.Glob(etcddatadir.ToBackendFileName(dir) + ".tmp.*") // the pattern is none that fails
-	var errs []error
-	for _, path := range copies {
-		errs = append(errs, ignoreMissing(os.Remove(path)))
+	snapDir := etcddatadir.ToSnapDir(dir)
+	entries, err := os.ReadDir(snapDir)
+	errs := []error{ignoreMissing(err)}
+	for _, entry := range entries {
+		if strings.HasPrefix(entry.Name(), "db.tmp.") {
+			errs = append(errs, ignoreMissing(os.Remove(filepath.Join(snapDir, entry.Name()))))
+		}
 	}
 	return errors.Join(append(errs, os.RemoveAll(StagingDir(dir)))...)
 }
