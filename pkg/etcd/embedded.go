@@ -379,7 +379,7 @@ func (e *Embedded) registerWatchProgress() {
 			return
 		}
 	}
-	e.logger.Info("Consistent lists are read from etcd, not from the watch cache: another etcd that this process uses is too old for progress requests")
+	e.logger.Error(nil, "Consistent lists are read from etcd, not from the watch cache: another etcd that this process uses is too old for progress requests")
 }
 
 // watchServer reports an unexpected stop of etcd.

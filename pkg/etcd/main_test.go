@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -190,6 +191,11 @@ func (b *syncBuffer) String() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.buffer.String()
+}
+
+// Errors returns the entries of severity Error, which the command shows at the default verbosity.
+func (b *syncBuffer) Errors() string {
+	return strings.Join(regexp.MustCompile(`(?m)^E.*`).FindAllString(b.String(), -1), "\n")
 }
 
 // captureLogs returns a context whose logger writes to the buffer.

@@ -143,7 +143,7 @@ func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) er
 	if _, err := e.client.AlarmDisarm(ctx, (*clientv3.AlarmMember)(alarm)); err != nil {
 		return err
 	}
-	e.logger.Info("etcd's database had been full (alarm NOSPACE). It is below its quota now, and the alarm is cleared: writes are accepted again",
+	e.logger.Error(nil, "etcd's database had been full (alarm NOSPACE). It is below its quota now, and the alarm is cleared: writes are accepted again",
 		"dataDir", e.config.DataDir, "databaseBytes", status.DatabaseBytes, "quotaBytes", status.QuotaBytes)
 	return nil
 }

@@ -364,7 +364,7 @@ func TestTornLog(t *testing.T) {
 				"The write-ahead log ends in a torn record, as a power loss leaves it", `log="` + segment + `"`,
 				fmt.Sprintf("offset=%d lastEntry=%d", last.offset, index-1), `copy="` + segment + `.broken"`,
 			} {
-				if !strings.Contains(log.String(), want) {
+				if !strings.Contains(log.Errors(), want) {
 					t.Errorf("no %q in\n%s", want, log)
 				}
 			}
@@ -478,7 +478,7 @@ func TestMissingDatabase(t *testing.T) {
 			if err != nil || len(got.Kvs) != 20 {
 				t.Errorf("%d keys are left, %v", len(got.Kvs), err)
 			}
-			if !strings.Contains(log.String(), "The database is missing and will be made again from the log, which is whole") {
+			if !strings.Contains(log.Errors(), "The database is missing and will be made again from the log, which is whole") {
 				t.Errorf("got\n%s", log)
 			}
 		})
@@ -555,7 +555,7 @@ func TestUnfinishedFirstStart(t *testing.T) {
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
 			must(t, err)
 			closeBackend(t, e)
-			if want := `"An earlier first start did not finish: starting over, nothing had been stored" logger="etcd" removed="` + etcddatadir.ToMemberDir(dir); !strings.Contains(log.String(), want) {
+			if want := `"An earlier first start did not finish: starting over, nothing had been stored" logger="etcd" removed="` + etcddatadir.ToMemberDir(dir); !strings.Contains(log.Errors(), want) {
 				t.Errorf("got\n%swant\n%s", log, want)
 			}
 		})

@@ -309,7 +309,7 @@ func TestWatchProgressUnsupported(t *testing.T) {
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t)})
 	must(t, err)
 	closeBackend(t, e)
-	if want := "Consistent lists are read from etcd, not from the watch cache"; !strings.Contains(log.String(), want) {
+	if want := "Consistent lists are read from etcd, not from the watch cache"; !strings.Contains(log.Errors(), want) {
 		t.Errorf("got\n%swant\n%s", log, want)
 	}
 }

@@ -64,21 +64,15 @@ func (c *klogCore) Write(entry zapcore.Entry, fields []zapcore.Field) error {
 	pairs, err := keysAndValues(append(c.fields[:len(c.fields):len(c.fields)], fields...))
 	switch {
 	case entry.Level > zapcore.ErrorLevel:
-	case entry.Level == zapcore.ErrorLevel:
-		if isFirstStartError(entry.Message, err) || entry.LoggerName == boltLogger {
-			c.logger.V(verbosityInfo).Info(entry.Message, append(pairs, "err", err)...)
-			return nil
-		}
+	case entry.Level == zapcore.ErrorLevel && !isFirstStartError(entry.Message, err) && entry.LoggerName != boltLogger,
+		entry.Level == zapcore.WarnLevel && !isExpectedWarning(entry.Message, err):
+		// logr has no warning level, and the command hides Info at the default verbosity.
 		c.logger.Error(err, entry.Message, pairs...)
 	default:
 		if err != nil {
 			pairs = append(pairs, "err", err)
 		}
-		level := verbosity(entry.Level)
-		if isExpectedWarning(entry.Message, err) {
-			level = verbosityInfo
-		}
-		c.logger.V(level).Info(entry.Message, pairs...)
+		c.logger.V(verbosity(entry.Level)).Info(entry.Message, pairs...)
 	}
 	return nil
 }
@@ -87,14 +81,10 @@ func (c *klogCore) Write(entry zapcore.Entry, fields []zapcore.Field) error {
 func (c *klogCore) Sync() error { return nil }
 
 func verbosity(level zapcore.Level) int {
-	switch {
-	case level <= zapcore.DebugLevel:
+	if level <= zapcore.DebugLevel {
 		return verbosityDebug
-	case level == zapcore.InfoLevel:
-		return verbosityInfo
-	default:
-		return 0
 	}
+	return verbosityInfo
 }
 
 // isExpectedWarning reports whether a warning is normal for a single member without listeners.

@@ -29,12 +29,12 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 	}{
 		"an error with its error": {0, func(l *zap.Logger) { l.Error("failed", zap.Error(errors.New("why")), zap.Int("n", 1)) }, `E "failed" err="why" n=1`},
 		"an error without one":    {0, func(l *zap.Logger) { l.Error("failed") }, `E "failed"`},
-		"a warning":               {0, func(l *zap.Logger) { l.Warn("slow", zap.String("took", "1s"), zap.Error(errors.New("why"))) }, `I "slow" took="1s" err="why"`},
+		"a warning":               {0, func(l *zap.Logger) { l.Warn("slow", zap.String("took", "1s"), zap.Error(errors.New("why"))) }, `E "slow" err="why" took="1s"`},
 		"an info line":            {3, func(l *zap.Logger) { l.Info("hello") }, ``},
 		"an info line at 4":       {4, func(l *zap.Logger) { l.Info("hello", zap.Bools("b", []bool{true})) }, `I "hello" b=[true]`},
 		"a debug line":            {5, func(l *zap.Logger) { l.Debug("hello") }, ``},
 		"a debug line at 6":       {6, func(l *zap.Logger) { l.Debug("hello") }, `I "hello"`},
-		"fields of With":          {0, func(l *zap.Logger) { l.With(zap.String("a", "b")).With(zap.String("c", "d")).Warn("x", zap.Skip()) }, `I "x" a="b" c="d"`},
+		"fields of With":          {0, func(l *zap.Logger) { l.With(zap.String("a", "b")).With(zap.String("c", "d")).Warn("x", zap.Skip()) }, `E "x" a="b" c="d"`},
 		"an expected warning": {0, func(l *zap.Logger) {
 			l.Warn("Running http and grpc server on single port. This is not recommended for production.")
 		}, ``},

@@ -103,7 +103,7 @@ func (c *Checker) Run() error {
 		if err := os.Remove(etcddatadir.ToBackendFileName(c.Dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("data directory %s is damaged: %s is cut short: remove it, it will be made again from the log: %w", c.Dir, etcddatadir.ToBackendFileName(c.Dir), datadir.StripPath(err))
 		}
-		c.Logger.Info("The database is missing and will be made again from the log, which is whole", "database", etcddatadir.ToBackendFileName(c.Dir))
+		c.Logger.Error(nil, "The database is missing and will be made again from the log, which is whole", "database", etcddatadir.ToBackendFileName(c.Dir))
 	}
 	return c.checkFreeSpace(MinFreeBytes)
 }
@@ -124,7 +124,7 @@ func (c *Checker) discardUnfinished() error {
 	if _, err := os.Stat(etcddatadir.ToMemberDir(c.Dir)); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	c.Logger.Info("An earlier first start did not finish: starting over, nothing had been stored", "removed", etcddatadir.ToMemberDir(c.Dir))
+	c.Logger.Error(nil, "An earlier first start did not finish: starting over, nothing had been stored", "removed", etcddatadir.ToMemberDir(c.Dir))
 	if err := os.RemoveAll(etcddatadir.ToMemberDir(c.Dir)); err != nil {
 		return fmt.Errorf("data directory %s holds an unfinished first start: remove %s: %w", c.Dir, etcddatadir.ToMemberDir(c.Dir), datadir.StripPath(err))
 	}
