@@ -9,9 +9,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"go.etcd.io/etcd/etcdutl/v3/snapshot"
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+	"go.uber.org/zap"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
@@ -53,20 +55,20 @@ func Restore(ctx context.Context, dataDir, file string) (err error) {
 	return datadir.Sync(dir)
 }
 
-// revisionBump is how many revisions Renumber leaves out. It's etcd's own advice for a restored cluster: more than a busy one has in a week.
-const revisionBump = 1_000_000_000
-
-// Renumber is for data that has been restored, by whatever means. Its revisions begin where the copy ends, so that clients which have seen later
-// ones would hear nothing until those come again, and take what they remember for true. Renumber has them go on far beyond, and forgets all
-// old ones: such clients are told so, and list anew. Nothing may be running in the data directory. It returns the revision from which on it counts.
+// Renumber advances restored data past every revision that clients may have seen and marks older revisions as
+// compacted, so that watches fail with 410 Gone and clients relist. It returns the new revision. The data directory
+// must not be in use.
+//
+// The new revision is the Unix time in microseconds. A backup cannot record what happened after it was taken, so any
+// fixed increment would repeat revisions when it is restored twice. The clock advances faster than etcd commits writes,
+// and the result stays exact as a JSON number. The system clock must be correct.
 func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dataDir})
 	if err != nil {
 		return 0, err
 	}
 	dir := e.config.DataDir
-	status, err := e.Status(ctx)
-	if err := errors.Join(err, e.Close(ctx)); err != nil {
+	if err := e.Close(ctx); err != nil {
 		return 0, err
 	}
 
@@ -76,7 +78,16 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
 	// etcd has applied the whole WAL, so the database file can serve as the snapshot without a further copy.
-	r := restorer{logger: e.logger, dir: dir, file: etcddatadir.ToBackendFileName(dir), revisionBump: revisionBump}
+	r := restorer{logger: e.logger, dir: dir, file: etcddatadir.ToBackendFileName(dir)}
+	// The bump is added to the newest stored revision, which can be lower than the one that a running etcd reports.
+	status, err := snapshot.NewV3(zap.NewNop()).Status(r.file)
+	if err != nil {
+		return 0, fmt.Errorf("reading the revision of %s: %w", r.file, err)
+	}
+	if revision, err = nextRevision(e.logger, status.Revision, time.Now()); err != nil {
+		return 0, err
+	}
+	r.revisionBump = uint64(revision - status.Revision)
 	defer func() { err = errors.Join(err, os.RemoveAll(datadir.StagingDir(dir))) }()
 	if err := r.restore(); err != nil {
 		return 0, err
@@ -84,7 +95,22 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	if err := datadir.ReplaceMember(dir, etcddatadir.ToMemberDir(datadir.StagingDir(dir))); err != nil {
 		return 0, fmt.Errorf("replacing the data of %s: %w", dir, err)
 	}
-	return status.Revision + revisionBump, nil
+	return revision, nil
+}
+
+// earliestPlausibleYear distinguishes a clock that was never set.
+const earliestPlausibleYear = 2020
+
+// nextRevision returns the revision at which Renumber continues.
+func nextRevision(logger klog.Logger, current int64, now time.Time) (int64, error) {
+	if now.Year() < earliestPlausibleYear {
+		return 0, fmt.Errorf("the system clock reads %s: set it first, because the new revision is derived from the time", now.UTC().Format(time.RFC3339))
+	}
+	if now.UnixMicro() > current {
+		return now.UnixMicro(), nil
+	}
+	logger.Error(nil, "The stored revision is ahead of the system clock; check the clock, and restart all clients after any later restore", "revision", current)
+	return current + now.UnixMicro(), nil // still grows with each restore of this backup
 }
 
 // restorer builds a member directory in datadir.StagingDir, from where it can be renamed into place atomically.

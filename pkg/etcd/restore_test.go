@@ -1,0 +1,195 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package etcd
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+func TestSnapshotAndRestore(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	for n := range 100 {
+		_, err := e.client.Put(t.Context(), fmt.Sprintf("/key/%02d", n), strings.Repeat("v", 1000))
+		must(t, err)
+	}
+	file := filepath.Join(t.TempDir(), "snapshot")
+	snapshot := &bytes.Buffer{}
+	must(t, e.Snapshot(t.Context(), snapshot))
+	must(t, os.WriteFile(file, snapshot.Bytes(), datadir.FileMode))
+	before, err := e.Status(t.Context())
+	must(t, err)
+
+	dir := newDir(t)
+	must(t, Restore(t.Context(), dir, file))
+	restored := start(t, inDir(dir))
+	got, err := restored.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithCountOnly())
+	if err != nil || got.Count != 100 || got.Header.Revision != before.Revision {
+		t.Errorf("restored: %v %v, want 100 keys of revision %d", got, err, before.Revision)
+	}
+	if _, err := restored.client.Put(t.Context(), "/key/new", "value"); err != nil {
+		t.Error(err)
+	}
+
+	var held *InUseError
+	if err := Restore(shortContext(t), dir, file); err == nil || errors.As(err, &held) {
+		t.Errorf("restoring what runs: %v", err) // ends with the context, before the lock's timeout
+	}
+	closeBackend(t, restored)
+	wantError(t, Restore(t.Context(), dir, file), "data directory %s holds data already: move %s/member away first", dir, dir)
+
+	broken := newDir(t)
+	must(t, os.WriteFile(file, snapshot.Bytes()[:snapshot.Len()-100], datadir.FileMode))
+	if err := Restore(t.Context(), broken, file); err == nil || !strings.HasPrefix(err.Error(), "restoring "+broken+" from snapshot "+file+": ") {
+		t.Errorf("restoring half a snapshot: %v", err)
+	}
+	if entries, err := os.ReadDir(broken); err != nil || len(entries) != 1 || entries[0].Name() != datadir.LockName {
+		t.Errorf("left in the directory: %v %v", entries, err)
+	}
+	damaged := bytes.Clone(snapshot.Bytes())
+	damaged[len(damaged)/2] ^= 1
+	must(t, os.WriteFile(file, damaged, datadir.FileMode))
+	if err := Restore(t.Context(), broken, file); err == nil || !strings.Contains(err.Error(), "sha256") {
+		t.Errorf("restoring a damaged snapshot: %v", err)
+	}
+	wantError(t, Restore(t.Context(), broken, file+".missing"), "restoring %s from snapshot %s.missing: open %s.missing: no such file or directory", broken, file, file)
+	wantError(t, Restore(t.Context(), file, file), "data directory %s cannot be made: not a directory", file)
+}
+
+// Clients that have seen later revisions than the restored ones must be made to relist.
+func TestRenumber(t *testing.T) {
+	t.Parallel()
+	dir := newDir(t)
+	e := start(t, inDir(dir))
+	put := func(e *Embedded, key string) int64 {
+		t.Helper()
+		done, err := e.client.Put(t.Context(), key, "value")
+		must(t, err)
+		return done.Header.Revision
+	}
+	seen := put(e, "/kept")
+	closeBackend(t, e)
+	before := time.Now().UnixMicro()
+	revision, err := Renumber(t.Context(), dir)
+	must(t, err)
+	if after := time.Now().UnixMicro(); revision < before || revision > after {
+		t.Errorf("got revision %d, want one between %d and %d", revision, before, after)
+	}
+	e = start(t, inDir(dir))
+	if got, err := e.client.Get(t.Context(), "/kept"); err != nil || got.Count != 1 {
+		t.Errorf("the data: %v, %v", got, err)
+	}
+	watch := e.client.Watch(t.Context(), "/", clientv3.WithPrefix(), clientv3.WithRev(seen+10))
+	if got := <-watch; got.CompactRevision == 0 {
+		t.Errorf("a watch from a later revision than the copy has gets %v, and not that it's too old", got)
+	}
+	if got := put(e, "/new"); got <= revision {
+		t.Errorf("the next revision is %d, want one beyond %d", got, revision)
+	}
+	closeBackend(t, e)
+	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
+		t.Errorf("in the directory: %v %v", entries, err)
+	}
+
+	// A kill between two steps loses nothing.
+	must(t, os.WriteFile(etcddatadir.ToBackendFileName(dir)+".tmp.1", nil, 0o600))
+	must(t, os.Rename(etcddatadir.ToMemberDir(dir), filepath.Join(dir, "member.former")))
+	must(t, os.Mkdir(datadir.StagingDir(dir), 0o700))
+	e = start(t, inDir(dir))
+	if got, err := e.client.Get(t.Context(), "/new"); err != nil || got.Count != 1 {
+		t.Errorf("the data after a kill: %v, %v", got, err)
+	}
+	closeBackend(t, e)
+	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
+		t.Errorf("in the directory after a kill: %v %v", entries, err)
+	}
+}
+
+// shortContext returns a context that ends soon.
+func shortContext(t *testing.T) context.Context {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 100e6)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+func saveSnapshot(t *testing.T, e *Embedded) string {
+	t.Helper()
+	file, err := os.Create(filepath.Join(t.TempDir(), "snapshot.db"))
+	must(t, err)
+	must(t, errors.Join(e.Snapshot(t.Context(), file), file.Close()))
+	return file.Name()
+}
+
+// Every restore goes to a new directory, so nothing on disk records which revisions clients have seen.
+func TestRevisionsNeverRepeat(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	last, err := e.client.Put(t.Context(), "/key", "value")
+	must(t, err)
+	backups := []string{saveSnapshot(t, e)}
+	closeBackend(t, e)
+	// The original backup twice, a backup of renumbered data twice, then the original again.
+	for step, backup := range []int{0, 0, 1, 1, 0} {
+		dir, seen := newDir(t), last.Header.Revision
+		must(t, Restore(t.Context(), dir, backups[backup]))
+		revision, err := Renumber(t.Context(), dir)
+		must(t, err)
+		e := start(t, inDir(dir))
+		last, err = e.client.Put(t.Context(), "/key", "value")
+		must(t, err)
+		if got := last.Header.Revision; got <= seen || got != revision+1 {
+			t.Fatalf("restore %d: first revision %d, want %d and above %d", step, got, revision+1, seen)
+		}
+		if got := <-e.client.Watch(t.Context(), "/key", clientv3.WithRev(seen+1)); got.CompactRevision == 0 {
+			t.Errorf("restore %d: a resumed watch got %v, want a compaction error", step, got)
+		}
+		backups = append(backups, saveSnapshot(t, e))
+		closeBackend(t, e)
+	}
+}
+
+func TestRenumberWithoutWrites(t *testing.T) {
+	t.Parallel()
+	dir := newDir(t)
+	var previous int64
+	for range 3 {
+		revision, err := Renumber(t.Context(), dir)
+		must(t, err)
+		e := start(t, inDir(dir))
+		status, err := e.Status(t.Context())
+		must(t, err)
+		if status.Revision != revision || revision <= previous {
+			t.Errorf("etcd is at revision %d, want %d and above %d", status.Revision, revision, previous)
+		}
+		previous = revision
+		closeBackend(t, e)
+	}
+}
+
+func TestNextRevisionWithWrongClock(t *testing.T) {
+	t.Parallel()
+	ctx, log := captureLogs(t, 0)
+	_, err := nextRevision(klog.FromContext(ctx), 5, time.Unix(60, 0))
+	wantError(t, err, "the system clock reads 1970-01-01T00:01:00Z: set it first, because the new revision is derived from the time")
+	got, err := nextRevision(klog.FromContext(ctx), 3e15, time.UnixMicro(2e15))
+	must(t, err)
+	if got != 5e15 || !strings.Contains(log.Errors(), "ahead of the system clock") {
+		t.Errorf("got revision %d and log %q, want 5e15 and a warning", got, log)
+	}
+}
