@@ -16,8 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/storage/etcd3"
-
-	"github.com/pinnace-io/pinnace/pkg/stack"
 )
 
 const (
@@ -212,7 +210,6 @@ type alikeCodec struct {
 
 // Decode implements runtime.Decoder.
 func (c alikeCodec) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
-	stack.ForObject() // each event has a goroutine of its own
 	object, kind, err := c.Codec.Decode(data, defaults, into)
 	if err == nil {
 		c.alike.share(object)

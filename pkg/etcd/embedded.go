@@ -475,3 +475,8 @@ func (e *Embedded) Quota(ctx context.Context) (int64, error) {
 	status, err := e.Status(ctx)
 	return status.QuotaBytes, err
 }
+
+// LeavePages does nothing.
+//
+// Deprecated: The kernel reclaims file-backed pages when it needs them.
+func (e *Embedded) LeavePages() error { return nil }

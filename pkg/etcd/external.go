@@ -421,9 +421,6 @@ func (x *External) Monitors() []metrics.Monitor {
 	}}}
 }
 
-// LeavePages implements Backend: the database isn't here.
-func (x *External) LeavePages() error { return nil }
-
 // Quota implements Backend with the quota of the first member to respond.
 func (x *External) Quota(ctx context.Context) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
@@ -434,3 +431,8 @@ func (x *External) Quota(ctx context.Context) (int64, error) {
 	}
 	return status.DbSizeQuota, nil
 }
+
+// LeavePages does nothing.
+//
+// Deprecated: The kernel reclaims file-backed pages when it needs them.
+func (x *External) LeavePages() error { return nil }

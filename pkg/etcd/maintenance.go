@@ -9,16 +9,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
-	"github.com/pinnace-io/pinnace/pkg/pages"
 )
 
 // Status is the state of an embedded etcd.
@@ -173,21 +170,6 @@ func (e *Embedded) defragment(status Status) error {
 func (e *Embedded) logFull(status Status) {
 	e.logger.Error(nil, "etcd's database is full (alarm NOSPACE): only reads and deletes are accepted. Delete objects, or restart with a higher quota",
 		"dataDir", e.config.DataDir, "databaseBytes", status.DatabaseBytes, "quotaBytes", status.QuotaBytes)
-}
-
-// LeavePages implements Backend.
-func (e *Embedded) LeavePages() error {
-	if err := e.gate.Enter(); err != nil {
-		return fmt.Errorf("%s: %w", e, err)
-	}
-	defer e.gate.Leave()
-	file, err := filepath.EvalSymlinks(etcddatadir.ToBackendFileName(e.config.DataDir))
-	if err != nil {
-		return err
-	}
-	// Until it ends, the file stays where it's mapped: it is mapped anew when it grows beyond that or is defragmented.
-	defer e.etcd.Server.Backend().ConcurrentReadTx().RUnlock()
-	return pages.LeaveShared(file)
 }
 
 // Defragment returns unused space in the database file to the file system. It blocks reads and writes for a few seconds

@@ -1,8 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pages leaves pages of files to the kernel. What a process has read of a file that it maps counts as its memory, until the kernel has no
-// other room. A start reads all of the database, and most of the program, and hardly anything of it is needed again.
+// Package pages drops clean file-backed pages from the process's resident set with madvise(2).
+//
+// Deprecated: Pinnace no longer uses this package. It lowers the reported RSS, but frees no memory that the kernel
+// could not already reclaim.
 package pages
 
 import (
