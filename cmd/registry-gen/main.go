@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command registry-gen writes the registries of API resources from their declarations. "registry-gen --help" tells
-// which markers a declaration takes, what is written by hand, and what is generated.
+// Command registry-gen generates REST storage for API resources from their declarations. Run "registry-gen --help" for
+// the supported markers and the generated files.
 package main
 
 import (

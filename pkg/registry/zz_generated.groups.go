@@ -26,7 +26,7 @@ import (
 	rbacrest "github.com/pinnace-io/pinnace/pkg/registry/rbac/rest"
 )
 
-// Groups lists every declared group, in the order of their packages.
+// Groups lists every declared group, in package order.
 func Groups() []Group {
 	return []Group{
 		{

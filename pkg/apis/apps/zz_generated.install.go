@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers conversions, defaults and declarative validations as well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers conversions, defaults and declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -28,25 +28,25 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 			&appsv1.ControllerRevisionList{},
 		)
 	}
-	// Versions of daemonsets that are known, but not served.
+	// Versions of daemonsets that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta2", Kind: "DaemonSet"}, &appsv1.DaemonSet{})
-	// Versions of controllerrevisions that are known, but not served.
+	// Versions of controllerrevisions that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "ControllerRevision"}, &appsv1.ControllerRevision{})
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta2", Kind: "ControllerRevision"}, &appsv1.ControllerRevision{})
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	if err := RegisterDefaults(scheme); err != nil {
-		return fmt.Errorf("could not register defaults: %w", err)
+		return fmt.Errorf("registering defaults: %w", err)
 	}
 	if err := RegisterValidations(scheme); err != nil {
-		return fmt.Errorf("could not register validations: %w", err)
+		return fmt.Errorf("registering validations: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:    "apps",
@@ -59,7 +59,7 @@ func Group() resource.Group {
 	}
 }
 
-// daemonSetResource is the row of daemonsets.
+// daemonSetResource describes daemonsets.
 func daemonSetResource() resource.Resource {
 	return resource.Resource{
 		Kind:        "DaemonSet",
@@ -81,7 +81,7 @@ func daemonSetResource() resource.Resource {
 	}
 }
 
-// controllerRevisionResource is the row of controllerrevisions.
+// controllerRevisionResource describes controllerrevisions.
 func controllerRevisionResource() resource.Resource {
 	return resource.Resource{
 		Kind:       "ControllerRevision",

@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers conversions as well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers conversions.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -28,12 +28,12 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	}
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:           "authentication.k8s.io",
@@ -47,7 +47,7 @@ func Group() resource.Group {
 	}
 }
 
-// tokenReviewResource is the row of tokenreviews.
+// tokenReviewResource describes tokenreviews.
 func tokenReviewResource() resource.Resource {
 	return resource.Resource{
 		Kind:     "TokenReview",
@@ -58,7 +58,7 @@ func tokenReviewResource() resource.Resource {
 	}
 }
 
-// selfSubjectReviewResource is the row of selfsubjectreviews.
+// selfSubjectReviewResource describes selfsubjectreviews.
 func selfSubjectReviewResource() resource.Resource {
 	return resource.Resource{
 		Kind:     "SelfSubjectReview",

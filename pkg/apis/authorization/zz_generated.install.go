@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers conversions as well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers conversions.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -30,12 +30,12 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	}
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:           "authorization.k8s.io",
@@ -51,7 +51,7 @@ func Group() resource.Group {
 	}
 }
 
-// subjectAccessReviewResource is the row of subjectaccessreviews.
+// subjectAccessReviewResource describes subjectaccessreviews.
 func subjectAccessReviewResource() resource.Resource {
 	return resource.Resource{
 		Kind:     "SubjectAccessReview",
@@ -62,7 +62,7 @@ func subjectAccessReviewResource() resource.Resource {
 	}
 }
 
-// selfSubjectAccessReviewResource is the row of selfsubjectaccessreviews.
+// selfSubjectAccessReviewResource describes selfsubjectaccessreviews.
 func selfSubjectAccessReviewResource() resource.Resource {
 	return resource.Resource{
 		Kind:     "SelfSubjectAccessReview",
@@ -73,7 +73,7 @@ func selfSubjectAccessReviewResource() resource.Resource {
 	}
 }
 
-// localSubjectAccessReviewResource is the row of localsubjectaccessreviews.
+// localSubjectAccessReviewResource describes localsubjectaccessreviews.
 func localSubjectAccessReviewResource() resource.Resource {
 	return resource.Resource{
 		Kind:       "LocalSubjectAccessReview",
@@ -85,7 +85,7 @@ func localSubjectAccessReviewResource() resource.Resource {
 	}
 }
 
-// selfSubjectRulesReviewResource is the row of selfsubjectrulesreviews.
+// selfSubjectRulesReviewResource describes selfsubjectrulesreviews.
 func selfSubjectRulesReviewResource() resource.Resource {
 	return resource.Resource{
 		Kind:     "SelfSubjectRulesReview",

@@ -16,9 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers the field labels that clients may select by, conversions and declarative validations as
-// well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers field selector labels, conversions and declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -29,18 +28,18 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	}
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("CertificateSigningRequest"), certificateSigningRequestLabel); err != nil {
-		return fmt.Errorf("could not register the field labels of CertificateSigningRequest: %w", err)
+		return fmt.Errorf("registering field labels for CertificateSigningRequest: %w", err)
 	}
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	if err := RegisterValidations(scheme); err != nil {
-		return fmt.Errorf("could not register validations: %w", err)
+		return fmt.Errorf("registering validations: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:    "certificates.k8s.io",
@@ -52,7 +51,7 @@ func Group() resource.Group {
 	}
 }
 
-// certificateSigningRequestResource is the row of certificatesigningrequests.
+// certificateSigningRequestResource describes certificatesigningrequests.
 func certificateSigningRequestResource() resource.Resource {
 	return resource.Resource{
 		Kind:             "CertificateSigningRequest",
@@ -71,7 +70,7 @@ func certificateSigningRequestResource() resource.Resource {
 	}
 }
 
-// certificateSigningRequestLabel lets the field labels through that clients may select certificatesigningrequests by.
+// certificateSigningRequestLabel accepts the field selector labels that certificatesigningrequests support.
 func certificateSigningRequestLabel(label, value string) (string, string, error) {
 	switch label {
 	case "metadata.name", "spec.signerName":

@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers declarative validations as well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -26,16 +26,16 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 			&coordinationv1.LeaseList{},
 		)
 	}
-	// Versions of leases that are known, but not served.
+	// Versions of leases that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "Lease"}, &coordinationv1.Lease{})
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := RegisterValidations(scheme); err != nil {
-		return fmt.Errorf("could not register validations: %w", err)
+		return fmt.Errorf("registering validations: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:           "coordination.k8s.io",
@@ -48,7 +48,7 @@ func Group() resource.Group {
 	}
 }
 
-// leaseResource is the row of leases.
+// leaseResource describes leases.
 func leaseResource() resource.Resource {
 	return resource.Resource{
 		Kind:       "Lease",

@@ -16,9 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers the field labels that clients may select by, defaults and declarative validations as
-// well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers field selector labels, defaults and declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -31,21 +30,21 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	}
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Namespace"), namespaceLabel); err != nil {
-		return fmt.Errorf("could not register the field labels of Namespace: %w", err)
+		return fmt.Errorf("registering field labels for Namespace: %w", err)
 	}
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Event"), eventLabel); err != nil {
-		return fmt.Errorf("could not register the field labels of Event: %w", err)
+		return fmt.Errorf("registering field labels for Event: %w", err)
 	}
 	if err := RegisterDefaults(scheme); err != nil {
-		return fmt.Errorf("could not register defaults: %w", err)
+		return fmt.Errorf("registering defaults: %w", err)
 	}
 	if err := RegisterValidations(scheme); err != nil {
-		return fmt.Errorf("could not register validations: %w", err)
+		return fmt.Errorf("registering validations: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:           "",
@@ -59,7 +58,7 @@ func Group() resource.Group {
 	}
 }
 
-// namespaceResource is the row of namespaces.
+// namespaceResource describes namespaces.
 func namespaceResource() resource.Resource {
 	return resource.Resource{
 		Kind:             "Namespace",
@@ -78,7 +77,7 @@ func namespaceResource() resource.Resource {
 	}
 }
 
-// namespaceLabel lets the field labels through that clients may select namespaces by.
+// namespaceLabel accepts the field selector labels that namespaces support.
 func namespaceLabel(label, value string) (string, string, error) {
 	switch label {
 	case "metadata.name", "status.phase":
@@ -88,7 +87,7 @@ func namespaceLabel(label, value string) (string, string, error) {
 	}
 }
 
-// eventResource is the row of events.
+// eventResource describes events.
 func eventResource() resource.Resource {
 	return resource.Resource{
 		Kind:             "Event",
@@ -104,7 +103,7 @@ func eventResource() resource.Resource {
 	}
 }
 
-// eventLabel lets the field labels through that clients may select events by.
+// eventLabel accepts the field selector labels that events support.
 func eventLabel(label, value string) (string, string, error) {
 	switch label {
 	case "metadata.name", "metadata.namespace", "involvedObject.kind", "involvedObject.namespace", "involvedObject.name", "involvedObject.uid", "involvedObject.apiVersion", "involvedObject.resourceVersion", "involvedObject.fieldPath", "reason", "reportingComponent", "source", "type":

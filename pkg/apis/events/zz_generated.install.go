@@ -17,9 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group that clients see under gv, and those of the hub under the internal version
-// of gv's group. It registers the field labels that clients may select by, conversions and declarative validations as
-// well, and fails where that does.
+// Install registers the client-facing types under gv, and the hub types under the internal version of gv's
+// group. It also registers field selector labels, conversions and declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	scheme.AddKnownTypes(gv,
@@ -30,22 +29,22 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 		&corev1.Event{},
 		&corev1.EventList{},
 	)
-	// Versions of events that are known, but not served.
+	// Versions of events that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "Event"}, &eventsv1.Event{})
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Event"), EventLabel); err != nil {
-		return fmt.Errorf("could not register the field labels of Event: %w", err)
+		return fmt.Errorf("registering field labels for Event: %w", err)
 	}
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	if err := RegisterValidations(scheme); err != nil {
-		return fmt.Errorf("could not register validations: %w", err)
+		return fmt.Errorf("registering validations: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:           "events.k8s.io",
@@ -58,7 +57,7 @@ func Group() resource.Group {
 	}
 }
 
-// eventResource is the row of events.
+// eventResource describes events.
 func eventResource() resource.Resource {
 	return resource.Resource{
 		Kind:             "Event",

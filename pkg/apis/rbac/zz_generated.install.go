@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers conversions, defaults and declarative validations as well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers conversions, defaults and declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -32,28 +32,28 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 			&rbacv1.ClusterRoleBindingList{},
 		)
 	}
-	// Versions of roles that are known, but not served.
+	// Versions of roles that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "Role"}, &rbacv1.Role{})
-	// Versions of rolebindings that are known, but not served.
+	// Versions of rolebindings that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "RoleBinding"}, &rbacv1.RoleBinding{})
-	// Versions of clusterroles that are known, but not served.
+	// Versions of clusterroles that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "ClusterRole"}, &rbacv1.ClusterRole{})
-	// Versions of clusterrolebindings that are known, but not served.
+	// Versions of clusterrolebindings that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "ClusterRoleBinding"}, &rbacv1.ClusterRoleBinding{})
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	if err := RegisterDefaults(scheme); err != nil {
-		return fmt.Errorf("could not register defaults: %w", err)
+		return fmt.Errorf("registering defaults: %w", err)
 	}
 	if err := RegisterValidations(scheme); err != nil {
-		return fmt.Errorf("could not register validations: %w", err)
+		return fmt.Errorf("registering validations: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:           "rbac.authorization.k8s.io",
@@ -69,7 +69,7 @@ func Group() resource.Group {
 	}
 }
 
-// roleResource is the row of roles.
+// roleResource describes roles.
 func roleResource() resource.Resource {
 	return resource.Resource{
 		Kind:       "Role",
@@ -82,7 +82,7 @@ func roleResource() resource.Resource {
 	}
 }
 
-// roleBindingResource is the row of rolebindings.
+// roleBindingResource describes rolebindings.
 func roleBindingResource() resource.Resource {
 	return resource.Resource{
 		Kind:       "RoleBinding",
@@ -95,7 +95,7 @@ func roleBindingResource() resource.Resource {
 	}
 }
 
-// clusterRoleResource is the row of clusterroles.
+// clusterRoleResource describes clusterroles.
 func clusterRoleResource() resource.Resource {
 	return resource.Resource{
 		Kind:     "ClusterRole",
@@ -107,7 +107,7 @@ func clusterRoleResource() resource.Resource {
 	}
 }
 
-// clusterRoleBindingResource is the row of clusterrolebindings.
+// clusterRoleBindingResource describes clusterrolebindings.
 func clusterRoleBindingResource() resource.Resource {
 	return resource.Resource{
 		Kind:     "ClusterRoleBinding",

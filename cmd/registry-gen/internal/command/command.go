@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package command is the command line of registry-gen: it finds the packages, and writes files or verifies them.
+// Package command implements the registry-gen command line: it finds packages, then writes or verifies the generated
+// files.
 package command
 
 import (
@@ -19,6 +20,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/render"
@@ -29,8 +32,8 @@ const (
 	defaultHeaderFile = "hack/boilerplate/boilerplate.go.txt"
 	// support is where generated code finds the hand-written packages that all resources share.
 	support = "github.com/pinnace-io/pinnace/pkg"
-	// mend is the command that regenerates everything.
-	mend = "make update"
+	// updateCommand is the command that regenerates everything.
+	updateCommand = "make update"
 )
 
 //go:embed boilerplate.go.txt
@@ -114,12 +117,12 @@ type options struct {
 func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, error) {
 	flags := flag.NewFlagSet("registry-gen", flag.ContinueOnError)
 	flags.SetOutput(stderr)
-	flags.Usage = func() { fmt.Fprintln(stderr, "registry-gen --help tells more") }
-	flags.BoolVar(&o.help, "help", false, "print this text")
-	flags.BoolVar(&o.verify, "verify", false, "write nothing; list the files that are stale, and exit with 1 if there are any")
-	flags.BoolVar(&o.installOnly, "install-only", false, "generate install code only, for which no strategies are needed")
-	flags.StringVar(&o.outputRoot, "output-root", "", "write below this `directory` instead of the module's root")
-	flags.StringVar(&o.headerFile, "go-header-file", "", "`file` with the comment at the top of generated files (default "+defaultHeaderFile+" of the module, or the header of this program where there is none)")
+	flags.Usage = func() { fmt.Fprintln(stderr, "Run 'registry-gen --help' for usage.") }
+	flags.BoolVar(&o.help, "help", false, "print this help")
+	flags.BoolVar(&o.verify, "verify", false, "list stale files instead of writing them, and exit with status 1 if there are any")
+	flags.BoolVar(&o.installOnly, "install-only", false, "generate only the install code, which does not require strategies")
+	flags.StringVar(&o.outputRoot, "output-root", "", "write to this `directory` instead of the module root")
+	flags.StringVar(&o.headerFile, "go-header-file", "", "`file` containing the header comment for generated files (default "+defaultHeaderFile+" in the module if it exists, otherwise a built-in header)")
 	if err := flags.Parse(args); err != nil {
 		return nil, errUsage
 	}
@@ -128,7 +131,7 @@ func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, erro
 		return nil, nil
 	}
 	if flags.NArg() == 0 {
-		fmt.Fprintln(stderr, "registry-gen needs packages, such as ./pkg/apis/...")
+		fmt.Fprintln(stderr, "registry-gen requires at least one package pattern, such as ./pkg/apis/...")
 		flags.Usage()
 		return nil, errUsage
 	}
@@ -145,7 +148,7 @@ func (o *options) header(moduleDir string) (string, error) {
 	case o.headerFile == "" && errors.Is(err, fs.ErrNotExist):
 		return strings.TrimSpace(defaultHeader), nil
 	case err != nil:
-		return "", fmt.Errorf("could not read the header of generated files: %w", err)
+		return "", fmt.Errorf("reading the header file: %w", err)
 	}
 	return strings.TrimSpace(string(text)), nil
 }
@@ -162,7 +165,7 @@ func findPackages(patterns []string) (module, []string, error) {
 	list.Stderr = &stderr
 	out, err := list.Output()
 	if err != nil {
-		return module{}, nil, fmt.Errorf("could not list packages: %w: %s", err, strings.TrimSpace(stderr.String()))
+		return module{}, nil, fmt.Errorf("listing packages: %w: %s", err, strings.TrimSpace(stderr.String()))
 	}
 
 	var found module
@@ -177,14 +180,14 @@ func findPackages(patterns []string) (module, []string, error) {
 		if err := decoder.Decode(&pkg); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			return module{}, nil, fmt.Errorf("could not read the list of packages: %w", err)
+			return module{}, nil, fmt.Errorf("decoding the package list: %w", err)
 		}
 		switch {
 		case pkg.Module == nil || pkg.Dir == "":
 			errs = append(errs, fmt.Errorf("%s is not a package of this module: %s", pkg.ImportPath, reason(pkg.Error)))
 			continue
 		case found.Path != "" && found != *pkg.Module:
-			errs = append(errs, fmt.Errorf("%s is in module %s, others are in %s; registry-gen works on one module", pkg.ImportPath, pkg.Module.Path, found.Path))
+			errs = append(errs, fmt.Errorf("%s is in module %s but other packages are in %s; all packages must be in one module", pkg.ImportPath, pkg.Module.Path, found.Path))
 			continue
 		}
 		found = *pkg.Module
@@ -195,7 +198,7 @@ func findPackages(patterns []string) (module, []string, error) {
 		dirs = append(dirs, filepath.ToSlash(dir))
 	}
 	if len(errs) == 0 && len(dirs) == 0 {
-		errs = append(errs, fmt.Errorf("%s match no packages", strings.Join(patterns, " ")))
+		errs = append(errs, fmt.Errorf("%s matched no packages", strings.Join(patterns, " ")))
 	}
 	return found, dirs, errors.Join(errs...)
 }
@@ -279,13 +282,13 @@ func verify(changes []change, stdout io.Writer) error {
 	for _, c := range changes {
 		switch {
 		case c.should == nil:
-			fmt.Fprintf(stdout, "%s: no declaration asks for it any more\n", c.file)
+			fmt.Fprintf(stdout, "%s: is no longer generated\n", c.file)
 		case c.is == nil:
 			fmt.Fprintf(stdout, "%s: is missing\n", c.file)
 		default:
-			fmt.Fprintf(stdout, "%s: differs\n%s", c.file, difference(string(c.is), string(c.should)))
+			fmt.Fprintf(stdout, "%s: differs (-current +generated):\n%s", c.file, cmp.Diff(string(c.is), string(c.should)))
 		}
 	}
-	fmt.Fprintf(stdout, "%v; run: %s\n", errStale, mend)
+	fmt.Fprintf(stdout, "%v; run: %s\n", errStale, updateCommand)
 	return errStale
 }

@@ -70,9 +70,9 @@ func TestUsage(t *testing.T) {
 		args []string
 		want string
 	}{
-		"no packages":        {nil, "registry-gen needs packages, such as ./pkg/apis/...\nregistry-gen --help tells more\n"},
-		"a flag is unknown":  {[]string{"--verfy", toys}, "flag provided but not defined: -verfy\nregistry-gen --help tells more\n"},
-		"a flag is no value": {[]string{"--verify=maybe", toys}, "invalid boolean value \"maybe\" for -verify: parse error\nregistry-gen --help tells more\n"},
+		"no packages":        {nil, "registry-gen requires at least one package pattern, such as ./pkg/apis/...\nRun 'registry-gen --help' for usage.\n"},
+		"a flag is unknown":  {[]string{"--verfy", toys}, "flag provided but not defined: -verfy\nRun 'registry-gen --help' for usage.\n"},
+		"a flag is no value": {[]string{"--verify=maybe", toys}, "invalid boolean value \"maybe\" for -verify: parse error\nRun 'registry-gen --help' for usage.\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -95,12 +95,12 @@ func TestPackagesAreNotThere(t *testing.T) {
 	}{
 		"a directory does not exist":   {[]string{"./no/such/package"}, "./no/such/package is not a package of this module: "},
 		"a pattern has no directory":   {[]string{"./_none/..."}, "./_none/... is not a package of this module: "},
-		"a pattern matches nothing":    {[]string{"../render/templates/..."}, "../render/templates/... match no packages"},
+		"a pattern matches nothing":    {[]string{"../render/templates/..."}, "../render/templates/... matched no packages"},
 		"a package is of Go itself":    {[]string{"fmt"}, "fmt is not a package of this module: it belongs to no module"},
-		"a package is another's":       {[]string{toys, "k8s.io/utils/clock"}, "k8s.io/utils/clock is in module k8s.io/utils, others are in github.com/pinnace-io/pinnace; registry-gen works on one module"},
-		"the pattern is none":          {[]string{"./\x00"}, "could not list packages: "},
-		"nothing is declared":          {[]string{"./..."}, "no package of declarations: "},
-		"the header is not there":      {[]string{"--go-header-file", "no/such/file", toys}, "could not read the header of generated files: open no/such/file: "},
+		"a package is another's":       {[]string{toys, "k8s.io/utils/clock"}, "k8s.io/utils/clock is in module k8s.io/utils but other packages are in github.com/pinnace-io/pinnace; all packages must be in one module"},
+		"the pattern is none":          {[]string{"./\x00"}, "listing packages: "},
+		"nothing is declared":          {[]string{"./..."}, "no declarations found: "},
+		"the header is not there":      {[]string{"--go-header-file", "no/such/file", toys}, "reading the header file: open no/such/file: "},
 		"the output can't be written":  {[]string{"--output-root", "command.go", toys}, ""},
 		"the output can't be verified": {[]string{"--verify", "--output-root", "command.go", toys}, ""},
 	} {
@@ -161,7 +161,7 @@ func TestWriteAndVerify(t *testing.T) {
 	if err := os.Remove(filepath.Join(root, files[3])); err != nil {
 		t.Fatal(err)
 	}
-	expect(1, files[0]+": differs\n"+difference(lines, string(text))+files[3]+missing+stale, "--verify")
+	expect(1, files[0]+": differs (-current +generated):\n"+cmp.Diff(lines, string(text))+files[3]+missing+stale, "--verify")
 	expect(0, "wrote "+files[0]+"\nwrote "+files[3]+"\n")
 	expect(0, "", "--verify")
 }
@@ -223,7 +223,7 @@ func TestOrphans(t *testing.T) {
 	if err := write(root, changes, &out); err != nil {
 		t.Fatal(err)
 	}
-	want := orphan + ": no declaration asks for it any more\ngenerated files are stale; run: make update\nremoved " + orphan + "\n"
+	want := orphan + ": is no longer generated\ngenerated files are stale; run: make update\nremoved " + orphan + "\n"
 	if diff := cmp.Diff(want, out.String()); diff != "" {
 		t.Errorf("-want +got\n%s", diff)
 	}
@@ -232,27 +232,5 @@ func TestOrphans(t *testing.T) {
 	}
 	if changes, err := compare(root, output); err != nil || len(changes) > 0 {
 		t.Errorf("still to be changed: %v, %v", changes, err)
-	}
-}
-
-func TestDifference(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct{ is, should, want string }{
-		"a line is replaced":       {"a\nb\nc", "a\nB\nc", "@@ line 1 @@\n a\n-b\n+B\n c\n"},
-		"a line is added":          {"a\nc", "a\nb\nc", "@@ line 1 @@\n a\n+b\n c\n"},
-		"a line is removed":        {"a\nb\nc", "a\nc", "@@ line 1 @@\n a\n-b\n c\n"},
-		"the file is empty":        {"", "a\n", "@@ line 0 @@\n+a\n \n"},
-		"equal lines far off":      {"a\nb\nc\nd\ne", "a\nb\nc\nd\nE", "@@ line 3 @@\n c\n d\n-e\n+E\n"},
-		"two places":               {"a\n1\n2\n3\n4\n5\nb", "A\n1\n2\n3\n4\n5\nB", "@@ line 1 @@\n-a\n+A\n 1\n 2\n@@ line 5 @@\n 4\n 5\n-b\n+B\n"},
-		"two places near together": {"a\n1\n2\n3\nb", "A\n1\n2\n3\nB", "@@ line 1 @@\n-a\n+A\n 1\n 2\n 3\n-b\n+B\n"},
-		"much is added":            {"a", strings.Repeat("x\n", shown+3) + "a", "@@ line 0 @@\n" + strings.Repeat("+x\n", shown) + "…\n"},
-		"nothing differs":          {"a\nb", "a\nb", ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			if diff := cmp.Diff(c.want, difference(c.is, c.should)); diff != "" {
-				t.Errorf("-want +got\n%s", diff)
-			}
-		})
 	}
 }

@@ -11,28 +11,32 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
 )
 
-const introduction = `registry-gen writes the registries of API resources from their declarations.
+const introduction = `registry-gen generates REST storage for API resources from their declarations.
 
-  go run ./cmd/registry-gen [flags] packages...      packages are patterns such as ./pkg/apis/...
+Usage:
 
-A resource is declared once, in <base>/apis/<group>, by an alias of its Go type with markers in the comment above:
+  registry-gen [flags] packages...      packages are patterns such as ./pkg/apis/...
 
-  // Lease says who leads, and until when.
+Declare a resource in <base>/apis/<group> with a type alias and marker comments:
+
+  // Lease records the current leader.
   //
   // +pinnace:resource=leases
   // +pinnace:scope=Namespaced
   type Lease = coordinationv1.Lease
 
-Its decisions are written by hand in <base>/registry/<group>/<kind in lower case>: Strategy with NewStrategy, for
-each subresource NAMEStrategy with NewNAMEStrategy, Columns with NewColumns, hooks. Constructors get what they ask
-for by type: clock.PassiveClock, authorizer.Authorizer, and, those of subresources, Strategy. From both are written:
+Implement its behavior in <base>/registry/<group>/<lowercase kind>: Strategy and NewStrategy, NAMEStrategy and
+NewNAMEStrategy for each subresource, and optionally Columns, NewColumns and hooks. Constructor parameters are
+injected by type: clock.PassiveClock, authorizer.Authorizer and, for subresources, Strategy.
+
+Generated files:
 
   <base>/apis/<group>/zz_generated.install.go                     Install and Group: scheme and resource table
-  <base>/registry/<group>/<kind>/storage/zz_generated.storage.go  store, adapters of the strategies, endpoints
-  <base>/registry/<group>/rest/zz_generated.rest.go               Provider: from dependencies to endpoints
-  <base>/registry/zz_generated.groups.go                          Groups: all groups below <base>
+  <base>/registry/<group>/<kind>/storage/zz_generated.storage.go  store, strategy adapters and endpoints
+  <base>/registry/<group>/rest/zz_generated.rest.go               Provider: builds the group's REST storage
+  <base>/registry/zz_generated.groups.go                          Groups: all groups under <base>
 
-Generated files that no declaration asks for any more are removed. Nothing is written where anything is wrong.
+Obsolete generated files are removed. If any declaration is invalid, no files are written.
 `
 
 func help(out io.Writer, flags *flag.FlagSet) {

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package decisions holds declarations against what is written by hand for them: the strategies, columns and hooks
-// in a resource's package, and the functions in the package of declarations. It looks at names and at what
-// constructors ask for; whether methods and hooks have the right types, the compiler tells of the generated code.
+// Package decisions checks declarations against the hand-written strategies, columns, hooks and registration
+// functions. It checks names and constructor parameters; the compiler checks the remaining types in the generated
+// code.
 package decisions
 
 import (
@@ -69,7 +69,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	pkg, err := tree.Package(dir)
 	switch {
 	case errors.Is(err, source.ErrNoPackage):
-		problems.Add(m.Pos, m.String(), "there is no Go package in %s; write Strategy and NewStrategy there (with --install-only, registry-gen does not ask for it)", dir)
+		problems.Add(m.Pos, m.String(), "no Go package found in %s; define Strategy and NewStrategy there, or use --install-only", dir)
 		return Package{}
 	case err != nil:
 		problems.Add(m.Pos, m.String(), "could not read %s: %s", dir, err)
@@ -151,11 +151,11 @@ func CheckGroup(pkg *source.Package, group *declaration.Group, problems *problem
 			c.function(r.FieldLabelMarker, signature{name, 2, 3, "func " + name + "(label, value string) (string, string, error)"})
 		}
 		if m := r.ClientTypeMarker; r.ClientPackage != "" && !group.Conversions {
-			problems.Add(m.Pos, m.String(), "nothing converts between the two types; add %sconversions to %s", marker.Prefix, declaration.OnPackage)
+			problems.Add(m.Pos, m.String(), "no conversion is registered between the two types; add %sconversions to %s", marker.Prefix, declaration.OnPackage)
 		}
 		for i, version := range r.DecodedVersions {
 			if m := r.DecodedVersionMarkers[i]; version == group.Version {
-				problems.Add(m.Pos, m.String(), "%s is the served version, which is decoded anyway", version)
+				problems.Add(m.Pos, m.String(), "%s is the served version, which is always decoded", version)
 			}
 		}
 	}
@@ -182,7 +182,7 @@ func (c checker) defaults(group *declaration.Group) {
 	pos, ok := c.pkg.Comment("+k8s:defaulter-gen=")
 	switch m := group.DefaultsMarker; {
 	case !ok:
-		c.problems.Add(m.Pos, m.String(), "nothing writes RegisterDefaults; add +k8s:defaulter-gen=TypeMeta and +k8s:defaulter-gen-input=PACKAGE OF THE TYPES for defaulter-gen to %s/%s", c.pkg.Dir, doc)
+		c.problems.Add(m.Pos, m.String(), "RegisterDefaults is not generated; add +k8s:defaulter-gen=TypeMeta and +k8s:defaulter-gen-input=TYPES_PACKAGE to %s/%s", c.pkg.Dir, doc)
 	case path.Base(pos.Filename) != doc:
 		c.problems.Add(pos, "+k8s:defaulter-gen", "defaulter-gen reads its markers in %s only; move them to %s/%s", doc, c.pkg.Dir, doc)
 	}
@@ -211,14 +211,14 @@ func (c checker) registration(m marker.Marker, group *declaration.Group, r regis
 		same = same && param.Type == r.params[i]
 	}
 	if !same {
-		c.problems.Add(f.Pos, m.String(), "%s has other types than %s", r.function, r.form)
+		c.problems.Add(f.Pos, m.String(), "%s has the wrong parameter or result types; expected %s", r.function, r.form)
 	}
 }
 
 // exported is function for what the package of the storage calls.
 func (c checker) exported(m marker.Marker, want signature) {
 	if !token.IsExported(want.name) {
-		c.problems.Add(m.Pos, m.String(), "another package calls %s, so its name must begin with a capital letter", want.name)
+		c.problems.Add(m.Pos, m.String(), "another package calls %s, so it must be exported", want.name)
 		return
 	}
 	c.function(m, want)
@@ -229,10 +229,10 @@ func (c checker) function(m marker.Marker, want signature) (source.Func, bool) {
 	f, ok := c.pkg.Func(want.name)
 	switch {
 	case !ok:
-		c.problems.Add(m.Pos, m.String(), "package %s has no %s; it is %s", c.pkg.Path, want.name, want.form)
+		c.problems.Add(m.Pos, m.String(), "package %s has no %s; expected %s", c.pkg.Path, want.name, want.form)
 		return f, false
 	case len(f.Params) != want.params || len(f.Results) != want.results:
-		c.problems.Add(f.Pos, m.String(), "%s takes or returns too much or too little; it is %s", want.name, want.form)
+		c.problems.Add(f.Pos, m.String(), "%s has the wrong number of parameters or results; expected %s", want.name, want.form)
 		return f, false
 	}
 	return f, true
@@ -267,7 +267,7 @@ func (c checker) unused(r declaration.Resource) {
 // the marker belongs.
 func (c checker) neverCalled(function, missing, where string, declared marker.Marker) {
 	if f, ok := c.pkg.Func(function); ok {
-		c.problems.Add(f.Pos, marker.Prefix+missing, "is missing, so that %s is never called; add it to %s (%s:%d)",
+		c.problems.Add(f.Pos, marker.Prefix+missing, "is missing, so %s is never called; add it to %s (%s:%d)",
 			function, where, declared.Pos.Filename, declared.Pos.Line)
 	}
 }
@@ -276,11 +276,11 @@ func (c checker) neverCalled(function, missing, where string, declared marker.Ma
 func (c checker) constructor(m marker.Marker, name string, allowed []string) Constructor {
 	f, ok := c.pkg.Func("New" + name)
 	if !ok {
-		c.problems.Add(m.Pos, m.String(), "package %s has no constructor New%s; it is func New%s() %s, and may take %s", c.pkg.Path, name, name, name, list(allowed))
+		c.problems.Add(m.Pos, m.String(), "package %s has no constructor New%s; expected func New%s() %s, with optional parameters %s", c.pkg.Path, name, name, name, list(allowed))
 		return nil
 	}
 	if len(f.Results) != 1 || f.Results[0].Type != name {
-		c.problems.Add(f.Pos, m.String(), "New%s returns something else than one %s", name, name)
+		c.problems.Add(f.Pos, m.String(), "New%s must return exactly one value, of type %s", name, name)
 	}
 	var asked Constructor
 	seen := map[string]bool{}
@@ -304,14 +304,14 @@ func dependencies() map[string]Dependency {
 
 func checkParam(param source.Param, allowed []string, seen map[string]bool) error {
 	if seen[param.Type] {
-		return fmt.Errorf("asks for %s twice", param.Source)
+		return fmt.Errorf("has more than one parameter of type %s", param.Source)
 	}
 	for _, a := range allowed {
 		if param.Type == a {
 			return nil
 		}
 	}
-	return fmt.Errorf("asks for %s; it can ask for %s", param.Source, list(allowed))
+	return fmt.Errorf("has a parameter of unsupported type %s; supported types: %s", param.Source, list(allowed))
 }
 
 // list joins types, shortened to package and name, with commas.

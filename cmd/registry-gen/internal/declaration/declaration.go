@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package declaration reads what is declared about API groups: the markers on a package of declarations and on the
-// type aliases in it. It knows the grammar of every marker and what can be said about a declaration without looking
-// at any other package.
+// Package declaration parses the markers on a declarations package and its type aliases. It defines the marker grammar
+// and performs the validation that needs no other package.
 package declaration
 
 import (
@@ -14,7 +13,7 @@ import (
 )
 
 // OneVersion is what messages say to somebody who declares a second version.
-const OneVersion = "there is one served version per group, in one package (docs/adr/0001-hub-version-is-v1.md)"
+const OneVersion = "a group has one served version, declared in one package (docs/adr/0001-hub-version-is-v1.md)"
 
 // Group is one package of declarations.
 type Group struct {
@@ -37,7 +36,7 @@ type Group struct {
 
 // Resource is one declared resource.
 type Resource struct {
-	// Kind is the name of the Go type, which is the kind that clients write. TypePackage is the import path of the
+	// Kind is the name of the Go type, which is the API kind. TypePackage is the import path of the
 	// package that has the type.
 	Kind, TypePackage string
 	// ClientPackage is the import path of the package that has the type which clients read and write, "" where it is the same.

@@ -60,23 +60,23 @@ func packageGrammar() []Definition {
 		},
 		{
 			Key: "version", Place: OnPackage, Form: "+pinnace:version=VERSION", takesValue: true,
-			Help: "Required. The served version, which is the hub version as well.",
+			Help: "Required. The served version, which is also the hub version.",
 		},
 		{
 			Key: "conversions", Place: OnPackage, Form: "+pinnace:conversions",
-			Help: "RegisterConversions(*runtime.Scheme, schema.GroupVersion) error of the package is called. It adds versions that are decoded and have Go types of their own; +pinnace:decodedVersion is for those that have the hub's.",
+			Help: "Calls the package's RegisterConversions(*runtime.Scheme, schema.GroupVersion) error to add decodable versions that have their own Go types. For versions that share the hub's types, use +pinnace:decodedVersion.",
 		},
 		{
 			Key: "defaults", Place: OnPackage, Form: "+pinnace:defaults",
-			Help: "RegisterDefaults of the package (defaulter-gen writes it) is called.",
+			Help: "Calls the package's RegisterDefaults, which defaulter-gen generates.",
 		},
 		{
 			Key: "validations", Place: OnPackage, Form: "+pinnace:validations",
-			Help: "RegisterValidations(*runtime.Scheme) error of the package is called, and strategies validate declaratively.",
+			Help: "Calls the package's RegisterValidations(*runtime.Scheme) error and enables declarative validation in the strategies.",
 		},
 		{
 			Key: "standaloneOnly", Place: OnPackage, Form: "+pinnace:standaloneOnly",
-			Help: "The group is served by a server that stands alone. Behind a kube-apiserver it is the cluster's.",
+			Help: "Serves the group only in standalone mode. In aggregated mode, the host cluster serves it.",
 		},
 	}
 }
@@ -85,11 +85,11 @@ func typeGrammar() []Definition {
 	return []Definition{
 		{
 			Key: "resource", Place: OnType, Form: "+pinnace:resource=PLURAL", takesValue: true, read: (*resourceReader).plural,
-			Help: "Required. The plural name; the singular is the kind in lower case, the list type is the kind and \"List\".",
+			Help: "Required. The plural resource name. The singular name is the lowercase kind, and the list type is the kind followed by \"List\".",
 		},
 		{
 			Key: "scope", Place: OnType, Form: "+pinnace:scope=Cluster|Namespaced", takesValue: true, read: (*resourceReader).scope,
-			Help: "Required. Whether names are unique in the cluster or in a namespace.",
+			Help: "Required. Whether the resource is cluster-scoped or namespaced.",
 		},
 		{
 			Key: "shortName", Place: OnType, Form: "+pinnace:shortName=NAME", takesValue: true, repeatable: true, read: (*resourceReader).shortName,
@@ -101,63 +101,63 @@ func typeGrammar() []Definition {
 		},
 		{
 			Key: "verbs", Place: OnType, Form: "+pinnace:verbs=VERB,VERB", takesValue: true, read: (*resourceReader).verbs,
-			Help: "The served verbs, instead of all of create,delete,deletecollection,get,list,patch,update,watch. Without create, neither a PUT nor server-side apply creates.",
+			Help: "The verbs to serve. Default: create,delete,deletecollection,get,list,patch,update,watch. Without create, PUT and server-side apply cannot create objects either.",
 		},
 		{
 			Key: "review", Place: OnType, Form: "+pinnace:review", read: (*resourceReader).review,
-			Help: "Nothing is stored: a POST is a question, which Strategy answers. There are no other verbs, and no list type.",
+			Help: "Declares a create-only resource that is not stored, like TokenReview. Strategy computes the response. There is no list type.",
 		},
 		{
 			Key: "resetFields", Place: OnType, Form: "+pinnace:resetFields=PATH,PATH", takesValue: true, read: (*resourceReader).resetFields,
-			Help: "The fields that the main endpoint resets, so that no manager owns them through it.",
+			Help: "The fields that the main endpoint resets. Field managers cannot take ownership of them through that endpoint.",
 		},
 		{
 			Key: "selectableField", Place: OnType, Form: "+pinnace:selectableField=[LABEL=]PATH|LABEL=FUNCTION()", takesValue: true, repeatable: true, read: (*resourceReader).selectableField,
-			Help: "A string field that field selectors match, beside metadata.name and metadata.namespace. With LABEL, objects match that label too, but clients can't select by it. FUNCTION, a func(*KIND) string of the resource's package, makes a label of its own that clients can select by.",
+			Help: "A string field for field selectors, in addition to metadata.name and metadata.namespace. LABEL=PATH adds an internal alias that objects match but clients cannot use. LABEL=FUNCTION() adds a label that clients can use, computed by a func(*KIND) string in the resource's package.",
 		},
 		{
 			Key: "fieldLabel", Place: OnType, Form: "+pinnace:fieldLabel=FUNCTION", takesValue: true, read: (*resourceReader).fieldLabel,
-			Help: "A func(label, value string) (string, string, error) of the package that says which selectable field a client means by a label; without it, clients use the labels as they are declared.",
+			Help: "A func(label, value string) (string, string, error) in this package that converts a client's field selector to a selectable field. By default, clients use the declared labels.",
 		},
 		{
 			Key: "clientType", Place: OnType, Form: "+pinnace:clientType=PACKAGE", takesValue: true, read: (*resourceReader).clientType,
-			Help: "The import path of the package that has the type of the same name which clients read and write, where it is not the declared one. RegisterConversions converts between the two. A resource whose type another group declares as well shares its storage.",
+			Help: "The import path of the package that defines the client-facing type of the same name, if it differs from the declared type. RegisterConversions converts between them. Resources that declare the same type in different groups share storage.",
 		},
 		{
 			Key: "transient", Place: OnType, Form: "+pinnace:transient", read: (*resourceReader).transient,
-			Help: "Objects go away some time after their last change; Provider.TTL says when. They are read from etcd and not from a watch cache.",
+			Help: "Objects expire Provider.TTL after their last update. Reads go to etcd instead of a watch cache.",
 		},
 		{
 			Key: "garbageCollection", Place: OnType, Form: "+pinnace:garbageCollection=DeleteDependents|OrphanDependents|Unsupported", takesValue: true, read: (*resourceReader).garbageCollection,
-			Help: "What becomes of dependents when the client does not say.",
+			Help: "The default garbage collection policy for dependents.",
 		},
 		{
 			Key: "normalize", Place: OnType, Form: "+pinnace:normalize=FUNCTION", takesValue: true, read: (*resourceReader).normalize,
-			Help: "A func(*KIND) error of the package that brings a decoded object into the form that the hub keeps.",
+			Help: "A func(*KIND) error in this package that converts a decoded object to its canonical hub form.",
 		},
 		{
 			Key: "new", Place: OnType, Form: "+pinnace:new=FUNCTION", takesValue: true, read: (*resourceReader).newFunc,
-			Help: "A func() *KIND of the package that makes an empty object in the form that the hub keeps; without it, it is the zero value.",
+			Help: "A func() *KIND in this package that returns an empty object in canonical hub form. Default: the zero value.",
 		},
 		{
 			Key: "metadataView", Place: OnType, Form: "+pinnace:metadataView=FUNCTION", takesValue: true, read: (*resourceReader).metadataView,
-			Help: "A func(*KIND) *KIND of the package that returns the object whose metadata is shown to clients which ask for metadata alone; it does not change its argument.",
+			Help: "A func(*KIND) *KIND in this package that returns the object to use for PartialObjectMetadata responses. It must not modify its argument.",
 		},
 		{
 			Key: "decodedVersion", Place: OnType, Form: "+pinnace:decodedVersion=VERSION", takesValue: true, repeatable: true, read: (*resourceReader).decodedVersion,
-			Help: "A version of the kind that kube-apiserver knows and no longer serves, with the fields and the defaults of the served one. A request that names it is decoded, so that it gets the answer of a known version.",
+			Help: "A version that kube-apiserver recognizes but no longer serves, with the same fields and defaults as the served version. Request bodies in this version are decoded, so they get the response for a known version.",
 		},
 		{
 			Key: "columns", Place: OnType, Form: "+pinnace:columns", read: (*resourceReader).columns,
-			Help: "The package of the resource has Columns and NewColumns; without it tables show name and age.",
+			Help: "Uses Columns and NewColumns from the resource's package for table output. By default, tables show name and age.",
 		},
 		{
 			Key: "subresource", Place: OnType, Form: "+pinnace:subresource=NAME[,resetFields=PATH;PATH][,get=false][,table=false]", takesValue: true, repeatable: true, read: (*resourceReader).subresource,
-			Help: "An endpoint below the object, with a strategy of its own: NAMEStrategy. It reads and writes the whole object, so it can't be scale. get=false leaves GET and PATCH out, table=false tables.",
+			Help: "A subresource with its own strategy, NAMEStrategy. It reads and writes the whole object, so scale is not supported. get=false disables GET and PATCH; table=false disables table output.",
 		},
 		{
 			Key: "hook", Place: OnType, Form: "+pinnace:hook=Delete|ReturnDeletedObject|ShouldDeleteDuringUpdate", takesValue: true, repeatable: true, read: (*resourceReader).hook,
-			Help: "Delete and ShouldDeleteDuringUpdate are functions of the resource's package that are asked instead of the store; ReturnDeletedObject makes a DELETE answer with the object.",
+			Help: "Delete and ShouldDeleteDuringUpdate call the function of that name in the resource's package instead of the store's default. ReturnDeletedObject makes DELETE return the object.",
 		},
 	}
 }
@@ -191,5 +191,5 @@ func unknown(m marker.Marker, place Place) string {
 	if nearest := marker.Nearest(m.Key, keys); nearest != "" {
 		return text + "; did you mean " + marker.Prefix + nearest + "?"
 	}
-	return text + "; registry-gen --help lists the markers"
+	return text + "; see registry-gen --help for the supported markers"
 }

@@ -65,7 +65,7 @@ func (r *reader) group() *Group {
 		case "version":
 			group.Version = m.Value
 			if !source.IsVersion(m.Value) {
-				r.problems.Add(m.Pos, m.String(), "%q is not a version; versions look like v1, v1beta1, v2alpha3", m.Value)
+				r.problems.Add(m.Pos, m.String(), "%q is not a valid version; examples: v1, v1beta1, v2alpha3", m.Value)
 			}
 		case "conversions":
 			group.Conversions, group.ConversionsMarker = true, m
@@ -80,13 +80,13 @@ func (r *reader) group() *Group {
 	for _, key := range []string{"group", "version"} {
 		if _, ok := given[key]; !ok {
 			form, _ := lookup(key, OnPackage)
-			r.problems.Add(markers[0].Pos, marker.Prefix+key, "is missing; a package of declarations has %s in %s", form.Form, OnPackage)
+			r.problems.Add(markers[0].Pos, marker.Prefix+key, "is missing; a declarations package requires %s in %s", form.Form, OnPackage)
 		}
 	}
 	return group
 }
 
-// declarations reads the aliases of a file into group, which is nil if the package is none of declarations.
+// declarations reads the aliases of a file into group, which is nil if not a declarations package.
 func (r *reader) declarations(file *ast.File, group *Group) {
 	for _, decl := range file.Decls {
 		general, ok := decl.(*ast.GenDecl)
@@ -104,7 +104,7 @@ func (r *reader) declarations(file *ast.File, group *Group) {
 				continue
 			}
 			if group == nil {
-				r.problems.Add(markers[0].Pos, markers[0].String(), "the package is none of declarations: %s is missing in %s", marker.Prefix+"group", OnPackage)
+				r.problems.Add(markers[0].Pos, markers[0].String(), "not a declarations package: %s is missing in %s", marker.Prefix+"group", OnPackage)
 				continue
 			}
 			if resource, ok := r.resource(file, typeSpec, markers); ok {
@@ -119,15 +119,15 @@ func (r *reader) resource(file *ast.File, spec *ast.TypeSpec, markers []marker.M
 	pos := r.pkg.Position(spec.Name.Pos())
 	typePackage, name := r.aliased(file, spec)
 	if name == "" {
-		r.problems.Add(pos, markers[0].String(), "%s is not an alias of a type of another package; a declaration is \"type Kind = package.Kind\"", spec.Name.Name)
+		r.problems.Add(pos, markers[0].String(), "%s is not an alias of a type from another package; expected \"type Kind = package.Kind\"", spec.Name.Name)
 		return Resource{}, false
 	}
 	if name != spec.Name.Name {
-		r.problems.Add(pos, markers[0].String(), "the alias %s has another name than its type %s, which is the kind that clients write", spec.Name.Name, name)
+		r.problems.Add(pos, markers[0].String(), "the alias %s must have the same name as its type %s, which is the API kind", spec.Name.Name, name)
 	}
 	// Two functions beside the alias, and the package beside that of its strategies.
 	if slices.Contains([]string{"Group", "Install"}, name) || strings.EqualFold(name, "rest") {
-		r.problems.Add(pos, markers[0].String(), "generated code needs the name %s for something else; give the type another one", name)
+		r.problems.Add(pos, markers[0].String(), "generated code reserves the name %s; rename the type", name)
 	}
 
 	resource := Resource{
@@ -148,7 +148,7 @@ func (r *reader) resource(file *ast.File, spec *ast.TypeSpec, markers []marker.M
 	for _, key := range []string{"resource", "scope"} {
 		if _, ok := given[key]; !ok {
 			form, _ := lookup(key, OnType)
-			r.problems.Add(pos, marker.Prefix+key, "is missing; every declaration has %s", form.Form)
+			r.problems.Add(pos, marker.Prefix+key, "is missing; every declaration requires %s", form.Form)
 		}
 	}
 	rr.checkHooks()
@@ -173,7 +173,7 @@ func (r *reader) strays(file *ast.File) {
 			continue
 		}
 		for _, m := range r.scan(comment) {
-			r.problems.Add(m.Pos, m.String(), "is attached to nothing; markers stand in %s or in %s, with no blank line between", OnPackage, OnType)
+			r.problems.Add(m.Pos, m.String(), "is not attached to a declaration; put markers in %s or in %s, with no blank line in between", OnPackage, OnType)
 		}
 	}
 }
@@ -182,7 +182,7 @@ func (r *reader) strays(file *ast.File) {
 // is of no use.
 func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, problems *problem.List) (Definition, bool) {
 	if m.Misspelt != "" {
-		problems.Add(m.Pos, m.String(), "is no marker; markers start with %s", marker.Prefix)
+		problems.Add(m.Pos, m.String(), "is not a valid marker; markers start with %s", marker.Prefix)
 		return Definition{}, false
 	}
 	definition, ok := lookup(m.Key, place)
@@ -191,7 +191,7 @@ func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, p
 		return definition, false
 	}
 	if first, ok := given[m.Key]; ok && !definition.repeatable {
-		text := "is given twice; the first is in line %d"
+		text := "is duplicated; first specified on line %d"
 		if m.Key == "version" {
 			text += "; " + OneVersion
 		}
@@ -201,9 +201,9 @@ func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, p
 	given[m.Key] = m
 	switch {
 	case !definition.takesValue && m.HasValue:
-		problems.Add(m.Pos, m.String(), "takes no value; it is written %s", definition.Form)
+		problems.Add(m.Pos, m.String(), "does not take a value; usage: %s", definition.Form)
 	case definition.takesValue && !m.HasValue, definition.takesValue && m.Value == "" && !definition.mayBeEmpty:
-		problems.Add(m.Pos, m.String(), "needs a value; it is written %s", definition.Form)
+		problems.Add(m.Pos, m.String(), "requires a value; usage: %s", definition.Form)
 	default:
 		return definition, true
 	}
@@ -215,7 +215,7 @@ func checkNames(group *Group, problems *problem.List) {
 	taken := map[string]Resource{}
 	check := func(r Resource, m marker.Marker, name string) {
 		if other, ok := taken[name]; ok {
-			problems.Add(m.Pos, m.String(), "%q is a name of %s already (%s:%d); names are unique within a group",
+			problems.Add(m.Pos, m.String(), "%q is already used by %s (%s:%d); names must be unique within a group",
 				name, other.Kind, other.ResourceMarker.Pos.Filename, other.ResourceMarker.Pos.Line)
 			return
 		}

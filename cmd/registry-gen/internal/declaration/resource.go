@@ -71,11 +71,11 @@ func (r *resourceReader) verbs(m marker.Marker) {
 	patchable := r.resource.Has("get") && r.resource.Has("update")
 	switch {
 	case r.resource.Has("patch") && !patchable:
-		r.problems.Add(m.Pos, m.String(), "patch needs get and update")
+		r.problems.Add(m.Pos, m.String(), "patch requires get and update")
 	case !r.resource.Has("patch") && patchable:
-		r.problems.Add(m.Pos, m.String(), "get and update bring patch with them; add patch, or leave one of the two out")
+		r.problems.Add(m.Pos, m.String(), "get and update imply patch; add patch, or remove get or update")
 	case r.resource.Has("watch") && !r.resource.Has("list"):
-		r.problems.Add(m.Pos, m.String(), "watch needs list")
+		r.problems.Add(m.Pos, m.String(), "watch requires list")
 	}
 }
 
@@ -89,7 +89,7 @@ func (r *resourceReader) checkReview(given map[string]marker.Marker) {
 	r.resource.Verbs = []string{"create"}
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		if !slices.Contains([]string{"resource", "scope", "review"}, key) {
-			r.problems.Add(given[key].Pos, given[key].String(), "is about stored objects, and %sreview stores none", marker.Prefix)
+			r.problems.Add(given[key].Pos, given[key].String(), "applies only to stored resources and cannot be combined with %sreview", marker.Prefix)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (r *resourceReader) selectableField(m marker.Marker) {
 		return
 	}
 	if label == "metadata.name" || label == "metadata.namespace" {
-		r.problems.Add(m.Pos, m.String(), "%s needs no marker; it always is selectable where objects have it", label)
+		r.problems.Add(m.Pos, m.String(), "%s does not need a marker; it is always selectable on objects that have it", label)
 		return
 	}
 	var labels []string
@@ -170,7 +170,7 @@ func (r *resourceReader) hook(m marker.Marker) {
 		return
 	}
 	if first, ok := r.resource.Hooks[m.Value]; ok {
-		r.problems.Add(m.Pos, m.String(), "is given twice; the first is in line %d", first.Pos.Line)
+		r.problems.Add(m.Pos, m.String(), "is duplicated; first specified on line %d", first.Pos.Line)
 		return
 	}
 	r.resource.Hooks[m.Value] = m
@@ -179,7 +179,7 @@ func (r *resourceReader) hook(m marker.Marker) {
 // checkHooks reports hooks that the declared verbs would never call, or would pass by.
 func (r *resourceReader) checkHooks() {
 	if m, ok := r.resource.Hooks[HookDelete]; ok && r.resource.Has("deletecollection") {
-		r.problems.Add(m.Pos, m.String(), "the deletion of a collection would pass the hook by; leave deletecollection out of %sverbs", marker.Prefix)
+		r.problems.Add(m.Pos, m.String(), "deletecollection would bypass the hook; omit it from %sverbs", marker.Prefix)
 	}
 	for _, need := range []struct{ hook, verb string }{
 		{HookDelete, "delete"},
@@ -187,7 +187,7 @@ func (r *resourceReader) checkHooks() {
 		{HookShouldDeleteDuringUpdate, "update"},
 	} {
 		if m, ok := r.resource.Hooks[need.hook]; ok && !r.resource.Has(need.verb) {
-			r.problems.Add(m.Pos, m.String(), "is never called; %sverbs does not have %s", marker.Prefix, need.verb)
+			r.problems.Add(m.Pos, m.String(), "is never called; %sverbs does not include %s", marker.Prefix, need.verb)
 		}
 	}
 }
@@ -215,7 +215,7 @@ func (r *resourceReader) subresource(m marker.Marker) {
 		}
 	}
 	if name == "scale" {
-		r.problems.Add(m.Pos, m.String(), "clients expect an autoscaling/v1 Scale of /scale, and subresources answer with the whole object; give it another name")
+		r.problems.Add(m.Pos, m.String(), "clients expect an autoscaling/v1 Scale from /scale, but generated subresources return the whole object; rename the subresource")
 	}
 	var names []string
 	for _, other := range r.resource.Subresources {
@@ -223,7 +223,7 @@ func (r *resourceReader) subresource(m marker.Marker) {
 	}
 	switch {
 	case strings.EqualFold(name, r.resource.Kind), slices.Contains([]string{"scheme", "strategy", "columns", "clock"}, name):
-		r.problems.Add(m.Pos, m.String(), "generated code needs the name %q for something else", name)
+		r.problems.Add(m.Pos, m.String(), "generated code reserves the name %q; rename the subresource", name)
 	case r.once(m, names, name):
 		r.resource.Subresources = append(r.resource.Subresources, sub)
 	}
@@ -250,7 +250,7 @@ func (r *resourceReader) paths(m marker.Marker, value, separator string) []Field
 func (r *resourceReader) path(m marker.Marker, path string) ([]string, bool) {
 	elements := strings.Split(path, ".")
 	if slices.Contains(elements, "") || strings.ContainsAny(path, "[]/ \t,;=") {
-		r.problems.Add(m.Pos, m.String(), "%q is not a path; paths are JSON names joined by dots, such as status.conditions", path)
+		r.problems.Add(m.Pos, m.String(), "%q is not a valid field path; use JSON field names separated by dots, such as status.conditions", path)
 		return nil, false
 	}
 	return elements, true
@@ -259,7 +259,7 @@ func (r *resourceReader) path(m marker.Marker, path string) ([]string, bool) {
 // once reports a value that is in values already.
 func (r *resourceReader) once(m marker.Marker, values []string, value string) bool {
 	if slices.Contains(values, value) {
-		r.problems.Add(m.Pos, m.String(), "%q is given twice", value)
+		r.problems.Add(m.Pos, m.String(), "%q is duplicated", value)
 		return false
 	}
 	return true
@@ -274,7 +274,7 @@ func (r *resourceReader) oneOf(m marker.Marker, value, what string, allowed []st
 	if nearest := marker.Nearest(value, allowed); nearest != "" {
 		text += "did you mean " + nearest + "? "
 	}
-	r.problems.Add(m.Pos, m.String(), "%sit is one of %s", text, strings.Join(allowed, ", "))
+	r.problems.Add(m.Pos, m.String(), "%ssupported values: %s", text, strings.Join(allowed, ", "))
 	return false
 }
 
@@ -285,7 +285,7 @@ func (r *resourceReader) checkName(m marker.Marker, name string) bool {
 		valid = valid && (c >= 'a' && c <= 'z' || c >= '0' && c <= '9')
 	}
 	if !valid {
-		r.problems.Add(m.Pos, m.String(), "%q is not a name; names are lower-case letters and digits and start with a letter", name)
+		r.problems.Add(m.Pos, m.String(), "%q is not a valid name; use lowercase letters and digits, starting with a letter", name)
 	}
 	return valid
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package generate turns the declarations of a module into files. It reads, checks and renders; it writes nothing.
+// Package generate parses, validates and renders a module's declarations. It returns the files without writing them.
 package generate
 
 import (
@@ -61,7 +61,7 @@ func Run(in Input) (*Output, error) {
 		return nil, err
 	}
 	if len(g.groups) == 0 {
-		return nil, errors.New("no package of declarations: none of the packages has +pinnace:group in the comment above its package clause")
+		return nil, errors.New("no declarations found: no package has +pinnace:group in the comment above its package clause")
 	}
 	if err := g.check(); err != nil {
 		return nil, err
@@ -92,13 +92,13 @@ func (g *generator) read() error {
 		}
 		m := group.GroupMarker
 		if other, ok := names[group.Name]; ok && m.Key == "group" {
-			g.problems.Add(m.Pos, m.String(), "the group is declared in %s already; %s", other.Dir, declaration.OneVersion)
+			g.problems.Add(m.Pos, m.String(), "the group is already declared in %s; %s", other.Dir, declaration.OneVersion)
 		}
 		if m.Key == "group" { // without that marker the name is unknown, not empty as that of the core group
 			names[group.Name] = group
 		}
 		if path.Base(path.Dir(dir)) != "apis" {
-			g.problems.Add(m.Pos, m.String(), "the package is in %s; declarations live in <base>/apis/<group>, and what is generated from them in <base>/registry", dir)
+			g.problems.Add(m.Pos, m.String(), "the package is in %s; declarations must be in <base>/apis/<group>, and code is generated in <base>/registry", dir)
 		}
 		decisions.CheckGroup(pkg, group, &g.problems)
 
@@ -108,7 +108,7 @@ func (g *generator) read() error {
 		}
 		g.groups = append(g.groups, render.Group{Group: group, Resources: resources})
 		if len(resources) == 0 {
-			g.problems.Add(m.Pos, m.String(), "the package declares no resource; a declaration is a type alias with +pinnace:resource; to take the group away, remove the package")
+			g.problems.Add(m.Pos, m.String(), "the package declares no resources; add a type alias with +pinnace:resource, or delete the package to remove the group")
 		}
 	}
 	return nil

@@ -16,10 +16,6 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-func sortedKeys[V any](m map[string]V) []string {
-	return slices.Sorted(maps.Keys(m))
-}
-
 // twoGroups are the sources with a second group, dolls.
 func twoGroups() map[string]string {
 	files := sources()
@@ -85,7 +81,7 @@ func TestInstallOnly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([]string{"pkg/apis/toys/zz_generated.install.go"}, sortedKeys(output.Files)); diff != "" {
+	if diff := cmp.Diff([]string{"pkg/apis/toys/zz_generated.install.go"}, slices.Sorted(maps.Keys(output.Files))); diff != "" {
 		t.Errorf("-want +got\n%s", diff)
 	}
 }
@@ -93,7 +89,7 @@ func TestInstallOnly(t *testing.T) {
 func TestNothingDeclared(t *testing.T) {
 	t.Parallel()
 	_, err := run(t, map[string]string{"pkg/apis/others/others.go": "package others\n"}, "pkg/apis/others", "pkg/apis/none")
-	want := "no package of declarations: none of the packages has +pinnace:group in the comment above its package clause"
+	want := "no declarations found: no package has +pinnace:group in the comment above its package clause"
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

@@ -100,10 +100,10 @@ func TestUpToDate(t *testing.T) {
 	}
 }
 
-// What is generated compiles, with its assertions that endpoints implement what they mean to.
+// The generated code compiles, including its interface assertions. hack/verify-vet.sh also runs go vet on it.
 func TestGoldenCompiles(t *testing.T) {
 	t.Parallel()
-	out, err := exec.CommandContext(t.Context(), "go", "vet", "./testdata/minimal/...", "./testdata/full/...").CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "go", "build", "./testdata/minimal/...", "./testdata/full/...").CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

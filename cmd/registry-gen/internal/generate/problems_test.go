@@ -153,7 +153,7 @@ func TestSourcesAreRight(t *testing.T) {
 		"pkg/registry/toys/widget/storage/zz_generated.storage.go",
 		"pkg/registry/zz_generated.groups.go",
 	}
-	if diff := cmp.Diff(want, sortedKeys(output.Files)); diff != "" {
+	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(output.Files))); diff != "" {
 		t.Errorf("-want +got\n%s", diff)
 	}
 }
@@ -164,9 +164,9 @@ func TestPackageProblems(t *testing.T) {
 		"an unknown marker is suggested the nearest": {
 			files: map[string]string{docFile: doc("+pinnace:gruop=toys.example.com", "+pinnace:version=v1", "+pinnace:colour=red")},
 			want: []string{
-				`pkg/apis/toys/doc.go:3: +pinnace:group: is missing; a package of declarations has +pinnace:group=NAME in the comment above the package clause`,
+				`pkg/apis/toys/doc.go:3: +pinnace:group: is missing; a declarations package requires +pinnace:group=NAME in the comment above the package clause`,
 				`pkg/apis/toys/doc.go:3: +pinnace:gruop=toys.example.com: unknown marker; did you mean +pinnace:group?`,
-				`pkg/apis/toys/doc.go:5: +pinnace:colour=red: unknown marker; registry-gen --help lists the markers`,
+				`pkg/apis/toys/doc.go:5: +pinnace:colour=red: unknown marker; see registry-gen --help for the supported markers`,
 			},
 		},
 		"a marker of a type stands above the package clause": {
@@ -178,26 +178,26 @@ func TestPackageProblems(t *testing.T) {
 		"the version is missing": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com")},
 			want: []string{
-				`pkg/apis/toys/doc.go:3: +pinnace:version: is missing; a package of declarations has +pinnace:version=VERSION in the comment above the package clause`,
+				`pkg/apis/toys/doc.go:3: +pinnace:version: is missing; a declarations package requires +pinnace:version=VERSION in the comment above the package clause`,
 			},
 		},
-		"the version is none, and a marker is given twice": {
+		"the version is none, and a marker is duplicated": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=1", "+pinnace:group=")},
 			want: []string{
-				`pkg/apis/toys/doc.go:4: +pinnace:version=1: "1" is not a version; versions look like v1, v1beta1, v2alpha3`,
-				`pkg/apis/toys/doc.go:5: +pinnace:group=: is given twice; the first is in line 3`,
+				`pkg/apis/toys/doc.go:4: +pinnace:version=1: "1" is not a valid version; examples: v1, v1beta1, v2alpha3`,
+				`pkg/apis/toys/doc.go:5: +pinnace:group=: is duplicated; first specified on line 3`,
 			},
 		},
 		"a marker has a value that takes none": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:defaults=true")},
 			want: []string{
-				`pkg/apis/toys/doc.go:5: +pinnace:defaults=true: takes no value; it is written +pinnace:defaults`,
+				`pkg/apis/toys/doc.go:5: +pinnace:defaults=true: does not take a value; usage: +pinnace:defaults`,
 			},
 		},
 		"nothing would write the defaults": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:defaults")},
 			want: []string{
-				`pkg/apis/toys/doc.go:5: +pinnace:defaults: nothing writes RegisterDefaults; add +k8s:defaulter-gen=TypeMeta and +k8s:defaulter-gen-input=PACKAGE OF THE TYPES for defaulter-gen to pkg/apis/toys/doc.go`,
+				`pkg/apis/toys/doc.go:5: +pinnace:defaults: RegisterDefaults is not generated; add +k8s:defaulter-gen=TypeMeta and +k8s:defaulter-gen-input=TYPES_PACKAGE to pkg/apis/toys/doc.go`,
 			},
 		},
 		"defaulter-gen would not see its markers": {
@@ -213,7 +213,7 @@ func TestPackageProblems(t *testing.T) {
 		"there is no function for validations": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:validations")},
 			want: []string{
-				`pkg/apis/toys/doc.go:5: +pinnace:validations: package github.com/pinnace-io/pinnace/pkg/apis/toys has no RegisterValidations; it is func RegisterValidations(*runtime.Scheme) error`,
+				`pkg/apis/toys/doc.go:5: +pinnace:validations: package github.com/pinnace-io/pinnace/pkg/apis/toys has no RegisterValidations; expected func RegisterValidations(*runtime.Scheme) error`,
 			},
 		},
 		"the function for validations has other types": {
@@ -222,7 +222,7 @@ func TestPackageProblems(t *testing.T) {
 				"pkg/apis/toys/declarative.go": "package toys\n\nfunc RegisterValidations(string) error { return nil }\n",
 			},
 			want: []string{
-				`pkg/apis/toys/declarative.go:3: +pinnace:validations: RegisterValidations has other types than func RegisterValidations(*runtime.Scheme) error`,
+				`pkg/apis/toys/declarative.go:3: +pinnace:validations: RegisterValidations has the wrong parameter or result types; expected func RegisterValidations(*runtime.Scheme) error`,
 			},
 		},
 		"the function for validations takes nothing": {
@@ -231,13 +231,13 @@ func TestPackageProblems(t *testing.T) {
 				"pkg/apis/toys/declarative.go": "package toys\n\nfunc RegisterValidations() error { return nil }\n",
 			},
 			want: []string{
-				`pkg/apis/toys/declarative.go:3: +pinnace:validations: RegisterValidations takes or returns too much or too little; it is func RegisterValidations(*runtime.Scheme) error`,
+				`pkg/apis/toys/declarative.go:3: +pinnace:validations: RegisterValidations has the wrong number of parameters or results; expected func RegisterValidations(*runtime.Scheme) error`,
 			},
 		},
 		"there is no function for conversions": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:conversions")},
 			want: []string{
-				`pkg/apis/toys/doc.go:5: +pinnace:conversions: package github.com/pinnace-io/pinnace/pkg/apis/toys has no RegisterConversions; it is func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error`,
+				`pkg/apis/toys/doc.go:5: +pinnace:conversions: package github.com/pinnace-io/pinnace/pkg/apis/toys has no RegisterConversions; expected func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error`,
 			},
 		},
 		"the function for conversions has other types": {
@@ -246,13 +246,13 @@ func TestPackageProblems(t *testing.T) {
 				"pkg/apis/toys/conversions.go": "package toys\n\nimport \"k8s.io/apimachinery/pkg/runtime\"\n\nfunc RegisterConversions(*runtime.Scheme, string) error { return nil }\n",
 			},
 			want: []string{
-				`pkg/apis/toys/conversions.go:5: +pinnace:conversions: RegisterConversions has other types than func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error`,
+				`pkg/apis/toys/conversions.go:5: +pinnace:conversions: RegisterConversions has the wrong parameter or result types; expected func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error`,
 			},
 		},
 		"the package declares no resource": {
 			files: map[string]string{resourceFile: "package toys\n"},
 			want: []string{
-				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the package declares no resource; a declaration is a type alias with +pinnace:resource; to take the group away, remove the package`,
+				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the package declares no resources; add a type alias with +pinnace:resource, or delete the package to remove the group`,
 			},
 		},
 		"two packages declare one group": {
@@ -263,13 +263,13 @@ func TestPackageProblems(t *testing.T) {
 			},
 			dirs: []string{"pkg/apis/toys", "pkg/apis/dolls"},
 			want: []string{
-				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the group is declared in pkg/apis/dolls already; there is one served version per group, in one package (docs/adr/0001-hub-version-is-v1.md)`,
+				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the group is already declared in pkg/apis/dolls; a group has one served version, declared in one package (docs/adr/0001-hub-version-is-v1.md)`,
 			},
 		},
 		"a second version": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:version=v2")},
 			want: []string{
-				`pkg/apis/toys/doc.go:5: +pinnace:version=v2: is given twice; the first is in line 4; there is one served version per group, in one package (docs/adr/0001-hub-version-is-v1.md)`,
+				`pkg/apis/toys/doc.go:5: +pinnace:version=v2: is duplicated; first specified on line 4; a group has one served version, declared in one package (docs/adr/0001-hub-version-is-v1.md)`,
 			},
 		},
 		"a group without a name is not the core group": {
@@ -280,7 +280,7 @@ func TestPackageProblems(t *testing.T) {
 			},
 			dirs: []string{"pkg/apis/core", "pkg/apis/toys"},
 			want: []string{
-				`pkg/apis/toys/doc.go:3: +pinnace:group: is missing; a package of declarations has +pinnace:group=NAME in the comment above the package clause`,
+				`pkg/apis/toys/doc.go:3: +pinnace:group: is missing; a declarations package requires +pinnace:group=NAME in the comment above the package clause`,
 			},
 		},
 		"the package is not where declarations live": {
@@ -291,7 +291,7 @@ func TestPackageProblems(t *testing.T) {
 			},
 			dirs: []string{"pkg/things/toys"},
 			want: []string{
-				`pkg/things/toys/doc.go:3: +pinnace:group=toys.example.com: the package is in pkg/things/toys; declarations live in <base>/apis/<group>, and what is generated from them in <base>/registry`,
+				`pkg/things/toys/doc.go:3: +pinnace:group=toys.example.com: the package is in pkg/things/toys; declarations must be in <base>/apis/<group>, and code is generated in <base>/registry`,
 			},
 		},
 	})
@@ -305,16 +305,16 @@ func TestDeclarationProblems(t *testing.T) {
 			want: []string{
 				`pkg/apis/toys/resources.go:11: +pinnace:shortname=wd: unknown marker; did you mean +pinnace:shortName?`,
 				`pkg/apis/toys/resources.go:12: +pinnace:selectableFields=spec.color: unknown marker; did you mean +pinnace:selectableField?`,
-				`pkg/apis/toys/resources.go:13: +pinnace:wheels=4: unknown marker; registry-gen --help lists the markers`,
+				`pkg/apis/toys/resources.go:13: +pinnace:wheels=4: unknown marker; see registry-gen --help for the supported markers`,
 			},
 		},
 		"markers do not start like markers": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinace:shortName=wd", "+pinnace.columns", "pinnace:columns", "+k8s:other=1", "Pinnace is a boat.", "+pinnace")},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinace:shortName=wd: is no marker; markers start with +pinnace:`,
-				`pkg/apis/toys/resources.go:12: +pinnace.columns: is no marker; markers start with +pinnace:`,
-				`pkg/apis/toys/resources.go:13: pinnace:columns: is no marker; markers start with +pinnace:`,
-				`pkg/apis/toys/resources.go:16: +pinnace: is no marker; markers start with +pinnace:`,
+				`pkg/apis/toys/resources.go:11: +pinace:shortName=wd: is not a valid marker; markers start with +pinnace:`,
+				`pkg/apis/toys/resources.go:12: +pinnace.columns: is not a valid marker; markers start with +pinnace:`,
+				`pkg/apis/toys/resources.go:13: pinnace:columns: is not a valid marker; markers start with +pinnace:`,
+				`pkg/apis/toys/resources.go:16: +pinnace: is not a valid marker; markers start with +pinnace:`,
 			},
 		},
 		"a marker of the package stands above a type": {
@@ -326,60 +326,60 @@ func TestDeclarationProblems(t *testing.T) {
 		"the plural and the scope are missing": {
 			files: map[string]string{resourceFile: declare("+pinnace:shortName=wd")},
 			want: []string{
-				`pkg/apis/toys/resources.go:10: +pinnace:resource: is missing; every declaration has +pinnace:resource=PLURAL`,
-				`pkg/apis/toys/resources.go:10: +pinnace:scope: is missing; every declaration has +pinnace:scope=Cluster|Namespaced`,
+				`pkg/apis/toys/resources.go:10: +pinnace:resource: is missing; every declaration requires +pinnace:resource=PLURAL`,
+				`pkg/apis/toys/resources.go:10: +pinnace:scope: is missing; every declaration requires +pinnace:scope=Cluster|Namespaced`,
 			},
 		},
 		"values are missing, too many, or unknown": {
 			files: map[string]string{resourceFile: declare(resourceMarker, "+pinnace:scope=namespaced", "+pinnace:shortName", "+pinnace:category=", "+pinnace:columns=yes", "+pinnace:garbageCollection=Delete", "+pinnace:hook=Deleted")},
 			want: []string{
-				`pkg/apis/toys/resources.go:10: +pinnace:scope=namespaced: unknown scope "namespaced"; did you mean Namespaced? it is one of Cluster, Namespaced`,
-				`pkg/apis/toys/resources.go:11: +pinnace:shortName: needs a value; it is written +pinnace:shortName=NAME`,
-				`pkg/apis/toys/resources.go:12: +pinnace:category=: needs a value; it is written +pinnace:category=NAME`,
-				`pkg/apis/toys/resources.go:13: +pinnace:columns=yes: takes no value; it is written +pinnace:columns`,
-				`pkg/apis/toys/resources.go:14: +pinnace:garbageCollection=Delete: unknown policy "Delete"; it is one of DeleteDependents, OrphanDependents, Unsupported`,
-				`pkg/apis/toys/resources.go:15: +pinnace:hook=Deleted: unknown hook "Deleted"; did you mean Delete? it is one of Delete, ReturnDeletedObject, ShouldDeleteDuringUpdate`,
+				`pkg/apis/toys/resources.go:10: +pinnace:scope=namespaced: unknown scope "namespaced"; did you mean Namespaced? supported values: Cluster, Namespaced`,
+				`pkg/apis/toys/resources.go:11: +pinnace:shortName: requires a value; usage: +pinnace:shortName=NAME`,
+				`pkg/apis/toys/resources.go:12: +pinnace:category=: requires a value; usage: +pinnace:category=NAME`,
+				`pkg/apis/toys/resources.go:13: +pinnace:columns=yes: does not take a value; usage: +pinnace:columns`,
+				`pkg/apis/toys/resources.go:14: +pinnace:garbageCollection=Delete: unknown policy "Delete"; supported values: DeleteDependents, OrphanDependents, Unsupported`,
+				`pkg/apis/toys/resources.go:15: +pinnace:hook=Deleted: unknown hook "Deleted"; did you mean Delete? supported values: Delete, ReturnDeletedObject, ShouldDeleteDuringUpdate`,
 			},
 		},
 		"names are not names": {
 			files: map[string]string{resourceFile: declare("+pinnace:resource=Widgets", scopeMarker, "+pinnace:shortName=1w", "+pinnace:category=all,mine", "+pinnace:subresource=/status")},
 			want: []string{
-				`pkg/apis/toys/resources.go:9: +pinnace:resource=Widgets: "Widgets" is not a name; names are lower-case letters and digits and start with a letter`,
-				`pkg/apis/toys/resources.go:11: +pinnace:shortName=1w: "1w" is not a name; names are lower-case letters and digits and start with a letter`,
-				`pkg/apis/toys/resources.go:12: +pinnace:category=all,mine: "all,mine" is not a name; names are lower-case letters and digits and start with a letter`,
-				`pkg/apis/toys/resources.go:13: +pinnace:subresource=/status: "/status" is not a name; names are lower-case letters and digits and start with a letter`,
+				`pkg/apis/toys/resources.go:9: +pinnace:resource=Widgets: "Widgets" is not a valid name; use lowercase letters and digits, starting with a letter`,
+				`pkg/apis/toys/resources.go:11: +pinnace:shortName=1w: "1w" is not a valid name; use lowercase letters and digits, starting with a letter`,
+				`pkg/apis/toys/resources.go:12: +pinnace:category=all,mine: "all,mine" is not a valid name; use lowercase letters and digits, starting with a letter`,
+				`pkg/apis/toys/resources.go:13: +pinnace:subresource=/status: "/status" is not a valid name; use lowercase letters and digits, starting with a letter`,
 			},
 		},
 		"things are given twice": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:category=all", "+pinnace:category=all", "+pinnace:resetFields=status,status", "+pinnace:scope=Cluster",
 				"+pinnace:hook=ReturnDeletedObject", "+pinnace:hook=ReturnDeletedObject", "+pinnace:selectableField=spec.color", "+pinnace:selectableField=spec.color")},
 			want: []string{
-				`pkg/apis/toys/resources.go:12: +pinnace:category=all: "all" is given twice`,
-				`pkg/apis/toys/resources.go:13: +pinnace:resetFields=status,status: "status" is given twice`,
-				`pkg/apis/toys/resources.go:14: +pinnace:scope=Cluster: is given twice; the first is in line 10`,
-				`pkg/apis/toys/resources.go:16: +pinnace:hook=ReturnDeletedObject: is given twice; the first is in line 15`,
-				`pkg/apis/toys/resources.go:18: +pinnace:selectableField=spec.color: "spec.color" is given twice`,
+				`pkg/apis/toys/resources.go:12: +pinnace:category=all: "all" is duplicated`,
+				`pkg/apis/toys/resources.go:13: +pinnace:resetFields=status,status: "status" is duplicated`,
+				`pkg/apis/toys/resources.go:14: +pinnace:scope=Cluster: is duplicated; first specified on line 10`,
+				`pkg/apis/toys/resources.go:16: +pinnace:hook=ReturnDeletedObject: is duplicated; first specified on line 15`,
+				`pkg/apis/toys/resources.go:18: +pinnace:selectableField=spec.color: "spec.color" is duplicated`,
 			},
 		},
 		"verbs are unknown or given twice": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=get,list,lists,get,replace")},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,list,lists,get,replace: "get" is given twice`,
-				`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,list,lists,get,replace: unknown verb "lists"; did you mean list? it is one of create, delete, deletecollection, get, list, patch, update, watch`,
-				`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,list,lists,get,replace: unknown verb "replace"; it is one of create, delete, deletecollection, get, list, patch, update, watch`,
+				`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,list,lists,get,replace: "get" is duplicated`,
+				`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,list,lists,get,replace: unknown verb "lists"; did you mean list? supported values: create, delete, deletecollection, get, list, patch, update, watch`,
+				`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,list,lists,get,replace: unknown verb "replace"; supported values: create, delete, deletecollection, get, list, patch, update, watch`,
 			},
 		},
 		"patch stands alone": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=get,patch")},
-			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,patch: patch needs get and update`},
+			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,patch: patch requires get and update`},
 		},
 		"patch would come unasked": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=get,update")},
-			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,update: get and update bring patch with them; add patch, or leave one of the two out`},
+			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,update: get and update imply patch; add patch, or remove get or update`},
 		},
 		"watch without list": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=get,watch")},
-			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,watch: watch needs list`},
+			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,watch: watch requires list`},
 		},
 		"hooks would be passed by or never called": {
 			files: map[string]string{
@@ -387,10 +387,10 @@ func TestDeclarationProblems(t *testing.T) {
 				strategyFile: strategies(strategyType, newStrategy, "func Delete(a, b, c int) (x, y, z int)", "func ShouldDeleteDuringUpdate(a, b, c, d int) bool"),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:12: +pinnace:hook=Delete: is never called; +pinnace:verbs does not have delete`,
-				`pkg/apis/toys/resources.go:12: +pinnace:hook=Delete: the deletion of a collection would pass the hook by; leave deletecollection out of +pinnace:verbs`,
-				`pkg/apis/toys/resources.go:13: +pinnace:hook=ReturnDeletedObject: is never called; +pinnace:verbs does not have delete`,
-				`pkg/apis/toys/resources.go:14: +pinnace:hook=ShouldDeleteDuringUpdate: is never called; +pinnace:verbs does not have update`,
+				`pkg/apis/toys/resources.go:12: +pinnace:hook=Delete: deletecollection would bypass the hook; omit it from +pinnace:verbs`,
+				`pkg/apis/toys/resources.go:12: +pinnace:hook=Delete: is never called; +pinnace:verbs does not include delete`,
+				`pkg/apis/toys/resources.go:13: +pinnace:hook=ReturnDeletedObject: is never called; +pinnace:verbs does not include delete`,
+				`pkg/apis/toys/resources.go:14: +pinnace:hook=ShouldDeleteDuringUpdate: is never called; +pinnace:verbs does not include update`,
 			},
 		},
 		"options of subresources are wrong": {
@@ -399,12 +399,12 @@ func TestDeclarationProblems(t *testing.T) {
 				strategyFile: strategies(strategyType, newStrategy, "func NewStatusStrategy() StatusStrategy", "func NewPaintStrategy() PaintStrategy"),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:subresource=status,reset=spec,get=no: unknown option "reset"; it is one of resetFields, get, table`,
-				`pkg/apis/toys/resources.go:11: +pinnace:subresource=status,reset=spec,get=no: unknown value of get "no"; it is one of true, false`,
-				`pkg/apis/toys/resources.go:12: +pinnace:subresource=status: "status" is given twice`,
-				`pkg/apis/toys/resources.go:13: +pinnace:subresource=columns: generated code needs the name "columns" for something else`,
-				`pkg/apis/toys/resources.go:14: +pinnace:subresource=widget: generated code needs the name "widget" for something else`,
-				`pkg/apis/toys/resources.go:15: +pinnace:subresource=paint,get=false,get=true: "get" is given twice`,
+				`pkg/apis/toys/resources.go:11: +pinnace:subresource=status,reset=spec,get=no: unknown option "reset"; supported values: resetFields, get, table`,
+				`pkg/apis/toys/resources.go:11: +pinnace:subresource=status,reset=spec,get=no: unknown value of get "no"; supported values: true, false`,
+				`pkg/apis/toys/resources.go:12: +pinnace:subresource=status: "status" is duplicated`,
+				`pkg/apis/toys/resources.go:13: +pinnace:subresource=columns: generated code reserves the name "columns"; rename the subresource`,
+				`pkg/apis/toys/resources.go:14: +pinnace:subresource=widget: generated code reserves the name "widget"; rename the subresource`,
+				`pkg/apis/toys/resources.go:15: +pinnace:subresource=paint,get=false,get=true: "get" is duplicated`,
 			},
 		},
 		"a subresource would answer with another kind": {
@@ -413,7 +413,7 @@ func TestDeclarationProblems(t *testing.T) {
 				strategyFile: strategies(strategyType, newStrategy, "func NewScaleStrategy() ScaleStrategy"),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:subresource=scale: clients expect an autoscaling/v1 Scale of /scale, and subresources answer with the whole object; give it another name`,
+				`pkg/apis/toys/resources.go:11: +pinnace:subresource=scale: clients expect an autoscaling/v1 Scale from /scale, but generated subresources return the whole object; rename the subresource`,
 			},
 		},
 		"two resources share names": {
@@ -429,9 +429,9 @@ type Box = toysv1.Box
 				"pkg/registry/toys/box/strategy.go": strategies(strategyType, newStrategy),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:12: +pinnace:shortName=box: "box" is a name of Box already (pkg/apis/toys/resources.go:17); names are unique within a group`,
-				`pkg/apis/toys/resources.go:17: +pinnace:resource=widgets: "widgets" is a name of Widget already (pkg/apis/toys/resources.go:9); names are unique within a group`,
-				`pkg/apis/toys/resources.go:19: +pinnace:shortName=wd: "wd" is a name of Widget already (pkg/apis/toys/resources.go:9); names are unique within a group`,
+				`pkg/apis/toys/resources.go:12: +pinnace:shortName=box: "box" is already used by Box (pkg/apis/toys/resources.go:17); names must be unique within a group`,
+				`pkg/apis/toys/resources.go:17: +pinnace:resource=widgets: "widgets" is already used by Widget (pkg/apis/toys/resources.go:9); names must be unique within a group`,
+				`pkg/apis/toys/resources.go:19: +pinnace:shortName=wd: "wd" is already used by Widget (pkg/apis/toys/resources.go:9); names must be unique within a group`,
 			},
 		},
 		"a declaration is no alias, has another name, or is none of a package": {
@@ -449,15 +449,15 @@ type Other = Builder
 `,
 			},
 			want: []string{
-				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the package declares no resource; a declaration is a type alias with +pinnace:resource; to take the group away, remove the package`,
-				`pkg/apis/toys/others.go:7: +pinnace:resource=things: Thing is not an alias of a type of another package; a declaration is "type Kind = package.Kind"`,
-				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: Widget is not an alias of a type of another package; a declaration is "type Kind = package.Kind"`,
+				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the package declares no resources; add a type alias with +pinnace:resource, or delete the package to remove the group`,
+				`pkg/apis/toys/others.go:7: +pinnace:resource=things: Thing is not an alias of a type from another package; expected "type Kind = package.Kind"`,
+				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: Widget is not an alias of a type from another package; expected "type Kind = package.Kind"`,
 			},
 		},
-		"the alias has another name than its type": {
+		"the alias must have the same name as its type": {
 			files: map[string]string{resourceFile: strings.Replace(declare(resourceMarker, scopeMarker), "type Widget =", "type Toy =", 1)},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: the alias Toy has another name than its type Widget, which is the kind that clients write`,
+				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: the alias Toy must have the same name as its type Widget, which is the API kind`,
 			},
 		},
 		"markers are attached to nothing": {
@@ -471,15 +471,15 @@ func f() {
 }
 `},
 			want: []string{
-				`pkg/apis/toys/resources.go:13: +pinnace:columns: is attached to nothing; markers stand in the comment above the package clause or in the comment above a type alias, with no blank line between`,
-				`pkg/apis/toys/resources.go:18: +pinnace:scope=Cluster: is attached to nothing; markers stand in the comment above the package clause or in the comment above a type alias, with no blank line between`,
+				`pkg/apis/toys/resources.go:13: +pinnace:columns: is not attached to a declaration; put markers in the comment above the package clause or in the comment above a type alias, with no blank line in between`,
+				`pkg/apis/toys/resources.go:18: +pinnace:scope=Cluster: is not attached to a declaration; put markers in the comment above the package clause or in the comment above a type alias, with no blank line in between`,
 			},
 		},
-		"the package is none of declarations": {
+		"not a declarations package": {
 			files: map[string]string{"pkg/apis/others/others.go": strings.Replace(declare(resourceMarker, scopeMarker), "package toys", "package others", 1)},
 			dirs:  []string{"pkg/apis/others", "pkg/apis/toys", "pkg/apis/nothing"},
 			want: []string{
-				`pkg/apis/others/others.go:9: +pinnace:resource=widgets: the package is none of declarations: +pinnace:group is missing in the comment above the package clause`,
+				`pkg/apis/others/others.go:9: +pinnace:resource=widgets: not a declarations package: +pinnace:group is missing in the comment above the package clause`,
 			},
 		},
 	})
@@ -494,38 +494,38 @@ func TestTypeProblems(t *testing.T) {
 	checkProblems(t, map[string]problemCase{
 		"there is no such type": {
 			files: declareKind("Wodget"),
-			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: there is no type Wodget in ` + testTypes},
+			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: cannot find type Wodget in ` + testTypes},
 		},
 		"the type is no struct": {
 			files: declareKind("Size"),
-			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: there is no type Size in ` + testTypes},
+			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: cannot find type Size in ` + testTypes},
 		},
 		"the type is no object": {
 			files: declareKind("Part"),
-			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: ` + testTypes + `.Part is not an API object: it has no TypeMeta, no ObjectMeta, or no DeepCopyObject, which deepcopy-gen writes`},
+			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: ` + testTypes + `.Part is not an API object: it must have TypeMeta, ObjectMeta and DeepCopyObject (generated by deepcopy-gen)`},
 		},
 		"a generated function has the name of the type": {
 			files: declareKind("Group"),
 			want: []string{
-				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: there is no type Group in ` + testTypes,
-				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: generated code needs the name Group for something else; give the type another one`,
+				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: cannot find type Group in ` + testTypes,
+				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: generated code reserves the name Group; rename the type`,
 			},
 		},
 		"a generated package has the name of the type": {
 			files: declareKind("REST"),
 			want: []string{
-				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: there is no type REST in ` + testTypes,
-				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: generated code needs the name REST for something else; give the type another one`,
+				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: cannot find type REST in ` + testTypes,
+				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: generated code reserves the name REST; rename the type`,
 			},
 		},
 		"the type has no name for OpenAPI": {
 			files: declareKind("Nameless"),
 			want: []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: ` + testTypes + `.Nameless has no OpenAPIModelName(); ` +
-				`put +k8s:openapi-model-package=NAME into doc.go of its package, and have openapi-gen write it, as examples/fleet/main.go does`},
+				`add +k8s:openapi-model-package=NAME to the package's doc.go and run openapi-gen, as examples/fleet/main.go does`},
 		},
-		"there is no list type": {
+		"cannot find list type": {
 			files: declareKind("Lonely"),
-			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: there is no list type LonelyList with a ListMeta in ` + testTypes},
+			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: cannot find list type LonelyList with a ListMeta in ` + testTypes},
 		},
 		"fields do not exist": {
 			files: map[string]string{
@@ -536,17 +536,17 @@ func TestTypeProblems(t *testing.T) {
 			want: []string{
 				`pkg/apis/toys/resources.go:11: +pinnace:resetFields=spec,stats: Widget has no field stats; did you mean status?`,
 				`pkg/apis/toys/resources.go:12: +pinnace:selectableField=spec.colour: Widget has no field spec.colour; did you mean spec.color?`,
-				`pkg/apis/toys/resources.go:13: +pinnace:selectableField=status.phase.name: status.phase has no fields with names of their own, so there is no status.phase.name`,
+				`pkg/apis/toys/resources.go:13: +pinnace:selectableField=status.phase.name: status.phase is not a struct; cannot resolve status.phase.name`,
 				`pkg/apis/toys/resources.go:14: +pinnace:subresource=status,resetFields=spec.tags.first;spec.wheels: Widget has no field spec.wheels`,
-				`pkg/apis/toys/resources.go:14: +pinnace:subresource=status,resetFields=spec.tags.first;spec.wheels: spec.tags has no fields with names of their own, so there is no spec.tags.first`,
+				`pkg/apis/toys/resources.go:14: +pinnace:subresource=status,resetFields=spec.tags.first;spec.wheels: spec.tags is not a struct; cannot resolve spec.tags.first`,
 			},
 		},
 		"paths are not paths": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:resetFields=spec;status", "+pinnace:selectableField=spec..color", "+pinnace:selectableField==metadata.name",
 				"+pinnace:selectableField=Color()")},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:resetFields=spec;status: "spec;status" is not a path; paths are JSON names joined by dots, such as status.conditions`,
-				`pkg/apis/toys/resources.go:12: +pinnace:selectableField=spec..color: "spec..color" is not a path; paths are JSON names joined by dots, such as status.conditions`,
+				`pkg/apis/toys/resources.go:11: +pinnace:resetFields=spec;status: "spec;status" is not a valid field path; use JSON field names separated by dots, such as status.conditions`,
+				`pkg/apis/toys/resources.go:12: +pinnace:selectableField=spec..color: "spec..color" is not a valid field path; use JSON field names separated by dots, such as status.conditions`,
 				`pkg/apis/toys/resources.go:13: +pinnace:selectableField==metadata.name: the label before = is empty`,
 				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=Color(): Widget has no field Color()`,
 			},
@@ -562,12 +562,12 @@ func TestTypeProblems(t *testing.T) {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:selectableField=spec.count", "+pinnace:selectableField=spec.tags", "+pinnace:selectableField=spec.label",
 				"+pinnace:selectableField=spec.parent.name", "+pinnace:selectableField=spec", "+pinnace:selectableField=metadata.name")},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:selectableField=spec.count: spec.count is not a string but int32; only strings can be selected`,
-				`pkg/apis/toys/resources.go:12: +pinnace:selectableField=spec.tags: spec.tags is not a string but []string; only strings can be selected`,
-				`pkg/apis/toys/resources.go:13: +pinnace:selectableField=spec.label: spec.label is a pointer; only fields that every object has can be selected`,
-				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=spec.parent.name: spec.parent is a pointer; only fields that every object has can be selected`,
-				`pkg/apis/toys/resources.go:15: +pinnace:selectableField=spec: spec is not a string but WidgetSpec; only strings can be selected`,
-				`pkg/apis/toys/resources.go:16: +pinnace:selectableField=metadata.name: metadata.name needs no marker; it always is selectable where objects have it`,
+				`pkg/apis/toys/resources.go:11: +pinnace:selectableField=spec.count: spec.count has type int32; selectable fields must be strings`,
+				`pkg/apis/toys/resources.go:12: +pinnace:selectableField=spec.tags: spec.tags has type []string; selectable fields must be strings`,
+				`pkg/apis/toys/resources.go:13: +pinnace:selectableField=spec.label: spec.label is a pointer; selectable fields must be present in every object`,
+				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=spec.parent.name: spec.parent is a pointer; selectable fields must be present in every object`,
+				`pkg/apis/toys/resources.go:15: +pinnace:selectableField=spec: spec has type WidgetSpec; selectable fields must be strings`,
+				`pkg/apis/toys/resources.go:16: +pinnace:selectableField=metadata.name: metadata.name does not need a marker; it is always selectable on objects that have it`,
 			},
 		},
 	})
@@ -579,7 +579,7 @@ func TestDecisionProblems(t *testing.T) {
 		"there are no strategies": {
 			files: map[string]string{strategyFile: ""},
 			want: []string{
-				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: there is no Go package in pkg/registry/toys/widget; write Strategy and NewStrategy there (with --install-only, registry-gen does not ask for it)`,
+				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: no Go package found in pkg/registry/toys/widget; define Strategy and NewStrategy there, or use --install-only`,
 			},
 		},
 		"the strategies are not Go": {
@@ -594,14 +594,14 @@ func TestDecisionProblems(t *testing.T) {
 				strategyFile: strategies(strategyType, "func (Strategy) NewStrategy() Strategy { return Strategy{} }"),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewStrategy; it is func NewStrategy() Strategy, and may take clock.PassiveClock, authorizer.Authorizer`,
-				`pkg/apis/toys/resources.go:11: +pinnace:columns: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewColumns; it is func NewColumns() Columns, and may take clock.PassiveClock`,
-				`pkg/apis/toys/resources.go:12: +pinnace:subresource=status: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewStatusStrategy; it is func NewStatusStrategy() StatusStrategy, and may take clock.PassiveClock, authorizer.Authorizer, Strategy`,
-				`pkg/apis/toys/resources.go:14: +pinnace:hook=Delete: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no Delete; it is func Delete(context.Context, *registry.Store, strategy.DeleteRequest) (runtime.Object, bool, error)`,
-				`pkg/apis/toys/resources.go:15: +pinnace:hook=ShouldDeleteDuringUpdate: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no ShouldDeleteDuringUpdate; it is func ShouldDeleteDuringUpdate(ctx context.Context, key string, obj, existing *Widget) bool`,
-				`pkg/apis/toys/resources.go:16: +pinnace:normalize=NormalizeWidget: package github.com/pinnace-io/pinnace/pkg/apis/toys has no NormalizeWidget; it is func NormalizeWidget(*Widget) error`,
-				`pkg/apis/toys/resources.go:17: +pinnace:new=NewWidget: package github.com/pinnace-io/pinnace/pkg/apis/toys has no NewWidget; it is func NewWidget() *Widget`,
-				`pkg/apis/toys/resources.go:18: +pinnace:metadataView=View: package github.com/pinnace-io/pinnace/pkg/apis/toys has no View; it is func View(*Widget) *Widget`,
+				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewStrategy; expected func NewStrategy() Strategy, with optional parameters clock.PassiveClock, authorizer.Authorizer`,
+				`pkg/apis/toys/resources.go:11: +pinnace:columns: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewColumns; expected func NewColumns() Columns, with optional parameters clock.PassiveClock`,
+				`pkg/apis/toys/resources.go:12: +pinnace:subresource=status: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewStatusStrategy; expected func NewStatusStrategy() StatusStrategy, with optional parameters clock.PassiveClock, authorizer.Authorizer, Strategy`,
+				`pkg/apis/toys/resources.go:14: +pinnace:hook=Delete: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no Delete; expected func Delete(context.Context, *registry.Store, strategy.DeleteRequest) (runtime.Object, bool, error)`,
+				`pkg/apis/toys/resources.go:15: +pinnace:hook=ShouldDeleteDuringUpdate: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no ShouldDeleteDuringUpdate; expected func ShouldDeleteDuringUpdate(ctx context.Context, key string, obj, existing *Widget) bool`,
+				`pkg/apis/toys/resources.go:16: +pinnace:normalize=NormalizeWidget: package github.com/pinnace-io/pinnace/pkg/apis/toys has no NormalizeWidget; expected func NormalizeWidget(*Widget) error`,
+				`pkg/apis/toys/resources.go:17: +pinnace:new=NewWidget: package github.com/pinnace-io/pinnace/pkg/apis/toys has no NewWidget; expected func NewWidget() *Widget`,
+				`pkg/apis/toys/resources.go:18: +pinnace:metadataView=View: package github.com/pinnace-io/pinnace/pkg/apis/toys has no View; expected func View(*Widget) *Widget`,
 			},
 		},
 		"constructors ask for what they can't have": {
@@ -617,12 +617,12 @@ func TestDecisionProblems(t *testing.T) {
 				),
 			},
 			want: []string{
-				`pkg/registry/toys/widget/strategy.go:7: +pinnace:resource=widgets: NewStrategy asks for ...*http.Client; it can ask for clock.PassiveClock, authorizer.Authorizer`,
-				`pkg/registry/toys/widget/strategy.go:7: +pinnace:resource=widgets: NewStrategy asks for clock.Clock; it can ask for clock.PassiveClock, authorizer.Authorizer`,
-				`pkg/registry/toys/widget/strategy.go:9: +pinnace:columns: NewColumns asks for authorizer.Authorizer; it can ask for clock.PassiveClock`,
-				`pkg/registry/toys/widget/strategy.go:9: +pinnace:columns: NewColumns asks for clock.PassiveClock twice`,
-				`pkg/registry/toys/widget/strategy.go:11: +pinnace:subresource=status: NewStatusStrategy asks for map[string][]func; it can ask for clock.PassiveClock, authorizer.Authorizer, Strategy`,
-				`pkg/registry/toys/widget/strategy.go:11: +pinnace:subresource=status: NewStatusStrategy returns something else than one StatusStrategy`,
+				`pkg/registry/toys/widget/strategy.go:7: +pinnace:resource=widgets: NewStrategy has a parameter of unsupported type ...*http.Client; supported types: clock.PassiveClock, authorizer.Authorizer`,
+				`pkg/registry/toys/widget/strategy.go:7: +pinnace:resource=widgets: NewStrategy has a parameter of unsupported type clock.Clock; supported types: clock.PassiveClock, authorizer.Authorizer`,
+				`pkg/registry/toys/widget/strategy.go:9: +pinnace:columns: NewColumns has a parameter of unsupported type authorizer.Authorizer; supported types: clock.PassiveClock`,
+				`pkg/registry/toys/widget/strategy.go:9: +pinnace:columns: NewColumns has more than one parameter of type clock.PassiveClock`,
+				`pkg/registry/toys/widget/strategy.go:11: +pinnace:subresource=status: NewStatusStrategy has a parameter of unsupported type map[string][]func; supported types: clock.PassiveClock, authorizer.Authorizer, Strategy`,
+				`pkg/registry/toys/widget/strategy.go:11: +pinnace:subresource=status: NewStatusStrategy must return exactly one value, of type StatusStrategy`,
 			},
 		},
 		"what is written would never be called": {
@@ -637,13 +637,13 @@ func TestDecisionProblems(t *testing.T) {
 				"pkg/registry/toys/widget/delete.go": "package widget\n\nimport \"example.com/strategy\"\n\nfunc Deleted(a, b int, c strategy.DeleteRequest) {}\n",
 			},
 			want: []string{
-				`pkg/apis/toys/functions.go:3: +pinnace:normalize=NormalizeWidget: is missing, so that NormalizeWidget is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
-				`pkg/apis/toys/functions.go:5: +pinnace:validations: is missing, so that RegisterValidations is never called; add it to the comment above the package clause (pkg/apis/toys/doc.go:3)`,
-				`pkg/apis/toys/functions.go:7: +pinnace:conversions: is missing, so that RegisterConversions is never called; add it to the comment above the package clause (pkg/apis/toys/doc.go:3)`,
-				`pkg/apis/toys/functions.go:9: +pinnace:defaults: is missing, so that SetDefaults_Widget is never called; add it to the comment above the package clause (pkg/apis/toys/doc.go:3)`,
-				`pkg/registry/toys/widget/strategy.go:8: +pinnace:columns: is missing, so that NewColumns is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
-				`pkg/registry/toys/widget/strategy.go:9: +pinnace:subresource=status: is missing, so that NewStatusStrategy is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
-				`pkg/registry/toys/widget/strategy.go:10: +pinnace:hook=ShouldDeleteDuringUpdate: is missing, so that ShouldDeleteDuringUpdate is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
+				`pkg/apis/toys/functions.go:3: +pinnace:normalize=NormalizeWidget: is missing, so NormalizeWidget is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
+				`pkg/apis/toys/functions.go:5: +pinnace:validations: is missing, so RegisterValidations is never called; add it to the comment above the package clause (pkg/apis/toys/doc.go:3)`,
+				`pkg/apis/toys/functions.go:7: +pinnace:conversions: is missing, so RegisterConversions is never called; add it to the comment above the package clause (pkg/apis/toys/doc.go:3)`,
+				`pkg/apis/toys/functions.go:9: +pinnace:defaults: is missing, so SetDefaults_Widget is never called; add it to the comment above the package clause (pkg/apis/toys/doc.go:3)`,
+				`pkg/registry/toys/widget/strategy.go:8: +pinnace:columns: is missing, so NewColumns is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
+				`pkg/registry/toys/widget/strategy.go:9: +pinnace:subresource=status: is missing, so NewStatusStrategy is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
+				`pkg/registry/toys/widget/strategy.go:10: +pinnace:hook=ShouldDeleteDuringUpdate: is missing, so ShouldDeleteDuringUpdate is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
 			},
 		},
 		"decoded versions are served, twice the same, or no versions": {
@@ -651,9 +651,9 @@ func TestDecisionProblems(t *testing.T) {
 				resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:decodedVersion=v1", "+pinnace:decodedVersion=v1beta1", "+pinnace:decodedVersion=v1beta1", "+pinnace:decodedVersion=V2"),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:decodedVersion=v1: v1 is the served version, which is decoded anyway`,
-				`pkg/apis/toys/resources.go:13: +pinnace:decodedVersion=v1beta1: "v1beta1" is given twice`,
-				`pkg/apis/toys/resources.go:14: +pinnace:decodedVersion=V2: "V2" is not a name; names are lower-case letters and digits and start with a letter`,
+				`pkg/apis/toys/resources.go:11: +pinnace:decodedVersion=v1: v1 is the served version, which is always decoded`,
+				`pkg/apis/toys/resources.go:13: +pinnace:decodedVersion=v1beta1: "v1beta1" is duplicated`,
+				`pkg/apis/toys/resources.go:14: +pinnace:decodedVersion=V2: "V2" is not a valid name; use lowercase letters and digits, starting with a letter`,
 			},
 		},
 		"a deletion is written but no hook": {
@@ -661,7 +661,7 @@ func TestDecisionProblems(t *testing.T) {
 				"pkg/registry/toys/widget/delete.go": "package widget\n\nimport \"example.com/strategy\"\n\nfunc Delete(a, b int, c strategy.DeleteRequest) {}\n",
 			},
 			want: []string{
-				`pkg/registry/toys/widget/delete.go:5: +pinnace:hook=Delete: is missing, so that Delete is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
+				`pkg/registry/toys/widget/delete.go:5: +pinnace:hook=Delete: is missing, so Delete is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
 			},
 		},
 		"functions can't be called from another package": {
@@ -672,9 +672,9 @@ func TestDecisionProblems(t *testing.T) {
 				strategyFile:                 strategies(strategyType, newStrategy, "func color(*toysv1.Widget) string"),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:12: +pinnace:new=newWidget: another package calls newWidget, so its name must begin with a capital letter`,
-				`pkg/apis/toys/resources.go:13: +pinnace:metadataView=view: another package calls view, so its name must begin with a capital letter`,
-				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=colour=color(): another package calls color, so its name must begin with a capital letter`,
+				`pkg/apis/toys/resources.go:12: +pinnace:new=newWidget: another package calls newWidget, so it must be exported`,
+				`pkg/apis/toys/resources.go:13: +pinnace:metadataView=view: another package calls view, so it must be exported`,
+				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=colour=color(): another package calls color, so it must be exported`,
 			},
 		},
 		"functions take too much": {
@@ -684,8 +684,8 @@ func TestDecisionProblems(t *testing.T) {
 				strategyFile:                 strategies(strategyType, newStrategy, "func Delete() {}"),
 			},
 			want: []string{
-				`pkg/apis/toys/normalize.go:3: +pinnace:normalize=NormalizeWidget: NormalizeWidget takes or returns too much or too little; it is func NormalizeWidget(*Widget) error`,
-				`pkg/registry/toys/widget/strategy.go:8: +pinnace:hook=Delete: Delete takes or returns too much or too little; it is func Delete(context.Context, *registry.Store, strategy.DeleteRequest) (runtime.Object, bool, error)`,
+				`pkg/apis/toys/normalize.go:3: +pinnace:normalize=NormalizeWidget: NormalizeWidget has the wrong number of parameters or results; expected func NormalizeWidget(*Widget) error`,
+				`pkg/registry/toys/widget/strategy.go:8: +pinnace:hook=Delete: Delete has the wrong number of parameters or results; expected func Delete(context.Context, *registry.Store, strategy.DeleteRequest) (runtime.Object, bool, error)`,
 			},
 		},
 	})

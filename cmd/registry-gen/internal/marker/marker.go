@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package marker reads the markers of a comment: lines "+pinnace:key" or "+pinnace:key=value".
+// Package marker parses comment lines of the form "+pinnace:key" or "+pinnace:key=value".
 package marker
 
 import (

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package problem collects what is wrong with declarations, so that a run names all of it and not only the first.
+// Package problem collects declaration errors so that one run reports all of them.
 package problem
 
 import (

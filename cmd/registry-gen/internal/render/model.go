@@ -32,7 +32,7 @@ func (g Group) Extras() string {
 	var extras []string
 	for _, r := range g.Resources {
 		if len(r.Fields) > 0 {
-			extras = append(extras, "the field labels that clients may select by")
+			extras = append(extras, "field selector labels")
 			break
 		}
 	}

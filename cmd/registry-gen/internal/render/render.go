@@ -1,10 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package render writes Go files from checked declarations.
+// Package render renders Go files from validated declarations.
 //
-// The templates are Go code under the names that packages usually go by here; which of them a file imports is found
-// by looking at the code that came out. So a template can be read like the file that it makes.
+// The templates use conventional package names, and imports are derived from the rendered code, so a template reads
+// like the file it produces.
 package render
 
 import (
@@ -45,7 +45,7 @@ type imports map[string]string
 // add adds a package. It fails if the name is another's.
 func (i imports) add(name, imported string) error {
 	if other, ok := i[name]; ok && other != imported {
-		return fmt.Errorf("%s and %s would both be imported as %s; one of them needs another name", other, imported, name)
+		return fmt.Errorf("%s and %s would both be imported as %s; rename one of them", other, imported, name)
 	}
 	i[name] = imported
 	return nil
@@ -158,7 +158,7 @@ func (r Renderer) Groups(groups []GroupRef) ([]byte, error) {
 	return r.file("groups.go.tmpl", groups, imports)
 }
 
-// ImportName is what a package of declarations or strategies is imported as: its name, unless generated code uses that for something else.
+// ImportName is what a package of declarations or strategies is imported as: its name, unless generated code uses that; rename the subresource.
 func ImportName(name string) string {
 	if _, taken := (Renderer{}).imports()[name]; taken || slices.Contains(locals(), name) || types.Universe.Lookup(name) != nil {
 		return name + "pkg"
@@ -185,7 +185,7 @@ func (r Renderer) file(name string, data any, known imports) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, code.Bytes(), parser.SkipObjectResolution)
 	if err != nil {
-		return nil, fmt.Errorf("the template made code that is not Go: %w\n%s", err, code.Bytes())
+		return nil, fmt.Errorf("the template produced invalid Go code: %w\n%s", err, code.Bytes())
 	}
 
 	head := fset.Position(file.Name.End()).Offset
@@ -196,7 +196,7 @@ func (r Renderer) file(name string, data any, known imports) ([]byte, error) {
 	out.Write(code.Bytes()[head:])
 	formatted, err := format.Source(wrapComments(out.Bytes()))
 	if err != nil {
-		return nil, fmt.Errorf("could not format generated code: %w", err)
+		return nil, fmt.Errorf("formatting generated code: %w", err)
 	}
 	return formatted, nil
 }

@@ -129,16 +129,16 @@ func TestImportsUnderOneName(t *testing.T) {
 	}{
 		"types of one group": {
 			func() ([]byte, error) { return r.Install(group) },
-			"example.com/a/toys/v1 and example.com/b/toys/v1 would both be imported as toysv1; one of them needs another name",
+			"example.com/a/toys/v1 and example.com/b/toys/v1 would both be imported as toysv1; rename one of them",
 		},
 		"types and what generated code uses": {
 			func() ([]byte, error) { return r.Storage(c) },
-			"example.com/pkg/registry/table and example.com/table would both be imported as table; one of them needs another name",
+			"example.com/pkg/registry/table and example.com/table would both be imported as table; rename one of them",
 		},
 		"strategies of one group": {
 			func() ([]byte, error) { return r.Provider(group) },
-			"example.com/a/toy and example.com/b/toy would both be imported as toy; one of them needs another name\n" +
-				"example.com/a/toy/storage and example.com/b/toy/storage would both be imported as toystorage; one of them needs another name",
+			"example.com/a/toy and example.com/b/toy would both be imported as toy; rename one of them\n" +
+				"example.com/a/toy/storage and example.com/b/toy/storage would both be imported as toystorage; rename one of them",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package source reads Go packages of one module as syntax, without type checking: declarations and strategies must
-// be readable while the code generated from them is missing, stale or wrong.
+// Package source parses a module's Go packages without type checking, so that declarations and strategies can be read
+// while the generated code is missing or stale.
 package source
 
 import (

@@ -12,7 +12,7 @@ import (
 	fleetrest "example.com/fleet/pkg/registry/fleet/rest"
 )
 
-// Groups lists every declared group, in the order of their packages.
+// Groups lists every declared group, in package order.
 func Groups() []Group {
 	return []Group{
 		{

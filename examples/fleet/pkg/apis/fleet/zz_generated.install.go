@@ -14,8 +14,8 @@ import (
 	fleetv1 "example.com/fleet/pkg/apis/fleet/v1"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It has nothing to do that could fail.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It always returns nil.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -28,7 +28,7 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:    "fleet.example.com",
@@ -40,7 +40,7 @@ func Group() resource.Group {
 	}
 }
 
-// shipResource is the row of ships.
+// shipResource describes ships.
 func shipResource() resource.Resource {
 	return resource.Resource{
 		Kind:        "Ship",

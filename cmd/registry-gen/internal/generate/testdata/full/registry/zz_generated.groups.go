@@ -18,7 +18,7 @@ import (
 	viewsrest "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/full/registry/views/rest"
 )
 
-// Groups lists every declared group, in the order of their packages.
+// Groups lists every declared group, in package order.
 func Groups() []Group {
 	return []Group{
 		{

@@ -12,7 +12,7 @@ import (
 	toysrest "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/minimal/registry/toys/rest"
 )
 
-// Groups lists every declared group, in the order of their packages.
+// Groups lists every declared group, in package order.
 func Groups() []Group {
 	return []Group{
 		{

@@ -16,9 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group under gv, and under the internal version of gv's group as the hub: one Go
-// type is both. It registers the field labels that clients may select by, conversions, defaults and declarative
-// validations as well, and fails where that does.
+// Install registers the group's types under both gv and the internal (hub) version of gv's
+// group. It also registers field selector labels, conversions, defaults and declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
@@ -31,29 +30,29 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 			&apiv1.GizmoList{},
 		)
 	}
-	// Versions of widgets that are known, but not served.
+	// Versions of widgets that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "Widget"}, &apiv1.Widget{})
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta2", Kind: "Widget"}, &apiv1.Widget{})
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Widget"), widgetLabel); err != nil {
-		return fmt.Errorf("could not register the field labels of Widget: %w", err)
+		return fmt.Errorf("registering field labels for Widget: %w", err)
 	}
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Gadget"), gadgetLabel); err != nil {
-		return fmt.Errorf("could not register the field labels of Gadget: %w", err)
+		return fmt.Errorf("registering field labels for Gadget: %w", err)
 	}
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	if err := RegisterDefaults(scheme); err != nil {
-		return fmt.Errorf("could not register defaults: %w", err)
+		return fmt.Errorf("registering defaults: %w", err)
 	}
 	if err := RegisterValidations(scheme); err != nil {
-		return fmt.Errorf("could not register validations: %w", err)
+		return fmt.Errorf("registering validations: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:    "toys.example.com",
@@ -67,7 +66,7 @@ func Group() resource.Group {
 	}
 }
 
-// widgetResource is the row of widgets.
+// widgetResource describes widgets.
 func widgetResource() resource.Resource {
 	return resource.Resource{
 		Kind:             "Widget",
@@ -91,7 +90,7 @@ func widgetResource() resource.Resource {
 	}
 }
 
-// widgetLabel lets the field labels through that clients may select widgets by.
+// widgetLabel accepts the field selector labels that widgets support.
 func widgetLabel(label, value string) (string, string, error) {
 	switch label {
 	case "metadata.name", "metadata.namespace", "status.phase", "spec.color", "spec.size", "spec.finish":
@@ -101,7 +100,7 @@ func widgetLabel(label, value string) (string, string, error) {
 	}
 }
 
-// gadgetResource is the row of gadgets.
+// gadgetResource describes gadgets.
 func gadgetResource() resource.Resource {
 	return resource.Resource{
 		Kind:             "Gadget",
@@ -117,7 +116,7 @@ func gadgetResource() resource.Resource {
 	}
 }
 
-// gadgetLabel lets the field labels through that clients may select gadgets by.
+// gadgetLabel accepts the field selector labels that gadgets support.
 func gadgetLabel(label, value string) (string, string, error) {
 	switch label {
 	case "metadata.name", "type", "made-in":
@@ -127,7 +126,7 @@ func gadgetLabel(label, value string) (string, string, error) {
 	}
 }
 
-// gizmoResource is the row of gizmos.
+// gizmoResource describes gizmos.
 func gizmoResource() resource.Resource {
 	return resource.Resource{
 		Kind:        "Gizmo",

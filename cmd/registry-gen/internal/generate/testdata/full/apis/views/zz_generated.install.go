@@ -17,9 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Install registers the types of the group that clients see under gv, and those of the hub under the internal version
-// of gv's group. It registers the field labels that clients may select by and conversions as well, and fails where
-// that does.
+// Install registers the client-facing types under gv, and the hub types under the internal version of gv's
+// group. It also registers field selector labels and conversions.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	scheme.AddKnownTypes(gv,
@@ -30,19 +29,19 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 		&apiv1.Box{},
 		&apiv1.BoxList{},
 	)
-	// Versions of boxes that are known, but not served.
+	// Versions of boxes that are decoded but not served.
 	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1", Kind: "Box"}, &apiv2.Box{})
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Box"), BoxLabel); err != nil {
-		return fmt.Errorf("could not register the field labels of Box: %w", err)
+		return fmt.Errorf("registering field labels for Box: %w", err)
 	}
 	if err := RegisterConversions(scheme, gv); err != nil {
-		return fmt.Errorf("could not register conversions: %w", err)
+		return fmt.Errorf("registering conversions: %w", err)
 	}
 	return nil
 }
 
-// Group is the group under its native name, with its rows of the resource table.
+// Group describes the API group and its resources under the native group name.
 func Group() resource.Group {
 	return resource.Group{
 		Name:    "views.example.com",
@@ -54,7 +53,7 @@ func Group() resource.Group {
 	}
 }
 
-// boxResource is the row of boxes.
+// boxResource describes boxes.
 func boxResource() resource.Resource {
 	return resource.Resource{
 		Kind:             "Box",
