@@ -80,7 +80,7 @@ func (i *Issuer) Reconcile(ctx context.Context, request *certificatesv1.Certific
 		})
 	}
 	request.Status.Certificate = certificate
-	log.FromContext(ctx).Info("Answering a request", "requestor", request.Spec.Username, "refused", refusal != "")
+	log.FromContext(ctx).Info("Processing CSR", "requestor", request.Spec.Username, "refused", refusal != "")
 	return reconcile.Result{}, i.client.Status().Update(ctx, request)
 }
 

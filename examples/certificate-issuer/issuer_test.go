@@ -54,7 +54,7 @@ func TestIssuerStandalone(t *testing.T) {
 func TestIssuerBehindKubeAPIServer(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		t.Skip("KUBEBUILDER_ASSETS has to name a directory with etcd, kube-apiserver and kubectl")
+		t.Skip("KUBEBUILDER_ASSETS must be set to a directory containing etcd, kube-apiserver and kubectl")
 	}
 	cluster := startCluster(t)
 	issuer := addIssuer(t, cluster)
@@ -137,7 +137,7 @@ func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 
 	bad := requestCertificate(t, requests, "bad", certificatesv1.UsageCodeSigning)
 	answer := bad.Status.Conditions[len(bad.Status.Conditions)-1]
-	if want := `example.com/workload doesn't sign for the usage "code signing"`; answer.Type != certificatesv1.CertificateFailed || answer.Message != want {
+	if want := `example.com/workload does not allow usage "code signing"`; answer.Type != certificatesv1.CertificateFailed || answer.Message != want {
 		t.Errorf("the answer is %s: %s, want Failed: %s", answer.Type, answer.Message, want)
 	}
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command certificate-issuer issues certificates for the approved CertificateSigningRequests of a signer name of its own.
+// Command certificate-issuer signs approved CertificateSigningRequests for a custom signer name.
 package main
 
 import (
@@ -27,12 +27,12 @@ func main() {
 
 func run(ctx context.Context) error {
 	issuer := &Issuer{}
-	flag.StringVar(&issuer.SignerName, "signer-name", "example.com/workload", "Signer whose requests are answered.")
-	flag.StringVar(&issuer.Group, "group", certificatesv1.GroupName, "API group of the requests, such as certificates.pinnace.dev.")
-	flag.DurationVar(&issuer.Life, "life", 24*time.Hour, "How long certificates are valid whose requests don't ask for less.")
-	certificate := flag.String("ca-cert", "ca.crt", "File with the certificate of the authority.")
-	key := flag.String("ca-key", "ca.key", "File with its key.")
-	metrics := flag.String("metrics-address", "0", "Address to serve metrics at, such as :8080. 0 serves none.")
+	flag.StringVar(&issuer.SignerName, "signer-name", "example.com/workload", "Signer name of the CSRs to sign.")
+	flag.StringVar(&issuer.Group, "group", certificatesv1.GroupName, "API group of the CSRs, such as certificates.pinnace.dev.")
+	flag.DurationVar(&issuer.Life, "life", 24*time.Hour, "Certificate lifetime, unless the CSR requests a shorter one.")
+	certificate := flag.String("ca-cert", "ca.crt", "CA certificate file.")
+	key := flag.String("ca-key", "ca.key", "CA private key file.")
+	metrics := flag.String("metrics-address", "0", "Metrics listen address, such as :8080. 0 disables metrics.")
 	flag.Parse() // --kubeconfig is controller-runtime's
 	ctrl.SetLogger(klog.Background())
 

@@ -29,7 +29,7 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 		return nil, refusalError(err.Error())
 	}
 	if err := request.CheckSignature(); err != nil {
-		return nil, refusalError("the request isn't signed with its key: " + err.Error())
+		return nil, refusalError("invalid CSR signature: " + err.Error())
 	}
 	now := time.Now()
 	template := &x509.Certificate{
@@ -56,7 +56,7 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 		case certificatesv1.UsageServerAuth:
 			template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 		default:
-			return nil, refusalError(fmt.Sprintf("%s doesn't sign for the usage %q", i.SignerName, usage))
+			return nil, refusalError(fmt.Sprintf("%s does not allow usage %q", i.SignerName, usage))
 		}
 	}
 	// It chooses the serial number as well.

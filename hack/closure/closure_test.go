@@ -57,10 +57,10 @@ func TestPruneOpenAPI(t *testing.T) {
 			roots: zoo("zoo/v1.Bird"), wantEntries: []string{"Bird"},
 		},
 		"an unknown root": {
-			roots: zoo("zoo/v1.Unicorn"), wantErr: "there is no definition of example.com/zoo/v1.Unicorn",
+			roots: zoo("zoo/v1.Unicorn"), wantErr: "no OpenAPI definition for example.com/zoo/v1.Unicorn",
 		},
 		"several unknown roots: all named": {
-			roots: zoo("zoo/v1.Unicorn", "garden/v1.Dragon"), wantErr: "there is no definition of example.com/zoo/v1.Unicorn\nthere is no definition of example.com/garden/v1.Dragon",
+			roots: zoo("zoo/v1.Unicorn", "garden/v1.Dragon"), wantErr: "no OpenAPI definition for example.com/zoo/v1.Unicorn\nno OpenAPI definition for example.com/garden/v1.Dragon",
 		},
 		"a reference to a package that isn't described": {
 			roots: zoo("zoo/v1.Visitor"), wantErr: `no definitions of packages ["example.com/town/v1"]`, wantMissing: []string{"example.com/town/v1"},
@@ -115,7 +115,7 @@ func TestMissingPackagesAreAskedForOnce(t *testing.T) {
 		t.Errorf("%v, packages (-want +got):\n%s", err, diff)
 	}
 	_, err = missingPackages{"example.com/shop/v1", "example.com/town/v1"}.addTo(packages)
-	if want := "openapi-gen passes over example.com/town/v1; to mend it, put +k8s:openapi-gen=true into the package's doc.go"; err == nil || err.Error() != want {
+	if want := "openapi-gen skipped example.com/town/v1; add +k8s:openapi-gen=true to the package's doc.go"; err == nil || err.Error() != want {
 		t.Errorf("got error %v, want %s", err, want)
 	}
 }
@@ -143,8 +143,8 @@ func TestPruneOpenAPIOfOddInput(t *testing.T) {
 	tests := map[string]struct {
 		text, want string
 	}{
-		"no Go":    {"hello", "could not parse the generated file: 1:1: expected 'package', found hello"},
-		"no table": {"package p\nfunc Other() {}\n", "there is no function GetOpenAPIDefinitions in the generated file"},
+		"no Go":    {"hello", "parsing the generated file: 1:1: expected 'package', found hello"},
+		"no table": {"package p\nfunc Other() {}\n", "cannot find function GetOpenAPIDefinitions in the generated file"},
 		"definitions that are keyed by Go names": {
 			"package p\nfunc GetOpenAPIDefinitions() map[string]int {\n\treturn map[string]int{\n\t\t\"example.com/a.B\": 1,\n\t\t\"example.com/a.C\": 1,\n\t}\n}\n",
 			"these types have no OpenAPIModelName(): \"example.com/a.B\", \"example.com/a.C\"\nto mend it, put +k8s:openapi-model-package=NAME into doc.go of their package, " +
@@ -177,7 +177,7 @@ func TestPruneDefaults(t *testing.T) {
 		t.Errorf("got error %v, want %s", err, want)
 	}
 	_, err = pruneDefaults([]byte("package p\n"), nil, nil)
-	if want := "there is no function RegisterDefaults in the generated file"; err == nil || err.Error() != want {
+	if want := "cannot find function RegisterDefaults in the generated file"; err == nil || err.Error() != want {
 		t.Errorf("got error %v, want %s", err, want)
 	}
 	if _, err = pruneDefaults([]byte("no Go"), nil, nil); err == nil {
@@ -271,15 +271,15 @@ type (
 		},
 		"a marker on a type of its own": {
 			files:   map[string]string{"zoo/doc.go": "package zoo\n// +pinnace:resource=cages\ntype Cage struct{}\n"},
-			wantErr: "DIR/zoo/doc.go: type Cage is marked +pinnace:resource=, but isn't an alias of another package's type",
+			wantErr: "DIR/zoo/doc.go: type Cage is marked +pinnace:resource=, but is not an alias of another package's type",
 		},
 		"a marker on a new type of another package's": {
 			files:   map[string]string{"zoo/doc.go": "package zoo\nimport \"example.com/zoo/v1\"\n// +pinnace:resource=cages\ntype Cage v1.Cage\n"},
-			wantErr: "DIR/zoo/doc.go: type Cage is marked +pinnace:resource=, but isn't an alias of another package's type",
+			wantErr: "DIR/zoo/doc.go: type Cage is marked +pinnace:resource=, but is not an alias of another package's type",
 		},
 		"no Go": {
 			files:   map[string]string{"zoo/doc.go": "hello"},
-			wantErr: "could not read the declarations: DIR/zoo/doc.go:1:1: expected 'package', found hello",
+			wantErr: "reading declarations: DIR/zoo/doc.go:1:1: expected 'package', found hello",
 		},
 	}
 	for name, tc := range tests {
@@ -325,9 +325,9 @@ func TestRunRefuses(t *testing.T) {
 		"an unknown command":       {[]string{"conversions"}, "usage: closure openapi|defaults"},
 		"an unknown flag":          {[]string{"openapi", "--fast"}, "flag provided but not defined: -fast"},
 		"an argument":              {[]string{"openapi", "--header", header, "pkg/apis"}, "usage: closure openapi|defaults"},
-		"no header":                {[]string{"openapi", "--header", header + "s"}, "could not read the header: open "},
-		"no declarations":          {[]string{"defaults", "--header", header, "--apis", header + "s"}, "could not read the declarations: open "},
-		"no declarations, openapi": {[]string{"openapi", "--header", header, "--apis", header + "s"}, "could not read the declarations: open "},
+		"no header":                {[]string{"openapi", "--header", header + "s"}, "reading the header file: open "},
+		"no declarations":          {[]string{"defaults", "--header", header, "--apis", header + "s"}, "reading declarations: open "},
+		"no declarations, openapi": {[]string{"openapi", "--header", header, "--apis", header + "s"}, "reading declarations: open "},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

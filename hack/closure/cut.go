@@ -29,7 +29,7 @@ func newSource(text []byte) (*source, error) {
 	s := &source{text: text, set: token.NewFileSet()}
 	var err error
 	if s.file, err = parser.ParseFile(s.set, "", text, parser.ParseComments); err != nil {
-		return nil, fmt.Errorf("could not parse the generated file: %w", err)
+		return nil, fmt.Errorf("parsing the generated file: %w", err)
 	}
 	return s, nil
 }
@@ -91,7 +91,7 @@ func (s *source) finish(header []byte, generator string) ([]byte, error) {
 	out.Write(rest.text[rest.set.Position(rest.file.Package).Offset:])
 	text, err := format.Source(out.Bytes())
 	if err != nil {
-		return nil, fmt.Errorf("could not format what is left: %w", err)
+		return nil, fmt.Errorf("formatting the pruned file: %w", err)
 	}
 	return text, nil
 }

@@ -45,7 +45,7 @@ type group struct {
 func readGroups(apis string) ([]group, error) {
 	entries, err := os.ReadDir(apis)
 	if err != nil {
-		return nil, fmt.Errorf("could not read the declarations: %w", err)
+		return nil, fmt.Errorf("reading declarations: %w", err)
 	}
 	var groups []group
 	for _, entry := range entries {
@@ -69,7 +69,7 @@ func readGroups(apis string) ([]group, error) {
 func readGroup(dir string) (group, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return group{}, fmt.Errorf("could not read the declarations: %w", err)
+		return group{}, fmt.Errorf("reading declarations: %w", err)
 	}
 	g := group{dir: dir}
 	for _, entry := range entries {
@@ -79,7 +79,7 @@ func readGroup(dir string) (group, error) {
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
-			return group{}, fmt.Errorf("could not read the declarations: %w", err)
+			return group{}, fmt.Errorf("reading declarations: %w", err)
 		}
 		types, err := declaredTypes(file)
 		if err != nil {
@@ -106,7 +106,7 @@ func declaredTypes(file *ast.File) ([]goType, error) {
 			}
 			t, ok := qualifiedType(spec.Type, imports)
 			if !ok || !spec.Assign.IsValid() {
-				return nil, fmt.Errorf("type %s is marked %s, but isn't an alias of another package's type", spec.Name.Name, resourceMarker)
+				return nil, fmt.Errorf("type %s is marked %s, but is not an alias of another package's type", spec.Name.Name, resourceMarker)
 			}
 			for _, doc := range []*ast.CommentGroup{general.Doc, spec.Doc} {
 				if pkg := value(doc, clientMarker); pkg != "" {

@@ -85,7 +85,7 @@ func runDefaulterGen(o options, dir string) ([]byte, error) {
 	}
 	text, err := os.ReadFile(name)
 	if err != nil {
-		return nil, fmt.Errorf("defaulter-gen wrote nothing: it wants its markers in %s, not in another file, and a function SetDefaults_… (%w)", filepath.Join(dir, "doc.go"), err)
+		return nil, fmt.Errorf("defaulter-gen produced no output: it requires its markers in %s and a SetDefaults_* function (%w)", filepath.Join(dir, "doc.go"), err)
 	}
 	return text, nil
 }
@@ -99,7 +99,7 @@ func pruneDefaults(text []byte, types []goType, header []byte) ([]byte, error) {
 	functions := s.functions()
 	register := functions[registerFunc]
 	if register == nil {
-		return nil, fmt.Errorf("there is no function %s in the generated file", registerFunc)
+		return nil, fmt.Errorf("cannot find function %s in the generated file", registerFunc)
 	}
 
 	var kept []ast.Node

@@ -1,14 +1,13 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Closure runs generators of Kubernetes that work on whole packages, and keeps what the declared resources need.
+// Closure runs Kubernetes code generators and prunes their output to the types that the declared resources use.
 //
-// openapi-gen describes every type of k8s.io/api/core/v1, and defaulter-gen writes defaults for every kind of it that
-// has any. Pinnace serves a few of those kinds. What would be left over is more than code: a definition that is
-// published for a kind that isn't served is wrong.
+// openapi-gen and defaulter-gen process whole packages, such as k8s.io/api/core/v1, but Pinnace serves only a few of
+// their kinds and must not publish definitions for the others.
 //
 //	closure openapi   writes <output-dir>/zz_generated.openapi.go
-//	closure defaults  writes zz_generated.defaults.go into each package of <apis> that asks for it
+//	closure defaults  writes zz_generated.defaults.go into each package of <apis> that enables defaulting
 //
 // Both read the resources from the declarations (type aliases marked +pinnace:resource=) in the packages of <apis>, so
 // that a new resource needs no change here. The generators are built from the versions that go.mod names.
@@ -23,10 +22,10 @@ import (
 	"path/filepath"
 )
 
-const usage = `usage: closure openapi|defaults [flags], in the root of the module
-  --apis dir         the folder of the packages that declare resources (default "pkg/apis")
-  --header file      the text that every file begins with (default "hack/boilerplate/boilerplate.go.txt")
-  --output-dir dir   where openapi writes (default "pkg/generated/openapi")`
+const usage = `usage: closure openapi|defaults [flags] (run from the module root)
+  --apis dir         directory of the packages that declare resources (default "pkg/apis")
+  --header file      header for generated files (default "hack/boilerplate/boilerplate.go.txt")
+  --output-dir dir   output directory for openapi (default "pkg/generated/openapi")`
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
@@ -57,7 +56,7 @@ func run(args []string) error {
 	}
 	var err error
 	if o.header, err = os.ReadFile(o.headerFile); err != nil {
-		return fmt.Errorf("could not read the header: %w", err)
+		return fmt.Errorf("reading the header file: %w", err)
 	}
 	return commands[args[0]](o)
 }

@@ -103,7 +103,7 @@ func (m missingPackages) Error() string {
 func (m missingPackages) addTo(described []string) ([]string, error) {
 	for _, pkg := range m {
 		if slices.Contains(described, pkg) {
-			return nil, fmt.Errorf("openapi-gen passes over %s; to mend it, put +k8s:openapi-gen=true into the package's doc.go", pkg)
+			return nil, fmt.Errorf("openapi-gen skipped %s; add +k8s:openapi-gen=true to the package's doc.go", pkg)
 		}
 	}
 	return append(described, m...), nil
@@ -154,7 +154,7 @@ func readDefinitions(s *source) (*definitions, error) {
 	d := &definitions{functions: s.functions(), entries: map[goType]*ast.KeyValueExpr{}, imports: importPaths(s.file)}
 	function := d.functions[definitionsFunc]
 	if function == nil {
-		return nil, fmt.Errorf("there is no function %s in the generated file", definitionsFunc)
+		return nil, fmt.Errorf("cannot find function %s in the generated file", definitionsFunc)
 	}
 	var nameless []string
 	ast.Inspect(function.Body, func(node ast.Node) bool {
@@ -171,7 +171,7 @@ func readDefinitions(s *source) (*definitions, error) {
 	})
 	if len(nameless) > 0 {
 		// References to them would be written as Go names, and their definitions published under others.
-		return nil, fmt.Errorf("these types have no %s(): %s\nto mend it, put +k8s:openapi-model-package=NAME into doc.go of their package, and have openapi-gen write it, "+
+		return nil, fmt.Errorf("these types have no %s(): %s\nadd +k8s:openapi-model-package=NAME to their package's doc.go and run openapi-gen, "+
 			"as examples/fleet/main.go does", modelNameFunc, strings.Join(nameless, ", "))
 	}
 	return d, nil
@@ -197,7 +197,7 @@ func (d *definitions) closure(roots []goType) (map[goType]bool, error) {
 		case entry != nil:
 			queue = append(queue, d.references(entry)...)
 		case described[t.pkg]:
-			errs = append(errs, fmt.Errorf("there is no definition of %s", t))
+			errs = append(errs, fmt.Errorf("no OpenAPI definition for %s", t))
 		default:
 			missing[t.pkg] = true
 		}

@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command conformance runs the tests of CertificateSigningRequests in Kubernetes's own end-to-end suite against a cluster whose
-// kube-apiserver leaves the group to Pinnace.
+// Command conformance runs the upstream CertificateSigningRequest end-to-end tests against Pinnace in takeover mode.
 package main
 
 import (
@@ -44,12 +43,12 @@ func run(ctx context.Context) (err error) {
 		return err
 	}
 	fmt.Println("starting kube-apiserver without certificates.k8s.io/v1, and kube-controller-manager")
-	cluster := &kube.Cluster{Assets: assets, Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}
+	cluster := &kube.Cluster{Assets: assets, Args: kube.TakeoverArgs()}
 	if err := cluster.Start(ctx); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))) }()
-	if err := cluster.StartControllerManager(ctx); err != nil {
+	if err := cluster.StartControllerManager(ctx, kube.TakeoverControllers); err != nil {
 		return err
 	}
 	admin, err := cluster.User("admin", "system:masters")
@@ -63,7 +62,7 @@ func run(ctx context.Context) (err error) {
 	if err := addNode(ctx, client); err != nil {
 		return err
 	}
-	fmt.Println("starting Pinnace, which takes the group over")
+	fmt.Println("starting Pinnace in takeover mode")
 	server := &envtest.Environment{Cluster: admin, Args: []string{"--api-group-suffix="}, StartTimeout: startTimeout}
 	if _, err := server.Start(ctx); err != nil {
 		return err

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command parity plays the parity corpus on kube-apiserver and on Pinnace, and compares the answers.
+// Command parity runs the parity corpus against kube-apiserver and Pinnace, and compares the responses.
 package main
 
 import (
@@ -48,17 +48,17 @@ type flags struct {
 
 func main() {
 	var f flags
-	flag.StringVar(&f.only, "only", "", "play scenarios that match this pattern, such as 'csr/create/*', alone, and print their differences")
-	flag.StringVar(&f.mode, "mode", "", "have Pinnace serve behind a kube-apiserver: '"+takeover+"' of certificates.k8s.io/v1, or '"+renamed+"' groups; "+
-		"the answers of kube-apiserver are taken from the recordings")
-	flag.BoolVar(&f.check, "check", false, "read the corpus and report mistakes, without a server")
-	flag.BoolVar(&f.record, "record", false, "play on kube-apiserver alone and write its answers to "+testdata+"/recorded")
-	flag.BoolVar(&f.recorded, "recorded", false, "take the answers of kube-apiserver from the recordings")
-	flag.IntVar(&f.workers, "workers", 6, "how many scenarios are played at once")
-	flag.DurationVar(&f.pace, "pace", 0, "wait so long before each request; with 1100ms and many workers, answers that depend on the clock show")
-	flag.StringVar(&f.diffs, "diffs", "bin/parity", "the directory for differences")
-	flag.DurationVar(&f.fuzz, "fuzz", 0, "instead of the corpus, send random pod templates for so long")
-	flag.Uint64Var(&f.seed, "seed", 0, "where --fuzz begins; 0 takes a seed from the clock, which is printed")
+	flag.StringVar(&f.only, "only", "", "run only the scenarios that match this pattern, such as 'csr/create/*', and print their differences")
+	flag.StringVar(&f.mode, "mode", "", "run Pinnace in aggregated mode: '"+takeover+"' of certificates.k8s.io/v1, or '"+renamed+"' groups; "+
+		"implies --recorded")
+	flag.BoolVar(&f.check, "check", false, "validate the corpus without starting a server")
+	flag.BoolVar(&f.record, "record", false, "run against kube-apiserver only and write its responses to "+testdata+"/recorded")
+	flag.BoolVar(&f.recorded, "recorded", false, "use recorded kube-apiserver responses")
+	flag.IntVar(&f.workers, "workers", 6, "number of scenarios to run concurrently")
+	flag.DurationVar(&f.pace, "pace", 0, "delay before each request; 1100ms with many workers exposes time-dependent responses")
+	flag.StringVar(&f.diffs, "diffs", "bin/parity", "output directory for differences")
+	flag.DurationVar(&f.fuzz, "fuzz", 0, "send random pod templates for this duration instead of running the corpus")
+	flag.Uint64Var(&f.seed, "seed", 0, "random seed for --fuzz; 0 derives one from the clock and prints it")
 	flag.Parse()
 	// The servers in this process are told wrong things all the time.
 	klog.SetLogger(logr.Discard())
@@ -72,7 +72,7 @@ func main() {
 
 func run(ctx context.Context, f flags) (err error) {
 	if !slices.Contains([]string{"", takeover, renamed}, f.mode) {
-		return fmt.Errorf("--mode is %s or %s, not %q", takeover, renamed, f.mode)
+		return fmt.Errorf("--mode must be %s or %s, not %q", takeover, renamed, f.mode)
 	}
 	since := time.Now()
 	corpus, err := parity.Load(os.DirFS(testdata))
@@ -80,7 +80,7 @@ func run(ctx context.Context, f flags) (err error) {
 		return err
 	}
 	if err != nil {
-		fmt.Println("mistakes in the corpus, perhaps elsewhere:", err)
+		fmt.Println("the corpus has errors, possibly outside the selected scenarios:", err)
 	}
 	corpus.Mode = f.mode
 	corpus.Pace = f.pace
@@ -132,7 +132,7 @@ func selected(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
 		exchanges += corpus.Count(s)
 	}
 	if len(out) == 0 {
-		return nil, 0, fmt.Errorf("--only: %q is for kubectl, which is left out with renamed groups", f.only)
+		return nil, 0, fmt.Errorf("--only: %q selects kubectl scenarios, which are skipped with renamed groups", f.only)
 	}
 	return out, exchanges, nil
 }
@@ -194,7 +194,7 @@ func findDifferences(ctx context.Context, f flags, r *parity.Run) error {
 func progress(done, all int, r parity.Result) {
 	switch {
 	case r.Err != nil:
-		fmt.Printf("[%d/%d] %s could not be played: %v\n", done, all, r.Scenario.Name, r.Err)
+		fmt.Printf("[%d/%d] %s failed to run: %v\n", done, all, r.Scenario.Name, r.Err)
 	case done%20 == 0 || done == all:
 		fmt.Printf("[%d/%d] %s\n", done, all, r.Scenario.Name)
 	}
@@ -232,11 +232,11 @@ func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.
 	fmt.Printf("%s; %s\n", written, parity.Elapsed(since))
 	if f.only == "" && f.mode == "" {
 		for _, id := range corpus.Unused(results) {
-			err = errors.Join(err, fmt.Errorf("explained.yaml: %q explains nothing; remove it", id))
+			err = errors.Join(err, fmt.Errorf("explained.yaml: %q matches no difference; remove it", id))
 		}
 	}
 	if n := parity.Unexplained(results); n > 0 {
-		err = errors.Join(err, fmt.Errorf("%d differences are not explained", n))
+		err = errors.Join(err, fmt.Errorf("%d unexplained differences", n))
 	}
 	return err
 }

@@ -31,7 +31,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// DefaultGroupSuffix is what served groups end with behind a kube-apiserver that serves the native ones itself.
+// DefaultGroupSuffix is the default API group suffix in aggregated mode, where kube-apiserver serves the native
+// groups.
 const DefaultGroupSuffix = "pinnace.dev"
 
 // behind is a server behind the kube-apiserver of Environment.Cluster.
@@ -65,7 +66,7 @@ func (b *behind) prepare(ctx context.Context) error {
 	namespace, name := b.options.ServiceName()
 	_, err := b.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("could not make namespace %s: %w", namespace, err)
+		return fmt.Errorf("creating namespace %s: %w", namespace, err)
 	}
 	service := &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
@@ -73,7 +74,7 @@ func (b *behind) prepare(ctx context.Context) error {
 	}
 	_, err = b.client.CoreV1().Services(namespace).Create(ctx, service, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("could not make service %s: %w", b.options.Service, err)
+		return fmt.Errorf("creating Service %s: %w", b.options.Service, err)
 	}
 	return nil
 }
@@ -95,10 +96,10 @@ func (b *behind) checkFrontProxy(ctx context.Context) error {
 		return true, err
 	})
 	if err != nil {
-		return fmt.Errorf("could not read the ConfigMap %s of kube-apiserver: %w", name, err)
+		return fmt.Errorf("reading ConfigMap kube-system/%s: %w", name, err)
 	}
 	if found.Data["requestheader-client-ca-file"] == "" {
-		return errors.New("kube-apiserver can't prove itself to servers behind it: start it with the flags that FrontProxy returns")
+		return errors.New("kube-apiserver has no front-proxy CA (--requestheader-client-ca-file); start it with the flags that FrontProxy returns")
 	}
 	return nil
 }
@@ -112,7 +113,7 @@ func (b *behind) register(ctx context.Context, server serving) error {
 	namespace, name := b.options.ServiceName()
 	secret, err := b.client.CoreV1().Secrets(namespace).Get(ctx, b.options.ServingSecret, metav1.GetOptions{})
 	if err != nil {
-		return fmt.Errorf("could not read the serving certificate: %w", err)
+		return fmt.Errorf("reading the serving certificate Secret: %w", err)
 	}
 	for _, served := range server.groupVersions {
 		gv, err := schema.ParseGroupVersion(served)
@@ -130,7 +131,7 @@ func (b *behind) register(ctx context.Context, server serving) error {
 		}}
 		b.registered = append(b.registered, service.GetName())
 		if _, err := b.services.Apply(ctx, service.GetName(), service, metav1.ApplyOptions{FieldManager: "envtest", Force: true}); err != nil {
-			return fmt.Errorf("could not register %s: %w", served, err)
+			return fmt.Errorf("applying the APIService for %s: %w", served, err)
 		}
 	}
 	return b.awaitDiscovery(ctx, server.groupVersions)
@@ -165,7 +166,7 @@ func (b *behind) awaitDiscovery(ctx context.Context, groupVersions []string) err
 		return last == nil, nil
 	})
 	if err != nil {
-		return fmt.Errorf("kube-apiserver does not serve %v: %w: %w", groupVersions, err, last)
+		return fmt.Errorf("waiting for kube-apiserver to serve %v: %w: %w", groupVersions, err, last)
 	}
 	return nil
 }
@@ -179,7 +180,7 @@ func (b *behind) discovered(groupVersions []string) error {
 		if !slices.ContainsFunc(all, func(list *metav1.APIResourceList) bool {
 			return list.GroupVersion == served && len(list.APIResources) > 0
 		}) {
-			return fmt.Errorf("%s is not among all groups", served)
+			return fmt.Errorf("%s is missing from aggregated discovery", served)
 		}
 		if _, err := b.discovery.ServerResourcesForGroupVersion(served); err != nil {
 			return fmt.Errorf("%s: %w", served, err)
@@ -196,7 +197,7 @@ func (b *behind) leave(ctx context.Context) error {
 		if err == nil || apierrors.IsNotFound(err) {
 			return true
 		}
-		errs = append(errs, fmt.Errorf("could not remove APIService %s: %w", name, err))
+		errs = append(errs, fmt.Errorf("deleting APIService %s: %w", name, err))
 		return false
 	})
 	return errors.Join(errs...)

@@ -34,7 +34,7 @@ func TestCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	// One group is left to whoever serves it.
-	cluster := &kube.Cluster{Dir: t.TempDir(), Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}
+	cluster := &kube.Cluster{Dir: t.TempDir(), Args: kube.TakeoverArgs()}
 	for name, value := range flags {
 		cluster.Args = append(cluster.Args, "--"+name+"="+value)
 	}
@@ -182,8 +182,8 @@ func TestCheckFrontProxy(t *testing.T) {
 	}{
 		"a front proxy": {[]runtime.Object{published(map[string]string{"requestheader-client-ca-file": "x"})}, ""},
 		"none": {[]runtime.Object{published(map[string]string{"client-ca-file": "x"})},
-			"kube-apiserver can't prove itself to servers behind it: start it with the flags that FrontProxy returns"},
-		"nothing is published": {nil, "could not read the ConfigMap extension-apiserver-authentication of kube-apiserver: context deadline exceeded"},
+			"kube-apiserver has no front-proxy CA (--requestheader-client-ca-file); start it with the flags that FrontProxy returns"},
+		"nothing is published": {nil, "reading ConfigMap kube-system/extension-apiserver-authentication: context deadline exceeded"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

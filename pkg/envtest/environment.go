@@ -1,9 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package envtest runs a Pinnace server for a Go test: the production options, configuration and server, on a free port of the
-// loopback interface, over a real embedded etcd, in the test's own process or by a program. It stands alone, or behind a
-// kube-apiserver that the test has started, as that of controller-runtime's envtest. docs/envtest.md has more.
+// Package envtest runs a Pinnace server for a Go test. It starts the production server with embedded etcd on a free
+// loopback port, either in the test process or as a subprocess. The server runs in standalone mode, or in aggregated
+// mode with a kube-apiserver that the test started, such as the one from controller-runtime's envtest. See
+// docs/reference/envtest.md.
 //
 //	env := &envtest.Environment{}
 //	config, err := env.Start(ctx)
@@ -33,38 +34,41 @@ import (
 )
 
 const (
-	// DefaultStartTimeout bounds Start: from the call until the server is ready.
+	// DefaultStartTimeout is how long Start waits by default for the server to become ready.
 	DefaultStartTimeout = time.Minute
-	// DefaultStopTimeout bounds Stop.
+	// DefaultStopTimeout is how long Stop waits by default for the server to exit.
 	DefaultStopTimeout = time.Minute
 )
 
-// Environment is one server. The zero value works, and stands alone. Fields before Config may be changed until Start.
+// Environment is a test server. The zero value runs in standalone mode. Set the fields above Config before calling
+// Start.
 type Environment struct {
-	// Cluster is an administrator's way to a kube-apiserver on this machine, by certificate or token. When it is set, the server stands
-	// behind that one: Start registers its groups there, whose names end with DefaultGroupSuffix unless Args have --api-group-suffix,
-	// and Stop removes them, so stop the Environment first. kube-apiserver needs the flags that FrontProxy returns.
+	// Cluster selects aggregated mode. It is an admin client config, with a certificate or token, for a kube-apiserver on
+	// this machine that was started with the flags from FrontProxy. Start creates the APIServices and Stop deletes them,
+	// so stop the Environment before the cluster. Group names end in DefaultGroupSuffix unless Args sets
+	// --api-group-suffix.
 	Cluster *rest.Config
-	// Program is the path of a pinnace binary to serve by: a process that ends with this one. What it printed is in errors. Empty means
-	// that this process serves.
+	// Program is the path of a pinnace binary to run as a subprocess. Errors include its output. On Linux, it is
+	// terminated when the test process exits. If empty, the server runs in the test process.
 	Program string
 
-	// DataDir holds etcd and the certificates. Empty means a new temporary directory, which Start puts here and Stop
-	// removes; one that is set is kept.
+	// DataDir is the directory for etcd data and certificates. If empty, Start sets it to a temporary directory that Stop
+	// removes. A directory set by the caller is kept.
 	DataDir string
-	// Args are flags of "pinnace standalone", or "pinnace aggregated" with a Cluster, on top of those that the environment sets; --data-dir
-	// is not among them. Feature gates and --allow-privileged are the process's: without a Program they hold for every later server as well.
+	// Args are additional flags for "pinnace standalone", or for "pinnace aggregated" if Cluster is set. Use DataDir
+	// instead of --data-dir. Feature gates and --allow-privileged are process-wide: unless Program is set, they also apply
+	// to servers started later.
 	Args []string
-	// Options, when set, is called with the options after the flags were parsed. It can't be used with a Program.
+	// Options is called, if set, to modify the options after Args is parsed. It cannot be used with Program.
 	Options func(*options.Options)
-	// Groups are served beside those of Pinnace. They can't be used with a Program, which has its own.
+	// Groups are out-of-tree API groups to serve in addition to the built-in ones. They cannot be used with Program.
 	Groups []registry.Group
-	// StartTimeout and StopTimeout bound Start and Stop; zero means the defaults.
+	// StartTimeout and StopTimeout limit how long Start and Stop wait. Zero selects the default.
 	StartTimeout, StopTimeout time.Duration
 
-	// Config is a client configuration of an administrator, set by Start: a copy of Cluster when that is set.
+	// Config is an admin client config, set by Start. In aggregated mode it is a copy of Cluster.
 	Config *rest.Config
-	// KubeconfigPath is a file with the same, set by Start.
+	// KubeconfigPath is the path of a kubeconfig file equivalent to Config, set by Start.
 	KubeconfigPath string
 
 	started   bool
@@ -73,16 +77,16 @@ type Environment struct {
 	instance  *instance // nil when no server runs
 }
 
-// Start starts the server and returns when it is ready. When it fails, nothing is left running and a temporary
-// directory is removed. An Environment is started once. The server outlives ctx; it runs until Stop.
+// Start starts the server and waits until it is ready. On error, it stops the server and removes any temporary
+// directory. Start can be called only once. The server runs until Stop, even if ctx is canceled.
 func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	if e.started {
-		return nil, errors.New("the environment was started before")
+		return nil, errors.New("the environment has already been started")
 	}
 	e.started = true
 	if e.DataDir == "" {
 		if e.DataDir, err = os.MkdirTemp("", "pinnace-envtest-"); err != nil {
-			return nil, fmt.Errorf("could not make a data directory: %w", err)
+			return nil, fmt.Errorf("creating the data directory: %w", err)
 		}
 		e.temporary = true
 	}
@@ -120,7 +124,7 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", found.kubeconfig)
 	if err != nil {
-		return nil, fmt.Errorf("could not read the admin kubeconfig: %w", err)
+		return nil, fmt.Errorf("loading the admin kubeconfig: %w", err)
 	}
 	// A test is its own only client.
 	config.QPS, config.Burst = -1, 0
@@ -128,10 +132,11 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	return config, nil
 }
 
-// Stop stops the server, waits until everything is released, and removes a temporary data directory. The error tells
-// how the server ended, or that it has not: then the directory is kept, and another Stop waits for it again; a Program is
-// killed after the timeout. Stop may be called on an Environment that did not start or was stopped before. The context of a test
-// has ended when the functions of its Cleanup run: give them another.
+// Stop shuts the server down, waits for it to release its resources, and removes any temporary data directory. It
+// returns the server's exit error, if any. If the server does not stop in time, the directory is kept and Stop can be
+// called again; a Program is killed after StopTimeout. It is safe to call Stop before Start or more than once.
+//
+// t.Context() is canceled before t.Cleanup functions run, so pass a different context there.
 func (e *Environment) Stop(ctx context.Context) error {
 	var errs []error
 	if e.behind != nil {
@@ -203,11 +208,11 @@ func (e *Environment) plan() (start func(context.Context) (*instance, error), cl
 		return nil, nil, err
 	}
 	if err := e.parse(o, args); err != nil {
-		return nil, nil, fmt.Errorf("could not parse the arguments %q: %w", e.Args, err)
+		return nil, nil, fmt.Errorf("parsing Args %q: %w", e.Args, err)
 	}
 	if e.Program != "" {
 		if e.Options != nil || e.Groups != nil {
-			return nil, nil, errors.New("a Program takes no Options, which Args can say, and no Groups")
+			return nil, nil, errors.New("cannot use Options or Groups with Program; pass flags in Args instead")
 		}
 		p := program{path: e.Program, args: append([]string{mode}, args...), stopTimeout: orDefault(e.StopTimeout, DefaultStopTimeout)}
 		return p.start, o.Cluster, nil
@@ -248,18 +253,19 @@ func orDefault(value, fallback time.Duration) time.Duration {
 // userLife is how long the certificate of a user of AddUser is valid.
 const userLife = 24 * time.Hour
 
-// AddUser returns a client configuration of another user of a server that stands alone, after Start: a certificate for the name and
-// the groups, valid for a day. What the user may do is for the server's authorizer to say; the group system:masters may do everything.
+// AddUser returns a client config that authenticates as the given user and groups, with a certificate valid for 24
+// hours. It works only in standalone mode, after Start. The server's authorizer determines the user's permissions; the
+// system:masters group has all permissions.
 func (e *Environment) AddUser(name string, groups ...string) (*rest.Config, error) {
 	if e.Config == nil {
-		return nil, errors.New("the environment has not started")
+		return nil, errors.New("the environment has not been started")
 	}
 	if e.Cluster != nil {
-		return nil, errors.New("behind a kube-apiserver users are that one's: add them there")
+		return nil, errors.New("cannot add users in aggregated mode; add them to the host cluster instead")
 	}
 	ca, err := pki.LoadCA(filepath.Join(e.DataDir, "pki"))
 	if err != nil {
-		return nil, fmt.Errorf("could not read the CA: %w", err)
+		return nil, fmt.Errorf("loading the CA: %w", err)
 	}
 	client, err := ca.IssueClient(name, groups, userLife)
 	if err != nil {

@@ -130,7 +130,7 @@ func TestZeroValue(t *testing.T) {
 	}
 	checkGone(t, config)
 	checkEmpty(t, dir)
-	if _, err := e.Start(t.Context()); err == nil || err.Error() != "the environment was started before" {
+	if _, err := e.Start(t.Context()); err == nil || err.Error() != "the environment has already been started" {
 		t.Errorf("a second start: %v", err)
 	}
 	checkEmpty(t, dir)
@@ -258,19 +258,19 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 	}{
 		"an unknown flag": {
 			environment: Environment{Args: []string{"--odd"}},
-			want:        `could not parse the arguments ["--odd"]: unknown flag: --odd`,
+			want:        `parsing Args ["--odd"]: unknown flag: --odd`,
 		},
 		"a bad value": {
 			environment: Environment{Args: []string{"--secure-port=x"}},
-			want:        `could not parse the arguments ["--secure-port=x"]: invalid argument "x" for "--secure-port" flag: strconv.ParseInt: parsing "x": invalid syntax`,
+			want:        `parsing Args ["--secure-port=x"]: invalid argument "x" for "--secure-port" flag: strconv.ParseInt: parsing "x": invalid syntax`,
 		},
 		"no flag at all": {
 			environment: Environment{Args: []string{"--profiling", "odd"}},
-			want:        `could not parse the arguments ["--profiling" "odd"]: "odd" is no flag`,
+			want:        `parsing Args ["--profiling" "odd"]: "odd" is no flag`,
 		},
 		"the data directory as a flag": {
 			environment: Environment{Args: []string{"--data-dir=/x"}},
-			want:        `could not parse the arguments ["--data-dir=/x"]: set DataDir instead of --data-dir`,
+			want:        `parsing Args ["--data-dir=/x"]: set DataDir instead of --data-dir`,
 		},
 		"options that are not valid": {
 			environment: Environment{Args: []string{"--max-requests-inflight=-1"}},
@@ -302,7 +302,7 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 			if err := e.Stop(t.Context()); err != nil {
 				t.Errorf("Stop after a failed start: %v", err)
 			}
-			if _, err := e.Start(t.Context()); err == nil || err.Error() != "the environment was started before" {
+			if _, err := e.Start(t.Context()); err == nil || err.Error() != "the environment has already been started" {
 				t.Errorf("a second start: %v", err)
 			}
 			checkEmpty(t, dir)
@@ -346,7 +346,7 @@ func TestFailedStartKeepsTheDataDir(t *testing.T) {
 func TestNoTemporaryDirectory(t *testing.T) {
 	t.Setenv("TMPDIR", "/nonexistent")
 	var e Environment
-	if _, err := e.Start(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "could not make a data directory: ") {
+	if _, err := e.Start(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "creating the data directory: ") {
 		t.Errorf("error is %v", err)
 	}
 }

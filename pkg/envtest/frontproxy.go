@@ -20,16 +20,16 @@ const (
 	frontProxyLife = 365 * 24 * time.Hour
 )
 
-// FrontProxy makes what a kube-apiserver needs to prove to the servers behind it that it is the one who tells them whose request it
-// is: an authority and a certificate, valid for a year, as files in dir. It returns the flags that tell kube-apiserver of them, by
-// their names without dashes. controller-runtime's envtest takes them like this, before its Start:
+// FrontProxy writes a front-proxy CA and client certificate, valid for one year, to dir. kube-apiserver uses them to
+// authenticate to extension API servers. FrontProxy returns the corresponding kube-apiserver flags, keyed by name
+// without leading dashes. With controller-runtime's envtest, set them before calling its Start:
 //
 //	for name, value := range flags {
 //		cluster.ControlPlane.GetAPIServer().Configure().Set(name, value)
 //	}
 //
-// dir is made if it is not there, and has to last as long as the kube-apiserver does. Whoever can read it can be anybody to the
-// servers behind.
+// dir is created if necessary and must exist for as long as kube-apiserver runs. Anyone who can read it can
+// impersonate any user to the extension API servers.
 func FrontProxy(dir string) (map[string]string, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {

@@ -56,7 +56,7 @@ func (i *instance) awaitReady(ctx context.Context) (serving, error) {
 	}
 	select {
 	case <-i.done:
-		return serving{}, errors.New("the server ended before it was ready")
+		return serving{}, errors.New("the server exited before becoming ready")
 	default:
 		return serving{}, err
 	}

@@ -62,11 +62,11 @@ func TestFailedProgram(t *testing.T) {
 	}{
 		"there is none": {
 			Environment{Program: "/nonexistent/pinnace"},
-			[]string{"the server ended before it was ready", "/nonexistent/pinnace standalone: fork/exec /nonexistent/pinnace: no such file or directory"},
+			[]string{"the server exited before becoming ready", "/nonexistent/pinnace standalone: fork/exec /nonexistent/pinnace: no such file or directory"},
 		},
 		"it refuses a flag": {
 			Environment{Program: program, Args: []string{"--odd"}},
-			[]string{"the server ended before it was ready", program + " standalone: exit status 2\nerror: unknown flag --odd\nsee: pinnace standalone --help"},
+			[]string{"the server exited before becoming ready", program + " standalone: exit status 2\nerror: unknown flag --odd\nsee: pinnace standalone --help"},
 		},
 		"it takes too long": {
 			Environment{Program: program, Args: []string{"--etcd-servers=http://127.0.0.1:1"}, StartTimeout: time.Second},
@@ -74,11 +74,11 @@ func TestFailedProgram(t *testing.T) {
 		},
 		"a data directory as a flag": {
 			Environment{Program: program, Args: []string{"--data-dir", "/x"}},
-			[]string{`could not parse the arguments ["--data-dir" "/x"]: set DataDir instead of --data-dir`},
+			[]string{`parsing Args ["--data-dir" "/x"]: set DataDir instead of --data-dir`},
 		},
 		"options, which only a server in this process can have": {
 			Environment{Program: program, Options: func(*options.Options) {}},
-			[]string{"a Program takes no Options, which Args can say, and no Groups"},
+			[]string{"cannot use Options or Groups with Program; pass flags in Args instead"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -108,7 +108,7 @@ func TestStubbornProgram(t *testing.T) {
 	}
 	e := &Environment{Program: program, StartTimeout: patience, StopTimeout: time.Second}
 	_, err := e.Start(t.Context())
-	for _, part := range []string{"could not read the admin kubeconfig", "stubborn standalone: signal: killed\naddress  https"} {
+	for _, part := range []string{"loading the admin kubeconfig", "stubborn standalone: signal: killed\naddress  https"} {
 		if err == nil || !strings.Contains(err.Error(), part) {
 			t.Errorf("error is\n%v\nwant one with %q", err, part)
 		}

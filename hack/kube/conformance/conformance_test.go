@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package conformance runs tests of Kubernetes's own end-to-end suite that need no node: those of package
-// k8s.io/kubernetes/test/e2e/auth that -ginkgo.focus picks.
+// Package conformance runs the tests in k8s.io/kubernetes/test/e2e/auth that -ginkgo.focus selects. They must not need
+// a node.
 package conformance
 
 import (

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package fleet declares what is served of the API group fleet.example.com.
+// Package fleet declares the resources of the API group fleet.example.com.
 //
 // +pinnace:group=fleet.example.com
 // +pinnace:version=v1

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package ship decides about Ships.
+// Package ship implements the strategies for Ships.
 package ship
 
 import (
