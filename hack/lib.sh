@@ -13,9 +13,9 @@ run() {
   "$@"
 }
 
-# stale ends a verify script: it says what is wrong, and which command mends it.
+# stale ends a verify script: it says what is wrong, and which command fixes it.
 stale() {
-  printf '\n%s\nTo mend it: %s\n' "$1" "$2" >&2
+  printf '\n%s\nTo fix: %s\n' "$1" "$2" >&2
   exit 1
 }
 
@@ -26,28 +26,70 @@ changes_nothing() {
   # shellcheck disable=SC2064 # the variable is gone by then
   trap "rm -rf '$temporary'" EXIT
   mkdir "$temporary/before"
-  tar --exclude=./.git --exclude=./bin --exclude=./.pinnace -cf - . | tar -xf - -C "$temporary/before"
+  tar --exclude=./.git --exclude=./bin --exclude=./dist --exclude=./.pinnace -cf - . | tar -xf - -C "$temporary/before"
   cp -R "$temporary/before" "$temporary/after"
   "$temporary/after/hack/$1.sh"
   if ! (cd "$temporary" && diff -ruN before after) >&2; then
-    stale 'Generated code is stale: lines with "+" are what the generators write now.' "make $1"
+    stale 'Generated code is out of date (- current, + generated).' "make $1"
   fi
 }
 
 # find_files prints those of the module's files whose names match a pattern of find, each followed by a zero byte. Left
 # out is what isn't written here: build output, data, and test data.
 find_files() {
-  find . \( -path ./.git -o -path ./bin -o -path ./.pinnace -o -name testdata \) -prune -o -type f \( "$@" \) -print0
+  find . \( -path ./.git -o -path ./bin -o -path ./dist -o -path ./.pinnace -o -name testdata \) -prune -o -type f \( "$@" \) -print0
 }
 
-# golangci_lint runs the linter that hack/tools/go.mod pins. The first call builds it, which takes minutes.
+# modules prints the directory of every Go module, the main module first: the others depend on its go.mod.
+modules() {
+  local file
+  for file in go.mod examples/*/go.mod hack/*/go.mod; do
+    dirname "$file"
+  done
+}
+
+# code_modules prints the modules that contain Go code. hack/tools only pins versions.
+code_modules() {
+  modules | grep -vx hack/tools
+}
+
+# golangci_lint runs the linter pinned in hack/tools/go.mod on every module. The first call builds it, which takes minutes.
 golangci_lint() {
-  local version binary
+  local version binary module flags status=0
   version=$(go -C hack/tools list -m -f '{{.Version}}' github.com/golangci/golangci-lint/v2)
   binary=$PWD/bin/tools/golangci-lint-$version-$(go env GOVERSION)
   if [[ ! -x $binary ]]; then
-    echo "building golangci-lint $version, once" >&2
-    go -C hack/tools build -o "$binary" github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+    echo "building golangci-lint $version (first run only)" >&2
+    go -C hack/tools build -o "$binary" github.com/golangci/golangci-lint/v2/cmd/golangci-lint || return
   fi
-  run "$binary" "$@"
+  for module in $(code_modules); do
+    flags=("--config=$PWD/.golangci.yml")
+    # The type-aware linters would analyze most of Kubernetes for the one file in hack/kube. verify-vet.sh covers it.
+    [[ $1 == run && $module == hack/kube ]] && flags+=(--fast-only)
+    echo "golangci-lint $*: $module" >&2
+    (cd "$module" && "$binary" "$@" "${flags[@]}" ./...) || status=1
+  done
+  return "$status"
+}
+
+# kube_go runs a go subcommand in hack/kube with the flags of hack/kube/build.sh, to reuse the packages that it compiled.
+kube_go() {
+  run go -C hack/kube "$1" -trimpath -tags=selinux,notest,grpcnotrace "${@:2}"
+}
+
+# checksum runs sha256sum, or its equivalent on macOS.
+checksum() {
+  if command -v sha256sum >/dev/null; then
+    sha256sum "$@"
+  else
+    shasum -a 256 "$@"
+  fi
+}
+
+# require exits unless all the named programs are installed.
+require() {
+  local program
+  for program; do
+    command -v "$program" >/dev/null || { echo "$program is required but was not found in PATH" >&2 && exit 1; }
+  done
 }

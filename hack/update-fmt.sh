@@ -6,4 +6,4 @@
 
 source "$(dirname "$0")/lib.sh"
 
-golangci_lint fmt ./...
+golangci_lint fmt

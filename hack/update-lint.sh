@@ -2,8 +2,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Mends what the linters can mend themselves.
+# Applies the linters' automatic fixes to every module.
 
 source "$(dirname "$0")/lib.sh"
 
-golangci_lint run --fix ./...
+golangci_lint run --fix

@@ -6,4 +6,4 @@
 
 source "$(dirname "$0")/lib.sh"
 
-golangci_lint fmt --diff ./... || stale 'Code is not formatted.' 'make update-fmt'
+golangci_lint fmt --diff || stale 'Code is not formatted.' 'make update-fmt'

@@ -2,8 +2,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Fails if a linter of .golangci.yml finds something.
+# Runs the linters in .golangci.yml on every module.
 
 source "$(dirname "$0")/lib.sh"
 
-golangci_lint run ./... || stale 'The linters found something.' 'make update-lint (mends some of it)'
+golangci_lint run || stale 'golangci-lint reported problems.' 'make update-lint applies the automatic fixes'

@@ -5,7 +5,7 @@
 # Builds kube-apiserver, kube-controller-manager, kubelet, kubectl and etcd at the versions in go.mod beside this file, into
 # bin/kube (or the directory in the first argument): the layout that KUBEBUILDER_ASSETS names. Where that variable is set
 # nothing is built, and the binaries there have to be of the same version of Kubernetes: others give other answers. A binary
-# that is up to date is built again in seconds, from Go's cache.
+# that is up to date is built again in seconds, from Go's cache. ONLY=kubectl builds a single binary.
 
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -17,7 +17,7 @@ check() {
   local name=$1 version
   version=$("$KUBEBUILDER_ASSETS/$name" "${@:2}" | sed -nE '1s/.*(v[0-9]+\.[^ ]*).*/\1/p') || true
   if [[ $version != "$kubernetes" ]]; then
-    echo "KUBEBUILDER_ASSETS is $KUBEBUILDER_ASSETS, where $name is ${version:-of no known version}, not $kubernetes; unset it to have that built" >&2
+    echo "$KUBEBUILDER_ASSETS/$name has version ${version:-unknown}, expected $kubernetes; unset KUBEBUILDER_ASSETS to build it" >&2
     exit 1
   fi
 }
@@ -28,7 +28,7 @@ if [[ -n ${KUBEBUILDER_ASSETS:-} ]]; then
     [[ -x $KUBEBUILDER_ASSETS/$name ]] || missing+=("$name")
   done
   if ((${#missing[@]})); then
-    echo "KUBEBUILDER_ASSETS is $KUBEBUILDER_ASSETS, where there is no ${missing[*]}; unset it to have them built" >&2
+    echo "missing from $KUBEBUILDER_ASSETS: ${missing[*]}; unset KUBEBUILDER_ASSETS to build them" >&2
     exit 1
   fi
   check kube-apiserver --version
@@ -51,10 +51,11 @@ tags=selinux,notest,grpcnotrace
 # build shows the packages as they are compiled, as a count and the last name: "go build -v" prints one a line.
 build() {
   local name=$1 package=$2 version=$3 started=$SECONDS
-  printf '%s %s: looking at its packages\n' "$name" "$version"
+  [[ ${ONLY:-$name} == "$name" ]] || return 0
+  printf '%s %s: loading packages\n' "$name" "$version"
   go build -v -trimpath -tags="$tags" -ldflags="$ldflags" -o "$out/$name" "$package" 2>&1 | awk -v name="$name" '
     /^go: downloading/ { printf "%s: %s\n", name, substr($0, 5); fflush(); next }
-    /^[a-z0-9._-]+(\/[^ ]+)*$/ { n++; if (n % 100 == 0) { printf "%s: %d packages compiled, the last is %s\n", name, n, $0; fflush() } next }
+    /^[a-z0-9._-]+(\/[^ ]+)*$/ { n++; if (n % 100 == 0) { printf "%s: %d packages compiled (latest: %s)\n", name, n, $0; fflush() } next }
     { print; fflush() }'
   printf '%s %s: built in %d s\n' "$name" "$version" "$((SECONDS - started))"
 }
@@ -64,4 +65,4 @@ build kubectl k8s.io/kubernetes/cmd/kubectl "$kubernetes"
 build kube-apiserver k8s.io/kubernetes/cmd/kube-apiserver "$kubernetes"
 build kube-controller-manager k8s.io/kubernetes/cmd/kube-controller-manager "$kubernetes"
 build kubelet k8s.io/kubernetes/cmd/kubelet "$kubernetes"
-echo "built into $out"
+echo "binaries are in $out"

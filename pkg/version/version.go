@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package version tells which Pinnace, which Kubernetes and which etcd are in this binary, from what the Go linker
-// wrote into it.
+// Package version reports the versions of Pinnace, Kubernetes and etcd in this binary.
 package version
 
 import (
+	"cmp"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -26,13 +26,17 @@ const (
 	etcdVersion       = "v3.7.3"
 )
 
-// Info are the versions in a binary.
+// These are set with -ldflags=-X by hack/version.sh. They take precedence over the build information, which has no
+// version when VCS stamping is disabled or the source is not a git checkout.
+var stampedVersion, stampedCommit string //nolint:gochecknoglobals // The linker can only set package-level variables.
+
+// Info lists the versions in a binary.
 type Info struct {
-	// Pinnace is the version of this module, "devel" when it was not built from a released one.
+	// Pinnace is the version of this module, or "devel" if the build did not record one.
 	Pinnace string `json:"pinnace"`
-	// Commit is the commit that it was built from, "" when the build did not record it or was one of another module.
+	// Commit is the source commit of this module, or empty if the build did not record it.
 	Commit string `json:"commit,omitempty"`
-	// Kubernetes is the version of kube-apiserver whose answers are given, such as "v1.37.2".
+	// Kubernetes is the kube-apiserver version that Pinnace matches, such as "v1.37.2".
 	Kubernetes string `json:"kubernetes"`
 	// Etcd is the version of the embedded etcd, such as "v3.7.3".
 	Etcd string `json:"etcd"`
@@ -47,7 +51,10 @@ func Get() Info {
 	if !ok {
 		build = &debug.BuildInfo{}
 	}
-	return from(build)
+	info := from(build)
+	info.Pinnace = cmp.Or(stampedVersion, info.Pinnace)
+	info.Commit = cmp.Or(stampedCommit, info.Commit)
+	return info
 }
 
 func from(build *debug.BuildInfo) Info {
@@ -107,8 +114,8 @@ type effective struct {
 	info Info
 }
 
-// Effective returns version with what /version answers filled in: the Kubernetes version with Pinnace's own as build
-// metadata (semver.org, 10), so that kubectl measures skew against the former and people see the latter.
+// Effective wraps version so that /version reports the Kubernetes version, with the Pinnace version as semver build
+// metadata. kubectl ignores build metadata when it checks version skew.
 func Effective(version basecompatibility.EffectiveVersion) basecompatibility.EffectiveVersion {
 	return effective{EffectiveVersion: version, info: Get()}
 }

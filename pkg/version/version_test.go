@@ -145,6 +145,15 @@ func TestGet(t *testing.T) {
 	}
 }
 
+// Not parallel: it sets the variables that the linker sets. "make test-install" checks a real binary.
+func TestGetPrefersStampedVersion(t *testing.T) {
+	stampedVersion, stampedCommit = "v1.2.3", "0123abc"
+	t.Cleanup(func() { stampedVersion, stampedCommit = "", "" })
+	if got := Get(); got.Pinnace != "v1.2.3" || got.Commit != "0123abc" {
+		t.Errorf("got version %q and commit %q, want v1.2.3 and 0123abc", got.Pinnace, got.Commit)
+	}
+}
+
 // What a test says of itself is what a program would.
 func TestVersionsAreThoseOfTheModule(t *testing.T) {
 	t.Parallel()

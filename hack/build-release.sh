@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Builds the static binary for release archives and the container image. GOOS and GOARCH select the platform.
+
+source "$(dirname "$0")/lib.sh"
+
+output=${1:?usage: hack/build-release.sh OUTPUT}
+stamp=$(hack/version.sh ldflags)
+# The Makefile explains grpcnotrace and -s -w.
+CGO_ENABLED=0 run go build -trimpath -buildvcs=false -tags=grpcnotrace -ldflags="-s -w $stamp" -o "$output" ./cmd/pinnace

@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Writes release archives and SHA256SUMS to dist/ (or DIST_DIR), replacing those of the previous run.
+#
+# Usage: hack/dist.sh [all | OS/ARCH...]    The default is the host platform.
+
+source "$(dirname "$0")/lib.sh"
+
+supported=(linux/amd64 linux/arm64 darwin/amd64 darwin/arm64)
+case $* in
+'') set -- "$(go env GOHOSTOS)/$(go env GOHOSTARCH)" ;;
+all) set -- "${supported[@]}" ;;
+esac
+for platform; do
+  if [[ " ${supported[*]} " != *" $platform "* ]]; then
+    echo "unsupported platform \"$platform\": use \"all\" or any of ${supported[*]}" >&2
+    exit 2
+  fi
+done
+
+VERSION=$(hack/version.sh version)
+export VERSION
+dist=${DIST_DIR:-dist}
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# Keep the builder's user ID out of the archives. GNU tar and BSD tar use different flags.
+owner=(--uid=0 --gid=0)
+[[ $(tar --version) == *GNU* ]] && owner=(--owner=0 --group=0)
+
+cp LICENSE README.md CHANGELOG.md "$work"
+for platform; do
+  echo "building pinnace $VERSION for $platform (several minutes with a cold build cache)"
+  GOOS=${platform%/*} GOARCH=${platform#*/} hack/build-release.sh "$work/pinnace"
+  chmod a+rX "$work"/*
+  tar -czf "$work/pinnace_${VERSION}_${platform/\//_}.tar.gz" --numeric-owner "${owner[@]}" -C "$work" \
+    pinnace LICENSE README.md CHANGELOG.md
+done
+
+mkdir -p "$dist"
+cd "$dist"
+rm -f pinnace_*.tar.gz
+mv "$work"/*.tar.gz .
+echo "wrote to $dist:"
+checksum pinnace_*.tar.gz | tee SHA256SUMS
