@@ -5,142 +5,155 @@ SHELL := /usr/bin/env bash
 .DEFAULT_GOAL := help
 .SUFFIXES:
 
-# Where "make run" keeps its data, and what else it passes on.
+# Data directory and additional server flags for "make run".
 DATA_DIR ?= ./.pinnace
 RUN_FLAGS ?=
-# What "make test" runs, and what it passes to go test.
+# Packages and go test flags for "make test".
 PACKAGES ?= ./...
 TEST_FLAGS ?=
-# What "make parity" passes on: --only=csr/create/* for instance.
+# Set to true to fail when a test is skipped for a missing prerequisite.
+FAIL_ON_SKIP ?= false
+# Flags for "make parity", such as --only=csr/create/*.
 PARITY_FLAGS ?=
-# What "make bench" passes on: --only=PATCH for instance.
-BENCH_FLAGS ?=
-# How "make parity" has Pinnace serve: alone, or behind a kube-apiserver as "takeover" or "renamed".
+# Server mode for "make parity": empty for standalone, or "takeover" or "renamed" for aggregated.
 MODE ?=
+# Flags for the benchmarks, such as --only=PATCH.
+BENCH_FLAGS ?=
+# Duration of "make parity-fuzz".
 FUZZ_TIME ?= 1m
-# Without symbol tables the binary is a third smaller; stack traces are as good. Without traces of gRPC, for which it would need templates,
-# the linker can leave out another third: methods that nobody calls.
-LDFLAGS ?= -s -w
-TAGS ?= grpcnotrace
+# Duration per target, and directories to search, for "make fuzz".
 FUZZ_EACH ?= 30s
 FUZZ_IN ?= cmd pkg internal
+# Stripping symbols makes the binary a third smaller and does not affect stack traces.
+LDFLAGS ?= -s -w
+# gRPC tracing uses templates, which stop the linker from dropping unused methods: another third of the binary.
+TAGS ?= grpcnotrace
 IMAGE ?= pinnace:dev
-# What an image says of itself.
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
-REVISION ?= $(shell git rev-parse HEAD 2>/dev/null)
+# Platforms for "make dist": empty for the host, "all", or a list such as "linux/arm64 darwin/arm64".
+PLATFORMS ?=
+# Set VERSION or REVISION to override what hack/version.sh derives from git.
 
-##@ Work
+##@ Build
 
 .PHONY: help
-help: ## Print this text
+help: ## Print this help
 	@awk 'BEGIN {FS = ":.*## "} \
 	  /^##@/ {printf "\n%s\n", substr($$0, 5)} \
 	  /^[a-z][a-z-]*:.*## / {printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## Build bin/pinnace
-	go build -tags=$(TAGS) -ldflags="$(LDFLAGS)" -o bin/pinnace ./cmd/pinnace
+	stamp=$$(hack/version.sh ldflags) && go build -tags=$(TAGS) -ldflags="$(LDFLAGS) $$stamp" -o bin/pinnace ./cmd/pinnace
 
 .PHONY: run
-run: build ## Build and start a server with its data in ./.pinnace (DATA_DIR), in the foreground
+run: build ## Build and run a standalone server with its data in ./.pinnace (DATA_DIR)
 	bin/pinnace standalone --data-dir=$(DATA_DIR) $(RUN_FLAGS)
 
 .PHONY: image
-image: ## Build a container image (IMAGE), labelled with the VERSION and the REVISION of the source
-	docker build --tag=$(IMAGE) --build-arg=VERSION=$(VERSION) --build-arg=REVISION=$(REVISION) .
+image: ## Build the container image (IMAGE)
+	version=$$(hack/version.sh version) && \
+	  docker build --tag=$(IMAGE) --build-arg=VERSION=$$version --build-arg=REVISION=$$(hack/version.sh revision) .
+
+.PHONY: dist
+dist: ## Write release archives and checksums to dist/; PLATFORMS=all cross-compiles
+	hack/dist.sh $(PLATFORMS)
 
 .PHONY: clean
-clean: ## Remove what was built, and the data in ./.pinnace
-	rm -rf bin .pinnace
+clean: ## Remove build output and the data in ./.pinnace
+	rm -rf bin dist .pinnace
 
 ##@ Tests
 
 .PHONY: test
-test: ## Run all tests with the race detector, and replay the parity corpus
-	go test -race -timeout=30m $(TEST_FLAGS) $(PACKAGES)
-ifeq ($(PACKAGES),./...)
-	go test $(TEST_FLAGS) -run='^TestReplay$$' ./internal/parity
-	go -C hack/bench test $(TEST_FLAGS) ./...
-endif
+test: ## Run the tests and list any that were skipped; TEST_FLAGS=-race detects races
+	@go run ./hack/testrunner --packages='$(PACKAGES)' --modules=hack/bench --fail-on-skip=$(FAIL_ON_SKIP) -- $(TEST_FLAGS)
+
+.PHONY: test-install
+test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
+	hack/test-install.sh
+
+.PHONY: test-certlint
+test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
+	go -C hack/certlint test -vet=off ./... $(TEST_FLAGS)
 
 .PHONY: kube-binaries
-kube-binaries: ## Build kube-apiserver, kube-controller-manager, kubelet, kubectl and etcd into bin/kube, for tests and parity
+kube-binaries: ## Build the Kubernetes and etcd binaries that some tests need into bin/kube
 	hack/kube/build.sh
 
 .PHONY: parity
-parity: kube-binaries ## Play the parity corpus on kube-apiserver and on Pinnace, compare the answers; differences go to bin/parity
+parity: kube-binaries ## Compare responses with kube-apiserver's; differences go to bin/parity
 	go run ./hack/parity --mode=$(MODE) $(PARITY_FLAGS)
 
 .PHONY: parity-fuzz
-parity-fuzz: kube-binaries ## Send random pod templates to both, for FUZZ_TIME, and shrink what differs
+parity-fuzz: kube-binaries ## Compare responses to random pod templates for FUZZ_TIME
 	go run ./hack/parity --fuzz=$(FUZZ_TIME) $(PARITY_FLAGS)
 
 .PHONY: parity-record
-parity-record: kube-binaries ## Write the answers of kube-apiserver to the parity corpus
+parity-record: kube-binaries ## Record kube-apiserver's responses to the parity corpus
 	go run ./hack/parity --record $(PARITY_FLAGS)
 
 .PHONY: fuzz
-fuzz: ## Run each fuzz target (in FUZZ_IN) for FUZZ_EACH, and keep what it finds as a test
+fuzz: ## Run each fuzz target in FUZZ_IN for FUZZ_EACH, saving failing inputs
 	hack/fuzz.sh $(FUZZ_EACH) $(FUZZ_IN)
 
 .PHONY: test-examples
-test-examples: kube-binaries ## Run the tests of the examples, each a Go module of its own
+test-examples: kube-binaries ## Test the example modules
 	KUBEBUILDER_ASSETS=$(or $(KUBEBUILDER_ASSETS),$(CURDIR)/bin/kube) go -C examples/certificate-issuer test -race ./...
 	go -C examples/fleet test -race ./...
 
 .PHONY: conformance
-conformance: kube-binaries ## Run Kubernetes's own end-to-end tests of CertificateSigningRequests against Pinnace behind kube-apiserver
-	cd hack/kube && go test -c -o ../../bin/conformance.test ./conformance
-	go run ./hack/conformance
+conformance: kube-binaries ## Run the upstream CSR end-to-end tests in takeover mode
+	hack/conformance.sh
 
 .PHONY: cover
-cover: ## Print the coverage of pkg/registry and pkg/apis; fail under 90 %
+cover: ## Report coverage of pkg/registry and pkg/apis; fail below 90%
 	hack/cover.sh
 
-##@ Speed, on a machine that does nothing else
+##@ Benchmarks (run on an idle machine)
+
+.PHONY: bench-tool
+bench-tool: build
+	go -C hack/bench build -o ../../bin/bench .
 
 .PHONY: bench
-bench: build kube-binaries ## Measure Pinnace beside kube-apiserver, and write docs/benchmarks.md. It takes 25 minutes
-	go -C hack/bench build -o ../../bin/bench .
-	bin/bench --write=docs/benchmarks.md $(BENCH_FLAGS)
+bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the performance page (up to 11 minutes)
+	bin/bench summary --write=docs/reference/performance.md $(BENCH_FLAGS)
+
+.PHONY: bench-full
+bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)
+	bin/bench $(BENCH_FLAGS)
 
 .PHONY: bench-quick
-bench-quick: build kube-binaries ## Take a quick look at the same, in 4 minutes
-	go -C hack/bench build -o ../../bin/bench .
+bench-quick: bench-tool kube-binaries ## Run a shortened bench-full (4 minutes)
 	bin/bench --rounds=2 --share=0.2 --limit=4m --noisy $(BENCH_FLAGS)
 
 .PHONY: bench-csrs
-bench-csrs: build kube-binaries ## Measure changes of CertificateSigningRequests beside kube-apiserver, in 5 minutes
-	go -C hack/bench build -o ../../bin/bench .
-	bin/bench csrs --write=docs/benchmarks.md $(BENCH_FLAGS)
+bench-csrs: bench-tool kube-binaries ## Compare CSR updates with kube-apiserver (5 minutes)
+	bin/bench csrs $(BENCH_FLAGS)
 
 .PHONY: bench-aggregated
-bench-aggregated: build kube-binaries ## Measure what the way through a kube-apiserver costs, in 10 minutes
-	go -C hack/bench build -o ../../bin/bench .
-	bin/bench aggregated --write=docs/benchmarks.md $(BENCH_FLAGS)
+bench-aggregated: bench-tool kube-binaries ## Measure the overhead of aggregated mode (10 minutes)
+	bin/bench aggregated $(BENCH_FLAGS)
 
 .PHONY: bench-replicas
-bench-replicas: build kube-binaries ## Measure two servers over an etcd of three members, in 5 minutes
-	go -C hack/bench build -o ../../bin/bench .
-	bin/bench replicas --write=docs/benchmarks.md $(BENCH_FLAGS)
+bench-replicas: bench-tool kube-binaries ## Measure two replicas with a three-member etcd (5 minutes)
+	bin/bench replicas $(BENCH_FLAGS)
 
 .PHONY: bench-soak
-bench-soak: build kube-binaries ## Look for growth, and for what a burst leaves behind, in 26 minutes
-	go -C hack/bench build -o ../../bin/bench .
-	bin/bench soak --write=docs/benchmarks.md $(BENCH_FLAGS)
+bench-soak: bench-tool kube-binaries ## Look for leaks under sustained load and after a burst (26 minutes)
+	bin/bench soak $(BENCH_FLAGS)
 
 .PHONY: bench-growth
-bench-growth: build kube-binaries ## Measure how cost grows with objects and watches, and write it to docs/benchmarks.md. It takes up to 15 minutes
-	go -C hack/bench build -o ../../bin/bench .
-	bin/bench growth --write=docs/benchmarks.md $(BENCH_FLAGS)
+bench-growth: bench-tool kube-binaries ## Measure scaling with objects and watches (up to 15 minutes)
+	bin/bench growth $(BENCH_FLAGS)
 
-##@ Checks, each with the command that mends what it finds
+##@ Checks and generators
 
 .PHONY: verify
-verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-examples verify-lint ## Run all checks
+verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-examples verify-compat verify-vet verify-lint ## Run all checks except verify-allocs
 
 .PHONY: update
-update: update-codegen update-examples update-boilerplate update-mod update-fmt ## Write everything that is written by a tool
+update: update-codegen update-examples update-boilerplate update-mod update-fmt ## Regenerate code, add license headers, tidy modules and format
 
 .PHONY: verify-codegen update-codegen
 verify-codegen: ## Check that generated code is up to date
@@ -149,40 +162,49 @@ update-codegen: ## Generate code: registries, defaults, OpenAPI
 	hack/update-codegen.sh
 
 .PHONY: verify-examples update-examples
-verify-examples: ## Check that generated code of the examples is up to date
+verify-examples: ## Check that the examples' generated code is up to date
 	hack/verify-examples.sh
-update-examples: ## Generate the code of the examples
+update-examples: ## Regenerate the examples' code
 	hack/update-examples.sh
 
 .PHONY: verify-fmt update-fmt
-verify-fmt: ## Check the format of Go code and the order of imports
+verify-fmt: ## Check Go formatting and import order
 	hack/verify-fmt.sh
 update-fmt: ## Format Go code
 	hack/update-fmt.sh
 
 .PHONY: verify-mod update-mod
-verify-mod: ## Check go.mod, also against what k8s.io/kubernetes asks for
+verify-mod: ## Check that all modules are tidy and match k8s.io/kubernetes
 	hack/verify-mod.sh
-update-mod: ## Mend go.mod
+update-mod: ## Fix and tidy all go.mod files
 	hack/update-mod.sh
 
 .PHONY: verify-boilerplate update-boilerplate
-verify-boilerplate: ## Check the headers of files
+verify-boilerplate: ## Check license headers
 	hack/verify-boilerplate.sh
-update-boilerplate: ## Write the header above Go files that have none
+update-boilerplate: ## Add missing license headers to Go files
 	hack/update-boilerplate.sh
 
 .PHONY: verify-lint update-lint
-verify-lint: ## Run the linters of .golangci.yml
+verify-lint: ## Run golangci-lint on all modules
 	hack/verify-lint.sh
-update-lint: ## Mend what the linters can mend
+update-lint: ## Apply golangci-lint's automatic fixes
 	hack/update-lint.sh
 
-# It isn't part of "verify", since it builds a server and takes most of a minute.
+.PHONY: verify-vet
+verify-vet: ## Run go vet on all modules
+	hack/verify-vet.sh
+
+.PHONY: verify-compat update-compat
+verify-compat: ## Check the Go API, flags and stored data against the last release
+	hack/verify-compat.sh
+# Not part of "update": the baselines change only after a release.
+update-compat: kube-binaries ## Record the baselines for verify-compat from the last release
+	hack/update-compat.sh
+
+# Not part of "verify": it runs a benchmark for most of a minute.
 .PHONY: verify-allocs update-allocs
-verify-allocs: build ## Check that no request allocates over 5 % more than hack/bench/allocs.txt says
-	go -C hack/bench build -o ../../bin/bench .
+verify-allocs: bench-tool ## Fail if a request allocates over 5% more than in hack/bench/allocs.txt
 	bin/bench allocs
-update-allocs: build ## Write hack/bench/allocs.txt
-	go -C hack/bench build -o ../../bin/bench .
+update-allocs: bench-tool ## Update hack/bench/allocs.txt
 	bin/bench allocs --update

@@ -23,11 +23,11 @@ awk -v minimum="$minimum" '
       all[package] += statements[block]; total += statements[block]
       if (block in covered) { hit[package] += statements[block]; totalHit += statements[block] }
     }
-    if (total == 0) { print "no statements at all" > "/dev/stderr"; exit 1 }
+    if (total == 0) { print "the coverage profile is empty" > "/dev/stderr"; exit 1 }
     for (package in all) printf "%6.1f %%  %5d  %s\n", 100 * hit[package] / all[package], all[package], package | "sort -k4"
     close("sort -k4")
     share = 100 * totalHit / total
-    printf "%6.1f %%  %5d  %s\n", share, total, "hand-written statements of pkg/registry and pkg/apis"
-    if (share < minimum) { printf "coverage is under %s %%\n", minimum > "/dev/stderr"; exit 1 }
+    printf "%6.1f %%  %5d  %s\n", share, total, "hand-written statements in pkg/registry and pkg/apis"
+    if (share < minimum) { printf "coverage is below %s %%\n", minimum > "/dev/stderr"; exit 1 }
   }
 ' "$profile"

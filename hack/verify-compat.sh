@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Checks the exported Go API, the flags and the stored data against the baselines that hack/update-compat.sh recorded
+# from the last release. Needs no git history.
+
+source "$(dirname "$0")/lib.sh"
+
+status=0
+run go run ./hack/apicheck hack/apicheck/released-api.gz || status=1
+run go test -vet=off -run='^TestReleased' ./cmd/pinnace/app ./pkg/integration/upgrade || status=1
+((status == 0)) || stale 'The compatibility check failed.' 'restore the released behavior; deprecate names instead of removing them'
