@@ -5,16 +5,11 @@ package app
 
 import (
 	"context"
-	"errors"
 	"os"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
-
-	"k8s.io/klog/v2"
-
-	"github.com/pinnace-io/pinnace/pkg/pages"
 )
 
 // headroom is how many bytes more may be allocated between two garbage collections than the heap has in use. Go lets the heap double: a server
@@ -24,8 +19,8 @@ const headroom = 96 << 20
 
 // keepHeadroom has garbage collected as headroom says from now on, unless GOGC says how. GOMEMLIMIT holds in any case. What the start took
 // and left goes back to the system.
-func keepHeadroom(ctx context.Context, s pageHolder) {
-	leaveMemory(ctx, s)
+func keepHeadroom() {
+	debug.FreeOSMemory()
 	if os.Getenv("GOGC") == "" {
 		afterCollection(collection{use: lookAtUse(), percent: 100})
 	}
@@ -71,7 +66,7 @@ func collectionPercent(heap, others uint64, arrivals bool) int {
 
 // giveBack returns what a load has left to the system when it's over, until ctx ends, unless GOGC says when to collect. Go would keep as much
 // as may be allocated before the next collection.
-func giveBack(ctx context.Context, s pageHolder) {
+func giveBack(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		<-ctx.Done()
 		return
@@ -86,20 +81,9 @@ func giveBack(ctx context.Context, s pageHolder) {
 			return
 		case <-next.C:
 			if l.over(lookAtUse()) {
-				leaveMemory(ctx, s)
+				debug.FreeOSMemory()
 			}
 		}
-	}
-}
-
-// pageHolder is a server that may have mapped a database.
-type pageHolder interface{ LeavePages() error }
-
-// leaveMemory returns what isn't in use to the system: free parts of the heap, and pages of the program and of the database.
-func leaveMemory(ctx context.Context, s pageHolder) {
-	debug.FreeOSMemory()
-	if err := errors.Join(pages.LeaveProgram(), s.LeavePages()); err != nil {
-		klog.FromContext(ctx).V(2).Info("Pages of files were kept", "reason", err.Error())
 	}
 }
 

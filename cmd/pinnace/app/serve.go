@@ -147,9 +147,9 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 		case err != nil:
 			stop(err)
 		default:
-			keepHeadroom(ctx, s)
+			keepHeadroom()
 			printReady(out, s, kubeconfig, time.Since(started))
-			giveBack(ctx, s)
+			giveBack(ctx)
 			if left := s.Generic.ShutdownDelayDuration; left > 0 && asked.Err() != nil {
 				_, _ = fmt.Fprintf(out, "\nStopping. Requests are answered for another %v, until whoever sends them has noticed.\n", left)
 			}
