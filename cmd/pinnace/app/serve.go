@@ -19,6 +19,7 @@ import (
 	metricsfeatures "k8s.io/component-base/metrics/features"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/gctuner"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -147,9 +148,9 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 		case err != nil:
 			stop(err)
 		default:
-			keepHeadroom()
+			gctuner.Start()
 			printReady(out, s, kubeconfig, time.Since(started))
-			giveBack(ctx)
+			gctuner.ReleaseWhenIdle(ctx)
 			if left := s.Generic.ShutdownDelayDuration; left > 0 && asked.Err() != nil {
 				_, _ = fmt.Fprintf(out, "\nStopping. Requests are answered for another %v, until whoever sends them has noticed.\n", left)
 			}

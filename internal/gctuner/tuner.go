@@ -1,0 +1,135 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package gctuner adjusts GOGC so that a server with a small heap collects less often, and returns memory to the
+// operating system when the server is idle. It affects the whole process. Setting GOGC turns it off; GOMEMLIMIT always applies.
+package gctuner
+
+import (
+	"context"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"time"
+)
+
+// headroom is how far the heap may grow beyond twice its live size. With the default GOGC, a small heap is collected
+// many times a second under load.
+const headroom = 96 << 20
+
+// Start releases the garbage of startup, and adjusts GOGC after every collection from now on.
+func Start() {
+	debug.FreeOSMemory()
+	if os.Getenv("GOGC") == "" {
+		tuneAfterGC(gcState{usage: readUsage(), percent: 100})
+	}
+}
+
+// gcState is the state after a garbage collection.
+type gcState struct {
+	usage
+	percent int // the current GOGC
+}
+
+// tuneAfterGC adjusts GOGC after the next collection, and then schedules itself again.
+func tuneAfterGC(last gcState) {
+	// The next collection frees this object. Its pointer keeps it out of the tiny allocator's shared blocks.
+	runtime.AddCleanup(&struct{ _ *byte }{}, func(last gcState) {
+		samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/scan/globals:bytes"}}
+		metrics.Read(samples)
+		now := gcState{usage: readUsage()}
+		heap, roots := samples[0].Value.Uint64(), samples[1].Value.Uint64()+samples[2].Value.Uint64()
+		now.percent = gcPercent(heap, roots, now.isConnectionBurst(last.usage))
+		// SetGCPercent stops the world, so small changes are skipped.
+		if now.percent > last.percent*11/10 || now.percent < last.percent*10/11 {
+			debug.SetGCPercent(now.percent)
+		} else {
+			now.percent = last.percent
+		}
+		tuneAfterGC(now)
+	}, last)
+}
+
+// gcPercent returns GOGC for the given bytes of live heap and of roots (stacks and globals). The runtime applies GOGC to
+// both, but only the heap should count: thousands of idle watches hold more memory in stacks than in the heap.
+//
+// During a connection burst it collects more often. Each new watch leaves three times as much garbage as it retains, and
+// the resulting fragmentation cannot be returned to the operating system.
+func gcPercent(heap, roots uint64, connectionBurst bool) int {
+	inUse := max(heap+roots, 1<<20)
+	if connectionBurst {
+		return int(max(headroom/8, inUse/16) * 100 / inUse)
+	}
+	return int((heap + headroom) * 100 / inUse)
+}
+
+// ReleaseWhenIdle returns free memory to the operating system after each period of load, until ctx is done. The runtime
+// would retain memory up to the heap goal.
+func ReleaseWhenIdle(ctx context.Context) {
+	if os.Getenv("GOGC") != "" {
+		<-ctx.Done()
+		return
+	}
+	next := time.NewTicker(10 * time.Second)
+	defer next.Stop()
+	d := idleDetector{previous: readUsage()}
+	d.released = d.previous
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-next.C:
+			if d.shouldRelease(readUsage()) {
+				debug.FreeOSMemory()
+			}
+		}
+	}
+}
+
+// usage is a sample of runtime metrics.
+type usage struct {
+	// allocated is the number of bytes allocated since the process started.
+	allocated uint64
+	// goroutines is the current count. A finished goroutine's stack is freed by the next collection.
+	goroutines uint64
+}
+
+// isConnectionBurst reports whether new watches and connections explain most allocations since an earlier sample.
+// Each allocates about 60 KiB and has one or two goroutines.
+func (u usage) isConnectionBurst(earlier usage) bool {
+	return u.goroutines > earlier.goroutines && (u.goroutines-earlier.goroutines)*(96<<10) > u.allocated-earlier.allocated
+}
+
+func readUsage() usage {
+	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/sched/goroutines:goroutines"}}
+	metrics.Read(samples)
+	return usage{samples[0].Value.Uint64(), samples[1].Value.Uint64()}
+}
+
+const (
+	// idleAllocation is the most that an idle server allocates between two samples.
+	idleAllocation = 8 << 20
+	// releaseAllocation is how many allocated bytes justify a forced collection.
+	releaseAllocation = 64 << 20
+	// releaseGoroutines is how many finished goroutines justify one. Closing idle watches allocates little.
+	releaseGoroutines = 1000
+)
+
+// idleDetector detects the end of a period of load.
+type idleDetector struct {
+	// previous is the last sample. released is the sample at the last release, with the peak goroutine count since then.
+	previous, released usage
+}
+
+// shouldRelease reports whether the server is idle after enough load to justify a forced collection.
+func (d *idleDetector) shouldRelease(now usage) bool {
+	idle := now.allocated-d.previous.allocated < idleAllocation
+	d.previous = now
+	d.released.goroutines = max(d.released.goroutines, now.goroutines)
+	if !idle || now.allocated-d.released.allocated < releaseAllocation && d.released.goroutines-now.goroutines < releaseGoroutines {
+		return false
+	}
+	d.released = now
+	return true
+}
