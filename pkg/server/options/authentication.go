@@ -55,26 +55,27 @@ func newAuthentication() *Authentication {
 
 func (a *Authentication) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&a.Anonymous, "anonymous-auth", a.Anonymous,
-		"If true, requests without credentials come from the user system:anonymous in the group system:unauthenticated. If false, they are refused, "+
-			"and so are probes without credentials.")
+		"If true, requests without credentials are authenticated as system:anonymous in group system:unauthenticated. If false, they are rejected, "+
+			"including health probes.")
 	anonymous := flags.Lookup("anonymous-auth")
 	anonymous.Value = cliflag.NewTracker(anonymous.Value, &a.AnonymousSet)
 	flags.StringSliceVar(&a.APIAudiences, "api-audiences", a.APIAudiences,
-		"Names of this server, comma separated. A TokenReview that asks for others finds no user.")
+		"Comma-separated token audiences that identify this server. A TokenReview for other audiences is not authenticated.")
 	flags.StringVar(&a.ConfigurationFile, "authentication-config", a.ConfigurationFile,
-		"File with an AuthenticationConfiguration: issuers of JSON web tokens (OpenID Connect), and which paths are open to anonymous requests. "+
-			"The issuers are read again when the file changes.")
+		"File that configures JWT (OIDC) issuers. This AuthenticationConfiguration can also limit anonymous access to certain paths. "+
+			"Issuers are reloaded when the file changes.")
 	flags.StringVar(&a.TokenFile, "token-auth-file", a.TokenFile,
-		"CSV file with bearer tokens: token, user, UID, and \"groups,in,quotes\" if there are any. It is read again when it changes.")
+		"CSV file of static bearer tokens. Each line is token,user,uid and optionally \"group1,group2\"; # starts a comment. Reloaded when it changes.")
 	pick(flags, a.ClientCert.AddFlags, "client-ca-file")
-	flags.Lookup("client-ca-file").Usage += " The server's own authority is trusted in any case."
+	flags.Lookup("client-ca-file").Usage = "PEM bundle of additional CAs for client certificates. A certificate's common name is the user, and its " +
+		"organizations are the groups. The server's own CA is always trusted. Reloaded when it changes."
 	pick(flags, a.RequestHeader.AddFlags,
 		"requestheader-client-ca-file", "requestheader-allowed-names", "requestheader-username-headers", "requestheader-uid-headers",
 		"requestheader-group-headers", "requestheader-extra-headers-prefix")
 	flags.Lookup("requestheader-allowed-names").Usage = "List of client certificate common names to allow to provide usernames in headers " +
 		"specified by --requestheader-username-headers. Must not be empty, unless --allow-any-proxy-name is set."
 	flags.BoolVar(&a.AnyProxy, "allow-any-proxy-name", a.AnyProxy,
-		"If true, and --requestheader-allowed-names is empty, every client certificate of the authorities in --requestheader-client-ca-file may speak for users.")
+		"If true, and --requestheader-allowed-names is empty, any client certificate signed by a CA in --requestheader-client-ca-file can assert a user identity.")
 }
 
 // validate reads the files as well, so that what is wrong with them is told with the rest.
@@ -84,7 +85,7 @@ func (a *Authentication) validate() []error {
 	}
 	errs := a.validateProxy()
 	if slices.Contains(a.APIAudiences, "") {
-		errs = append(errs, errors.New("--api-audiences must not have an empty name"))
+		errs = append(errs, errors.New("--api-audiences must not contain an empty audience"))
 	}
 	if a.TokenFile != "" {
 		if err := authn.CheckTokenFile(a.TokenFile); err != nil {
@@ -97,7 +98,7 @@ func (a *Authentication) validate() []error {
 		case err != nil:
 			errs = append(errs, naming("--authentication-config", separate(err))...)
 		case configuration.Anonymous != nil && a.AnonymousSet:
-			errs = append(errs, fmt.Errorf("--anonymous-auth must not be set, since %s (--authentication-config) says what anonymous requests may do", a.ConfigurationFile))
+			errs = append(errs, fmt.Errorf("--anonymous-auth must not be set, since %s (--authentication-config) configures anonymous authentication", a.ConfigurationFile))
 		}
 	}
 	return append(errs, validateAuthorities("--client-ca-file", a.ClientCert.ClientCA)...)
@@ -112,14 +113,14 @@ func (a *Authentication) validateProxy() []error {
 	named := len(a.RequestHeader.AllowedNames) > 0
 	switch {
 	case a.RequestHeader.ClientCAFile != "" && !named && !a.AnyProxy:
-		errs = append(errs, errors.New("--requestheader-allowed-names is empty, so that every client certificate of the authorities in "+
-			"--requestheader-client-ca-file could speak for any user: name the proxy's, or set --allow-any-proxy-name"))
+		errs = append(errs, errors.New("--requestheader-allowed-names is empty, so any client certificate signed by a CA in "+
+			"--requestheader-client-ca-file could impersonate any user: list the proxy's common name, or set --allow-any-proxy-name"))
 	case a.RequestHeader.ClientCAFile != "" && len(a.RequestHeader.UsernameHeaders) == 0:
 		errs = append(errs, errors.New("--requestheader-username-headers must not be empty with --requestheader-client-ca-file"))
 	case a.RequestHeader.ClientCAFile == "" && named:
-		errs = append(errs, errors.New("--requestheader-allowed-names is of no use without --requestheader-client-ca-file"))
+		errs = append(errs, errors.New("--requestheader-allowed-names requires --requestheader-client-ca-file"))
 	case a.RequestHeader.ClientCAFile == "" && a.AnyProxy:
-		errs = append(errs, errors.New("--allow-any-proxy-name is of no use without --requestheader-client-ca-file"))
+		errs = append(errs, errors.New("--allow-any-proxy-name requires --requestheader-client-ca-file"))
 	}
 	return append(errs, validateAuthorities("--requestheader-client-ca-file", a.RequestHeader.ClientCAFile)...)
 }

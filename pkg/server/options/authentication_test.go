@@ -30,8 +30,8 @@ func TestValidateAuthentication(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const unnamed = "--requestheader-allowed-names is empty, so that every client certificate of the authorities in " +
-		"--requestheader-client-ca-file could speak for any user: name the proxy's, or set --allow-any-proxy-name"
+	const unnamed = "--requestheader-allowed-names is empty, so any client certificate signed by a CA in " +
+		"--requestheader-client-ca-file could impersonate any user: list the proxy's common name, or set --allow-any-proxy-name"
 	for name, test := range map[string]struct {
 		// In args and want, CA is a file with an authority, and DIR/ the folder of the files above.
 		args, want []string
@@ -44,11 +44,11 @@ func TestValidateAuthentication(t *testing.T) {
 		"a proxy without a name, as was meant": {args: []string{"--requestheader-client-ca-file=CA", "--allow-any-proxy-name"}},
 		"a proxy without an authority": {
 			args: []string{"--requestheader-allowed-names=proxy"},
-			want: []string{"--requestheader-allowed-names is of no use without --requestheader-client-ca-file"},
+			want: []string{"--requestheader-allowed-names requires --requestheader-client-ca-file"},
 		},
 		"any proxy without an authority": {
 			args: []string{"--allow-any-proxy-name"},
-			want: []string{"--allow-any-proxy-name is of no use without --requestheader-client-ca-file"},
+			want: []string{"--allow-any-proxy-name requires --requestheader-client-ca-file"},
 		},
 		"a proxy that can't name a user": {
 			args: []string{"--requestheader-client-ca-file=CA", "--requestheader-allowed-names=proxy", "--requestheader-username-headers="},
@@ -56,7 +56,7 @@ func TestValidateAuthentication(t *testing.T) {
 		},
 		"anonymous requests, twice": {
 			args: []string{"--anonymous-auth=true", "--authentication-config=DIR/anonymous.yaml"},
-			want: []string{"--anonymous-auth must not be set, since DIR/anonymous.yaml (--authentication-config) says what anonymous requests may do"},
+			want: []string{"--anonymous-auth must not be set, since DIR/anonymous.yaml (--authentication-config) configures anonymous authentication"},
 		},
 		"everything at once": {
 			args: []string{
@@ -65,11 +65,11 @@ func TestValidateAuthentication(t *testing.T) {
 			},
 			want: []string{
 				`--requestheader-*: empty value in "requestheader-group-headers"`, unnamed,
-				"--requestheader-client-ca-file: open /nonexistent: no such file or directory", "--api-audiences must not have an empty name",
-				"--token-auth-file: the tokens can't be read: token file 'DIR/half' must have at least 3 columns (token, user name, user uid), found 2",
+				"--requestheader-client-ca-file: open /nonexistent: no such file or directory", "--api-audiences must not contain an empty audience",
+				"--token-auth-file: line 1: must have at least 3 columns (token, user name, user uid), found 2",
 				`--authentication-config: jwt[0].issuer.url: Invalid value: "http://a.example": URL scheme must be https`,
 				"--authentication-config: jwt[0].claimMappings.username.prefix: Required value: prefix is required when claim is set. It can be set to an empty string to disable prefixing",
-				"--client-ca-file: error reading DIR/text: data does not contain any valid RSA or ECDSA certificates",
+				"--client-ca-file: DIR/text: no PEM certificate found",
 			},
 		},
 	} {

@@ -86,18 +86,18 @@ func (c *Cluster) ServiceName() (namespace, name string) {
 
 func (c *Cluster) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&c.Kubeconfig, "kubeconfig", c.Kubeconfig,
-		"Kubeconfig file of the kube-apiserver that this server stands behind. Empty means the service account of the pod.")
+		"Kubeconfig of the host cluster. Defaults to the pod's service account.")
 	flags.StringVar(&c.GroupSuffix, "api-group-suffix", c.GroupSuffix,
-		"DNS name that replaces the end of the served groups: with pinnace.dev, apps becomes apps.pinnace.dev. "+
-			"Empty means the native names, of which those are served that the cluster leaves free.")
+		"Domain under which to serve the API groups. With pinnace.dev, apps becomes apps.pinnace.dev. "+
+			"If empty, groups keep their native names, and those that the cluster serves itself are skipped.")
 	flags.StringVar(&c.Service, "service", c.Service,
-		"Namespace and name (namespace/name) of the Service by which kube-apiserver reaches this server.")
+		"Service that the APIServices reference, as namespace/name.")
 	flags.StringVar(&c.ServingSecret, "serving-secret", c.ServingSecret,
-		"Name of the Secret, in the namespace of --service, that the serving certificate and its authority are kept in. "+
+		"Secret that stores the serving certificate and its CA. It is in the namespace of --service. "+
 			"Not used with --tls-cert-file.")
 	flags.BoolVar(&c.AnyProxy, "allow-any-proxy-name", c.AnyProxy,
-		"If true, and the cluster names no front proxy (requestheader-allowed-names is empty), trust every client certificate "+
-			"of the front proxy's authority to speak for users.")
+		"If true, and the cluster's requestheader-allowed-names is empty, allow any client certificate "+
+			"signed by the front proxy CA to assert a user identity.")
 	pick(flags, c.Authentication.AddFlags, "authentication-token-webhook-cache-ttl", "authentication-tolerate-lookup-failure")
 	pick(flags, c.Authorization.AddFlags,
 		"authorization-always-allow-paths", "authorization-webhook-cache-authorized-ttl", "authorization-webhook-cache-unauthorized-ttl")
@@ -126,7 +126,7 @@ func (c *Cluster) validate() []error {
 		errs = append(errs, fmt.Errorf("--service %q must be a namespace and a name, such as %s", c.Service, DefaultService))
 	}
 	if len(validation.NameIsDNSSubdomain(c.ServingSecret, false)) > 0 {
-		errs = append(errs, fmt.Errorf("--serving-secret %q is not the name of a Secret", c.ServingSecret))
+		errs = append(errs, fmt.Errorf("--serving-secret %q is not a valid Secret name", c.ServingSecret))
 	}
 	return append(errs, c.validateDelegation()...)
 }
@@ -143,7 +143,7 @@ func (c *Cluster) validateDelegation() []error {
 		{"--authorization-webhook-cache-unauthorized-ttl", c.Authorization.DenyCacheTTL},
 	} {
 		if life.value < 0 {
-			errs = append(errs, fmt.Errorf("%s %s must not be negative; 0 remembers nothing", life.flag, life.value))
+			errs = append(errs, fmt.Errorf("%s %s must not be negative; 0 disables the cache", life.flag, life.value))
 		}
 	}
 	if _, err := path.NewAuthorizer(c.Authorization.AlwaysAllowPaths); err != nil {
@@ -168,7 +168,7 @@ func (c *Cluster) complete() (*Cluster, error) {
 		return nil, nil //nolint:nilnil // there is no cluster
 	}
 	if c.Authentication == nil || c.Authorization == nil {
-		return nil, errors.New("Cluster: start from NewAggregated")
+		return nil, errors.New("incomplete Cluster options: create them with NewAggregated")
 	}
 	out, authentication := *c, *c.Authentication
 	authentication.RemoteKubeConfigFile = c.Kubeconfig

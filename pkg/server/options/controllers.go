@@ -39,9 +39,9 @@ func fullName(name string) string {
 }
 
 func controllersUsage() string {
-	return "Controllers to run, comma separated, as for kube-controller-manager: '*' is all of them, 'foo' the one named foo, '-foo' leaves that " +
-		"one out. Empty is none, which is right when a kube-controller-manager works on the same data. " +
-		"There are " + strings.Join(knownControllers(), ", ") + "."
+	return "Comma-separated list of controllers to run. '*' enables all, 'foo' enables the controller named foo, and '-foo' disables " +
+		"it. Use an empty list if kube-controller-manager manages the same data. " +
+		"All controllers: " + strings.Join(knownControllers(), ", ") + "."
 }
 
 // RunsController tells whether a controller runs. What the list says of its name first, holds; "*" is for those that it doesn't name.
@@ -57,14 +57,14 @@ func (o *Options) RunsController(name string) bool {
 func validateControllers(o *Options) []error {
 	var errs []error
 	if o.Cluster != nil && len(o.Controllers) > 0 {
-		errs = append(errs, errors.New("a server behind a kube-apiserver has no Controllers: those of the cluster do their work"))
+		errs = append(errs, errors.New("in aggregated mode Controllers must be empty: the cluster runs the controllers"))
 	}
 	if o.SignersConfigFile != "" && !o.RunsController(certificateapproval.Name) && !o.RunsController(certificatesigning.Name) && !o.RunsController(certificatecleaning.Name) {
-		errs = append(errs, errors.New("--signers-config is of no use, since --controllers leaves out all that it is for"))
+		errs = append(errs, errors.New("--signers-config has no effect because --controllers disables all CSR controllers"))
 	}
 	for _, entry := range o.Controllers {
 		if entry != allControllers && !slices.Contains(knownControllers(), fullName(strings.TrimPrefix(entry, "-"))) {
-			errs = append(errs, fmt.Errorf("--controllers: %q is no controller; there are %s", entry, strings.Join(knownControllers(), ", ")))
+			errs = append(errs, fmt.Errorf("--controllers: %q is not a known controller; valid names are %s", entry, strings.Join(knownControllers(), ", ")))
 		}
 	}
 	return errs

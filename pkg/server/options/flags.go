@@ -18,7 +18,7 @@ func (o *Options) Parse(args []string) error {
 		return err
 	}
 	if flags.NArg() > 0 {
-		return fmt.Errorf("%q is no flag", flags.Arg(0))
+		return fmt.Errorf("unexpected argument %q", flags.Arg(0))
 	}
 	return nil
 }
@@ -35,18 +35,18 @@ func (o *Options) flags() (cliflag.NamedFlagSets, *pflag.FlagSet) {
 }
 
 // AddFlags adds a flag for everything that a user can set, in sections for the help text. Flags of the library keep
-// their names and texts; those that have no effect here are left out.
+// their names; those that have no effect here are left out.
 func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	if o.Cluster != nil {
 		o.Cluster.addFlags(sets.FlagSet("Cluster"))
 	}
 	storage := sets.FlagSet("Storage")
 	storage.StringVar(&o.DataDir, "data-dir", o.DataDir,
-		"Directory for the embedded etcd, the server's own certificates and the admin kubeconfig; made when it does not exist.")
+		"Directory for the server's data. It holds embedded etcd and, in standalone mode, the certificates and the admin kubeconfig. Created if it does not exist.")
 	storage.Int64Var(&o.QuotaBytes, "etcd-quota-bytes", o.QuotaBytes,
-		"Size in bytes that the embedded etcd may grow to before it refuses writes.")
+		"Storage quota of embedded etcd, in bytes. Writes are rejected once it is exceeded.")
 	storage.StringSliceVar(&o.Etcd.StorageConfig.Transport.ServerList, "etcd-servers", o.Etcd.StorageConfig.Transport.ServerList,
-		"Addresses (scheme://host:port), comma separated, of an external etcd to use instead of the embedded one.")
+		"External etcd endpoints to use instead of embedded etcd. A comma-separated list of scheme://host:port.")
 	pick(storage, o.Etcd.AddFlags,
 		"etcd-prefix", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-compaction-interval",
 		"encryption-provider-config", "encryption-provider-config-automatic-reload", "delete-collection-workers")
@@ -55,29 +55,29 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	apis.BoolVar(&o.AllowPrivileged, "allow-privileged", o.AllowPrivileged,
 		"If true, allow privileged containers in pod templates.")
 	if o.Cluster == nil {
-		apis.DurationVar(&o.EventTTL, "event-ttl", o.EventTTL, "Amount of time to retain Events after their last change. 0 keeps them for ever.")
+		apis.DurationVar(&o.EventTTL, "event-ttl", o.EventTTL, "Amount of time to retain Events after their last change. 0 retains them indefinitely.")
 		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage())
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
-			"File with a SignersConfiguration: who signs CertificateSigningRequests, which are approved without a person, and how long they are kept. It is "+
-				"read again when it changes. Empty means that the server's own authority signs for the signers of Kubernetes, and a person approves.")
+			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+
+				"reloaded when it changes. By default the server's CA signs for the kubernetes.io signers, and approval is manual.")
 	}
 	pick(apis, o.ServerRun.AddUniversalFlags, "feature-gates")
 
 	serving := sets.FlagSet("Serving")
 	pick(serving, o.SecureServing.AddFlags,
 		"tls-cert-file", "tls-private-key-file", "tls-min-version", "tls-cipher-suites", "tls-curve-preferences", "http2-max-streams-per-connection")
-	serving.Lookup("tls-min-version").Usage = "Minimum TLS version supported: VersionTLS12 (the default) or VersionTLS13. Of two that a client knows, the newer one is taken."
+	serving.Lookup("tls-min-version").Usage = "Minimum TLS version supported: VersionTLS12 (the default) or VersionTLS13."
 	if o.Cluster != nil {
 		pick(serving, o.SecureServing.AddFlags, "disable-http2-serving")
-		serving.Lookup("disable-http2-serving").Usage = "If true, serve HTTP/1.1 only. A replica that leaves can then cost a request."
+		serving.Lookup("disable-http2-serving").Usage = "If true, serve HTTP/1.1 only. Requests may then fail during a rolling update."
 	}
-	serving.Lookup("tls-cert-file").Usage = "File with the certificate to serve with (a chain if need be) instead of the one that the server makes for itself."
+	serving.Lookup("tls-cert-file").Usage = "PEM serving certificate or chain. Replaces the generated certificate, and is reloaded when it changes."
 	serving.IPVar(&o.SecureServing.BindAddress, "bind-address", o.SecureServing.BindAddress,
-		"IP address to listen on. 0.0.0.0 or :: is every address of the machine.")
+		"IP address to listen on. Use 0.0.0.0 or :: for all interfaces.")
 	serving.IntVar(&o.SecureServing.BindPort, "secure-port", o.SecureServing.BindPort,
-		"Port to serve HTTPS on. 0 picks a free one and prints it.")
+		"HTTPS port, or 0 for any free port. The address is printed at startup.")
 	serving.StringSliceVar(&o.ServingNames, "serving-names", o.ServingNames,
-		"Further DNS names and IP addresses, comma separated, for the serving certificate that the server makes.")
+		"Additional DNS names and IP addresses for the generated serving certificate. Comma-separated.")
 	pick(serving, o.ServerRun.AddUniversalFlags,
 		"cors-allowed-origins", "external-hostname", "goaway-chance", "livez-grace-period", "max-mutating-requests-inflight",
 		"max-requests-inflight", "min-request-timeout", "request-timeout", "shutdown-delay-duration",
@@ -89,7 +89,7 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	}
 	if o.Cluster == nil {
 		sets.FlagSet("Authorization").StringVar(&o.AuthorizationConfigFile, "authorization-config", o.AuthorizationConfigFile,
-			"File with an AuthorizationConfiguration: webhooks that are asked before or after RBAC. It is read again when it changes.")
+			"File with an AuthorizationConfiguration: webhook authorizers to call before or after RBAC. Reloaded when it changes.")
 	}
 	pick(sets.FlagSet("Admission"), o.Admission.AddFlags, "enable-admission-plugins", "disable-admission-plugins")
 	o.Audit.AddFlags(sets.FlagSet("Audit"))
@@ -97,6 +97,27 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	pick(observability, o.Features.AddFlags, "profiling", "contention-profiling", "debug-socket-path")
 	o.Tracing.AddFlags(observability)
 	logsapi.AddFlags(o.Logs, sets.FlagSet("Logs"))
+	overrideUsage(sets)
+}
+
+// overrideUsage replaces upstream help texts that are incomplete or wrong for Pinnace.
+func overrideUsage(sets *cliflag.NamedFlagSets) {
+	const inflight = " With API Priority and Fairness (aggregated mode), the sum of both in-flight limits is the total concurrency limit."
+	for name, usage := range map[string]string{
+		"audit-log-path":                 "File to write the audit log to, or - for standard output.",
+		"audit-policy-file":              "File with an audit Policy. Defaults to the output of \"pinnace audit-policy\".",
+		"encryption-provider-config":     "File with an EncryptionConfiguration for encrypting resources in etcd.",
+		"max-mutating-requests-inflight": "Maximum number of mutating requests in flight, or 0 for no limit." + inflight,
+		"max-requests-inflight":          "Maximum number of non-mutating requests in flight, or 0 for no limit." + inflight,
+		"tls-private-key-file":           "PEM private key for --tls-cert-file.",
+		"v":                              "Log verbosity. At 0, the text format logs only warnings and errors.",
+	} {
+		for _, flags := range sets.FlagSets {
+			if flag := flags.Lookup(name); flag != nil {
+				flag.Usage = usage
+			}
+		}
+	}
 }
 
 // pick adds the named flags of a library's options to flags; a name that the library does not know is skipped, and

@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package options holds what a user can set, as plain data: flags, the preset of each mode, completion and
-// validation, which reads the files that are named, to find what is wrong with them. It builds nothing; server.NewConfig consumes what
-// it completes. It is the only package that knows the modes: a mode is a preset of options, chosen here and forgotten here.
+// Package options defines the server's flags, the defaults of standalone and aggregated mode, and their completion and
+// validation. Validation also reads the files that flags name. server.NewConfig consumes the completed options.
 package options
 
 import (
@@ -141,14 +140,14 @@ func setGates() error {
 	gates := utilfeature.DefaultMutableFeatureGate
 	if _, known := gates.GetAll()[logsapi.ContextualLogging]; !known {
 		if err := logsapi.AddFeatureGates(gates); err != nil {
-			return fmt.Errorf("could not add the feature gates of logging: %w", err)
+			return fmt.Errorf("adding the logging feature gates: %w", err)
 		}
 	}
 	if gates.Enabled(features.ShardedListAndWatch) || gates.ExplicitlySet(features.ShardedListAndWatch) {
 		return nil
 	}
 	if err := gates.OverrideDefault(features.ShardedListAndWatch, true); err != nil {
-		return fmt.Errorf("could not turn on the feature gate %s: %w", features.ShardedListAndWatch, err)
+		return fmt.Errorf("enabling feature gate %s: %w", features.ShardedListAndWatch, err)
 	}
 	return nil
 }

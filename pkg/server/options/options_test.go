@@ -247,14 +247,14 @@ func TestValidate(t *testing.T) {
 				"--tls-cert-file, --tls-private-key-file: open /c: no such file or directory",
 				"--etcd-certfile, --etcd-keyfile: open /ec: no such file or directory",
 				"--etcd-cafile: open /ca: no such file or directory",
-				`--audit-policy-file: failed to read file path "/p": open /p: no such file or directory`,
+				`--audit-policy-file: open /p: no such file or directory`,
 				"--audit-webhook-config-file: open /w: no such file or directory",
 			},
 		},
-		"files that can be read once": {args: []string{"--tls-cert-file=/dev/null", "--tls-private-key-file=/dev/null", "--audit-webhook-config-file=/dev/null"}},
+		"files that can be read once": {args: []string{"--tls-cert-file=" + pipeOf(t, certFile), "--tls-private-key-file=" + pipeOf(t, keyFile), "--audit-webhook-config-file=/dev/null"}},
 		"a key of another certificate": {
 			args: []string{"--tls-cert-file=" + certFile, "--tls-private-key-file=" + certFile},
-			want: []string{`--tls-cert-file, --tls-private-key-file: tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: [CERTIFICATE CERTIFICATE]`},
+			want: []string{`--tls-cert-file, --tls-private-key-file: ` + certFile + `: no PEM private key found: the block on line 1 is "CERTIFICATE"`},
 		},
 		"an etcd without a port": {args: []string{"--etcd-servers=http://a:1,127.0.0.1"}, want: []string{`--etcd-servers: "127.0.0.1": not host:port`}},
 		"all is well": {
@@ -266,14 +266,14 @@ func TestValidate(t *testing.T) {
 		},
 		"the largest and the smallest": {args: []string{"--secure-port=65535", "--etcd-quota-bytes=16777216", "--goaway-chance=0.02"}},
 
-		"no time for requests":             {args: []string{"--request-timeout=0"}, want: []string{"--request-timeout must not be 0, which gives no request any time"}},
+		"no time for requests":             {args: []string{"--request-timeout=0"}, want: []string{"--request-timeout must be greater than 0"}},
 		"no data directory":                {args: []string{"--data-dir="}, want: []string{"--data-dir must not be empty"}},
 		"a negative port":                  {args: []string{"--secure-port=-1"}, want: []string{"--secure-port -1 must be between 0 and 65535, inclusive; 0 picks a free port"}},
 		"a port that is too large":         {args: []string{"--secure-port=65536"}, want: []string{"--secure-port 65536 must be between 0 and 65535, inclusive; 0 picks a free port"}},
 		"a certificate without a key":      {args: []string{"--tls-cert-file=c"}, want: []string{"--tls-cert-file and --tls-private-key-file must be set together"}},
 		"a key without a certificate":      {args: []string{"--tls-private-key-file=k"}, want: []string{"--tls-cert-file and --tls-private-key-file must be set together"}},
 		"an unknown TLS version":           {args: []string{"--tls-min-version=VersionTLS99"}, want: []string{`--tls-min-version: unknown tls version "VersionTLS99"`}},
-		"a TLS version that is too old":    {args: []string{"--tls-min-version=VersionTLS11"}, want: []string{"--tls-min-version VersionTLS11 is older than VersionTLS12, and broken (RFC 8996)"}},
+		"a TLS version that is too old":    {args: []string{"--tls-min-version=VersionTLS11"}, want: []string{"--tls-min-version VersionTLS11 is insecure (RFC 8996): use VersionTLS12 or VersionTLS13"}},
 		"a curve that isn't there":         {args: []string{"--tls-curve-preferences=29,1"}, want: []string{"--tls-curve-preferences: curve preference 1 is not supported by the current Go version"}},
 		"an unknown cipher suite":          {args: []string{"--tls-cipher-suites=TLS_ROT13"}, want: []string{"--tls-cipher-suites: Cipher suite TLS_ROT13 not supported or doesn't exist"}},
 		"names of the serving certificate": {args: []string{"--serving-names=pinnace.example.com,*.example.com,192.0.2.7,2001:db8::7"}},
@@ -288,8 +288,8 @@ func TestValidate(t *testing.T) {
 		"files of an external etcd for the embedded one": {
 			args: []string{"--etcd-keyfile=k", "--etcd-cafile=ca", "--etcd-certfile=c"},
 			want: []string{
-				"--etcd-cafile is of no use without --etcd-servers", "--etcd-certfile is of no use without --etcd-servers",
-				"--etcd-keyfile is of no use without --etcd-servers",
+				"--etcd-cafile requires --etcd-servers", "--etcd-certfile requires --etcd-servers",
+				"--etcd-keyfile requires --etcd-servers",
 			},
 		},
 		"half a key pair for an external etcd": {
@@ -342,16 +342,16 @@ func TestValidate(t *testing.T) {
 		"controllers that aren't there": {
 			args: []string{"--controllers=*,-namespace-controller,daemonset-controller,-"},
 			want: []string{
-				`--controllers: "daemonset-controller" is no controller; there are certificatesigningrequest-approving-controller, certificatesigningrequest-cleaner-controller, ` +
+				`--controllers: "daemonset-controller" is not a known controller; valid names are certificatesigningrequest-approving-controller, certificatesigningrequest-cleaner-controller, ` +
 					"certificatesigningrequest-signing-controller, clusterrole-aggregation-controller, garbage-collector-controller, namespace-controller",
-				`--controllers: "-" is no controller; there are certificatesigningrequest-approving-controller, certificatesigningrequest-cleaner-controller, ` +
+				`--controllers: "-" is not a known controller; valid names are certificatesigningrequest-approving-controller, certificatesigningrequest-cleaner-controller, ` +
 					"certificatesigningrequest-signing-controller, clusterrole-aggregation-controller, garbage-collector-controller, namespace-controller",
 			},
 		},
 		"Events that would be kept for ever": {args: []string{"--event-ttl=500ms"}, want: []string{"--event-ttl must be 0 or at least 1s: 500ms"}},
 		"signers for nobody": {
 			args: []string{"--signers-config=" + fine, "--controllers=*,-csrapproving,-csrsigning,-csrcleaner"},
-			want: []string{"--signers-config is of no use, since --controllers leaves out all that it is for"},
+			want: []string{"--signers-config has no effect because --controllers disables all CSR controllers"},
 		},
 		"signers for one controller": {args: []string{"--signers-config=" + fine, "--controllers=csrcleaner"}},
 		"signers that can't be read": {
@@ -397,7 +397,7 @@ func TestValidate(t *testing.T) {
 				"--audit-log-maxsize=-1", "--audit-log-path=x", "--logging-format=xml",
 			},
 			want: []string{
-				"--data-dir must not be empty", "--etcd-cafile is of no use without --etcd-servers", "--max-requests-inflight can not be negative value",
+				"--data-dir must not be empty", "--etcd-cafile requires --etcd-servers", "--max-requests-inflight can not be negative value",
 				"--secure-port 70000 must be between 0 and 65535, inclusive; 0 picks a free port", "--audit-log-maxsize -1 can't be a negative number",
 				"--tracing-config-file: tracing-config-file /nonexistent does not exist", `--logging-format: Invalid value: "xml": Unsupported log format`,
 			},

@@ -40,7 +40,7 @@ func (o *Options) validate() []error {
 	errs = append(errs, validateEtcd(o)...)
 	errs = append(errs, o.ServerRun.Validate()...)
 	if o.ServerRun.RequestTimeout == 0 {
-		errs = append(errs, errors.New("--request-timeout must not be 0, which gives no request any time"))
+		errs = append(errs, errors.New("--request-timeout must be greater than 0"))
 	}
 	errs = append(errs, validateServing(o)...)
 	errs = append(errs, o.Authentication.validate()...)
@@ -121,7 +121,7 @@ func validateServing(o *Options) []error {
 	if version, err := cliflag.TLSVersion(serving.MinTLSVersion); err != nil {
 		errs = append(errs, fmt.Errorf("--tls-min-version: %w", err))
 	} else if version < tls.VersionTLS12 {
-		errs = append(errs, fmt.Errorf("--tls-min-version %s is older than VersionTLS12, and broken (RFC 8996)", serving.MinTLSVersion))
+		errs = append(errs, fmt.Errorf("--tls-min-version %s is insecure (RFC 8996): use VersionTLS12 or VersionTLS13", serving.MinTLSVersion))
 	}
 	if _, err := cliflag.TLSCurvePreferences(serving.CurvePreferences); err != nil {
 		errs = append(errs, fmt.Errorf("--tls-curve-preferences: %w", err))
@@ -166,7 +166,7 @@ func validateEmbedded(o *Options) []error {
 		{"--etcd-cafile", transport.TrustedCAFile}, {"--etcd-certfile", transport.CertFile}, {"--etcd-keyfile", transport.KeyFile},
 	} {
 		if file.path != "" {
-			errs = append(errs, fmt.Errorf("%s is of no use without --etcd-servers", file.flag))
+			errs = append(errs, fmt.Errorf("%s requires --etcd-servers", file.flag))
 		}
 	}
 	switch {

@@ -1,0 +1,81 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package options
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/tools/clientcmd"
+)
+
+// pipeOf returns the path that a shell passes for <(cat path).
+func pipeOf(t *testing.T, path string) string {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = r.Close() })
+	defer w.Close()
+	if _, err := w.Write(content); err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("/dev/fd/%d", r.Fd())
+}
+
+func TestOpenFiles(t *testing.T) {
+	for flag, field := range map[string]func(CompletedOptions) string{
+		"--audit-policy-file":          func(o CompletedOptions) string { return o.Audit.PolicyFile },
+		"--audit-webhook-config-file":  func(o CompletedOptions) string { return o.Audit.WebhookOptions.ConfigFile },
+		"--encryption-provider-config": func(o CompletedOptions) string { return o.Etcd.EncryptionProviderConfigFilepath },
+		"--kubeconfig":                 func(o CompletedOptions) string { return o.Cluster.Authentication.RemoteKubeConfigFile },
+		"--tracing-config-file":        func(o CompletedOptions) string { return o.Tracing.ConfigFile },
+	} {
+		t.Run(flag, func(t *testing.T) {
+			withPipe := func(content string) CompletedOptions {
+				path := filepath.Join(t.TempDir(), "file")
+				o, err := NewAggregated()
+				if err != nil {
+					t.Fatal(err)
+				}
+				if err := errors.Join(os.WriteFile(path, []byte(content), 0o600), o.Parse([]string{flag, pipeOf(t, path)})); err != nil {
+					t.Fatal(err)
+				}
+				completed, err := o.Complete()
+				if err != nil {
+					t.Fatal(err)
+				}
+				return completed
+			}
+			_, _, err := withPipe("kind: Config\n---\nkind: Config").OpenFiles(t.Context())
+			if err == nil || !strings.HasPrefix(err.Error(), flag) || !strings.Contains(err.Error(), "line 2: ") {
+				t.Errorf("second document: got %v, want the flag and line 2", err)
+			}
+
+			original := withPipe("\ufeff---\n---\ncurrent-context: here\n")
+			opened, files, err := original.OpenFiles(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer files.Close()
+			if field(original) == field(opened) {
+				t.Error("the original options were modified, or the pipe was passed on")
+			}
+			for range 2 {
+				if config, err := clientcmd.LoadFromFile(field(opened)); err != nil || config.CurrentContext != "here" {
+					t.Errorf("got %v, %v", config, err)
+				}
+			}
+		})
+	}
+}
