@@ -13,9 +13,11 @@ import (
 
 func newAuditPolicy() *cobra.Command {
 	return &cobra.Command{
-		Use:   "audit-policy",
-		Short: "Print the audit policy that holds without --audit-policy-file",
-		Args:  noArgs,
+		Use:     "audit-policy",
+		Short:   "Print the default audit policy",
+		Long:    "Print the audit policy that applies when --audit-policy-file is not set.",
+		Example: "  pinnace audit-policy > policy.yaml",
+		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := fmt.Fprint(cmd.OutOrStdout(), server.DefaultAuditPolicy())
 			return err

@@ -9,14 +9,18 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/term"
 
+	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -34,30 +38,34 @@ func newDoctor() *cobra.Command {
 	var flags doctorFlags
 	command := &cobra.Command{
 		Use:   "doctor",
-		Short: "Say what is wrong with a Pinnace behind a kube-apiserver, and how to mend it",
-		Long: `Look at a Pinnace behind a kube-apiserver from outside, and say what is wrong and how to mend it. Nothing is changed.
+		Short: "Diagnose an aggregated installation",
+		Long: `Diagnose an aggregated installation and suggest fixes. It changes nothing.
 
-Each check has a line: ok, warning, problem, or skipped when it could not look. An administrator may look at everything; others need to
+Each check reports ok, warning, problem, or skipped if it could not run. Users
+other than cluster administrators need these permissions:
 
-  list    apiservices.apiregistration.k8s.io, pods, and what Pinnace serves
-  get     the Service and the Secret of Pinnace, and the ConfigMap extension-apiserver-authentication of kube-system
-  create  subjectaccessreviews.authorization.k8s.io, which asks what Pinnace may do
+    list    apiservices.apiregistration.k8s.io, pods, and Pinnace's resources
+    get     Pinnace's Service and Secret, and the ConfigMap
+            kube-system/extension-apiserver-authentication
+    create  subjectaccessreviews.authorization.k8s.io
 
-The exit status is 0 when no problem was found, 1 when there are some, and 2 for a mistake in the command line.`,
-		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return flags.run(cmd.Context(), cmd.OutOrStdout()) },
+The exit status is 0 if there are no problems, 1 if there are, and 2 for an
+invalid command line.`,
+		Example: "  pinnace doctor --kubeconfig=cluster.kubeconfig",
+		Args:    noArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return flags.run(cmd.Context(), cmd.OutOrStdout()) },
 	}
 	set := command.Flags()
 	set.StringVar(&flags.kubeconfig, "kubeconfig", "",
-		"Kubeconfig file of the cluster. Empty means what kubectl would take: $KUBECONFIG, or ~/.kube/config.")
+		"Kubeconfig of the cluster. Defaults to $KUBECONFIG or ~/.kube/config.")
 	set.StringVar(&flags.service, "service", options.DefaultService,
-		"Namespace and name (namespace/name) of the Service of Pinnace, as Pinnace was given it.")
+		"The server's --service, as namespace/name.")
 	set.StringVar(&flags.secret, "serving-secret", options.DefaultServingSecret,
-		"Name of the Secret of its serving certificate, as Pinnace was given it.")
+		"The server's --serving-secret.")
 	set.StringVar(&flags.suffix, "api-group-suffix", "",
-		"Suffix of the served groups, as Pinnace was given it. Empty means to go by the APIServices that lead to the Service.")
-	set.StringVarP(&flags.output, "output", "o", "", "Output format: json, or nothing for text.")
-	set.DurationVar(&flags.timeout, "timeout", 10*time.Second, "How long a check may take.")
+		"The server's --api-group-suffix. By default it is detected from the APIServices that reference the Service.")
+	set.StringVarP(&flags.output, "output", "o", "", "Output format: json. Defaults to text.")
+	set.DurationVar(&flags.timeout, "timeout", 10*time.Second, "Timeout for each check.")
 	return command
 }
 
@@ -66,11 +74,9 @@ func (f doctorFlags) run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return usageError{err}
 	}
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = f.kubeconfig
-	cluster, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, nil).ClientConfig()
+	cluster, err := f.restConfig(ctx)
 	if clientcmd.IsEmptyConfig(err) {
-		err = errors.New("there is no kubeconfig: set --kubeconfig or $KUBECONFIG")
+		err = errors.New("no kubeconfig found: set --kubeconfig or $KUBECONFIG")
 	}
 	if err != nil {
 		return usageError{err}
@@ -86,6 +92,23 @@ func (f doctorFlags) run(ctx context.Context, out io.Writer) error {
 	return f.show(out, report)
 }
 
+// restConfig loads --kubeconfig, or else the files that kubectl would use.
+func (f doctorFlags) restConfig(ctx context.Context) (*rest.Config, error) {
+	paths := []string{f.kubeconfig}
+	if f.kubeconfig == "" {
+		paths = slices.DeleteFunc(clientcmd.NewDefaultClientConfigLoadingRules().Precedence, func(path string) bool {
+			_, err := os.Stat(path)
+			return errors.Is(err, os.ErrNotExist)
+		})
+	}
+	file, err := kubeconfig.Load(paths...)
+	if err != nil {
+		return nil, err
+	}
+	file.Warnings.Log(ctx, strings.Join(paths, ", "))
+	return file.RESTConfig()
+}
+
 // config returns what is looked at, or every mistake in the flags.
 func (f doctorFlags) config() (doctor.Config, error) {
 	var errs []error
@@ -94,10 +117,10 @@ func (f doctorFlags) config() (doctor.Config, error) {
 		errs = append(errs, fmt.Errorf("--service %q must be a namespace and a name, such as %s", f.service, options.DefaultService))
 	}
 	if f.output != "" && f.output != "json" {
-		errs = append(errs, fmt.Errorf("--output %q is not a format, use json or nothing", f.output))
+		errs = append(errs, fmt.Errorf("--output %q is not supported: use json, or omit it for text", f.output))
 	}
 	if f.timeout <= 0 {
-		errs = append(errs, fmt.Errorf("--timeout %s must be more than nothing", f.timeout))
+		errs = append(errs, fmt.Errorf("--timeout %s must be greater than 0", f.timeout))
 	}
 	return doctor.Config{
 		Service: types.NamespacedName{Namespace: namespace, Name: name}, ServingSecret: f.secret, GroupSuffix: f.suffix, Timeout: f.timeout,
@@ -140,7 +163,7 @@ func (f doctorFlags) show(out io.Writer, report doctor.Report) error {
 func counted(n int, what string) string {
 	switch n {
 	case 0:
-		return "no " + what
+		return "no " + what + "s"
 	case 1:
 		return "1 " + what
 	default:

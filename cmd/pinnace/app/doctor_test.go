@@ -52,10 +52,10 @@ func TestDoctor(t *testing.T) {
 		code           int
 		stdout, stderr string
 	}{
-		"help": {args: []string{"--help"}, stdout: `(?s)^Look at a Pinnace .*\n  list    apiservices.*--kubeconfig string .*--service string .*\(default "pinnace-system/pinnace"\)`},
+		"help": {args: []string{"--help"}, stdout: `(?s)^Diagnose an aggregated .*\n    list    apiservices.*--kubeconfig string .*--service string .*\(default "pinnace-system/pinnace"\)`},
 		"nothing found": {
 			args:   []string{"--kubeconfig=" + quiet},
-			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 answers\n(skipped  \S+ +you cannot\n){10}\nno problem, 10 checks skipped\n$`,
+			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){10}\nno problems, 10 checks skipped\n$`,
 		},
 		"a problem": {
 			args: []string{"--kubeconfig=" + sick}, code: 1,
@@ -71,8 +71,8 @@ func TestDoctor(t *testing.T) {
 		"mistakes": {
 			args: []string{"--service=pinnace", "--output=yaml", "--timeout=0s"}, code: 2,
 			stderr: `^error: --service "pinnace" must be a namespace and a name, such as pinnace-system/pinnace\n` +
-				`error: --output "yaml" is not a format, use json or nothing\n` +
-				`error: --timeout 0s must be more than nothing\nsee: pinnace doctor --help\n$`,
+				`error: --output "yaml" is not supported: use json, or omit it for text\n` +
+				`error: --timeout 0s must be greater than 0\nsee: pinnace doctor --help\n$`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -9,10 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	cliflag "k8s.io/component-base/cli/flag"
-	"k8s.io/component-base/term"
 )
 
 // parse sets the flags that args hold and returns every mistake, not only the first one. help tells that the user
@@ -31,7 +29,7 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 		if err == nil {
 			// Behind a flag that can't be read a word may be its value, so it is no mistake of its own.
 			if len(errs) == 0 && flags.NArg() > 0 {
-				values = append(values, fmt.Errorf("no arguments are taken, got %q", flags.Args()))
+				values = append(values, fmt.Errorf("unexpected arguments: %q", flags.Args()))
 			}
 			errs = append(errs, values...)
 			break
@@ -46,14 +44,19 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 			continue
 		case errors.As(err, &missing) && missing.GetSpecifiedShortnames() != "":
 			group := missing.GetSpecifiedShortnames()
-			errs = append(errs, fmt.Errorf("unknown flag -%s", group))
+			var similar []string
+			if name, _, _ := strings.Cut(group, "="); flags.Lookup(name) != nil && !unknown[name] {
+				similar = []string{"--" + name}
+			}
+			errs = append(errs, fmt.Errorf("unknown flag -%s%s", group, didYouMean(similar)))
 			args = without(args, func(arg string) bool { return isShorthands(arg) && strings.HasSuffix(arg, group) })
 			continue
 		case errors.As(err, &missing):
 			name := missing.GetSpecifiedName()
-			errs = append(errs, fmt.Errorf("unknown flag --%s", name))
+			errs = append(errs, fmt.Errorf("unknown flag --%s%s", name, suggestFlag(flags, name)))
 			unknown[name] = true
 			flags.Bool(name, false, "")
+			flags.Lookup(name).Hidden = true // never suggested
 			continue
 		}
 		// What is left is a last flag without its value.
@@ -91,16 +94,6 @@ func without(args []string, unwanted func(string) bool) []string {
 // isShorthands tells whether arg is a group of one-letter flags.
 func isShorthands(arg string) bool {
 	return strings.HasPrefix(arg, "-") && !strings.HasPrefix(arg, "--")
-}
-
-// printHelp prints the command's description and its flags in their sections.
-func printHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets) {
-	cmd.Printf("%s\n\nUsage:\n  %s [flags]\n", cmd.Long, cmd.CommandPath())
-	columns, _, err := term.TerminalSize(cmd.OutOrStdout())
-	if err != nil {
-		columns = 0
-	}
-	cliflag.PrintSections(cmd.OutOrStdout(), sets, columns)
 }
 
 func isUsage(err error) bool {

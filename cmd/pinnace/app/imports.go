@@ -3,8 +3,7 @@
 
 package app
 
-// The library lets a program choose these by importing them; they are what kube-apiserver imports
-// (cmd/kube-apiserver/apiserver.go of k8s.io/kubernetes).
+// These packages register themselves when imported. kube-apiserver imports the same ones.
 import (
 	_ "k8s.io/component-base/logs/json/register"          // --logging-format=json
 	_ "k8s.io/component-base/metrics/prometheus/clientgo" // rest_client_* metrics

@@ -11,13 +11,13 @@ import (
 	logsapi "k8s.io/component-base/logs/api/v1"
 )
 
-// applyLogs sends the logs of this process to stderr. At verbosity 0 the text format leaves out informational lines:
-// the library logs a dozen at each start, and what a user wants to know then is printed by the command itself.
+// applyLogs sends the process's logs to stderr. At verbosity 0 the text format omits Info entries, because
+// k8s.io/apiserver logs a dozen at every startup. logr has no warning level, so code that warns must use logger.Error.
 func applyLogs(config *logsapi.LoggingConfiguration, stderr io.Writer) error {
 	stream := stderr
 	if config.Verbosity == 0 && config.Format == logsapi.DefaultLogFormat {
 		stream = quietWriter{out: stderr}
-		// gRPC warns of every attempt to reach an etcd that is away; the server's own wait says it once.
+		// gRPC warns about every failed connection to etcd, which the server already reports.
 		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, stderr))
 	}
 	return logsapi.ValidateAndApplyWithOptions(config, &logsapi.LoggingOptions{ErrorStream: stream, InfoStream: stream}, utilfeature.DefaultFeatureGate)

@@ -13,19 +13,24 @@ import (
 func newRenumber() *cobra.Command {
 	var dataDir string
 	command := &cobra.Command{
-		Use:   "renumber",
-		Short: "Have clients notice that data was restored from a backup",
-		Long: `Have clients notice that a data directory was restored from a backup. Run it between that and the next start.
+		Use:     "renumber",
+		Aliases: []string{"bump-revision"},
+		Short:   "Bump the etcd revision after restoring a backup",
+		Long: `Bump the etcd revision of a data directory that was restored from a backup.
+Run it after every restore, before you start the server.
 
-Controllers and other programs that watch remember the last resourceVersion that they have seen. Restored data has older ones: the server would
-tell such a program nothing until it has come to that version again. Afterwards versions begin far beyond, and everybody lists anew.`,
-		Args: noArgs,
+Clients that watch remember the last resourceVersion they saw. Restored data has
+older versions, so these clients would miss changes. After the bump they receive
+410 Gone and relist. The new revision is derived from the current time, so the
+system clock must be correct.`,
+		Example: "  pinnace bump-revision --data-dir=./data",
+		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			revision, err := server.Renumber(cmd.Context(), dataDir)
 			if err != nil {
 				return err
 			}
-			cmd.Printf("The next resourceVersion in %s is beyond %d. Start the server: its clients will list anew.\n", dataDir, revision)
+			cmd.Printf("The next resourceVersion in %s is greater than %d. Start the server; its clients will relist.\n", dataDir, revision)
 			return nil
 		},
 	}
@@ -33,6 +38,6 @@ tell such a program nothing until it has come to that version again. Afterwards 
 	if preset, err := options.NewStandalone(); err == nil {
 		dataDir = preset.DataDir
 	}
-	command.Flags().StringVar(&dataDir, "data-dir", dataDir, "Data directory of the server, which must not run.")
+	command.Flags().StringVar(&dataDir, "data-dir", dataDir, "Data directory. The server must be stopped.")
 	return command
 }

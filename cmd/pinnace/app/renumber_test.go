@@ -33,7 +33,7 @@ func TestRenumber(t *testing.T) {
 	if err := database.Close(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	renumber(0, `^The next resourceVersion in `+name+` is beyond 100000\d{4}\. Start the server: its clients will list anew\.\n$`, "")
+	renumber(0, `^The next resourceVersion in `+name+` is greater than \d{16}\. Start the server; its clients will relist\.\n$`, "")
 
 	lock, err := etcd.LockDir(t.Context(), dir)
 	if err != nil {

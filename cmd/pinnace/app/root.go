@@ -1,27 +1,30 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package app holds the commands of the pinnace program.
+// Package app implements the pinnace command line.
 package app
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/pkg/registry"
+	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// Exit codes: 1 for what went wrong while running, 2 for what the command line gets wrong.
+// Exit codes: 1 for a runtime failure, 2 for an invalid command line.
 const (
 	exitFailure = 1
 	exitUsage   = 2
 )
 
-// usageError is an error of the command line: the remedy is in the help text, not in the world.
+// usageError is an error in the command line. It is printed with a pointer to --help.
 type usageError struct {
 	err error
 }
@@ -29,8 +32,8 @@ type usageError struct {
 func (e usageError) Error() string { return e.err.Error() }
 func (e usageError) Unwrap() error { return e.err }
 
-// Execute runs the command that args name until it is done or ctx ends, and returns the exit code of the process.
-// An error is one line on stderr for each thing that is wrong. Groups of others are served beside those of this module.
+// Execute runs the command in args until it finishes or ctx is done, and returns the exit code. It prints each error as
+// one line on stderr. others are out-of-tree API groups to serve in addition to the built-in ones.
 func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, others ...registry.Group) int {
 	root := newRoot(others)
 	root.SetArgs(args)
@@ -54,23 +57,45 @@ func newRoot(others []registry.Group) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "pinnace",
 		Short: "An API server for CertificateSigningRequests and DaemonSets",
-		Long: "Pinnace serves certificates.k8s.io/v1 CertificateSigningRequest and apps/v1 DaemonSet as\n" +
-			"kube-apiserver does, from one process, with etcd inside.",
-		SilenceErrors: true,
-		SilenceUsage:  true,
-		Args:          noArgs,
-		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Long: `Pinnace serves certificates.k8s.io/v1 CertificateSigningRequest and apps/v1
+DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
+		Example:                    "  pinnace standalone --data-dir=./data",
+		Version:                    version.Get().Pinnace,
+		SilenceErrors:              true,
+		SilenceUsage:               true,
+		SuggestionsMinimumDistance: 2,
+		Args:                       noArgs,
+		RunE:                       func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Name() == cobra.ShellCompRequestCmd {
+				return prepareCompletion(cmd.Root())
+			}
+			return nil
+		},
 	}
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
-	root.CompletionOptions.HiddenDefaultCmd = true
+	// cobra's own flag would take -v, which is the log verbosity in the server commands.
+	root.Flags().Bool("version", false, "print the version")
+	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(newStandalone(others), newAggregated(others), newAuditPolicy(), newDoctor(), newRenumber(), newVersion())
 	return root
 }
 
-// noArgs refuses arguments as an error of the command line.
+// flagError turns an error from cobra's flag parsing into a usageError with a suggestion.
+func flagError(cmd *cobra.Command, err error) error {
+	// After a misspelled command, the flags are not at fault.
+	if argsErr := noArgs(cmd, cmd.Flags().Args()); argsErr != nil && !cmd.HasParent() {
+		return argsErr
+	}
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		err = fmt.Errorf("%w%s", err, suggestFlag(cmd.Flags(), unknown.GetSpecifiedName()))
+	}
+	return usageError{err}
+}
+
+// noArgs rejects positional arguments, and suggests a subcommand with a similar name.
 func noArgs(cmd *cobra.Command, args []string) error {
 	if err := cobra.NoArgs(cmd, args); err != nil {
-		return usageError{err}
+		return usageError{fmt.Errorf("%w%s", err, didYouMean(cmd.SuggestionsFor(args[0])))}
 	}
 	return nil
 }

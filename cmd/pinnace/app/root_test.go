@@ -73,15 +73,15 @@ func TestExecute(t *testing.T) {
 		// process runs the command in a process of its own: it sets up logging, which a process does once.
 		process bool
 	}{
-		"no command: help": {stdout: `(?s)^Pinnace serves .*\n\nUsage:\n  pinnace.*\n  standalone +Serve alone.*\n  version +Print the versions`},
-		"help":             {args: []string{"--help"}, stdout: `(?s)^Pinnace serves .*\n  standalone +Serve alone`},
+		"no command: help": {stdout: `(?s)^Pinnace serves .*\n\nUsage:\n  pinnace.*\n  standalone +Run a standalone.*\n  version +Print the versions`},
+		"help":             {args: []string{"--help"}, stdout: `(?s)^Pinnace serves .*\n  standalone +Run a standalone`},
 		"help of a command": {
-			args: []string{"standalone", "--help"},
-			stdout: `(?s)^Serve alone: .*\n\nUsage:\n  pinnace standalone \[flags\]\n\nStorage flags:\n.*--data-dir string .*\nServing flags:\n.*--secure-port int .*` +
+			args: []string{"standalone", "--help-all"},
+			stdout: `(?s)^Run a standalone .*\n\nUsage:\n  pinnace standalone \[flags\]\n\nExamples:\n.*\nStorage flags:\n.*--data-dir string .*\nServing flags:\n.*--secure-port int .*` +
 				`\(default 7443\).*\nAudit flags:\n.*\nObservability flags:\n.*--profiling .*\nLogs flags:\n.*-v, --v Level `,
 		},
-		"help by the help command": {args: []string{"help", "standalone"}, stdout: `(?s)^Serve alone: .*\nStorage flags:\n.*\nLogs flags:\n`},
-		"help beside a mistake":    {args: []string{"standalone", "--odd", "-h"}, stdout: `^Serve alone: `},
+		"help by the help command": {args: []string{"help", "standalone"}, stdout: `(?s)^Run a standalone .*\nCommon flags:\n.*--help-all`},
+		"help beside a mistake":    {args: []string{"standalone", "--odd", "-h"}, stdout: `^Run a standalone `},
 		"help of another command":  {args: []string{"version", "--help"}, stdout: `(?s)^Print the versions .*-o, --output string`},
 		"version": {
 			args:   []string{"version"},
@@ -91,7 +91,7 @@ func TestExecute(t *testing.T) {
 		"an unknown command":           {args: []string{"swim"}, code: 2, stderr: `^error: unknown command "swim" for "pinnace"\nsee: pinnace --help\n$`},
 		"an unknown flag":              {args: []string{"--odd"}, code: 2, stderr: `^error: unknown flag: --odd\nsee: pinnace --help\n$`},
 		"an unknown flag of a command": {args: []string{"version", "--odd"}, code: 2, stderr: `^error: unknown flag: --odd\nsee: pinnace version --help\n$`},
-		"an unknown format":            {args: []string{"version", "-o", "yaml"}, code: 2, stderr: `^error: --output "yaml" is not a format, use json or nothing\nsee: pinnace version --help\n$`},
+		"an unknown format":            {args: []string{"version", "-o", "yaml"}, code: 2, stderr: `^error: --output "yaml" is not supported: use json, or omit it for text\nsee: pinnace version --help\n$`},
 		"an argument of a command without any": {
 			args: []string{"version", "now"}, code: 2, stderr: `^error: unknown command "now" for "pinnace version"\nsee: pinnace version --help\n$`,
 		},
@@ -100,7 +100,7 @@ func TestExecute(t *testing.T) {
 			stderr: `^error: unknown flag --odd\n` +
 				`error: invalid argument "x" for "--secure-port" flag: .*\n` +
 				`error: --data-dir must not be empty\n` +
-				`error: --etcd-keyfile is of no use without --etcd-servers\n` +
+				`error: --etcd-keyfile requires --etcd-servers\n` +
 				`error: --etcd-certfile and --etcd-keyfile must be set together\n` +
 				`error: --logging-format: Invalid value: "xml": Unsupported log format\n` +
 				`see: pinnace standalone --help\n$`,

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/rest"
 	cliflag "k8s.io/component-base/cli/flag"
@@ -25,13 +26,15 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// waitPeriod is how often it is told what a start waits for.
+// waitPeriod is how often a slow startup logs what it is waiting for.
 const waitPeriod = 10 * time.Second
 
-// mode is a command that serves.
+// mode is a command that runs a server.
 type mode struct {
-	use, short, long string
-	// preset returns the options that flags change.
+	use, short, long, example string
+	// common are the flags that --help shows.
+	common []string
+	// preset returns the default options.
 	preset func() (*options.Options, error)
 	others []registry.Group
 }
@@ -39,10 +42,23 @@ type mode struct {
 func newStandalone(others []registry.Group) *cobra.Command {
 	return mode{
 		use:   "standalone",
-		short: "Serve alone, with etcd inside and certificates of its own",
-		long: "Serve alone: etcd runs inside (or outside, with --etcd-servers), the server makes its own certificate\n" +
-			"authority, and <data-dir>/admin.kubeconfig is the administrator's way in. What others may do is said by roles\n" +
-			"(RBAC); without one they may see health and version and, if the server knows them, which kinds there are.",
+		short: "Run a standalone API server with embedded etcd and its own CA",
+		long: `Run a standalone API server with embedded etcd and its own CA.
+
+On first startup the server creates <data-dir>/admin.kubeconfig, which has full
+access. All other users are authorized with RBAC.`,
+		example: `  # Serve on https://127.0.0.1:7443
+  pinnace standalone --data-dir=./data
+
+  # Accept connections from other hosts
+  pinnace standalone --bind-address=0.0.0.0 --serving-names=ca.example.com
+
+  # Use custom signers and write an audit log
+  pinnace standalone --signers-config=signers.yaml --audit-log-path=audit.log`,
+		common: []string{
+			"data-dir", "bind-address", "secure-port", "serving-names", "signers-config", "token-auth-file", "client-ca-file",
+			"authentication-config", "tls-cert-file", "tls-private-key-file", "etcd-servers", "audit-log-path", "v",
+		},
 		preset: options.NewStandalone, others: others,
 	}.command()
 }
@@ -50,60 +66,81 @@ func newStandalone(others []registry.Group) *cobra.Command {
 func newAggregated(others []registry.Group) *cobra.Command {
 	return mode{
 		use:   "aggregated",
-		short: "Serve behind a kube-apiserver, as an API of its cluster",
-		long: "Serve behind a kube-apiserver that an APIService leads from to here. The cluster says who asks and what they\n" +
-			"may do, has the namespaces, and its admission webhooks and policies hold. The groups keep their names where the\n" +
-			"cluster doesn't serve them itself, or get others by --api-group-suffix.",
+		short: "Run as an extension API server behind kube-apiserver",
+		long: `Run as an extension API server registered by an APIService.
+
+Authentication and authorization are delegated to the cluster. Its namespaces,
+admission webhooks and admission policies apply. Without --api-group-suffix,
+Pinnace serves only the API groups that the cluster does not serve itself.`,
+		example: `  # In a pod, serve certificates.pinnace.dev and apps.pinnace.dev
+  pinnace aggregated --api-group-suffix=pinnace.dev --data-dir=/var/lib/pinnace
+
+  # Outside the cluster, with external etcd
+  pinnace aggregated --api-group-suffix=pinnace.dev \
+    --kubeconfig=cluster.kubeconfig --etcd-servers=http://127.0.0.1:2379`,
+		common: []string{
+			"kubeconfig", "api-group-suffix", "service", "serving-secret", "data-dir", "etcd-servers", "bind-address", "secure-port",
+			"tls-cert-file", "tls-private-key-file", "audit-log-path", "v",
+		},
 		preset: options.NewAggregated, others: others,
 	}.command()
 }
 
 func (m mode) command() *cobra.Command {
 	command := &cobra.Command{
-		Use: m.use, Short: m.short, Long: m.long,
-		// Flags are parsed by parse, which finds every mistake where the library stops at the first.
+		Use: m.use, Short: m.short, Long: m.long, Example: m.example,
+		SuggestFor: []string{"serve", "server", "run", "start"},
+		// parse reports every invalid flag; cobra stops at the first.
 		DisableFlagParsing: true,
 	}
+	o, err := m.preset()
+	if err != nil {
+		command.RunE = func(*cobra.Command, []string) error { return err }
+		return command
+	}
+	var sets cliflag.NamedFlagSets
+	o.AddFlags(&sets)
+	sets.FlagSet("Help").Bool(helpAllFlag, false, "Print help with all flags.")
+	for section, flags := range sets.FlagSets {
+		flags.VisitAll(func(flag *pflag.Flag) {
+			_ = flags.SetAnnotation(flag.Name, sectionAnnotation, []string{section}) // fails only for an unknown flag
+		})
+		command.Flags().AddFlagSet(flags)
+	}
+	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) { printServerHelp(cmd, sets, m.common) })
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		o, err := m.preset()
-		if err != nil {
-			return err
-		}
-		flags := sections(o)
-		help, err := parse(flags, args)
-		if help {
-			printHelp(cmd, flags)
-			return nil
+		help, err := parse(sets, args)
+		if help || wantsAllFlags(cmd) {
+			return cmd.Help()
 		}
 		completed, completeErr := o.Complete()
 		if completeErr == nil {
-			completeErr = completed.Validate()
+			completeErr = validate(cmd.Context(), completed)
 		}
 		if err := errors.Join(err, completeErr); err != nil {
 			return usageError{err}
+		}
+		if cmd.Context().Err() != nil {
+			return nil // shutdown was requested during validation
 		}
 		if err := applyLogs(o.Logs, cmd.ErrOrStderr()); err != nil {
 			return err
 		}
 		return m.serve(cmd.Context(), completed, cmd.OutOrStdout())
 	}
-	// cobra knows nothing of the flags, and would help without them.
-	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
-		o, err := m.preset()
-		if err != nil {
-			cmd.PrintErrln(err)
-			return
-		}
-		printHelp(cmd, sections(o))
-	})
 	return command
 }
 
-// sections are the flags of o in the sections of the help text.
-func sections(o *options.Options) cliflag.NamedFlagSets {
-	var sets cliflag.NamedFlagSets
-	o.AddFlags(&sets)
-	return sets
+// validate returns early when ctx is done, because reading a pipe that has no writer cannot be interrupted.
+func validate(ctx context.Context, o options.CompletedOptions) error {
+	result := make(chan error, 1)
+	go func() { result <- o.Validate() }()
+	select {
+	case err := <-result:
+		return err
+	case <-ctx.Done():
+		return nil
+	}
 }
 
 func (m mode) build(ctx context.Context, o options.CompletedOptions) (*server.Server, error) {
@@ -152,7 +189,7 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 			printReady(out, s, kubeconfig, time.Since(started))
 			gctuner.ReleaseWhenIdle(ctx)
 			if left := s.Generic.ShutdownDelayDuration; left > 0 && asked.Err() != nil {
-				_, _ = fmt.Fprintf(out, "\nStopping. Requests are answered for another %v, until whoever sends them has noticed.\n", left)
+				_, _ = fmt.Fprintf(out, "\nShutting down. Serving for another %v so that clients can switch to other replicas.\n", left)
 			}
 		}
 	})

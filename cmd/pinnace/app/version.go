@@ -15,14 +15,16 @@ import (
 func newVersion() *cobra.Command {
 	var output string
 	command := &cobra.Command{
-		Use:   "version",
-		Short: "Print the versions of Pinnace, Kubernetes and etcd in this binary",
-		Args:  noArgs,
+		Use:     "version",
+		Short:   "Print the versions of Pinnace, Kubernetes and etcd in this binary",
+		Long:    "Print the versions of Pinnace, Kubernetes, etcd and Go in this binary.",
+		Example: "  pinnace version --output=json",
+		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return printVersion(cmd, version.Get(), output)
 		},
 	}
-	command.Flags().StringVarP(&output, "output", "o", "", "Output format: json, or nothing for text.")
+	command.Flags().StringVarP(&output, "output", "o", "", "Output format: json. Defaults to text.")
 	return command
 }
 
@@ -39,6 +41,6 @@ func printVersion(cmd *cobra.Command, info version.Info, output string) error {
 		encoder.SetIndent("", "  ")
 		return encoder.Encode(info)
 	default:
-		return usageError{fmt.Errorf("--output %q is not a format, use json or nothing", output)}
+		return usageError{fmt.Errorf("--output %q is not supported: use json, or omit it for text", output)}
 	}
 }

@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"github.com/spf13/cobra"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+	auditlog "k8s.io/apiserver/plugin/pkg/audit/log"
+)
+
+// prepareCompletion configures the commands for a shell completion request.
+func prepareCompletion(root *cobra.Command) error {
+	oneOf := func(values ...string) cobra.CompletionFunc {
+		return cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)
+	}
+	values := map[string]cobra.CompletionFunc{
+		"audit-log-format":   oneOf(auditlog.AllowedFormats...),
+		"audit-log-mode":     oneOf(genericoptions.AllowedModes...),
+		"audit-webhook-mode": oneOf(genericoptions.AllowedModes...),
+		"data-dir":           cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs),
+		"logging-format":     oneOf("text", "json"),
+		"output":             oneOf("json"),
+		"tls-min-version":    oneOf("VersionTLS12", "VersionTLS13"),
+	}
+	for _, cmd := range root.Commands() {
+		// cobra completes flag values only for commands whose flags it parses.
+		cmd.DisableFlagParsing = false
+		if cmd.ValidArgsFunction == nil {
+			cmd.ValidArgsFunction = cobra.NoFileCompletions
+		}
+		for name, complete := range values {
+			if cmd.Flags().Lookup(name) == nil {
+				continue
+			}
+			if err := cmd.RegisterFlagCompletionFunc(name, complete); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	cliflag "k8s.io/component-base/cli/flag"
+	"k8s.io/component-base/term"
+)
+
+const (
+	helpAllFlag = "help-all"
+	// sectionAnnotation records the help section of a server flag, for the CLI reference.
+	sectionAnnotation = "pinnace.dev/section"
+)
+
+// printServerHelp prints the help of a server command: the common flags, or with --help-all every flag by section.
+func printServerHelp(cmd *cobra.Command, sets cliflag.NamedFlagSets, common []string) {
+	cmd.Printf("%s\n\nUsage:\n  %s\n\nExamples:\n%s\n", cmd.Long, cmd.UseLine(), cmd.Example)
+	columns, _, _ := term.TerminalSize(cmd.OutOrStdout()) // 0, which turns wrapping off, if it is not a terminal
+	if wantsAllFlags(cmd) {
+		cliflag.PrintSections(cmd.OutOrStdout(), sets, columns)
+		return
+	}
+	summaries := pflag.NewFlagSet("", pflag.ContinueOnError)
+	summaries.SortFlags = false
+	for _, name := range common {
+		flag := *cmd.Flags().Lookup(name)
+		flag.Usage, _, _ = strings.Cut(strings.TrimSuffix(flag.Usage, "."), ". ")
+		summaries.AddFlag(&flag)
+	}
+	cmd.Printf("\nCommon flags:\n%s\nUse \"%s --%s\" to list all flags.\n", summaries.FlagUsagesWrapped(columns), cmd.CommandPath(), helpAllFlag)
+}
+
+func wantsAllFlags(cmd *cobra.Command) bool {
+	all, err := cmd.Flags().GetBool(helpAllFlag)
+	return err == nil && all
+}

@@ -1,0 +1,39 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// maxSuggestions limits the list for a prefix that many flags share.
+const maxSuggestions = 3
+
+// suggestFlag returns a suffix for the error about an unknown flag, or "" if no flag has a similar name.
+func suggestFlag(flags *pflag.FlagSet, typed string) string {
+	// cobra exposes its matching only for commands.
+	names := &cobra.Command{SuggestionsMinimumDistance: min(len(typed)/3, 2)}
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if !flag.Hidden {
+			words := strings.Split(flag.Name, "-")
+			names.AddCommand(&cobra.Command{
+				Use: "--" + flag.Name, Run: func(*cobra.Command, []string) {},
+				// --port for --secure-port, and --token-file for --token-auth-file.
+				SuggestFor: []string{"--" + words[len(words)-1], "--" + words[0] + "-" + words[len(words)-1]},
+			})
+		}
+	})
+	return didYouMean(names.SuggestionsFor("--" + typed))
+}
+
+func didYouMean(names []string) string {
+	if names = slices.Compact(names); len(names) == 0 {
+		return ""
+	}
+	return "; did you mean " + strings.Join(names[:min(len(names), maxSuggestions)], " or ") + "?"
+}
