@@ -25,7 +25,7 @@ func OwnCA(ctx context.Context, certFile, keyFile string) (dynamiccertificates.C
 			return nil, nil, err
 		}
 		return userfile.EncodeCertificates(pair.Leaf), nil, nil
-	}, certFile, keyFile)
+	}, certFile)
 }
 
 // ClientCA replaces o.GetClientCAContentProvider. It returns nil if no CA is configured.
@@ -61,9 +61,8 @@ type caProvider struct {
 	current atomic.Pointer[dynamiccertificates.CAContentProvider]
 }
 
-// newCAProvider reads the first of paths, and reloads it when any of them changes.
-func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byte, userfile.Warnings, error), paths ...string) (dynamiccertificates.CAContentProvider, error) {
-	p, path := &caProvider{}, paths[0]
+func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byte, userfile.Warnings, error), path string) (dynamiccertificates.CAContentProvider, error) {
+	p := &caProvider{}
 	err := p.init(ctx, func(ctx context.Context) error {
 		bundle, warnings, err := read(path)
 		if err != nil {
@@ -75,7 +74,7 @@ func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byt
 			p.current.Store(&content)
 		}
 		return err
-	}, paths...)
+	}, path)
 	if err != nil {
 		return nil, err
 	}

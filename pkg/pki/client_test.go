@@ -53,7 +53,7 @@ func TestLoadCAErrors(t *testing.T) {
 	}{
 		"no directory":      {os.RemoveAll, "directory DIR cannot be read: no such file or directory"},
 		"no certificate":    {func(dir string) error { return os.Remove(filepath.Join(dir, "ca.crt")) }, "DIR/ca.crt is missing"},
-		"no key":            {func(dir string) error { return os.Remove(filepath.Join(dir, "ca.key")) }, "DIR/ca.key is missing, but DIR/ca.crt is there: "},
+		"no key":            {func(dir string) error { return os.Remove(filepath.Join(dir, "ca.key")) }, "DIR/ca.key is missing, but DIR/ca.crt exists: "},
 		"not a certificate": {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.crt"), []byte("x"), 0o600) }, "DIR/ca.crt is invalid: "},
 		"not a key":         {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.key"), []byte("x"), 0o600) }, "DIR/ca.key is invalid: "},
 		"not its key": {func(dir string) error {

@@ -82,7 +82,7 @@ func nameErrors(name string) []string {
 
 // KeyPair is a certificate and its key.
 type KeyPair struct {
-	// CertPEM and KeyPEM are the certificate and the key as canonical PEM.
+	// CertPEM and KeyPEM are the certificate and the key as PEM that crypto/tls can read.
 	CertPEM, KeyPEM []byte
 	// Certificate and Key are what is in them.
 	Certificate *x509.Certificate

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"k8s.io/client-go/util/keyutil"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
@@ -168,11 +169,13 @@ func (s *store) load(name string) (pair, error) {
 	}
 	remedy := fmt.Sprintf("restore the file, or remove %s.crt and %s.key to regenerate them", name, name)
 	if found.KeyPEM != nil {
-		if found.Key, err = DecodeKey(found.KeyPEM); err == nil {
-			found.KeyPEM, err = encodeKey(found.Key)
-		}
-		if err != nil {
+		if found.Key, err = DecodeKey(found.KeyPEM); err != nil {
 			return pair{}, fmt.Errorf("%s is invalid: %w: %s", found.keyFile, err, remedy)
+		}
+		if _, unreadable := keyutil.ParsePrivateKeyPEM(found.KeyPEM); unreadable != nil {
+			if found.KeyPEM, err = encodeKey(found.Key); err != nil {
+				return pair{}, fmt.Errorf("%s: %w", found.keyFile, err)
+			}
 		}
 		if err := s.closeKey(found.keyFile); err != nil {
 			return pair{}, err
