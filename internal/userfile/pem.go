@@ -15,8 +15,9 @@ import (
 var (
 	pemMarker = regexp.MustCompile(`-----(BEGIN|END) ([A-Za-z0-9 #.]+)-----`)
 	// pemFragment matches what is left of a block whose BEGIN line is damaged: part of a marker, or the start of base64 DER.
-	pemFragment = regexp.MustCompile(`^(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
-	pemComment  = regexp.MustCompile(`^\s*(#|;|//)`)
+	pemFragment = regexp.MustCompile(`^[> ]*(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
+	pemComment  = regexp.MustCompile(`^(#|;|//)`)
+	pemData     = regexp.MustCompile(`[A-Za-z0-9+/]{60}`)
 )
 
 // block is a PEM block and the line on which it begins.
@@ -69,22 +70,35 @@ type pemScanner struct {
 
 // scanText consumes text outside a block and returns the rest of the line.
 func (s *pemScanner) scanText(text string) (string, error) {
-	marker := pemMarker.FindStringSubmatch(text)
-	switch {
-	case marker != nil && marker[1] == "BEGIN" && strings.HasPrefix(text, marker[0]):
-		s.open, s.disabled = &block{line: s.line, label: marker[2]}, false
-		s.body.Reset()
-		return text[len(marker[0]):], nil
-	case marker != nil && (s.disabled || pemComment.MatchString(text)):
-		if s.disabled = !strings.Contains(text, "-----END "); strings.HasPrefix(text, marker[0]) {
-			return text[len(marker[0]):], nil
+	at := pemMarker.FindStringSubmatchIndex(text)
+	if at == nil {
+		if !s.disabled && pemFragment.MatchString(text) {
+			return "", s.fragment()
 		}
-	case marker != nil && strings.Contains(text, `-----\n`):
-		return "", fmt.Errorf(`line %d: PEM block contains a literal \n; replace each one with a line break`, s.line)
-	case !s.disabled && pemFragment.MatchString(text):
-		return "", fmt.Errorf("line %d: found part of a PEM block without a valid -----BEGIN line", s.line)
+		return "", nil
 	}
-	return "", nil
+	prefix, begins, label, rest := text[:at[0]], text[at[2]:at[3]] == "BEGIN", text[at[4]:at[5]], text[at[1]:]
+	switch {
+	case begins && prefix == "":
+		s.open, s.disabled = &block{line: s.line, label: label}, false
+		s.body.Reset()
+	case begins && pemComment.MatchString(prefix):
+		s.disabled = true
+	case !begins && s.disabled:
+		s.disabled = false
+		if prefix != "" {
+			return "", nil // the comment extends to the end of the line
+		}
+	case prefix == "", pemData.MatchString(text):
+		return "", s.fragment()
+	default:
+		return "", nil // prose that mentions a marker
+	}
+	return rest, nil
+}
+
+func (s *pemScanner) fragment() error {
+	return fmt.Errorf("line %d: found part of a PEM block without a valid -----BEGIN line", s.line)
 }
 
 // scanBody consumes text inside a block and returns the rest of the line.
@@ -94,11 +108,13 @@ func (s *pemScanner) scanBody(text string) (string, error) {
 		return "", nil
 	}
 	data, rest, ended := strings.Cut(text, "-----END "+s.open.label+"-----")
+	if strings.Contains(data, `\n`) {
+		return "", fmt.Errorf(`line %d: PEM block contains a literal \n; replace each one with a line break`, s.line)
+	}
 	if strings.Contains(data, "--") {
 		return "", s.truncated()
 	}
-	// A value that was copied out of JSON has escaped line breaks.
-	for field := range strings.FieldsSeq(strings.ReplaceAll(data, `\n`, "")) {
+	for field := range strings.FieldsSeq(data) {
 		s.body.WriteString(field)
 	}
 	if !ended {

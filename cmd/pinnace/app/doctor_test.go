@@ -55,15 +55,15 @@ func TestDoctor(t *testing.T) {
 		"help": {args: []string{"--help"}, stdout: `(?s)^Diagnose an aggregated .*\n    list    apiservices.*--kubeconfig string .*--service string .*\(default "pinnace-system/pinnace"\)`},
 		"nothing found": {
 			args:   []string{"--kubeconfig=" + quiet},
-			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){10}\nno problems, 10 checks skipped\n$`,
+			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){12}\nno problems, 12 checks skipped\n$`,
 		},
 		"a problem": {
 			args: []string{"--kubeconfig=" + sick}, code: 1,
 			stdout: `(?s)\nproblem  registration  there is no APIService v1\.certificates\.k8s\.io, .*\n\n$`,
-			stderr: `^error: 1 problem, 2 checks skipped\n$`,
+			stderr: `^error: 1 problem, 3 checks skipped\n$`,
 		},
 		"a problem, for programs": {
-			args: []string{"--kubeconfig=" + sick, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 2 checks skipped\n$`,
+			args: []string{"--kubeconfig=" + sick, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 3 checks skipped\n$`,
 		},
 		"a kubeconfig that isn't there": {
 			args: []string{"--kubeconfig=/missing"}, code: 2, stderr: `^error: .*/missing.*\nsee: pinnace doctor --help\n$`,

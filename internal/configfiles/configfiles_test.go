@@ -1,0 +1,150 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package configfiles
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/client-go/util/cert"
+	cliflag "k8s.io/component-base/cli/flag"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// writeWithBOM replaces a file with one that k8s.io/apiserver cannot read correctly.
+func writeWithBOM(t *testing.T, path, content string) {
+	t.Helper()
+	must(t, errors.Join(os.WriteFile(path+".new", []byte("\ufeff"+content), 0o600), os.Rename(path+".new", path)))
+}
+
+func eventually(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	if wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) { return done(), nil }) != nil {
+		t.Fatalf("timed out waiting for %s", what)
+	}
+}
+
+func TestCertificatesAreReloaded(t *testing.T) {
+	t.Parallel()
+	certFile, keyFile := filepath.Join(t.TempDir(), "tls.crt"), filepath.Join(t.TempDir(), "tls.key")
+	rotate := func() []byte {
+		chain, key, err := cert.GenerateSelfSignedCertKey("example.com", nil, nil)
+		must(t, err)
+		writeWithBOM(t, certFile, string(chain))
+		writeWithBOM(t, keyFile, string(key))
+		return chain
+	}
+	rotate()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer listener.Close()
+	var config genericapiserver.Config
+	must(t, ApplyServing(t.Context(), genericoptions.SecureServingOptions{
+		Listener:    listener,
+		ServerCert:  genericoptions.GeneratableKeyCert{CertKey: genericoptions.CertKey{CertFile: certFile, KeyFile: keyFile}},
+		SNICertKeys: []cliflag.NamedCertKey{{CertFile: certFile, KeyFile: keyFile}},
+	}, &config))
+	serving, sni := config.SecureServing.Cert, config.SecureServing.SNICerts[1]
+	ca, err := ClientCA(t.Context(), genericoptions.ClientCertAuthenticationOptions{ClientCA: certFile})
+	must(t, err)
+	var copies Copies
+	defer copies.Close()
+	copied, err := copies.KeyPair(t.Context(), certFile, keyFile)
+	must(t, err)
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	for _, provider := range []dynamiccertificates.Notifier{serving, sni, ca} {
+		running.Go(func() { provider.(dynamiccertificates.ControllerRunner).Run(t.Context(), 1) })
+	}
+
+	want := rotate()
+	eventually(t, "the new certificate", func() bool {
+		_, err := tls.X509KeyPair(serving.CurrentCertKeyContent())
+		must(t, err)
+		servingCert, _ := serving.CurrentCertKeyContent()
+		sniCert, _ := sni.CurrentCertKeyContent()
+		content, err := os.ReadFile(copied)
+		must(t, err)
+		return bytes.Equal(servingCert, want) && bytes.Equal(sniCert, want) && bytes.Equal(ca.CurrentCABundleContent(), want) && bytes.HasPrefix(content, want)
+	})
+
+	writeWithBOM(t, certFile, string(want[:len(want)-100]))
+	if err := ca.(*caProvider).reload(t.Context(), nil); err == nil || !bytes.Equal(ca.CurrentCABundleContent(), want) {
+		t.Errorf("a truncated bundle replaced the previous one, error %v", err)
+	}
+}
+
+func TestReloadedYAML(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "config.yaml")
+	writeWithBOM(t, path, "a: 1")
+	var copies Copies
+	defer copies.Close()
+	copied, err := copies.ReloadedYAML(t.Context(), path)
+	must(t, err)
+	for _, step := range []struct{ content, want string }{{"a: 1", "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4", "a: 4"}} {
+		writeWithBOM(t, path, step.content)
+		eventually(t, step.content, func() bool {
+			got, err := os.ReadFile(copied)
+			return err == nil && string(got) == step.want
+		})
+	}
+}
+
+func TestAdmissionConfigChecksPluginFiles(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	path, plugin := filepath.Join(dir, "admission.yaml"), filepath.Join(dir, "plugin.yaml")
+	writeWithBOM(t, path, "kind: AdmissionConfiguration\nplugins: [{name: PodSecurity, path: plugin.yaml}]")
+	must(t, os.WriteFile(plugin, []byte("a: b"), 0o600))
+	var copies Copies
+	defer copies.Close()
+	copied, err := copies.AdmissionConfig(t.Context(), path)
+	must(t, err)
+	if got, err := os.ReadFile(copied); err != nil || !strings.Contains(string(got), "path: "+plugin) {
+		t.Errorf("got %q, %v, want an absolute plugin path", got, err)
+	}
+	writeWithBOM(t, plugin, "a: !b")
+	if _, err := copies.AdmissionConfig(t.Context(), path); err == nil || !strings.HasPrefix(err.Error(), "plugins[0].path: line 1: ") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestPrivateFileIsReplacedAtomically(t *testing.T) {
+	t.Parallel()
+	for _, create := range []func() (privateFile, error){newPrivateFile, newTempFile} {
+		file, err := create()
+		must(t, err)
+		must(t, file.replace([]byte("old")))
+		reader, err := os.Open(file.path())
+		must(t, err)
+		must(t, file.replace([]byte("new")))
+		before, _ := io.ReadAll(reader)
+		after, _ := os.ReadFile(file.path())
+		if string(before) != "old" || string(after) != "new" {
+			t.Errorf("%T: an open reader got %q and a new one %q", file, before, after)
+		}
+		must(t, errors.Join(reader.Close(), file.remove()))
+	}
+}

@@ -1,0 +1,46 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package userfile
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+func TestReadPipe(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "pipe")
+	for _, want := range []string{"first", "a new pipe at the same path"} {
+		if err := errors.Join(os.RemoveAll(path), syscall.Mkfifo(path, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		go func() { _ = os.WriteFile(path, []byte(want), 0o600) }()
+		for range 2 {
+			if got, err := Read(path); err != nil || string(got) != want {
+				t.Errorf("got %q, %v, want %q", got, err, want)
+			}
+		}
+	}
+}
+
+func TestReadLimit(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "sparse")
+	if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, maxSize+1)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "larger than 256 MiB") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestTextRejectsMixedEncodings(t *testing.T) {
+	for _, content := range []string{"one\nt\x00w\x00o\x00", "\xff\xfea\x00\n\x00two\n", "\xff\xfea\x00\n\x00four\n", "\xff\xfe\x00\x00a\x00\x00\x00"} {
+		if _, err := Text([]byte(content)); err == nil || !strings.Contains(err.Error(), "as UTF-8") {
+			t.Errorf("%q: got %v", content, err)
+		}
+	}
+}
