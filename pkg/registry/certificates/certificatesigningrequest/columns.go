@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"crypto/x509"
 	"encoding/pem"
-	"slices"
 	"strings"
 	"time"
 
@@ -17,12 +16,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
 // none stands in a cell for a field that isn't set.
 const none = "<none>"
+
+// invalid stands in a cell for names that cannot be parsed.
+const invalid = "<invalid>"
 
 // Columns show requests in tables: first as kube-apiserver does, by the rules of pkg/printers/internalversion/printers.go in
 // k8s.io/kubernetes, then, in wide output alone, what is asked for and until when it was given.
@@ -48,9 +51,9 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 		{Name: "Requestor", Type: "string", Description: spec["request"]},
 		{Name: "RequestedDuration", Type: "string", Description: spec["expirationSeconds"]},
 		{Name: "Condition", Type: "string", Description: status["conditions"]},
-		{Name: "Subject", Type: "string", Priority: 1, Description: "The subject of the request, as RFC 2253 writes it."},
+		{Name: "Subject", Type: "string", Priority: 1, Description: "The requested subject in RFC 4514 form."},
 		{Name: "SANs", Type: "string", Priority: 1, Description: "The subject alternative names of the request."},
-		{Name: "Not-After", Type: "string", Priority: 1, Description: "The end of the issued certificate."},
+		{Name: "Not-After", Type: "string", Priority: 1, Description: "The expiry of the issued certificate."},
 	}
 }
 
@@ -76,14 +79,18 @@ func wanted(request []byte) (subject, names string) {
 	if err != nil {
 		return none, none // stored by somebody who checks less
 	}
-	alternatives := slices.Concat(parsed.DNSNames, parsed.EmailAddresses)
-	for _, ip := range parsed.IPAddresses {
-		alternatives = append(alternatives, ip.String())
+	subject, names = invalid, invalid
+	if dn, err := x509name.ParseDN(parsed.RawSubject); err == nil {
+		subject = dn.String()
 	}
-	for _, uri := range parsed.URIs {
-		alternatives = append(alternatives, uri.String())
+	if sans, _, err := x509name.ParseSANs(parsed.Extensions); err == nil {
+		var texts []string
+		for _, san := range sans {
+			texts = append(texts, san.String())
+		}
+		names = strings.Join(texts, ",")
 	}
-	return cmp.Or(parsed.Subject.String(), none), cmp.Or(strings.Join(alternatives, ","), none)
+	return cmp.Or(subject, none), cmp.Or(names, none)
 }
 
 // notAfter returns the end of the first certificate of a chain.

@@ -135,7 +135,18 @@ func TestWideCells(t *testing.T) {
 		},
 		"a subject that would break the table": {
 			csr:  requestFor(t, &x509.CertificateRequest{Subject: pkix.Name{CommonName: "a,b\nc"}}),
-			want: []any{"CN=a\\,b\nc", "<none>", "<none>"},
+			want: []any{`CN=a\,b\0Ac`, "<none>", "<none>"},
+		},
+		"attributes and SAN types that crypto/x509 does not know": {
+			csr: requestFor(t, &x509.CertificateRequest{
+				Subject: pkix.Name{ExtraNames: []pkix.AttributeTypeAndValue{
+					{Type: []int{2, 5, 4, 3}, Value: "Users"}, {Type: []int{2, 5, 4, 3}, Value: "Zoë"},
+					{Type: []int{0, 9, 2342, 19200300, 100, 1, 1}, Value: "u1001"}, {Type: []int{1, 2, 840, 113549, 1, 9, 1}, Value: "zoe@example.com"},
+					{Type: []int{1, 2, 3}, Value: "x"},
+				}},
+				ExtraExtensions: []pkix.Extension{{Id: []int{2, 5, 29, 17}, Value: []byte{0x30, 4, 0x88, 2, 42, 3}}},
+			}),
+			want: []any{"1.2.3=x,emailAddress=zoe@example.com,UID=u1001,CN=Zoë,CN=Users", "registeredID:1.2.3", "<none>"},
 		},
 		"stored without being checked": {
 			csr: gen.CSR("robot", gen.WithCertificate([]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")),
