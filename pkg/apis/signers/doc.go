@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package signers is the file in which an operator says who signs CertificateSigningRequests, on what terms, which of them
-// are approved without a person, and how long they are kept. docs/signers.md explains it field by field.
+// Package signers defines the --signers-config file: CAs, signing policies, auto-approval rules and CSR retention.
+// See docs/reference/signers.md.
 //
-// The file is read strictly: a field that is unknown or given twice is an error, since a limit with a typo would be no limit.
-// What the expressions in it mean is known to pkg/pki/signing, which compiles them.
+// Decoding is strict, because a misspelled limit would otherwise be no limit. Package signing compiles the CEL expressions.
 package signers

@@ -4,61 +4,70 @@
 package signers
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
+	"reflect"
+	"regexp"
 	"strings"
 
-	yamlv3 "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// Read returns the configuration in the content of a file, YAML or JSON, as it is written there: without defaults. An error tells each field that is
-// unknown, given twice, or of another type. What the fields say is looked at by Validate, and together with files and expressions by signing.New.
+// Read decodes a YAML or JSON file without applying defaults. The error lists each field that is unknown, duplicated, of the wrong type, or
+// blank where that would lift a limit. Validate checks the values, and signing.New also the CA files and expressions.
 func Read(content []byte) (*Configuration, error) {
-	var errs []error
-	text, err := yaml.YAMLToJSONStrict(content)
-	if err != nil {
-		errs = append(errs, duplicates(err)...)
-		// Duplicates aside, what else is wrong is found with the last of each.
-		if text, err = yaml.YAMLToJSON(content); err != nil {
-			return nil, fmt.Errorf("it is neither YAML nor JSON: %w", err)
-		}
+	checked, syntaxErr := userfile.YAML(content)
+	if syntaxErr == nil {
+		content = checked
 	}
-	if hasSecondDocument(content) {
-		errs = append(errs, errors.New("it has more than one YAML document"))
+	// Decoding continues after a syntax error where it can, to report all errors at once.
+	document, err := yaml.YAMLToJSON(content)
+	switch {
+	case err != nil && syntaxErr != nil:
+		return nil, syntaxErr
+	case err != nil:
+		return nil, fmt.Errorf("invalid YAML: %w", err)
 	}
 	config := &Configuration{}
-	strict, err := json.UnmarshalStrict(text, config)
-	errs = append(errs, strict...)
-	if err != nil {
-		errs = append(errs, err)
+	unknownFields, err := json.UnmarshalStrict(document, config)
+	if schemaErrs := checkSchema(document, reflect.TypeFor[Configuration](), nil); len(schemaErrs) > 0 {
+		err = errors.Join(schemaErrs...)
 	}
-	if len(errs) > 0 {
-		return nil, errors.Join(errs...)
+	if err := errors.Join(syntaxErr, errors.Join(unknownFields...), err, checkFoldedComments(config, string(content))); err != nil {
+		return nil, err
 	}
 	return config, nil
 }
 
-// duplicates returns an error for each line of the decoder's that tells of a key that is there already.
-func duplicates(err error) []error {
-	var errs []error
-	for line := range strings.Lines(err.Error()) {
-		if line = strings.TrimSpace(line); strings.HasPrefix(line, "line ") {
-			errs = append(errs, errors.New(line))
+// celStringOrComment matches a CEL comment in group 1. It also matches strings, to skip the "//" of a URL.
+var celStringOrComment = regexp.MustCompile(`'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|(//.*)`)
+
+// checkFoldedComments finds CEL comments that hide the rest of an expression because YAML joined its lines.
+func checkFoldedComments(config *Configuration, source string) error {
+	var expressions []string
+	for _, signer := range config.Signers {
+		for _, rule := range signer.Rules {
+			expressions = append(expressions, rule.Expression)
+		}
+		for _, approval := range signer.Approval {
+			expressions = append(expressions, approval.Expression)
 		}
 	}
-	return errs
-}
-
-// hasSecondDocument tells whether something follows the first document, which the decoder would pass over in silence.
-func hasSecondDocument(content []byte) bool {
-	decoder := yamlv3.NewDecoder(bytes.NewReader(content))
-	var node yamlv3.Node
-	if decoder.Decode(&node) != nil {
-		return false
+	for _, expression := range expressions {
+		for _, match := range celStringOrComment.FindAllStringSubmatch(expression, -1) {
+			comment := strings.TrimSpace(match[1])
+			if strings.Contains(source, comment) {
+				continue
+			}
+			for i, line := range strings.Split(source, "\n") {
+				if start := strings.LastIndex(line, "//"); start >= 0 && strings.Contains(comment, strings.TrimSpace(line[start:])+" ") {
+					return fmt.Errorf(`line %d: YAML joins the next line to this CEL comment; write the expression as a "|" block`, i+1)
+				}
+			}
+		}
 	}
-	return !errors.Is(decoder.Decode(&node), io.EOF)
+	return nil
 }

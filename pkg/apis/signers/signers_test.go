@@ -84,15 +84,15 @@ retention: {pending: 2h}
 func TestReadErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ content, want string }{
-		"not YAML": {"a: b: c", "it is neither YAML nor JSON: yaml: mapping values are not allowed in this context"},
-		"a list":   {"[]", "json: cannot unmarshal array into Go value of type signers.Configuration"},
+		"not YAML": {"a: b: c", "line 1: invalid YAML: mapping values are not allowed in this context; if the value is text, quote it"},
+		"a list":   {"[]", "the file must be a mapping with apiVersion and kind"},
 		"unknown fields, and some given twice": {
 			header + "signer: []\nsigners:\n- authority: a\n  authority: b\n  maxduration: 1h\nkind: x\n",
-			"line 6: key \"authority\" already set in map\nline 8: key \"kind\" already set in map\n" +
+			"line 8: key \"kind\" already set in map\nline 6: key \"authority\" already set in map\n" +
 				"unknown field \"signer\"\nunknown field \"signers[0].maxduration\"",
 		},
-		"a field of another type": {header + "signers: {}", "json: cannot unmarshal object into Go struct field Configuration.signers of type []signers.Signer"},
-		"a second document":       {header + "---\n" + header, "it has more than one YAML document"},
+		"a field of another type": {header + "signers: {}", "signers: Invalid value: {}: must be a list"},
+		"a second document":       {header + "---\n" + header, "line 3: file has more than one YAML document; merge them or remove this one"},
 		"a comment at the end":    {header + "# the end\n", ""},
 		"the mark of a beginning": {"# ours\n---\n" + header, ""},
 		"JSON":                    {`{"apiVersion":"pinnace.dev/v1alpha1","kind":"SignersConfiguration"}`, ""},
@@ -132,13 +132,13 @@ authorities[4].name: Invalid value: "../x": a lowercase RFC 1123 label must cons
 - {name: d, keyAlgorithm: DSA}
 - {name: e, keySize: 255}
 - {name: f, keyAlgorithm: Ed25519, keySize: 256}
-- {name: g, keyAlgorithm: RSA, keySize: 1024}`, `authorities[0].keyFile: Required value: certificateFile needs its key
-authorities[1].certificateFile: Required value: keyFile has the key of one
-authorities[2].keyAlgorithm: Forbidden: the key is the one of keyFile
-authorities[2].keySize: Forbidden: the key is the one of keyFile
+- {name: g, keyAlgorithm: RSA, keySize: 1024}`, `authorities[0].keyFile: Required value: must be set together with certificateFile
+authorities[1].certificateFile: Required value: must be set together with keyFile
+authorities[2].keyAlgorithm: Forbidden: may not be set together with keyFile
+authorities[2].keySize: Forbidden: may not be set together with keyFile
 authorities[3].keyAlgorithm: Unsupported value: "DSA": supported values: "RSA", "ECDSA", "Ed25519"
 authorities[4].keySize: Invalid value: 255: must be one of [256 384 521]
-authorities[5].keySize: Forbidden: keys for Ed25519 have one size
+authorities[5].keySize: Forbidden: Ed25519 keys have a fixed size
 authorities[6].keySize: Invalid value: 1024: must be one of [2048 3072 4096]`,
 		},
 		"names of signers": {
@@ -163,10 +163,10 @@ signers[0].maxDuration: Invalid value: "5": must be a duration in hours, minutes
 		"durations that are too short": {header + signer + "minDuration: 9m\n  maxDuration: -1h", `signers[0].minDuration: Invalid value: "9m0s": must be at least 10m0s
 signers[0].maxDuration: Invalid value: "-1h0m0s": must be at least 10m0s`},
 		"a least that is the most": {header + signer + "minDuration: 9000h", `signers[0].maxDuration: Invalid value: "8760h0m0s": must be at least minDuration, 9000h0m0s`},
-		"usages":                   {header + signer + "usages: [client auth, client auth, cert sign]", "signers[0].usages[1]: Duplicate value: \"client auth\"\nsigners[0].usages[2]: Forbidden: only a CA signs certificates: \"cert sign\" needs certificateAuthorities"},
-		"no usages, no keys":       {header + signer + "usages: []\n  keys: []", "signers[0].usages: Required value: no request could be signed\nsigners[0].keys: Required value: no request could be signed"},
+		"usages":                   {header + signer + "usages: [client auth, client auth, cert sign]", "signers[0].usages[1]: Duplicate value: \"client auth\"\nsigners[0].usages[2]: Forbidden: \"cert sign\" needs certificateAuthorities"},
+		"no usages, no keys":       {header + signer + "usages: []\n  keys: []", "signers[0].usages: Required value: must have at least one item\nsigners[0].keys: Required value: must have at least one item"},
 		"a CA without its usage": {header + signer + "usages: [client auth]\n  certificateAuthorities: true", `signers[0].usages: Required value: certificateAuthorities needs "cert sign"
-signers[0].certificateAuthorities: Forbidden: this server would believe whatever such a CA signs`},
+signers[0].certificateAuthorities: Forbidden: a subordinate of the server's own CA could authenticate as any user`},
 		"keys": {
 			header + signer + "keys: [{}, {algorithm: DSA}, {algorithm: RSA, minSize: 1024}, {algorithm: RSA, minSize: 4096, maxSize: 2048}, {algorithm: Ed25519, minSize: 256}]",
 			`signers[0].keys[0].algorithm: Required value
@@ -174,19 +174,19 @@ signers[0].keys[1].algorithm: Unsupported value: "DSA": supported values: "RSA",
 signers[0].keys[2].minSize: Invalid value: 1024: must be between 2048 and 8192
 signers[0].keys[3].algorithm: Duplicate value: "RSA"
 signers[0].keys[3].maxSize: Invalid value: 2048: must be at least minSize, 4096
-signers[0].keys[4].minSize: Forbidden: keys for Ed25519 have one size`,
+signers[0].keys[4].minSize: Forbidden: Ed25519 keys have a fixed size`,
 		},
 		"extensions": {header + signer + "extensions: [1.2.3, 1.2.3, x, '1.02', 2.5.29.17]", `signers[0].extensions[1]: Duplicate value: "1.2.3"
 signers[0].extensions[2]: Invalid value: "x": must be an object identifier such as "1.3.6.1.4.1.311.25.2"
 signers[0].extensions[3]: Invalid value: "1.02": must be an object identifier such as "1.3.6.1.4.1.311.25.2"
-signers[0].extensions[4]: Forbidden: the signer itself writes the subject alternative names`},
+signers[0].extensions[4]: Forbidden: the signer sets the subject alternative names`},
 		"what Kubernetes' own signers never do": {header + kubelet + "extensions: [1.2.3]\n  certificateAuthorities: true\n  usages: [cert sign]",
-			"signers[0].extensions: Forbidden: this signer takes none over\nsigners[0].certificateAuthorities: Forbidden: this signer never issues the certificate of a CA"},
+			"signers[0].extensions: Forbidden: not supported for kubernetes.io signers\nsigners[0].certificateAuthorities: Forbidden: not supported for kubernetes.io signers"},
 		"rules": {header + signer + "rules: [{}, {name: a, expression: x}, {name: a, expression: x}]", `signers[0].rules[0].name: Required value
 signers[0].rules[0].expression: Required value
 signers[0].rules[2].name: Duplicate value: "a"`},
-		"approval": {header + signer + "approval: [{name: a}, {name: b, subresource: nodeclient}, {name: c, subresource: x}]", `signers[0].approval[0].expression: Required value: or a subresource
-signers[0].approval[1].subresource: Forbidden: it is for the signer kubernetes.io/kube-apiserver-client-kubelet
+		"approval": {header + signer + "approval: [{name: a}, {name: b, subresource: nodeclient}, {name: c, subresource: x}]", `signers[0].approval[0].expression: Required value: an approval needs an expression, a subresource or both
+signers[0].approval[1].subresource: Forbidden: supported only for signer kubernetes.io/kube-apiserver-client-kubelet
 signers[0].approval[2].subresource: Unsupported value: "x": supported values: "nodeclient", "selfnodeclient"`},
 		"approval of kubelets": {header + kubelet + "approval: [{name: a, subresource: nodeclient}, {name: b, subresource: selfnodeclient, expression: x}]", ""},
 		"retention": {header + signer + "retention: {issued: 0s}\nretention: {pending: 59s, denied: x}", `signers[0].retention.issued: Invalid value: "0s": must be at least 1m0s

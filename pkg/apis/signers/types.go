@@ -76,6 +76,12 @@ type Signer struct {
 	Usages []certificatesv1.KeyUsage `json:"usages,omitempty"`
 	// Keys are those that a request may have. Default: RSA from 2048 bits, ECDSA, Ed25519.
 	Keys []Key `json:"keys,omitempty"`
+	// ExtraSubjectAttributes are the subject attributes that certificates keep besides CN, serialNumber, O, OU, C, ST, L, street and
+	// postalCode, by name ("DC", "UID", "emailAddress") or OID. Listing CN or serialNumber allows more than one of it.
+	ExtraSubjectAttributes []string `json:"extraSubjectAttributes,omitempty"`
+	// ExtraSANTypes are the subject alternative names that certificates keep besides DNS names, IP addresses, URIs and email addresses:
+	// "UPN", "directoryName", "registeredID", or the OID of an otherName.
+	ExtraSANTypes []string `json:"extraSANTypes,omitempty"`
 	// Extensions are the object identifiers ("1.2.840.…") of extensions that are taken over from the request as they are.
 	Extensions []string `json:"extensions,omitempty"`
 	// CertificateAuthorities allows requests for the certificate of a CA. It can't sign further CAs. Default: false.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/pinnace-io/pinnace/internal/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
@@ -78,12 +79,12 @@ func (a Authority) validate(path *field.Path) field.ErrorList {
 	}
 	var errs field.ErrorList
 	if a.CertificateFile == "" {
-		errs = append(errs, field.Required(path.Child("certificateFile"), "keyFile has the key of one"))
+		errs = append(errs, field.Required(path.Child("certificateFile"), "must be set together with keyFile"))
 	}
 	if a.KeyFile == "" {
-		errs = append(errs, field.Required(path.Child("keyFile"), "certificateFile needs its key"))
+		errs = append(errs, field.Required(path.Child("keyFile"), "must be set together with certificateFile"))
 	}
-	const made = "the key is the one of keyFile"
+	const made = "may not be set together with keyFile"
 	if a.KeyAlgorithm != "" {
 		errs = append(errs, field.Forbidden(path.Child("keyAlgorithm"), made))
 	}
@@ -101,7 +102,7 @@ func (a Authority) validateKey(path *field.Path) field.ErrorList {
 	case slices.Contains(known, a.KeySize):
 		return nil
 	case a.KeyAlgorithm == Ed25519:
-		return field.ErrorList{field.Forbidden(path.Child("keySize"), "keys for Ed25519 have one size")}
+		return field.ErrorList{field.Forbidden(path.Child("keySize"), "Ed25519 keys have a fixed size")}
 	default:
 		return field.ErrorList{field.Invalid(path.Child("keySize"), a.KeySize, fmt.Sprintf("must be one of %v", known))}
 	}
@@ -130,12 +131,16 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 	errs = append(errs, s.validateUsages(path.Child("usages"))...)
 	errs = append(errs, s.validateKeys(path.Child("keys"))...)
 	errs = append(errs, s.validateExtensions(path.Child("extensions"))...)
+	errs = append(errs, s.validateNameTypes(s.ExtraSubjectAttributes, x509name.AttributeType,
+		"an OID or one of "+strings.Join(x509name.AttributeNames(), ", "), path.Child("extraSubjectAttributes"))...)
+	errs = append(errs, s.validateNameTypes(s.ExtraSANTypes, x509name.ExtraSANType,
+		"UPN, directoryName, registeredID or the OID of an otherName", path.Child("extraSANTypes"))...)
 	switch {
 	case !s.CertificateAuthorities:
 	case IsKubernetes(s.SignerName):
-		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "this signer never issues the certificate of a CA"))
+		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "not supported for kubernetes.io signers"))
 	case s.Authority == OwnAuthority:
-		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "this server would believe whatever such a CA signs"))
+		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "a subordinate of the server's own CA could authenticate as any user"))
 	}
 
 	rules := sets.New[string]()
@@ -158,7 +163,7 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 func (s Signer) validateUsages(path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	if s.Usages != nil && len(s.Usages) == 0 {
-		errs = append(errs, field.Required(path, "no request could be signed"))
+		errs = append(errs, field.Required(path, "must have at least one item"))
 	}
 	known, seen := certificates.KnownUsages(), sets.New[certificatesv1.KeyUsage]()
 	for i, usage := range s.Usages {
@@ -168,7 +173,7 @@ func (s Signer) validateUsages(path *field.Path) field.ErrorList {
 		case seen.Has(usage):
 			errs = append(errs, field.Duplicate(path.Index(i), usage))
 		case usage == certificatesv1.UsageCertSign && !s.CertificateAuthorities:
-			errs = append(errs, field.Forbidden(path.Index(i), `only a CA signs certificates: "cert sign" needs certificateAuthorities`))
+			errs = append(errs, field.Forbidden(path.Index(i), `"cert sign" needs certificateAuthorities`))
 		}
 		seen.Insert(usage)
 	}
@@ -181,7 +186,7 @@ func (s Signer) validateUsages(path *field.Path) field.ErrorList {
 func (s Signer) validateKeys(path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	if s.Keys != nil && len(s.Keys) == 0 {
-		errs = append(errs, field.Required(path, "no request could be signed"))
+		errs = append(errs, field.Required(path, "must have at least one item"))
 	}
 	seen := sets.New[KeyAlgorithm]()
 	for i, key := range s.Keys {
@@ -211,7 +216,7 @@ func (k Key) validate(path *field.Path) field.ErrorList {
 	}{{"minSize", k.MinSize}, {"maxSize", k.MaxSize}} {
 		switch {
 		case k.Algorithm == Ed25519 && limit.size != 0:
-			errs = append(errs, field.Forbidden(path.Child(limit.name), "keys for Ed25519 have one size"))
+			errs = append(errs, field.Forbidden(path.Child(limit.name), "Ed25519 keys have a fixed size"))
 		case limit.size < least || limit.size > most:
 			errs = append(errs, field.Invalid(path.Child(limit.name), limit.size, fmt.Sprintf("must be between %d and %d", least, most)))
 		}
@@ -235,7 +240,7 @@ func IsDecided(extension string) bool { return decided()[extension] != "" }
 
 func (s Signer) validateExtensions(path *field.Path) field.ErrorList {
 	if len(s.Extensions) > 0 && IsKubernetes(s.SignerName) {
-		return field.ErrorList{field.Forbidden(path, "this signer takes none over")}
+		return field.ErrorList{field.Forbidden(path, "not supported for kubernetes.io signers")}
 	}
 	var errs field.ErrorList
 	seen := sets.New[string]()
@@ -245,11 +250,31 @@ func (s Signer) validateExtensions(path *field.Path) field.ErrorList {
 		case err != nil || oid.String() != extension:
 			errs = append(errs, field.Invalid(path.Index(i), extension, `must be an object identifier such as "1.3.6.1.4.1.311.25.2"`))
 		case name != "":
-			errs = append(errs, field.Forbidden(path.Index(i), "the signer itself writes the "+name))
+			errs = append(errs, field.Forbidden(path.Index(i), "the signer sets the "+name))
 		case seen.Has(extension):
 			errs = append(errs, field.Duplicate(path.Index(i), extension))
 		}
 		seen.Insert(extension)
+	}
+	return errs
+}
+
+// validateNameTypes checks a list of attribute or SAN types. resolve maps each spelling of a type to one name.
+func (s Signer) validateNameTypes(names []string, resolve func(string) (string, bool), valid string, path *field.Path) field.ErrorList {
+	if len(names) > 0 && IsKubernetes(s.SignerName) {
+		return field.ErrorList{field.Forbidden(path, "not supported for kubernetes.io signers")}
+	}
+	var errs field.ErrorList
+	seen := sets.New[string]()
+	for i, name := range names {
+		resolved, ok := resolve(name)
+		switch {
+		case !ok:
+			errs = append(errs, field.Invalid(path.Index(i), name, "must be "+valid))
+		case seen.Has(resolved):
+			errs = append(errs, field.Duplicate(path.Index(i), name))
+		}
+		seen.Insert(resolved)
 	}
 	return errs
 }
@@ -259,11 +284,11 @@ func (a Approval) validate(signerName string, path *field.Path) field.ErrorList 
 	switch a.Subresource {
 	case "":
 		if a.Expression == "" {
-			errs = append(errs, field.Required(path.Child("expression"), "or a subresource"))
+			errs = append(errs, field.Required(path.Child("expression"), "an approval needs an expression, a subresource or both"))
 		}
 	case NodeClient, SelfNodeClient:
 		if signerName != certificatesv1.KubeAPIServerClientKubeletSignerName {
-			errs = append(errs, field.Forbidden(path.Child("subresource"), "it is for the signer "+certificatesv1.KubeAPIServerClientKubeletSignerName))
+			errs = append(errs, field.Forbidden(path.Child("subresource"), "supported only for signer "+certificatesv1.KubeAPIServerClientKubeletSignerName))
 		}
 	default:
 		errs = append(errs, field.NotSupported(path.Child("subresource"), a.Subresource, []Subresource{NodeClient, SelfNodeClient}))

@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificateapproval approves CertificateSigningRequests by the rules of the signers' configuration, and none but by a rule. Whether
-// a requestor has a right that a rule asks for, the authorizer says, as for kube-controller-manager's approver
-// (pkg/controller/certificates/approver of k8s.io/kubernetes).
+// Package certificateapproval approves CertificateSigningRequests that match an approval rule of the signers configuration. Rules with a
+// subresource use a SubjectAccessReview, as kube-controller-manager's approver does.
 package certificateapproval
 
 import (
@@ -71,8 +70,8 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 	for _, rule := range signer.Approvals() {
 		matches, err := rule.Matches(csr)
 		if err != nil {
-			klog.FromContext(ctx).Error(err, "Could not evaluate a rule for approval, which is no approval", "csr", csr.Name, "signer", signer.Name(), "rule", rule.Name)
-			fmt.Fprintf(&why, "; the rule %q could not be evaluated: %v", rule.Name, err)
+			klog.FromContext(ctx).Error(err, "Failed to evaluate approval rule; skipping it", "csr", csr.Name, "signer", signer.Name(), "rule", rule.Name)
+			fmt.Fprintf(&why, "; %v", err)
 		}
 		if err != nil || !matches {
 			continue
@@ -80,19 +79,19 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 		if rule.Subresource != "" {
 			allowed, err := c.mayCreate(ctx, csr, rule.Subresource)
 			if err != nil {
-				return 0, fmt.Errorf("could not ask for the right to %s: %w", rule.Subresource, err)
+				return 0, fmt.Errorf("checking authorization for %s: %w", rule.Subresource, err)
 			}
 			if !allowed {
 				// The right may be given later.
 				missing = fmt.Errorf("%w: %s may not create %s", certificaterequests.ErrNotYet, csr.Spec.Username, rule.Subresource)
-				fmt.Fprintf(&why, "; for the rule %q, %s may not create certificatesigningrequests/%s", rule.Name, csr.Spec.Username, rule.Subresource)
+				fmt.Fprintf(&why, "; for rule %q, %s may not create certificatesigningrequests/%s", rule.Name, csr.Spec.Username, rule.Subresource)
 				continue
 			}
 		}
 		return 0, c.approve(ctx, csr, signer, rule)
 	}
 	if len(signer.Approvals()) > 0 {
-		c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForApproval", "No rule of the signer %s approves the request, so a person has to%s", signer.Name(), &why)
+		c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForApproval", "No approval rule of signer %s matches; waiting for manual approval%s", signer.Name(), &why)
 	}
 	return 0, missing
 }
@@ -123,10 +122,10 @@ func (c *Controller) approve(ctx context.Context, csr *certificatesv1.Certificat
 		Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: reason, Message: message(rule),
 	})
 	if _, err := c.config.Requests.UpdateApproval(ctx, csr.Name, approved, metav1.UpdateOptions{}); err != nil {
-		return fmt.Errorf("could not approve by the rule %q: %w", rule.Name, err)
+		return fmt.Errorf("approving with rule %q: %w", rule.Name, err)
 	}
 	c.config.Metrics.Approved(signer, rule.Name)
-	c.config.Events.Tell(csr, corev1.EventTypeNormal, reason, "Approved by the rule %q for the signer %s", rule.Name, signer.Name())
+	c.config.Events.Tell(csr, corev1.EventTypeNormal, reason, "Approved by rule %q of signer %s", rule.Name, signer.Name())
 	return nil
 }
 

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificaterequests is what the controllers that approve, sign and clean CertificateSigningRequests share: the state that a request
-// is in, the way through all of them, and the metrics.
+// Package certificaterequests provides the work queue, CSR states, Events and metrics that the approving, signing and cleaning
+// controllers share.
 package certificaterequests

@@ -22,17 +22,22 @@ const (
 // Events tell people what becomes of their requests, where "kubectl describe csr" shows it.
 type Events struct {
 	recorder record.EventRecorder
-	limit    *rate.Limiter
+	// Warnings have their own limit, so that routine Events cannot crowd them out.
+	normal, warnings *rate.Limiter
 }
 
 // NewEvents returns events that go to a recorder.
 func NewEvents(recorder record.EventRecorder) *Events {
-	return &Events{recorder: recorder, limit: rate.NewLimiter(eventRate, eventBurst)}
+	return &Events{recorder: recorder, normal: rate.NewLimiter(eventRate, eventBurst), warnings: rate.NewLimiter(eventRate, eventBurst)}
 }
 
 // Tell makes an event of a type (corev1.EventTypeNormal, EventTypeWarning) about a request, unless there are too many. It doesn't wait for it.
 func (e *Events) Tell(csr *certificatesv1.CertificateSigningRequest, eventType, reason, format string, args ...any) {
-	if e.limit.Allow() {
+	limit := e.normal
+	if eventType == corev1.EventTypeWarning {
+		limit = e.warnings
+	}
+	if limit.Allow() {
 		e.recorder.Eventf(csr, eventType, reason, format, args...)
 	}
 }

@@ -61,20 +61,19 @@ func NewMetrics() *Metrics {
 	}
 	const hour = 3600
 	return &Metrics{
-		approved: counter("certificate_requests_approved_total", "CertificateSigningRequests that a rule has approved, by signer and rule", "signer", "rule"),
-		failures: counter("certificate_signing_failures_total", "CertificateSigningRequests that were refused (the reason is that of their condition), "+
-			"and tries that failed otherwise and are repeated (reason=Error), by signer", "signer", "reason"),
-		removed: counter("certificate_requests_removed_total", "CertificateSigningRequests that were removed because of their age, "+
-			"the end of their certificate (reason=expired) or their number (reason=limit)", "reason"),
-		reloads: counter("signers_config_reloads_total", "Changes of the signers' configuration that were taken over (status=success), or were not since something "+
-			"is wrong with them (status=failure)", "status"),
-		duration: histogram("certificate_issue_duration_seconds", "How long approved CertificateSigningRequests have waited for their certificate, by signer",
+		approved: counter("certificate_requests_approved_total", "Number of auto-approved CertificateSigningRequests, by signer and rule", "signer", "rule"),
+		failures: counter("certificate_signing_failures_total", "Number of refused CertificateSigningRequests (with the reason of the Failed condition) "+
+			"and of failed attempts that are retried (reason=Error), by signer", "signer", "reason"),
+		removed: counter("certificate_requests_removed_total", "Number of CertificateSigningRequests deleted because of their age, "+
+			"an expired certificate (reason=expired) or the count limit (reason=limit)", "reason"),
+		reloads: counter("signers_config_reloads_total", "Number of reloads of the signers configuration, by status (success or failure)", "status"),
+		duration: histogram("certificate_issue_duration_seconds", "Time from approval to issuance in seconds, by signer",
 			metrics.ExponentialBuckets(0.001, 2, 16)),
-		lifetime: histogram("issued_certificate_lifetime_seconds", "How long issued certificates are valid from then on, by signer",
+		lifetime: histogram("issued_certificate_lifetime_seconds", "Remaining lifetime of certificates at issuance in seconds, by signer",
 			[]float64{hour, 6 * hour, 24 * hour, 7 * 24 * hour, 30 * 24 * hour, 90 * 24 * hour, 365 * 24 * hour, 3650 * 24 * hour}),
 		latest: metrics.NewGaugeVec(&metrics.GaugeOpts{
 			Namespace: namespace, Name: "issued_certificate_latest_expiration_timestamp_seconds",
-			Help:           "When the last of the certificates expires that were issued since the start, in seconds since the epoch, by signer",
+			Help:           "Latest expiry of the certificates issued since startup, in seconds since the epoch, by signer",
 			StabilityLevel: metrics.ALPHA,
 		}, []string{"signer"}),
 		present: newPresent(),
@@ -164,10 +163,10 @@ func newPresent() *present {
 	return &present{
 		requests: desc("certificate_requests", "CertificateSigningRequests by signer and state: pending, denied, failed, unissued (approved, and without a certificate), issued",
 			"signer", "state"),
-		age: desc("certificate_requests_oldest_age_seconds", "How long the oldest of the CertificateSigningRequests has been waiting that are pending, or approved and unissued, by signer; "+
+		age: desc("certificate_requests_oldest_age_seconds", "Seconds that the oldest pending or unissued CertificateSigningRequest has been waiting, by signer; "+
 			"0 if there is none",
 			"signer", "state"),
-		authorities: desc("certificate_authority_expiration_timestamp_seconds", "When the CA expires that signs CertificateSigningRequests, in seconds since the epoch", "authority"),
+		authorities: desc("certificate_authority_expiration_timestamp_seconds", "Earliest expiry in the chain of a signing CA, in seconds since the epoch", "authority"),
 	}
 }
 
@@ -192,7 +191,7 @@ func (p *present) CollectWithStability(ch chan<- metrics.Metric) {
 	}
 	signers := source.signers()
 	for _, authority := range signers.Authorities() {
-		ch <- metrics.NewLazyConstMetric(p.authorities, metrics.GaugeValue, float64(authority.Certificate.NotAfter.Unix()), authority.Name)
+		ch <- metrics.NewLazyConstMetric(p.authorities, metrics.GaugeValue, float64(authority.NotAfter.Unix()), authority.Name)
 	}
 	count, oldest := map[group]int{}, map[group]time.Time{}
 	// What there is none of is 0, not away: who looks at the last value that was seen would see the one before.

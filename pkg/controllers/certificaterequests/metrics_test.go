@@ -47,7 +47,7 @@ func TestMetricsBeginWithZeros(t *testing.T) {
 		}
 	}
 	const failures = `
-# HELP pinnace_certificate_signing_failures_total [ALPHA] CertificateSigningRequests that were refused (the reason is that of their condition), and tries that failed otherwise and are repeated (reason=Error), by signer
+# HELP pinnace_certificate_signing_failures_total [ALPHA] Number of refused CertificateSigningRequests (with the reason of the Failed condition) and of failed attempts that are retried (reason=Error), by signer
 # TYPE pinnace_certificate_signing_failures_total counter
 `
 	const requests = `

@@ -73,7 +73,7 @@ func (q *Queue) Run(ctx context.Context) {
 	}, 0)
 	if err != nil {
 		// The informer has ended, and so will ctx.
-		klog.FromContext(ctx).V(2).Info("No requests will be looked at", "reason", err)
+		klog.FromContext(ctx).V(2).Info("Informer has stopped; not processing CertificateSigningRequests", "reason", err)
 	} else {
 		defer func() { _ = q.Informer.RemoveEventHandler(registration) }()
 	}
@@ -150,7 +150,7 @@ func (r *run) work(ctx context.Context) bool {
 	}
 	// A conflict is another writer's success, and the informer will tell of it.
 	if !errors.Is(err, ErrNotYet) && !apierrors.IsConflict(err) && ctx.Err() == nil {
-		klog.FromContext(ctx).Error(err, "Could not handle a CertificateSigningRequest, trying again", "csr", name)
+		klog.FromContext(ctx).Error(err, "Failed to sync CertificateSigningRequest; retrying", "csr", name)
 	}
 	r.queue.AddRateLimited(name)
 	return true

@@ -1,9 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificatesigning gives approved CertificateSigningRequests their certificates, by the signers of the configuration, or says in a
-// condition why they get none, as kube-controller-manager's signers do (pkg/controller/certificates/signer of k8s.io/kubernetes). A request
-// for a signer that isn't configured is somebody else's to sign.
+// Package certificatesigning issues certificates for approved CertificateSigningRequests, or sets the Failed condition, as
+// kube-controller-manager's signers do. It leaves CSRs for unconfigured signer names to external signers.
 package certificatesigning
 
 import (
@@ -51,35 +50,38 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 	csr := work.CSR
 	signer := c.config.Signers().Find(csr.Spec.SignerName)
 	if signer == nil {
-		c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForSigner", "The configuration has no signer %s: somebody else has to sign the request", csr.Spec.SignerName)
+		c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForSigner", "Signer %s is not configured; waiting for an external signer", csr.Spec.SignerName)
 		return 0, nil
 	}
-	chain, err := signer.Sign(csr)
+	result, err := signer.Issue(csr)
 	var refusal *signing.Refusal
 	switch {
 	case errors.As(err, &refusal):
 		return 0, c.refuse(ctx, csr, signer, refusal)
 	case err != nil:
 		c.config.Metrics.Failed(signer, err)
-		c.config.Events.Tell(csr, corev1.EventTypeWarning, "SigningFailed", "The signer %s could not sign the request, and tries again: %v", signer.Name(), err)
-		return 0, fmt.Errorf("could not sign: %w", err)
+		c.config.Events.Tell(csr, corev1.EventTypeWarning, "SigningFailed", "Signer %s failed and will retry: %v", signer.Name(), err)
+		return 0, fmt.Errorf("signing: %w", err)
 	}
-	return 0, c.issue(ctx, work, signer, chain)
+	return 0, c.issue(ctx, work, signer, result)
 }
 
-func (c *Controller) issue(ctx context.Context, work certificaterequests.Work, signer *signing.Signer, chain []byte) error {
-	leaf, err := leafOf(chain)
+func (c *Controller) issue(ctx context.Context, work certificaterequests.Work, signer *signing.Signer, result signing.Result) error {
+	leaf, err := leafOf(result.Chain)
 	if err != nil {
-		return fmt.Errorf("the signer %s has made something else than a certificate: %w", signer.Name(), err)
+		return fmt.Errorf("signer %s returned an invalid certificate: %w", signer.Name(), err)
 	}
 	issued := work.CSR.DeepCopy()
-	issued.Status.Certificate = chain
+	issued.Status.Certificate = result.Chain
 	if _, err := c.config.Requests.UpdateStatus(ctx, issued, metav1.UpdateOptions{}); err != nil {
-		return fmt.Errorf("could not write the certificate: %w", err)
+		return fmt.Errorf("updating status.certificate: %w", err)
 	}
 	c.config.Metrics.Issued(signer, leaf, time.Since(work.Noticed))
-	c.config.Events.Tell(work.CSR, corev1.EventTypeNormal, "Issued", "The authority %s has issued the certificate %x, which ends at %s",
+	c.config.Events.Tell(work.CSR, corev1.EventTypeNormal, "Issued", "CA %s issued certificate %x, which expires at %s",
 		signer.Authority(), leaf.SerialNumber, leaf.NotAfter.UTC().Format(time.RFC3339))
+	if result.DroppedNames != "" {
+		c.config.Events.Tell(work.CSR, corev1.EventTypeWarning, "NamesDropped", "The certificate omits names that signer %s does not allow: %s", signer.Name(), result.DroppedNames)
+	}
 	return nil
 }
 
@@ -97,9 +99,9 @@ func (c *Controller) refuse(ctx context.Context, csr *certificatesv1.Certificate
 		Type: certificatesv1.CertificateFailed, Status: corev1.ConditionTrue, Reason: refusal.Reason, Message: refusal.Message,
 	})
 	if _, err := c.config.Requests.UpdateStatus(ctx, refused, metav1.UpdateOptions{}); err != nil {
-		return fmt.Errorf("could not write that the request is refused (%s): %w", refusal.Message, err)
+		return fmt.Errorf("setting the Failed condition (%s): %w", refusal.Message, err)
 	}
 	c.config.Metrics.Failed(signer, refusal)
-	c.config.Events.Tell(csr, corev1.EventTypeWarning, refusal.Reason, "The signer %s refuses the request: %s", signer.Name(), refusal.Message)
+	c.config.Events.Tell(csr, corev1.EventTypeWarning, refusal.Reason, "Signer %s refused the request: %s", signer.Name(), refusal.Message)
 	return nil
 }

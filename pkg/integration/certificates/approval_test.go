@@ -86,11 +86,11 @@ func TestApprovalByRule(t *testing.T) {
 		// want is empty for a request that waits for a person, of which event tells.
 		want, event string
 	}{
-		{"somebody else's name", person("bob"), "alice", "people", "", "so a person has to"},
-		{"a robot's name for a person", person("robot-1"), "alice", "people", "", "so a person has to"},
+		{"somebody else's name", person("bob"), "alice", "people", "", "waiting for manual approval"},
+		{"a robot's name for a person", person("robot-1"), "alice", "people", "", "waiting for manual approval"},
 		{
 			"a node without the right", kubelet("b"), "alice", "people", "",
-			`so a person has to; for the rule "new-nodes", alice may not create certificatesigningrequests/nodeclient`,
+			`waiting for manual approval; for rule "new-nodes", alice may not create certificatesigningrequests/nodeclient`,
 		},
 		{"his own name", person("alice"), "alice", "people", `Approved True AutoApproved: Auto approving, by the rule "own-name".; Issued`, ""},
 		{"a robot", person("robot-1"), "factory", "robots", `Approved True AutoApproved: Auto approving, by the rule "robots".; Issued`, ""},

@@ -22,6 +22,7 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testserver"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -166,7 +167,7 @@ func TestLeaders(t *testing.T) {
 // newReplicas starts three servers with one authority.
 func newReplicas(t *testing.T, args ...string) []*replica {
 	t.Helper()
-	program, signers := build(t), &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
+	program, signers := testserver.Binary(t), &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
 	signers.configure(t, `signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: pinnace, approval: [{name: all, expression: "true"}]}]`)
 	own, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	if err != nil {

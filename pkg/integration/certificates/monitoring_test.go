@@ -23,6 +23,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-base/metrics/testutil"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/testserver"
 )
 
 // monitoring is where the dashboard and the rules are.
@@ -161,7 +163,7 @@ func showEverything(t *testing.T) testutil.Metrics {
 	t.Helper()
 	signers := &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
 	signers.configure(t, `signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: pinnace}]`)
-	r := &replica{program: build(t), args: []string{
+	r := &replica{program: testserver.Binary(t), args: []string{
 		"standalone", "--data-dir=" + t.TempDir(), "--secure-port=0", "--signers-config=" + signers.signers, "--etcd-servers=" + startEtcd(t),
 	}}
 	r.start(t)

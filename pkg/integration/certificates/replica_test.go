@@ -7,7 +7,6 @@ import (
 	"bufio"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -17,19 +16,7 @@ import (
 
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
-
-	_ "github.com/pinnace-io/pinnace/cmd/pinnace/app" // so that results in the cache count only while the program is the same
 )
-
-// build builds the program.
-func build(t *testing.T) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "pinnace")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", path, "github.com/pinnace-io/pinnace/cmd/pinnace").CombinedOutput(); err != nil {
-		t.Fatalf("could not build the program: %v: %s", err, out)
-	}
-	return path
-}
 
 // replica is a server that is a process of its own, and can be killed. Its fields change with each start.
 type replica struct {

@@ -72,11 +72,31 @@ func TestFromARequestToACertificate(t *testing.T) {
 		}
 	}
 	for name, want := range map[string]string{
-		"alice": "Issued: The authority pinnace has issued the certificate ", "server": "SignerValidationFailure: The signer kubernetes.io/kube-apiserver-client refuses the request: ",
-		"elsewhere": "WaitingForSigner: The configuration has no signer example.com/elsewhere: ",
+		"alice": "Issued: CA pinnace issued certificate ", "server": "SignerValidationFailure: Signer kubernetes.io/kube-apiserver-client refused the request: ",
+		"elsewhere": "WaitingForSigner: Signer example.com/elsewhere is not configured; ",
 	} {
 		eventually(t, func() string { return cmp.Diff([]string{want}, s.eventsOf(t, name, len(want))) })
 	}
+}
+
+func TestDroppedNamesAreReported(t *testing.T) {
+	t.Parallel()
+	s := start(t, "signers: [{signerName: example.com/people, authority: pinnace}]")
+	uid := pkix.AttributeTypeAndValue{Type: []int{0, 9, 2342, 19200300, 100, 1, 1}, Value: "u1001"}
+	csr := newRequest(t, "ann", pkix.Name{CommonName: "ann", ExtraNames: []pkix.AttributeTypeAndValue{uid}})
+	csr.Spec.SignerName = "example.com/people"
+	s.decide(t, s.create(t, csr), certificatesv1.CertificateApproved, time.Time{})
+	s.await(t, "ann", "a certificate", hasCertificate)
+	eventually(t, func() string {
+		events, err := s.client.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{FieldSelector: "type=Warning,reason=NamesDropped"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(events.Items) == 0 {
+			return "no NamesDropped Event"
+		}
+		return cmp.Diff("The certificate omits names that signer example.com/people does not allow: UID=u1001", events.Items[0].Message)
+	})
 }
 
 // eventsOf returns the beginnings of what events say of a request, as "kubectl describe" finds them.

@@ -237,6 +237,9 @@ func bindNodeRoles(ctx context.Context, config *rest.Config) error {
 func onEach(t *testing.T, test func(*testing.T, *server)) {
 	t.Helper()
 	t.Parallel()
+	if _, err := kube.Assets(); err != nil {
+		t.Run("kube-apiserver", func(t *testing.T) { t.Skip(err) })
+	}
 	for name, server := range servers {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,19 +9,16 @@ import (
 	"crypto"
 	"crypto/rand"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // mostBytes is what crypto/tls reads of a peer's certificates. Beyond it nobody could use one, and a request that has both could be more
@@ -34,7 +31,9 @@ type authority struct {
 	key  crypto.Signer
 	// certificates are the CA's own and those that lead from it towards a root.
 	certificates []*x509.Certificate
-	// appended are those of them that a client needs besides the root, as PEM.
+	// names are the subjects and issuers in the chain.
+	names []x509name.DN
+	// appended are the certificates that a client needs besides the root, as PEM.
 	appended []byte
 	// room is how many CAs may be between it and a certificate that it signs; -1 is any number.
 	room int
@@ -47,10 +46,10 @@ func newAuthority(name string, certificates []*x509.Certificate, key crypto.Sign
 	ca := certificates[0]
 	public, ok := key.Public().(interface{ Equal(x crypto.PublicKey) bool })
 	if !ok || !public.Equal(ca.PublicKey) {
-		return nil, errors.New("the key is not the one of the certificate")
+		return nil, userfile.ErrKeyMismatch
 	}
 	if good := signers.DefaultKeys(); !keyOf(ca.PublicKey).in(good) {
-		return nil, fmt.Errorf("its key is %s, which won't do for a CA: it must be %s", keyOf(ca.PublicKey), describe(good))
+		return nil, fmt.Errorf("the CA key is %s, but must be one of: %s", keyOf(ca.PublicKey), describe(good))
 	}
 	a := &authority{name: name, key: key, certificates: certificates, room: -1}
 	for i, certificate := range certificates {
@@ -58,152 +57,84 @@ func newAuthority(name string, certificates []*x509.Certificate, key crypto.Sign
 			return nil, err
 		}
 	}
-	for _, certificate := range certificates {
-		if a.limited && len(certificate.UnhandledCriticalExtensions) > 0 {
-			return nil, fmt.Errorf("%s has critical constraints that can't be checked here (%s), and nothing could be signed",
-				quoted(certificate.Subject.String()), certificate.UnhandledCriticalExtensions)
-		}
-	}
 	return a, nil
 }
 
 // add takes up a certificate of the chain, which is whole as far as the one before.
 func (a *authority) add(i int, certificate *x509.Certificate) error {
-	subject := quoted(certificate.Subject.String())
-	// A key usage that isn't there limits nothing (RFC 5280, 4.2.1.3); "openssl req -x509" writes none.
-	if !certificate.BasicConstraintsValid || !certificate.IsCA || certificate.KeyUsage != 0 && certificate.KeyUsage&x509.KeyUsageCertSign == 0 {
-		return fmt.Errorf("%s is not the certificate of a CA: it lacks CA:TRUE, or the key usage for signing certificates", subject)
+	subject := subjectOf(certificate)
+	// The key usage extension is optional (RFC 5280, 4.2.1.3); "openssl req -x509" omits it.
+	hasKeyUsage := findExtension(certificate.Extensions, oidKeyUsage) != nil
+	if !certificate.BasicConstraintsValid || !certificate.IsCA || hasKeyUsage && certificate.KeyUsage&x509.KeyUsageCertSign == 0 {
+		return fmt.Errorf("%s is not a CA certificate: it needs CA:TRUE and the keyCertSign usage", subject)
+	}
+	if unhandled := certificate.UnhandledCriticalExtensions; len(unhandled) > 0 {
+		return fmt.Errorf("%s has critical extensions that Go does not support (%s), so clients would reject its certificates", subject, unhandled)
 	}
 	if i > 0 {
-		if err := a.certificates[i-1].CheckSignatureFrom(certificate); err != nil {
-			return fmt.Errorf("%s has not signed the certificate before it, so they lead to no root: %w", subject, err)
+		child := a.certificates[i-1]
+		err := child.CheckSignatureFrom(certificate)
+		if err == nil && !bytes.Equal(child.RawIssuer, certificate.RawSubject) {
+			err = errors.New("the issuer name differs")
 		}
+		if err != nil {
+			return fmt.Errorf("%s is not a valid issuer of %s; add the missing intermediate or remove the unrelated certificate: %w", subject, subjectOf(child), err)
+		}
+	}
+	for _, der := range [][]byte{certificate.RawSubject, certificate.RawIssuer} {
+		name, err := x509name.ParseDN(der)
+		if err != nil || len(name) == 0 {
+			return fmt.Errorf("%s has an empty or malformed subject or issuer", subject)
+		}
+		a.names = append(a.names, name)
 	}
 	if certificate.MaxPathLen >= 0 {
 		room := certificate.MaxPathLen - i
 		if room < 0 {
-			return fmt.Errorf("%s may have %d CAs below it, and has %d", subject, certificate.MaxPathLen, i)
+			return fmt.Errorf("%s has a path length limit of %d, but the chain needs %d", subject, certificate.MaxPathLen, i)
 		}
 		if a.room < 0 || room < a.room {
 			a.room = room
 		}
 	}
-	a.limited = a.limited || len(certificate.ExtKeyUsage)+len(certificate.UnknownExtKeyUsage) > 0
-	for _, extension := range certificate.Extensions {
-		a.limited = a.limited || extension.Id.String() == "2.5.29.30"
+	for _, oid := range []string{oidExtendedKeyUsage, oidNameConstraints, oidPolicyConstraints, oidPolicyMappings} {
+		a.limited = a.limited || findExtension(certificate.Extensions, oid) != nil
 	}
 	// A root is what the client has, or shouldn't believe.
 	if !isRoot(certificate) {
-		a.appended = append(a.appended, encode(certificate.Raw)...)
+		a.appended = append(a.appended, userfile.EncodeCertificates(certificate)...)
 	}
 	return nil
 }
 
+// isRoot also accepts SHA-1, unlike CheckSignatureFrom: clients do not check the signature of a root.
 func isRoot(certificate *x509.Certificate) bool {
-	return bytes.Equal(certificate.RawSubject, certificate.RawIssuer) && certificate.CheckSignatureFrom(certificate) == nil
+	return bytes.Equal(certificate.RawSubject, certificate.RawIssuer) &&
+		certificate.CheckSignature(certificate.SignatureAlgorithm, certificate.RawTBSCertificate, certificate.Signature) == nil
 }
 
-func encode(certificate []byte) []byte {
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})
+// subjectOf returns a certificate's subject for a message.
+func subjectOf(certificate *x509.Certificate) string {
+	if subject, err := x509name.ParseDN(certificate.RawSubject); err == nil {
+		return quoted(subject.String())
+	}
+	return quoted(certificate.Subject.String())
 }
 
-// readAuthority reads the files of an authority. It returns an error for each that is wrong.
-func readAuthority(config signers.Authority, path *field.Path) (*authority, field.ErrorList) {
-	var errs field.ErrorList
-	certificates, err := readCertificates(config.CertificateFile)
-	if err != nil {
-		errs = append(errs, field.Invalid(path.Child("certificateFile"), config.CertificateFile, err.Error()))
-	}
-	key, err := readKey(config.KeyFile)
-	if err != nil {
-		errs = append(errs, field.Invalid(path.Child("keyFile"), config.KeyFile, err.Error()))
-	}
-	if len(errs) > 0 {
-		return nil, errs
-	}
-	a, err := newAuthority(config.Name, certificates, key)
-	if err != nil {
-		return nil, field.ErrorList{field.Invalid(path.Child("certificateFile"), config.CertificateFile, err.Error())}
-	}
-	return a, nil
-}
-
-func readCertificates(file string) ([]*x509.Certificate, error) {
-	content, err := readFile(file)
-	if err != nil {
-		return nil, err
-	}
-	var certificates []*x509.Certificate
-	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
-		if block.Type != "CERTIFICATE" {
-			return nil, fmt.Errorf("it has a PEM block %q besides certificates", block.Type)
-		}
-		certificate, err := x509.ParseCertificate(block.Bytes)
-		if err != nil {
-			return nil, fmt.Errorf("its certificate %d is damaged: %w", len(certificates)+1, err)
-		}
-		certificates = append(certificates, certificate)
-	}
-	if len(certificates) == 0 {
-		return nil, errors.New("it has no PEM certificate")
-	}
-	return certificates, nil
-}
-
-func readKey(file string) (crypto.Signer, error) {
-	content, err := readFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return pki.DecodeKey(content)
-}
-
-// readFile leaves out the path, which the field's error has already.
-func readFile(file string) ([]byte, error) {
-	content, err := os.ReadFile(file)
-	if pathErr := (*os.PathError)(nil); errors.As(err, &pathErr) {
-		return nil, fmt.Errorf("it can't be read: %w", pathErr.Err)
-	}
-	return content, err
-}
-
-// keepAuthority returns the CA that is kept for a name, and makes it if there is none.
-func keepAuthority(ctx context.Context, config signers.Authority, o Options, path *field.Path) (*authority, field.ErrorList) {
-	if o.Dir == "" {
-		return nil, field.ErrorList{field.Required(path.Child("certificateFile"), "this server has no directory to keep a CA in")}
-	}
-	wanted := key{config.KeyAlgorithm, config.KeySize}
-	if wanted.algorithm == signers.Ed25519 {
-		wanted.size = 256
-	}
-	pair, err := pki.EnsureAuthority(ctx, pki.AuthorityConfig{
-		Dir: filepath.Join(o.Dir, config.Name), Name: config.Name + "-ca", GenerateKey: wanted.generate, Clock: o.Clock,
-	})
-	if err != nil {
-		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
-	}
-	if found := keyOf(pair.Certificate.PublicKey); found != wanted {
-		return nil, field.ErrorList{field.Invalid(path.Child("keyAlgorithm"), config.KeyAlgorithm, fmt.Sprintf(
-			"the key in %s is %s, not %s: say so here, or remove ca.crt and ca.key to have a new CA made, which clients must be told to trust",
-			filepath.Join(o.Dir, config.Name), found, wanted))}
-	}
-	a, err := newAuthority(config.Name, []*x509.Certificate{pair.Certificate}, pair.Key)
-	if err != nil {
-		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
-	}
-	return a, nil
+// notAfter returns the earliest expiry in the chain.
+func (a *authority) notAfter() time.Time {
+	return slices.MinFunc(a.certificates, func(x, y *x509.Certificate) int { return x.NotAfter.Compare(y.NotAfter) }).NotAfter
 }
 
 // valid returns why nothing that the CA signs would be believed now. That may pass, with the clock or another certificate.
 func (a *authority) valid(now time.Time) error {
 	for _, certificate := range a.certificates {
-		subject := quoted(certificate.Subject.String())
 		switch {
 		case now.Before(certificate.NotBefore):
-			return fmt.Errorf("authority %q can't sign: the certificate of %s is not valid before %s", a.name, subject, stamp(certificate.NotBefore))
+			return fmt.Errorf("CA %q cannot sign: certificate %s is not valid before %s", a.name, subjectOf(certificate), stamp(certificate.NotBefore))
 		case !now.Before(certificate.NotAfter):
-			return fmt.Errorf("authority %q can't sign: the certificate of %s has expired at %s, and needs a successor",
-				a.name, subject, stamp(certificate.NotAfter))
+			return fmt.Errorf("CA %q cannot sign: certificate %s expired at %s; renew it",
+				a.name, subjectOf(certificate), stamp(certificate.NotAfter))
 		}
 	}
 	return nil
@@ -215,90 +146,37 @@ func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 func (a *authority) tellExpiry(ctx context.Context, now time.Time) {
 	logger := klog.FromContext(ctx).WithValues("authority", a.name)
 	if err := a.valid(now); err != nil {
-		logger.Error(err, "An authority can't sign")
+		logger.Error(err, "CA cannot sign")
 		return
 	}
 	for _, certificate := range a.certificates {
 		if life := certificate.NotAfter.Sub(certificate.NotBefore); certificate.NotAfter.Sub(now) < life/10 {
-			logger.Error(nil, "The certificate of an authority is about to expire", "subject", certificate.Subject.String(), "notAfter", certificate.NotAfter)
+			logger.Error(nil, "CA certificate expires soon", "subject", certificate.Subject.String(), "notAfter", certificate.NotAfter)
 		}
 	}
 }
 
 // issue signs a template for a public key, and returns the chain. All that can fail is in the request, since the CA's key is in memory and was
-// checked: so errors are final.
-func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time) ([]byte, error) {
+// checked: so errors are final. With strict, the certificate must also pass verifyStrictly.
+func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) ([]byte, error) {
 	der, err := x509.CreateCertificate(rand.Reader, template, a.certificates[0], public, a.key)
 	if err != nil {
-		return nil, refuse("a certificate can't have what the request has: %v", err)
+		return nil, refuse("the request cannot be encoded as a certificate: %v", err)
 	}
 	// What can't be read again, the API server would refuse as well.
 	certificate, err := x509.ParseCertificate(der)
 	if err != nil {
-		return nil, refuse("a certificate can't have what the request has: %v", err)
+		return nil, refuse("the request cannot be encoded as a certificate: %v", err)
 	}
-	if err := a.verify(certificate, now); err != nil {
-		return nil, refuse("authority %q may not sign it: %v", a.name, err)
+	if err = a.verify(certificate, now); err == nil && strict {
+		err = a.verifyStrictly(certificate)
 	}
-	chain := append(encode(der), a.appended...)
+	if err != nil {
+		return nil, refuse("the certificate would not verify under CA %q: %v", a.name, err)
+	}
+	chain := append(userfile.EncodeCertificates(certificate), a.appended...)
 	if len(chain) > mostBytes {
-		return nil, refuse("the certificate would have %d bytes, and TLS takes no more than %d: ask for fewer names", len(chain), mostBytes)
+		return nil, refuse("the certificate would have %d bytes, above the TLS limit of %d; request fewer names", len(chain), mostBytes)
 	}
 	return chain, nil
-}
-
-// verify returns why a certificate is beyond what the CA may sign for.
-func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
-	if !a.limited {
-		return nil
-	}
-	roots, intermediates := x509.NewCertPool(), x509.NewCertPool()
-	last := len(a.certificates) - 1
-	roots.AddCert(a.certificates[last])
-	for _, certificate := range a.certificates[:last] {
-		intermediates.AddCert(certificate)
-	}
-	certificate.UnhandledCriticalExtensions = nil // the signer's configuration allows them
-	usages := certificate.ExtKeyUsage
-	if len(usages) == 0 {
-		usages = []x509.ExtKeyUsage{x509.ExtKeyUsageAny}
-	}
-	for _, usage := range usages { // of several, Verify is content with one
-		options := x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage}}
-		if _, err := certificate.Verify(options); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// leadsTo tells whether somebody who trusts roots trusts what the CA signs.
-func (a *authority) leadsTo(roots []*x509.Certificate, now time.Time) bool {
-	trusted, between := x509.NewCertPool(), x509.NewCertPool()
-	for _, root := range roots {
-		trusted.AddCert(root)
-		// Another certificate for the same key trusts the same signatures.
-		if slices.ContainsFunc(a.certificates, func(c *x509.Certificate) bool {
-			return bytes.Equal(c.RawSubjectPublicKeyInfo, root.RawSubjectPublicKeyInfo)
-		}) {
-			return true
-		}
-	}
-	for _, certificate := range a.certificates {
-		between.AddCert(certificate)
-	}
-	_, err := a.certificates[0].Verify(x509.VerifyOptions{
-		Roots: trusted, Intermediates: between, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
-	})
-	return err == nil
-}
-
-// mayLeadTo tells whether there can be CAs between the last one that is known and roots. Whoever has their certificates can show them.
-func (a *authority) mayLeadTo(roots []*x509.Certificate) bool {
-	between := len(a.certificates) + 1
-	return !isRoot(a.certificates[len(a.certificates)-1]) &&
-		slices.ContainsFunc(roots, func(root *x509.Certificate) bool {
-			// An old one has no constraints, and Go none for what is below it.
-			return !root.BasicConstraintsValid || root.MaxPathLen < 0 || root.MaxPathLen >= between
-		})
 }

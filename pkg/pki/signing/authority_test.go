@@ -37,7 +37,7 @@ func openssl(t *testing.T, dir, args string) {
 	t.Helper()
 	program, err := exec.LookPath("openssl")
 	if err != nil {
-		t.Skip("there is no openssl")
+		t.Skip("install openssl to run this test")
 	}
 	cmd := exec.CommandContext(t.Context(), program, strings.Fields(args)...) //nolint:gosec // a test
 	cmd.Dir = dir
@@ -191,19 +191,19 @@ func TestAuthorityFileErrors(t *testing.T) {
 		cert, key []byte
 		want      string
 	}{
-		"no files":            {nil, nil, `[authorities[0].certificateFile: Invalid value: "DIR/ca.crt": it can't be read: no such file or directory, authorities[0].keyFile: Invalid value: "DIR/ca.key": it can't be read: no such file or directory]`},
-		"no certificate":      {[]byte("x"), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": it has no PEM certificate`},
-		"the key among them":  {append(bytes.Clone(good.CertPEM), good.KeyPEM...), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": it has a PEM block "PRIVATE KEY" besides certificates`},
-		"half a certificate":  {pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: good.Certificate.Raw[:99]}), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": its certificate 1 is damaged: x509: malformed certificate`},
-		"no key":              {good.CertPEM, good.CertPEM, `authorities[0].keyFile: Invalid value: "DIR/ca.key": it is not a PEM private key`},
-		"the key of another":  {good.CertPEM, other.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": the key is not the one of the certificate`},
-		"not a CA":            {noCA.CertPEM, noCA.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not the certificate of a CA: it lacks CA:TRUE, or the key usage for signing certificates`},
-		"not for signing":     {noSigning.CertPEM, noSigning.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not the certificate of a CA: it lacks CA:TRUE, or the key usage for signing certificates`},
-		"a weak key":          {weak.CertPEM, weak.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": its key is RSA with 1024 bits, which won't do for a CA: it must be RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519`},
-		"a chain of two":      {append(bytes.Clone(good.CertPEM), other.CertPEM...), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" has not signed the certificate before it, so they lead to no root: x509: `},
-		"too long a chain":    {append(bytes.Clone(below.CertPEM), narrow.CertPEM...), below.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" may have 0 CAs below it, and has 1`},
-		"a chain that ends":   {narrow.CertPEM, narrow.KeyPEM, `signers[0].certificateAuthorities: Forbidden: the certificate of authority "x" lets it sign no CAs`},
-		"for one directory":   {ofDirectory.CertPEM, ofDirectory.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" has critical constraints that can't be checked here ([2.5.29.30]), and nothing could be signed`},
+		"no files":            {nil, nil, `[authorities[0].certificateFile: Invalid value: "DIR/ca.crt": cannot read file: no such file or directory, authorities[0].keyFile: Invalid value: "DIR/ca.key": cannot read file: no such file or directory]`},
+		"no certificate":      {[]byte("x"), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": no PEM certificate found`},
+		"the key among them":  {append(bytes.Clone(good.CertPEM), good.KeyPEM...), good.KeyPEM, ""},
+		"half a certificate":  {pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: good.Certificate.Raw[:99]}), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": line 1: invalid certificate: x509: malformed certificate`},
+		"no key":              {good.CertPEM, good.CertPEM, `authorities[0].keyFile: Invalid value: "DIR/ca.key": no PEM private key found`},
+		"the key of another":  {good.CertPEM, other.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": private key does not match any certificate`},
+		"not a CA":            {noCA.CertPEM, noCA.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not a CA certificate: it needs CA:TRUE and the keyCertSign usage`},
+		"not for signing":     {noSigning.CertPEM, noSigning.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not a CA certificate: it needs CA:TRUE and the keyCertSign usage`},
+		"a weak key":          {weak.CertPEM, weak.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": the CA key is RSA with 1024 bits, but must be one of: RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519`},
+		"a chain of two":      {append(bytes.Clone(good.CertPEM), other.CertPEM...), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" is not a valid issuer of "CN=ca with ECDSA P-256"; add the missing intermediate or remove the unrelated certificate: x509: `},
+		"too long a chain":    {append(bytes.Clone(below.CertPEM), narrow.CertPEM...), below.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" has a path length limit of 0, but the chain needs 1`},
+		"a chain that ends":   {narrow.CertPEM, narrow.KeyPEM, `signers[0].certificateAuthorities: Forbidden: the path length limit of CA "x" allows no subordinate CAs`},
+		"for one directory":   {ofDirectory.CertPEM, ofDirectory.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" has critical extensions that Go does not support ([2.5.29.30]), so clients would reject its certificates`},
 		"all is well with it": {good.CertPEM, good.KeyPEM, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -261,7 +261,7 @@ func TestKeptAuthorityStays(t *testing.T) {
 	changed.Authorities = []signers.Authority{{Name: "devices", KeyAlgorithm: signers.ECDSA}}
 	_, err := signing.New(t.Context(), changed, signing.Options{Dir: dir, Own: ownCA(t)})
 	want := `authorities[0].keyAlgorithm: Invalid value: "ECDSA": the key in DIR/devices is Ed25519 with 256 bits, not ECDSA with 256 bits: ` +
-		`say so here, or remove ca.crt and ca.key to have a new CA made, which clients must be told to trust`
+		`set keyAlgorithm and keySize to match, or remove ca.crt and ca.key to generate a new CA, which clients must then trust`
 	if got := strings.ReplaceAll(fmt.Sprint(err), dir, "DIR"); got != want {
 		t.Errorf("error:\n%s\nwant:\n%s", got, want)
 	}
@@ -282,8 +282,8 @@ func TestKeptAuthorityErrors(t *testing.T) {
 		change func(folder string) error
 		want   string
 	}{
-		"no directory":      {nil, "authorities[0].certificateFile: Required value: this server has no directory to keep a CA in"},
-		"a damaged key":     {func(folder string) error { return os.WriteFile(folder+"/ca.key", []byte("x"), 0o600) }, `authorities[0].name: Invalid value: "devices": DIR/devices/ca.key is damaged: `},
+		"no directory":      {nil, "authorities[0].certificateFile: Required value: this server has no data directory for a generated CA"},
+		"a damaged key":     {func(folder string) error { return os.WriteFile(folder+"/ca.key", []byte("x"), 0o600) }, `authorities[0].name: Invalid value: "devices": DIR/devices/ca.key is invalid: `},
 		"a key too weak":    {func(folder string) error { return os.WriteFile(folder+"/ca.key", keyPEM(t, keys["RSA 1024"]()), 0o600) }, `authorities[0].keyAlgorithm: Invalid value: "ECDSA": the key in DIR/devices is RSA with 1024 bits`},
 		"a key of no sort":  {func(folder string) error { return os.Mkdir(folder+"/ca.key", 0o700) }, `authorities[0].name: Invalid value: "devices": DIR/devices/ca.key is not a regular file`},
 		"all is well there": {func(string) error { return nil }, "<nil>"},
@@ -335,12 +335,12 @@ func TestExpiringAuthority(t *testing.T) {
 		log, error string
 	}{
 		"years left":  {time.Now(), "", ""},
-		"months left": {end.Add(-3 * month), "The certificate of an authority is about to expire", ""},
-		"less left than the signer's least": {end.Add(-month + time.Minute), "The certificate of an authority is about to expire",
-			`authority "pinnace" can't sign for 720h0m0s, the least that signer "example.com/*" gives: its certificate expires at END, and needs a successor`},
-		"nothing left": {end, "An authority can't sign", `authority "pinnace" can't sign: the certificate of "CN=pinnace-ca" has expired at END, and needs a successor`},
-		"the clock is wrong": {own.Certificate.NotBefore.Add(-time.Second), "An authority can't sign",
-			`authority "pinnace" can't sign: the certificate of "CN=pinnace-ca" is not valid before BEGIN`},
+		"months left": {end.Add(-3 * month), "CA certificate expires soon", ""},
+		"less left than the signer's least": {end.Add(-month + time.Minute), "CA certificate expires soon",
+			`CA "pinnace" cannot sign for 720h0m0s, the minDuration of signer "example.com/*": its chain expires at END; renew it`},
+		"nothing left": {end, "CA cannot sign", `CA "pinnace" cannot sign: certificate "CN=pinnace-ca" expired at END; renew it`},
+		"the clock is wrong": {own.Certificate.NotBefore.Add(-time.Second), "CA cannot sign",
+			`CA "pinnace" cannot sign: certificate "CN=pinnace-ca" is not valid before BEGIN`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -390,9 +390,9 @@ signers: [{signerName: example.com/*, authority: web}]`, "DIR", dir), signing.Op
 		want    string
 	}{
 		"a name of the domain":    {request{usages: server, dnsNames: []string{"a.example.com"}}, ""},
-		"a name of another one":   {request{usages: server, dnsNames: []string{"a.example.org"}}, `authority "web" may not sign it: x509: `},
-		"another usage":           {request{dnsNames: []string{"a.example.com"}}, `authority "web" may not sign it: x509: certificate specifies an incompatible key usage`},
-		"another usage, with one": {request{usages: append([]certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}, server...), dnsNames: []string{"a.example.com"}}, `authority "web" may not sign it: x509: certificate specifies an incompatible key usage`},
+		"a name of another one":   {request{usages: server, dnsNames: []string{"a.example.org"}}, `the certificate would not verify under CA "web": x509: `},
+		"another usage":           {request{dnsNames: []string{"a.example.com"}}, `the certificate would not verify under CA "web": x509: certificate specifies an incompatible key usage`},
+		"another usage, with one": {request{usages: append([]certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}, server...), dnsNames: []string{"a.example.com"}}, `the certificate would not verify under CA "web": x509: certificate specifies an incompatible key usage`},
 	} {
 		_, err := sign(s, tt.request.csr(t))
 		if refusal := (*signing.Refusal)(nil); (err == nil) != (tt.want == "") || err != nil && (!errors.As(err, &refusal) || !strings.HasPrefix(refusal.Message, tt.want)) {

@@ -1,17 +1,17 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package signing signs CertificateSigningRequests as a configuration of pkg/apis/signers has it. It knows no clients: who calls
-// Sign writes the result into the request's status.
+// Package signing issues certificates for CertificateSigningRequests (CSRs) according to a signers configuration. It makes no API calls:
+// the caller checks for approval and stores the result. Start reading at [Signer.Issue].
 //
-// # What a certificate has
+// # Custom signers
 //
-// Subject and subject alternative names are the request's, as far as crypto/x509 knows them, so that nothing is signed that a rule
-// couldn't see. Key usages are those of spec.usages, whatever the request itself asks for. The rest is the signer's: a random serial
-// number, an end that is never after the CA's, basic constraints, and of the request's extensions those that the configuration names.
+// A certificate has the requested names that the signer allows, and CEL rules see exactly those names. Its usages come from spec.usages,
+// and it never outlives a CA in its chain. A CSR is refused if the certificate would violate RFC 5280 or the constraints of the chain.
+// The property test in hack/certlint checks the results with Go, OpenSSL and zlint.
 //
-// # Kubernetes' own signers
+// # Kubernetes signers
 //
-// They sign what kube-controller-manager 1.37 signs, and refuse what it refuses, in its words (pkg/controller/certificates/signer of
-// k8s.io/kubernetes). The configuration can ask for more, never for less. What differs on purpose is listed in upstream_test.go.
+// The kubernetes.io signers issue the same certificates as kube-controller-manager 1.37 and refuse with the same messages. The
+// configuration can only add restrictions. upstream_test.go lists the intended differences.
 package signing

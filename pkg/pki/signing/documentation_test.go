@@ -19,10 +19,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// page is docs/signers.md, and the files in it.
+// page is docs/reference/signers.md, and the files in it.
 func page(t *testing.T) (text string, examples []string) {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "signers.md"))
+	content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", "signers.md"))
 	must(t, err)
 	for _, match := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(content), -1) {
 		examples = append(examples, match[1])
@@ -54,10 +54,10 @@ func TestDocumentedFiles(t *testing.T) {
 		all = append(all, s)
 	}
 
-	if _, err := sign(all[0], request{signerName: "example.com/device", dnsNames: []string{"a.devices.example.com"}}.csr(t)); err != nil {
+	if _, err := sign(all[0], request{signerName: "example.com/device", usages: usageList("server auth"), dnsNames: []string{"a.devices.example.com"}}.csr(t)); err != nil {
 		t.Error(err)
 	}
-	_, err := sign(all[0], request{signerName: "example.com/device", dnsNames: []string{"www.example.com"}}.csr(t))
+	_, err := sign(all[0], request{signerName: "example.com/device", usages: usageList("server auth"), dnsNames: []string{"www.example.com"}}.csr(t))
 	if err == nil || !strings.Contains(text, "`"+err.Error()+"`") {
 		t.Errorf("the page doesn't have this refusal: %v", err)
 	}

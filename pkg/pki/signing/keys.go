@@ -83,5 +83,5 @@ func (k key) generate() (crypto.Signer, error) {
 			}
 		}
 	}
-	return nil, fmt.Errorf("there are no keys %s", k)
+	return nil, fmt.Errorf("unsupported key: %s", k)
 }

@@ -27,8 +27,9 @@ func refuse(format string, args ...any) *Refusal {
 }
 
 const (
-	// longestValue and longestMessage, in bytes, keep a condition readable whatever a request has in it.
+	// These limits, in bytes, keep a condition readable whatever a request has in it.
 	longestValue   = 100
+	longestList    = 800
 	longestMessage = 1024
 )
 

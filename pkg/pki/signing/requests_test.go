@@ -86,6 +86,9 @@ func (r request) csr(t testing.TB) *certificatesv1.CertificateSigningRequest {
 	if r.signerName == "" {
 		r.signerName = "example.com/robots"
 	}
+	if r.subject.String() == "" && !signers.IsKubernetes(r.signerName) && len(r.dnsNames) == 0 {
+		r.subject.CommonName = "robot"
+	}
 	if r.usages == nil {
 		r.usages = []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}
 	}

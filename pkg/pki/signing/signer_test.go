@@ -38,27 +38,27 @@ func TestPolicies(t *testing.T) {
 		want    string // of the refusal; "" is a certificate
 	}{
 		"nothing special":                           {"", request{}, ""},
-		"a usage that isn't among the usual":        {"", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageCodeSigning}}, `usages: the request has "client auth, code signing", and this signer gives "digital signature, key encipherment, client auth, server auth"`},
+		"a usage that isn't among the usual":        {"", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageCodeSigning}}, `usages: the request has "client auth, code signing", but this signer allows only "digital signature, key encipherment, client auth, server auth"`},
 		"a usage that the file allows":              {"usages: [code signing]", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageCodeSigning}}, ""},
-		"a usual one that the file doesn't":         {"usages: [code signing]", request{}, `usages: the request has "client auth", and this signer gives "code signing"`},
+		"a usual one that the file doesn't":         {"usages: [code signing]", request{}, `usages: the request has "client auth", but this signer allows only "code signing"`},
 		"a usage by its second name":                {"usages: [digital signature, s/mime]", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageSigning, certificatesv1.UsageEmailProtection}}, ""},
-		"a short RSA key":                           {"", request{key: "RSA 1024"}, "keys: the request has one of RSA with 1024 bits, and this signer takes RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519"},
-		"a short curve":                             {"", request{key: "ECDSA P-224"}, "keys: the request has one of ECDSA with 224 bits, and this signer takes RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519"},
+		"a short RSA key":                           {"", request{key: "RSA 1024"}, "keys: the request's key is RSA with 1024 bits, but this signer allows only RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519"},
+		"a short curve":                             {"", request{key: "ECDSA P-224"}, "keys: the request's key is ECDSA with 224 bits, but this signer allows only RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519"},
 		"a curve that the file allows":              {"keys: [{algorithm: ECDSA, maxSize: 256}]", request{}, ""},
-		"a curve that the file doesn't":             {"keys: [{algorithm: ECDSA, maxSize: 256}]", request{key: "ECDSA P-384"}, "keys: the request has one of ECDSA with 384 bits, and this signer takes ECDSA with 256 bits"},
-		"an algorithm that the file doesn't":        {"keys: [{algorithm: Ed25519}]", request{}, "keys: the request has one of ECDSA with 256 bits, and this signer takes Ed25519"},
+		"a curve that the file doesn't":             {"keys: [{algorithm: ECDSA, maxSize: 256}]", request{key: "ECDSA P-384"}, "keys: the request's key is ECDSA with 384 bits, but this signer allows only ECDSA with 256 bits"},
+		"an algorithm that the file doesn't":        {"keys: [{algorithm: Ed25519}]", request{}, "keys: the request's key is ECDSA with 256 bits, but this signer allows only Ed25519"},
 		"the one that it does":                      {"keys: [{algorithm: Ed25519}]", request{key: "Ed25519"}, ""},
-		"CA:TRUE":                                   {"", request{extensions: []pkix.Extension{basicConstraints(t, true)}}, "certificateAuthorities: the request has CA:TRUE, and this signer issues no certificates of CAs"},
+		"CA:TRUE":                                   {"", request{extensions: []pkix.Extension{basicConstraints(t, true)}}, "certificateAuthorities: the request has CA:TRUE, but this signer does not issue CA certificates"},
 		"CA:FALSE":                                  {"", request{extensions: []pkix.Extension{basicConstraints(t, false)}}, ""},
-		"constraints that can't be read":            {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 19)}}, "extensions: the basic constraints can't be read: asn1: "},
-		"CA:TRUE without the usage":                 {"certificateAuthorities: true", request{extensions: []pkix.Extension{basicConstraints(t, true)}}, `usages: "cert sign" and CA:TRUE go together, and the request has one of them`},
-		"the usage without CA:TRUE":                 {"certificateAuthorities: true", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageCertSign}}, `usages: "cert sign" and CA:TRUE go together, and the request has one of them`},
-		"name constraints":                          {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 30)}}, "extensions: the request has 2.5.29.30 as critical, and this signer doesn't take it over"},
-		"an odd extension, critical":                {"", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, "extensions: the request has 1.2.3 as critical, and this signer doesn't take it over"},
+		"constraints that can't be read":            {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 19)}}, "extensions: malformed basic constraints: asn1: "},
+		"CA:TRUE without the usage":                 {"certificateAuthorities: true", request{extensions: []pkix.Extension{basicConstraints(t, true)}}, `usages: "cert sign" and CA:TRUE must be requested together`},
+		"the usage without CA:TRUE":                 {"certificateAuthorities: true", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageCertSign}}, `usages: "cert sign" and CA:TRUE must be requested together`},
+		"name constraints":                          {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 30)}}, "extensions: the request marks 2.5.29.30 as critical, but this signer does not allow it"},
+		"an odd extension, critical":                {"", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, "extensions: the request marks 1.2.3 as critical, but this signer does not allow it"},
 		"an odd extension, not critical":            {"", request{extensions: []pkix.Extension{extension(false, 1, 2, 3)}}, ""},
 		"an odd extension, critical and allowed":    {"extensions: [1.2.3]", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, ""},
-		"name constraints, allowed, of no names":    {"extensions: [2.5.29.30]", request{extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Value: []byte{48, 0}}}}, "a certificate can't have what the request has: x509: "},
-		"the group that nobody can limit":           {"", request{subject: masters}, `subject: this server would believe a certificate of the group "system:masters", so its own CA doesn't sign one`},
+		"name constraints, allowed, of no names":    {"extensions: [2.5.29.30]", request{extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Value: []byte{48, 0}}}}, "extensions: 2.5.29.30 must be critical, and is valid only in a CA certificate"},
+		"the group that nobody can limit":           {"", request{subject: masters}, `this server trusts CA "pinnace" for client authentication, so this signer does not issue certificates for the group system:masters`},
 		"that group, signed by a CA of no meaning":  {"authority: devices", request{subject: masters}, ""},
 		"a rule that is true":                       {"rules: [{name: a, expression: csr.subject.commonName == 'b'}]", request{subject: pkix.Name{CommonName: "b"}}, ""},
 		"a rule that isn't":                         {"rules: [{name: a, expression: csr.subject.commonName == 'b'}]", request{}, `rule "a": csr.subject.commonName == 'b'`},
@@ -66,15 +66,15 @@ func TestPolicies(t *testing.T) {
 		"a rule that makes its message":             {"rules: [{name: a, expression: 'false', message: x, messageExpression: \"'not ' + csr.dnsNames[0]\"}]", request{dnsNames: []string{"b"}}, `rule "a": not b`},
 		"a rule that fails to":                      {"rules: [{name: a, expression: 'false', message: not today, messageExpression: \"csr.dnsNames[0]\"}]", request{}, `rule "a": not today`},
 		"the first of two rules that aren't":        {"rules: [{name: a, expression: 'true'}, {name: b, expression: 'false'}, {name: c, expression: 'false'}]", request{}, `rule "b": false`},
-		"a rule that can't be told":                 {"rules: [{name: a, expression: \"request.extra['x'][0] == 'y'\"}]", request{}, `rule "a" can't be applied to the request: no such key: x`},
-		"a rule that costs too much for many names": {"rules: [{name: a, expression: 'csr.dnsNames.all(a, csr.dnsNames.all(b, csr.dnsNames.exists(c, a + b == c || true)))'}]", request{dnsNames: manyNames(500)}, `rule "a" can't be applied to the request: operation cancelled: actual cost limit exceeded`},
+		"a rule that can't be told":                 {"rules: [{name: a, expression: \"request.extra['x'][0] == 'y'\"}]", request{}, `rule "a" could not be evaluated: no such key: x`},
+		"a rule that costs too much for many names": {"rules: [{name: a, expression: 'csr.dnsNames.all(a, csr.dnsNames.all(b, csr.dnsNames.exists(c, a + b == c || true)))'}]", request{dnsNames: manyNames(500)}, `rule "a" could not be evaluated: operation cancelled: actual cost limit exceeded`},
 		"more names than a client can read":         {"", request{dnsNames: manyNames(20000)}, "the certificate would have "},
-		"a name that some read to its middle":       {domain, request{dnsNames: []string{"a.example\x00.example.com"}}, `dnsNames: "a.example\x00.example.com" is no DNS name`},
-		"a name that some read as two":              {domain, request{dnsNames: []string{"a.example,DNS:b.example.com"}}, `dnsNames: "a.example,DNS:b.example.com" is no DNS name`},
-		"a name that some read as a path":           {domain, request{dnsNames: []string{"a.example/.example.com"}}, `dnsNames: "a.example/.example.com" is no DNS name`},
+		"a name that some read to its middle":       {domain, request{dnsNames: []string{"a.example\x00.example.com"}}, `subjectAltName: DNS SAN "a.example\x00.example.com": each DNS label must consist of`},
+		"a name that some read as two":              {domain, request{dnsNames: []string{"a.example,DNS:b.example.com"}}, `subjectAltName: DNS SAN "a.example,DNS:b.example.com": each DNS label must consist of`},
+		"a name that some read as a path":           {domain, request{dnsNames: []string{"a.example/.example.com"}}, `subjectAltName: DNS SAN "a.example/.example.com": each DNS label must consist of`},
 		"names of a domain":                         {domain, request{dnsNames: []string{"*.example.com", "_x.A-1.example.com"}}, ""},
-		"a subject that some read to its middle":    {"", request{subject: pkix.Name{Organization: []string{"a\x00b"}}}, `subject and emailAddresses can't have control characters, as "a\x00b" has`},
-		"a name that is too long to repeat":         {"rules: [{name: ab, expression: 'false', messageExpression: csr.subject.commonName}]", request{subject: pkix.Name{CommonName: strings.Repeat("é", 2000)}}, `rule "ab": ` + strings.Repeat("é", 506) + "…"},
+		"a subject that some read to its middle":    {"", request{subject: pkix.Name{Organization: []string{"a\x00b"}}}, `subject: O "a\x00b" must not contain control characters`},
+		"a name that is too long to repeat":         {"rules: [{name: ab, expression: 'false', messageExpression: request.username}]", request{username: strings.Repeat("é", 2000)}, `rule "ab": ` + strings.Repeat("é", 506) + "…"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -114,8 +114,8 @@ func TestBelievedAuthority(t *testing.T) {
 
 	believed = []*x509.Certificate{s.Authorities()[0].Certificate}
 	for want, r := range map[string]request{
-		`subject: this server believes what the authority "devices" signs, so it signs no certificate of the group "system:masters"`:  masters,
-		`certificateAuthorities: this server believes what the authority "devices" signs, and would believe whatever such a CA signs`: ca,
+		`this server trusts CA "devices" for client authentication, so this signer does not issue certificates for the group system:masters`: masters,
+		`this server trusts CA "devices" for client authentication, so this signer does not issue CA certificates`:                           ca,
 	} {
 		refusal := (*signing.Refusal)(nil)
 		if _, err := sign(s, r.csr(t)); !errors.As(err, &refusal) || refusal.Message != want {
@@ -139,15 +139,15 @@ func TestAuthorityThatMayBeBelieved(t *testing.T) {
 	write(t, dir, "issuing.key", issuing.KeyPEM)
 	write(t, dir, "issuing.crt", issuing.CertPEM)
 	write(t, dir, "chain.crt", slices.Concat(issuing.CertPEM, middle.CertPEM, root.CertPEM))
-	unsure := `this server may believe what the authority "corporate" signs, so it signs no CA and no certificate of the group "system:masters": ` +
-		`to tell, it needs the chain up to the root in certificateFile`
+	unsure := `this server might trust CA "corporate" for client authentication, so this signer does not issue certificates for the group system:masters; ` +
+		`add the chain up to the root to certificateFile`
 	for name, tt := range map[string]struct {
 		file     string
 		believed pki.KeyPair
 		want     string
 	}{
 		"below the root, and the file doesn't say so":  {"issuing.crt", root, unsure},
-		"below the root, and the file says so":         {"chain.crt", root, `subject: this server believes what the authority "corporate" signs, so it signs no certificate of the group "system:masters"`},
+		"below the root, and the file says so":         {"chain.crt", root, `this server trusts CA "corporate" for client authentication, so this signer does not issue certificates for the group system:masters`},
 		"the root of others, and the file can't tell":  {"issuing.crt", makeCA(t, nil, "ECDSA P-521", same), unsure},
 		"the root of others, and the file says so":     {"chain.crt", makeCA(t, nil, "RSA 2048", same), ""},
 		"a root that allows for no CA between the two": {"issuing.crt", narrow, ""},
@@ -208,7 +208,7 @@ signers:
 	for _, e := range certificates[0].Extensions {
 		got[e.Id.String()] = e.Critical
 	}
-	want := map[string]bool{"1.2.3": true, "2.5.29.19": true, "2.5.29.35": false, "2.5.29.37": false}
+	want := map[string]bool{"1.2.3": true, "2.5.29.14": false, "2.5.29.15": true, "2.5.29.19": true, "2.5.29.35": false, "2.5.29.37": false}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("extensions: %s", diff)
 	}
@@ -310,7 +310,7 @@ func TestApprovals(t *testing.T) {
 	}{
 		"true of the requestor":                  {"expression: \"'devices' in request.groups && csr.subject.commonName == request.username\"", request{subject: pkix.Name{CommonName: "a"}, username: "a", groups: []string{"devices"}}, true, ""},
 		"not true of him":                        {"expression: \"'devices' in request.groups && csr.subject.commonName == request.username\"", request{subject: pkix.Name{CommonName: "a"}, username: "b", groups: []string{"devices"}}, false, ""},
-		"can't be told":                          {"expression: \"request.extra['a'][0] == 'b'\"", request{}, false, `rule "x" can't be applied to the request: no such key: a`},
+		"can't be told":                          {"expression: \"request.extra['a'][0] == 'b'\"", request{}, false, `rule "x" could not be evaluated: no such key: a`},
 		"told by what the requestor has besides": {"expression: \"request.extra['a'][0] == 'b'\"", request{extra: map[string]certificatesv1.ExtraValue{"a": {"b"}}}, true, ""},
 		"a node for itself":                      {"subresource: selfnodeclient", request{signerName: kubeletClient, subject: node, username: "system:node:a", usages: usages}, true, ""},
 		"a node for another":                     {"subresource: selfnodeclient", request{signerName: kubeletClient, subject: node, username: "system:node:b", usages: usages}, false, ""},
@@ -337,7 +337,7 @@ func TestApprovals(t *testing.T) {
 	}
 }
 
-// All that an expression can see, by the names that docs/signers.md gives.
+// All that an expression can see, by the names that docs/reference/signers.md gives.
 func TestVariables(t *testing.T) {
 	t.Parallel()
 	all := request{
@@ -346,7 +346,7 @@ func TestVariables(t *testing.T) {
 			CommonName: "cn", SerialNumber: "sn", Organization: []string{"o"}, OrganizationalUnit: []string{"ou"}, Country: []string{"NL"}, Province: []string{"p"},
 			Locality: []string{"l"}, StreetAddress: []string{"s"}, PostalCode: []string{"pc"},
 		},
-		dnsNames: []string{"a.example.com"}, ips: []string{"192.0.2.1"}, uris: []string{"spiffe://td/x"}, emails: []string{"a@example.com"},
+		dnsNames: []string{"a.example.com"}, ips: []string{"192.0.2.1"}, uris: []string{"spiffe://td.example/x"}, emails: []string{"a@example.com"},
 		extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{1, 2, 3}}},
 	}
 	for _, expression := range []string{
@@ -355,7 +355,7 @@ func TestVariables(t *testing.T) {
 		"csr.subject.streetAddresses == ['s'] && csr.subject.postalCodes == ['pc']",
 		"csr.dnsNames == ['a.example.com'] && csr.emailAddresses == ['a@example.com']",
 		"csr.ipAddresses.all(address, cidr('192.0.2.0/24').containsIP(address))",
-		"csr.uris.all(uri, url(uri).getHost() == 'td')",
+		"csr.uris.all(uri, url(uri).getHost() == 'td.example')",
 		"csr.key.algorithm == 'RSA' && csr.key.size == 2048 && !csr.isCA",
 		"csr.extensions == ['2.5.29.17', '1.2.3']",
 		"spec.signerName == 'example.com/robots' && spec.usages == ['client auth'] && spec.expirationSeconds == 3600",
@@ -404,8 +404,8 @@ signers:
 		`signers[0].rules[1].messageExpression: Invalid value: "1": must be of type string, not int`,
 		`signers[0].rules[2].expression: Invalid value: "csr.dnsNames.all(x,": line 1, column 20: `,
 		`signers[0].approval[0].expression: Invalid value: "object.x": line 1, column 1: undeclared reference to 'object' (in container '')`,
-		`authorities[0].certificateFile: Invalid value: "/none.crt": it can't be read: no such file or directory`,
-		`authorities[0].keyFile: Invalid value: "/none.key": it can't be read: no such file or directory`,
+		`authorities[0].certificateFile: Invalid value: "/none.crt": cannot read file: no such file or directory`,
+		`authorities[0].keyFile: Invalid value: "/none.key": cannot read file: no such file or directory`,
 		`signers[1].authority: Invalid value: "pinnace": this server has no CA of its own`,
 	}
 	text := strings.Join(got, ", signers")
@@ -429,7 +429,7 @@ func TestNoCAsOfTheOwnAuthority(t *testing.T) {
 	config.Signers = []signers.Signer{{SignerName: "example.com/ca", Authority: "pinnace", CertificateAuthorities: true}}
 	for name, own := range map[string]pki.KeyPair{"made by the server": ownCA(t), "of any length of path": makeCA(t, nil, "ECDSA P-256", func(*x509.Certificate) {})} {
 		_, err := signing.New(t.Context(), config, signing.Options{Own: own})
-		const want = `signers[0].certificateAuthorities: Forbidden: this server would believe whatever such a CA signs`
+		const want = `signers[0].certificateAuthorities: Forbidden: a subordinate of the server's own CA could authenticate as any user`
 		if fmt.Sprint(err) != want {
 			t.Errorf("%s: error: %v, want: %s", name, err, want)
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -79,12 +80,12 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	used := map[string]bool{}
 	for i, signer := range all {
 		path := field.NewPath("signers").Index(i)
-		signer.clock, signer.authority, signer.believed = o.Clock, authorities[signer.config.Authority], o.Believed
+		signer.clock, signer.authority, signer.clientCAs = o.Clock, authorities[signer.config.Authority], o.Believed
 		switch a := signer.authority; {
 		case a == nil && signer.config.Authority == signers.OwnAuthority:
 			errs = append(errs, field.Invalid(path.Child("authority"), signers.OwnAuthority, "this server has no CA of its own"))
 		case a != nil && a.room == 0 && a.name != signers.OwnAuthority && signer.config.CertificateAuthorities:
-			reason := fmt.Sprintf("the certificate of authority %q lets it sign no CAs", a.name)
+			reason := fmt.Sprintf("the path length limit of CA %q allows no subordinate CAs", a.name)
 			errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), reason))
 		}
 		s.byName[signer.config.SignerName] = signer
@@ -99,6 +100,11 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	for _, configured := range config.Authorities {
 		s.authorities = append(s.authorities, authorities[configured.Name])
 	}
+	for _, signer := range all {
+		if signer.config.Usages != nil && signer.usages.isUnrestricted() {
+			klog.FromContext(ctx).Error(nil, "Signer will refuse every CSR; add an extended key usage such as 'client auth' or 'any' to its usages", "signer", signer.Name())
+		}
+	}
 	s.TellExpiry(ctx)
 	return s, nil
 }
@@ -108,7 +114,7 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 	all := map[string]*authority{}
 	var errs, problems field.ErrorList
 	if o.Own.Certificate != nil {
-		own, err := newAuthority(signers.OwnAuthority, []*x509.Certificate{o.Own.Certificate}, o.Own.Key)
+		own, err := newAuthority(signers.OwnAuthority, append([]*x509.Certificate{o.Own.Certificate}, o.Own.Issuers...), o.Own.Key)
 		if err != nil {
 			errs = append(errs, field.InternalError(field.NewPath("authorities"), fmt.Errorf("the server's own CA: %w", err)))
 		}
@@ -117,13 +123,13 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 	for i, configured := range config.Authorities {
 		path := field.NewPath("authorities").Index(i)
 		if configured.CertificateFile != "" && configured.KeyFile != "" {
-			all[configured.Name], problems = readAuthority(configured, path)
+			all[configured.Name], problems = readAuthority(ctx, configured, path)
 			errs = append(errs, problems...)
 		}
 	}
 	for i, configured := range config.Authorities {
 		if complete && len(errs) == 0 && configured.CertificateFile == "" {
-			all[configured.Name], problems = keepAuthority(ctx, configured, o, field.NewPath("authorities").Index(i))
+			all[configured.Name], problems = ensureAuthority(ctx, configured, o, field.NewPath("authorities").Index(i))
 			errs = append(errs, problems...)
 		}
 	}
@@ -168,7 +174,7 @@ type Retention struct {
 func (s *Signers) Authorities() []Authority {
 	var all []Authority
 	for _, a := range s.authorities {
-		all = append(all, Authority{Name: a.name, Certificate: a.certificates[0]})
+		all = append(all, Authority{Name: a.name, Certificate: a.certificates[0], NotAfter: a.notAfter()})
 	}
 	return all
 }
@@ -184,4 +190,6 @@ func (s *Signers) TellExpiry(ctx context.Context) {
 type Authority struct {
 	Name        string
 	Certificate *x509.Certificate
+	// NotAfter is the earliest expiry in the CA's chain.
+	NotAfter time.Time
 }

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"maps"
 	"slices"
+	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 )
@@ -81,3 +82,17 @@ func (u usages) includes(other usages) bool {
 
 // sorted returns the extended usages in the order in which upstream writes them.
 func (u usages) sorted() []x509.ExtKeyUsage { return slices.Sorted(maps.Keys(u.extended)) }
+
+func (u usages) isCA() bool { return u.key&x509.KeyUsageCertSign != 0 }
+
+// isUnrestricted reports whether these are the usages of an end-entity certificate without extended key usages, which clients accept for
+// any purpose.
+func (u usages) isUnrestricted() bool { return len(u.extended) == 0 && !u.isCA() }
+
+func join(names []certificatesv1.KeyUsage) string {
+	var texts []string
+	for _, name := range names {
+		texts = append(texts, string(name))
+	}
+	return strings.Join(texts, ", ")
+}

@@ -1,0 +1,56 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signers_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
+	t.Parallel()
+	const (
+		signer   = "signers:\n- signerName: example.com/a\n  authority: pinnace\n  "
+		kubelet  = "signers:\n- signerName: kubernetes.io/kube-apiserver-client-kubelet\n  authority: pinnace\n  "
+		approval = kubelet + "approval:\n  - name: a\n    subresource: nodeclient\n    expression: "
+		tag      = `line 9: YAML reads a value that starts with "!" as a tag; quote it`
+		loads    = "<nil>"
+	)
+	for name, tt := range map[string]struct{ content, want string }{
+		"negation":              {approval + "!csr.subject.commonName.startsWith('system:node:control-')", tag},
+		"negation with a space": {approval + "! csr.isCA", tag},
+		"null expression":       {approval + "# to do", "approval[0].expression: Required"},
+		"empty expression":      {approval + `""`, "approval[0].expression: Required"},
+		"empty block":           {approval + "|\n", "approval[0].expression: Required"},
+		"folded comment":        {approval + ">\n      true // nodes\n      && false\n", "line 10: YAML joins"},
+		"comment in a block":    {approval + "|\n      true // nodes\n      && false\n", loads},
+		"folded URL":            {approval + ">\n      csr.uris[0] == 'spiffe://a'\n      && false // nodes\n", loads},
+		"empty subresource":     {kubelet + "approval: [{name: a, subresource: '', expression: 'true'}]", "subresource: Required"},
+		"null usages":           {signer + "usages:\n  # - server auth", "signers[0].usages: Required"},
+		"null keys":             {kubelet + "keys: ~", "signers[0].keys: Required"},
+		"null duration":         {signer + "maxDuration:", "maxDuration: Required"},
+		"zero size":             {signer + "keys: [{algorithm: RSA, maxSize: 0}]", "maxSize: Required"},
+		"empty CA paths":        {"authorities: [{name: a, certificateFile: '', keyFile: ''}]", "certificateFile: Required"},
+		"harmless blanks":       {signer + "rules:\n  approval: []\n  extensions:\n  retention:", loads},
+		"final separator":       {signer + "\n---\n", loads},
+		"curve name":            {"authorities: [{name: a, keySize: P-384}]", `authorities[0].keySize: Invalid value: "P-384": must be a number of bits: 256, 384 or 521`},
+		"scalar for a list":     {signer + "usages: server auth", `signers[0].usages: Invalid value: "server auth": must be a list`},
+		"boolean expression":    {approval + "true", "expression: Invalid value: true: must be a string; quote it"},
+		"unknown attribute":     {signer + "extraSubjectAttributes: ['*']", "must be an OID or one of CN, O"},
+		"attribute twice":       {signer + "extraSubjectAttributes: [cn, 2.5.4.3]", "extraSubjectAttributes[1]: Duplicate"},
+		"empty SAN type":        {signer + "extraSANTypes: ['']", "must be UPN"},
+		"names for kubelets":    {kubelet + "extraSANTypes: [UPN]", "extraSANTypes: Forbidden"},
+	} {
+		config, err := signers.Read([]byte(header + tt.content))
+		if err == nil {
+			err = signers.Validate(signers.WithDefaults(config)).ToAggregate()
+		}
+		if !strings.Contains(fmt.Sprint(err), tt.want) {
+			t.Errorf("%s: got %v, want %s", name, err, tt.want)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signers
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+)
+
+// checkSchema compares a JSON value with the type that it decodes into. Unlike the decoder, it reports every mismatch with its field path,
+// and it can tell a blank field from an omitted one.
+func checkSchema(value json.RawMessage, t reflect.Type, path *field.Path) []error {
+	var errs []error
+	switch t.Kind() {
+	case reflect.Struct:
+		var fields map[string]json.RawMessage
+		if json.Unmarshal(value, &fields) != nil {
+			return typeError(value, t, path)
+		}
+		for _, f := range reflect.VisibleFields(t) {
+			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+			if isBlankLimit(name, fields) {
+				errs = append(errs, field.Required(path.Child(name), "must not be empty; set a value or remove the field"))
+			} else if value, found := fields[name]; found {
+				errs = append(errs, checkSchema(value, f.Type, path.Child(name))...)
+			}
+		}
+	case reflect.Slice:
+		var items []json.RawMessage
+		if json.Unmarshal(value, &items) != nil {
+			return typeError(value, t, path)
+		}
+		for i, item := range items {
+			errs = append(errs, checkSchema(item, t.Elem(), path.Index(i))...)
+		}
+	default:
+		if json.Unmarshal(value, reflect.New(t).Interface()) != nil {
+			return typeError(value, t, path)
+		}
+	}
+	return errs
+}
+
+// isBlankLimit reports whether a field is present without a value, and its default would allow more than the author probably meant. An unset
+// template variable has this effect, and so does a list whose items are all commented out.
+func isBlankLimit(name string, fields map[string]json.RawMessage) bool {
+	switch value := string(fields[name]); name {
+	case "usages", "keys", "maxDuration", "minSize":
+		return value == "null"
+	case "maxSize":
+		return value == "null" || value == "0" && string(fields["algorithm"]) != `"Ed25519"`
+	case "expression", "subresource", "certificateFile", "keyFile":
+		return value == "null" || value == `""`
+	}
+	return false
+}
+
+func typeError(value json.RawMessage, t reflect.Type, path *field.Path) []error {
+	if path == nil {
+		return []error{errors.New("the file must be a mapping with apiVersion and kind")}
+	}
+	name := path.String()[strings.LastIndex(path.String(), ".")+1:]
+	const sizeLimit = "a number of bits: 256, 384 or 521 for ECDSA; 2048 to 8192 for RSA"
+	byName := map[string]string{
+		"keySize": "a number of bits: 256, 384 or 521 for ECDSA; 2048, 3072 or 4096 for RSA", "minSize": sizeLimit, "maxSize": sizeLimit,
+	}
+	byKind := map[reflect.Kind]string{
+		reflect.Struct: "a mapping", reflect.Slice: "a list", reflect.String: "a string; quote it", reflect.Bool: "true or false", reflect.Int: "a number",
+	}
+	return []error{field.TypeInvalid(path, value, "must be "+cmp.Or(byName[name], byKind[t.Kind()]))}
+}

@@ -1,0 +1,83 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+// readAuthority loads a CA from certificateFile and keyFile.
+func readAuthority(ctx context.Context, config signers.Authority, path *field.Path) (*authority, field.ErrorList) {
+	certificates, certificateErrs := readPEM(ctx, config.CertificateFile, userfile.Certificates, path.Child("certificateFile"))
+	key, keyErrs := readPEM(ctx, config.KeyFile, userfile.PrivateKey, path.Child("keyFile"))
+	if errs := slices.Concat(certificateErrs, keyErrs); len(errs) > 0 {
+		return nil, errs
+	}
+	var a *authority
+	chain, others, err := userfile.OrderChain(certificates, key)
+	if err == nil {
+		// The others must continue the chain, as a cross-signed root does. Ignoring them would hide a missing intermediate.
+		a, err = newAuthority(config.Name, slices.Concat(chain, others), key)
+	}
+	if err != nil {
+		return nil, field.ErrorList{field.Invalid(path.Child("certificateFile"), config.CertificateFile, err.Error())}
+	}
+	return a, nil
+}
+
+func readPEM[T any](ctx context.Context, file string, parse func([]byte) (T, userfile.Warnings, error), path *field.Path) (T, field.ErrorList) {
+	var parsed T
+	var warnings userfile.Warnings
+	content, err := userfile.Read(file)
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+		err = fmt.Errorf("cannot read file: %w", pathErr.Err) // the field error already has the path
+	}
+	if err == nil {
+		parsed, warnings, err = parse(content)
+	}
+	if err != nil {
+		return parsed, field.ErrorList{field.Invalid(path, file, err.Error())}
+	}
+	warnings.Log(ctx, file)
+	return parsed, nil
+}
+
+// ensureAuthority loads a CA from the data directory, and generates it on first use.
+func ensureAuthority(ctx context.Context, config signers.Authority, o Options, path *field.Path) (*authority, field.ErrorList) {
+	if o.Dir == "" {
+		return nil, field.ErrorList{field.Required(path.Child("certificateFile"), "this server has no data directory for a generated CA")}
+	}
+	wanted := key{config.KeyAlgorithm, config.KeySize}
+	if wanted.algorithm == signers.Ed25519 {
+		wanted.size = 256
+	}
+	pair, err := pki.EnsureAuthority(ctx, pki.AuthorityConfig{
+		Dir: filepath.Join(o.Dir, config.Name), Name: config.Name + "-ca", GenerateKey: wanted.generate, Clock: o.Clock,
+	})
+	if err != nil {
+		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
+	}
+	if found := keyOf(pair.Certificate.PublicKey); found != wanted {
+		return nil, field.ErrorList{field.Invalid(path.Child("keyAlgorithm"), config.KeyAlgorithm, fmt.Sprintf(
+			"the key in %s is %s, not %s: set keyAlgorithm and keySize to match, or remove ca.crt and ca.key to generate a new CA, which clients must then trust",
+			filepath.Join(o.Dir, config.Name), found, wanted))}
+	}
+	a, err := newAuthority(config.Name, append([]*x509.Certificate{pair.Certificate}, pair.Issuers...), pair.Key)
+	if err != nil {
+		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
+	}
+	return a, nil
+}

@@ -1,0 +1,68 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"bytes"
+	"crypto/x509"
+	"slices"
+	"time"
+
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// checkEscalation returns a *Refusal for a certificate that would give its holder unlimited access to this server.
+func (s *Signer) checkEscalation(id *identity, isCA bool) error {
+	what := "CA certificates"
+	if slices.Contains(id.subject.Values()["O"], user.SystemPrivilegedGroup) {
+		what = "certificates for the group " + user.SystemPrivilegedGroup
+	} else if !isCA {
+		return nil
+	}
+	var roots []*x509.Certificate
+	if s.clientCAs != nil {
+		roots = s.clientCAs()
+	}
+	switch {
+	case s.config.Authority == signers.OwnAuthority, s.authority.chainsTo(roots, s.clock.Now()):
+		return refuse("this server trusts CA %q for client authentication, so this signer does not issue %s", s.authority.name, what)
+	case s.authority.mayChainTo(roots):
+		return refuse("this server might trust CA %q for client authentication, so this signer does not issue %s; add the chain up to the root to certificateFile",
+			s.authority.name, what)
+	}
+	return nil
+}
+
+// chainsTo reports whether a client that trusts roots accepts the CA's certificates.
+func (a *authority) chainsTo(roots []*x509.Certificate, now time.Time) bool {
+	trusted, between := x509.NewCertPool(), x509.NewCertPool()
+	for _, root := range roots {
+		trusted.AddCert(root)
+		// Another certificate for the same key trusts the same signatures.
+		if slices.ContainsFunc(a.certificates, func(c *x509.Certificate) bool {
+			return bytes.Equal(c.RawSubjectPublicKeyInfo, root.RawSubjectPublicKeyInfo)
+		}) {
+			return true
+		}
+	}
+	for _, certificate := range a.certificates {
+		between.AddCert(certificate)
+	}
+	_, err := a.certificates[0].Verify(x509.VerifyOptions{
+		Roots: trusted, Intermediates: between, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
+	})
+	return err == nil
+}
+
+// mayChainTo reports whether unknown intermediates, which a client can present, could link the CA to roots.
+func (a *authority) mayChainTo(roots []*x509.Certificate) bool {
+	between := len(a.certificates) + 1
+	return !isRoot(a.certificates[len(a.certificates)-1]) &&
+		slices.ContainsFunc(roots, func(root *x509.Certificate) bool {
+			// Go applies no path length to a root without basic constraints.
+			return !root.BasicConstraintsValid || root.MaxPathLen < 0 || root.MaxPathLen >= between
+		})
+}

@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/google/cel-go/cel"
+	certificatesv1 "k8s.io/api/certificates/v1"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// rule is a compiled signers.Rule.
+type rule struct {
+	signers.Rule
+
+	program, message cel.Program // message may be nil
+}
+
+// checkRules returns a *Refusal for the first rule that is false or cannot be evaluated.
+func (s *Signer) checkRules(csr *parsedCSR) error {
+	if len(s.rules) == 0 {
+		return nil
+	}
+	input := s.activation(csr)
+	for _, r := range s.rules {
+		switch satisfied, err := input.satisfies(r.program); {
+		case err != nil:
+			return refuse("rule %q could not be evaluated: %v", r.Name, err)
+		case !satisfied:
+			return refuse("rule %q: %s", r.Name, r.explain(input))
+		}
+	}
+	return nil
+}
+
+func (r rule) explain(input activation) string {
+	if r.message != nil {
+		if text, err := evaluate[string](r.message, input.variables); err == nil && text != "" {
+			return text
+		}
+	}
+	return cmp.Or(r.Message, r.Expression)
+}
+
+// Approval is an auto-approval rule.
+type Approval struct {
+	// Name appears in the Approved condition.
+	Name string
+	// Subresource, if set, is a further condition that the caller must check: the requestor (spec.username, groups, uid, extra) must be
+	// authorized to create certificatesigningrequests/<subresource> in certificates.k8s.io.
+	Subresource signers.Subresource
+
+	signer  *Signer
+	program cel.Program // nil if there is no expression
+}
+
+// Matches reports whether the rule applies to a CSR, apart from the authorization for Subresource. An error means that the rule could not be
+// evaluated; other rules may still match.
+func (a Approval) Matches(csr *certificatesv1.CertificateSigningRequest) (bool, error) {
+	request, err := parseRequest(csr)
+	if err != nil || a.Subresource != "" && !isNodeClient(a.Subresource, csr, request) {
+		return false, err
+	}
+	if a.program == nil {
+		return a.Subresource != "", nil
+	}
+	parsed, err := a.signer.read(csr, request)
+	if err != nil {
+		return false, err
+	}
+	matches, err := a.signer.activation(parsed).satisfies(a.program)
+	if err != nil {
+		return false, fmt.Errorf("rule %q could not be evaluated: %w", a.Name, err)
+	}
+	return matches, nil
+}

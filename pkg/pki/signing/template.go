@@ -1,0 +1,152 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"crypto"
+	"crypto/sha256"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/asn1"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/x509name"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+const (
+	// backdate allows for clock skew. It must be less than the shortest duration.
+	backdate = 5 * time.Minute
+	// short is the duration below which the backdating is added to the lifetime, as in kube-controller-manager.
+	short = 8 * time.Hour
+)
+
+// template returns the certificate for a request, without serial number and validity, or a *Refusal.
+func (s *Signer) template(csr *parsedCSR) (*x509.Certificate, error) {
+	requested, unknown := newUsages(csr.spec.Usages)
+	switch key := keyOf(csr.request.PublicKey); {
+	case len(unknown) > 0:
+		return nil, refuse("unrecognized usage values: %q", unknown)
+	case s.config.Usages != nil && !s.usages.includes(requested):
+		return nil, refuse("usages: the request has %s, but this signer allows only %s", quoted(join(csr.spec.Usages)), quoted(join(s.config.Usages)))
+	case s.config.Usages != nil && requested.isUnrestricted() && !s.usages.extended[x509.ExtKeyUsageAny]:
+		return nil, refuse(`usages: the request needs an extended key usage such as "client auth" or "server auth": without one the certificate ` +
+			`is valid for any purpose, and this signer does not allow "any"`)
+	case s.config.Keys != nil && !key.in(s.config.Keys):
+		return nil, refuse("keys: the request's key is %s, but this signer allows only %s", key, describe(s.config.Keys))
+	case signers.IsKubernetes(s.config.SignerName):
+		return kubernetesTemplate(csr.request, requested), nil
+	}
+	return s.customTemplate(csr, requested)
+}
+
+// kubernetesTemplate has the contents that kube-controller-manager issues.
+func kubernetesTemplate(request *x509.CertificateRequest, requested usages) *x509.Certificate {
+	return &x509.Certificate{
+		Subject:               request.Subject,
+		DNSNames:              request.DNSNames,
+		IPAddresses:           request.IPAddresses,
+		EmailAddresses:        request.EmailAddresses,
+		URIs:                  request.URIs,
+		KeyUsage:              requested.key,
+		ExtKeyUsage:           requested.sorted(),
+		BasicConstraintsValid: true,
+	}
+}
+
+// customTemplate follows the profile of RFC 5280.
+func (s *Signer) customTemplate(csr *parsedCSR, requested usages) (*x509.Certificate, error) {
+	id, isCA := csr.identity, requested.isCA()
+	if err := s.checkBasicConstraints(csr.request, requested); err != nil {
+		return nil, err
+	}
+	if err := s.names.check(id); err != nil {
+		return nil, err
+	}
+	if isCA && len(id.subject) == 0 {
+		return nil, refuse("subject: a CA certificate must have a subject")
+	}
+	if err := s.checkEscalation(id, isCA); err != nil {
+		return nil, err
+	}
+
+	template := &x509.Certificate{RawSubject: id.rawSubject, BasicConstraintsValid: true, IsCA: isCA, MaxPathLenZero: isCA}
+	var err error
+	if template.ExtraExtensions, err = s.copyExtensions(csr.request, isCA); err != nil {
+		return nil, err
+	}
+	if template.ExtKeyUsage, err = s.grantExtendedUsages(requested); err != nil {
+		return nil, err
+	}
+	if template.KeyUsage, err = s.grantKeyUsages(requested, keyOf(csr.request.PublicKey).algorithm); err != nil {
+		return nil, err
+	}
+	if template.SubjectKeyId, err = keyIdentifier(csr.request.PublicKey); err != nil {
+		return nil, err
+	}
+	if ca := s.authority.certificates[0]; len(ca.SubjectKeyId) == 0 { // otherwise crypto/x509 copies it
+		if template.AuthorityKeyId, err = keyIdentifier(ca.PublicKey); err != nil {
+			return nil, err
+		}
+	}
+	if len(id.sans) > 0 {
+		extension, err := x509name.SANExtension(id.sans, len(id.subject) == 0) // RFC 5280, 4.2.1.6
+		if err != nil {
+			return nil, err
+		}
+		template.ExtraExtensions = append(template.ExtraExtensions, extension)
+	}
+	if !isCA && slices.Contains(template.ExtKeyUsage, x509.ExtKeyUsageTimeStamping) {
+		extension, err := timestampingExtension()
+		if err != nil {
+			return nil, err
+		}
+		template.ExtraExtensions = append(template.ExtraExtensions, extension)
+	}
+	return template, nil
+}
+
+// keyIdentifier uses method 1 of RFC 7093, section 2.
+func keyIdentifier(public crypto.PublicKey) ([]byte, error) {
+	var info struct {
+		Algorithm pkix.AlgorithmIdentifier
+		PublicKey asn1.BitString
+	}
+	der, err := x509.MarshalPKIXPublicKey(public)
+	if err == nil {
+		_, err = asn1.Unmarshal(der, &info)
+	}
+	sum := sha256.Sum256(info.PublicKey.Bytes)
+	return sum[:20], err
+}
+
+// setValidity limits the lifetime to that of the CA chain. Its errors are temporary: a renewed CA resolves them.
+func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now time.Time) error {
+	if err := s.authority.valid(now); err != nil {
+		return err
+	}
+	duration := s.duration(seconds)
+	if duration >= short {
+		duration -= backdate
+	}
+	template.NotBefore, template.NotAfter = now.Add(-backdate), now.Add(duration)
+	if expiry := s.authority.notAfter(); expiry.Before(template.NotAfter) {
+		template.NotAfter = expiry
+		if minimum := s.config.MinDuration.Duration; !signers.IsKubernetes(s.config.SignerName) && expiry.Sub(now) < minimum {
+			return fmt.Errorf("CA %q cannot sign for %s, the minDuration of signer %q: its chain expires at %s; renew it",
+				s.authority.name, minimum, s.config.SignerName, stamp(expiry))
+		}
+	}
+	return nil
+}
+
+// duration clamps spec.expirationSeconds to the signer's limits.
+func (s *Signer) duration(seconds *int32) time.Duration {
+	if seconds == nil {
+		return s.config.MaxDuration.Duration
+	}
+	return min(max(time.Duration(*seconds)*time.Second, s.config.MinDuration.Duration), s.config.MaxDuration.Duration)
+}

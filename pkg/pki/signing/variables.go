@@ -1,0 +1,134 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"encoding/hex"
+	"maps"
+	"slices"
+
+	"github.com/google/cel-go/cel"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apiservercel "k8s.io/apiserver/pkg/cel"
+	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/x509name"
+)
+
+// variableTypes declares the variables of an activation, so that a typo in an expression is found when it is compiled.
+func variableTypes() (csr, spec, request *apiservercel.DeclType) {
+	object := func(name string, types map[string]*apiservercel.DeclType) *apiservercel.DeclType {
+		fields := map[string]*apiservercel.DeclField{}
+		for name, fieldType := range types {
+			fields[name] = apiservercel.NewDeclField(name, fieldType, true, nil, nil)
+		}
+		return apiservercel.NewObjectType(name, fields)
+	}
+	text, number, texts := apiservercel.StringType, apiservercel.IntType, apiservercel.NewListType(apiservercel.StringType, -1)
+	textsByName := apiservercel.NewMapType(text, texts, -1)
+	subject := object("pinnace.Subject", map[string]*apiservercel.DeclType{
+		"commonName": text, "serialNumber": text, "organizations": texts, "organizationalUnits": texts, "countries": texts,
+		"provinces": texts, "localities": texts, "streetAddresses": texts, "postalCodes": texts, "attributes": textsByName, "dn": text,
+	})
+	csr = object("pinnace.Request", map[string]*apiservercel.DeclType{
+		"subject": subject, "dnsNames": texts, "ipAddresses": texts, "uris": texts, "emailAddresses": texts, "extensions": texts,
+		"key":  object("pinnace.Key", map[string]*apiservercel.DeclType{"algorithm": text, "size": number}),
+		"isCA": apiservercel.BoolType, "extraSANs": textsByName, "extensionValues": apiservercel.NewMapType(text, text, -1),
+	})
+	spec = object("pinnace.Spec", map[string]*apiservercel.DeclType{"signerName": text, "usages": texts, "expirationSeconds": number})
+	request = object("pinnace.Requestor", map[string]*apiservercel.DeclType{
+		"username": text, "uid": text, "groups": texts, "extra": textsByName,
+	})
+	return csr, spec, request
+}
+
+// activation is the input of expressions for one CSR.
+type activation struct {
+	variables map[string]any
+	spec      map[string]any // variables["spec"]
+	// defaultSeconds is the lifetime of the certificate if the CSR omits spec.expirationSeconds, and 0 otherwise.
+	defaultSeconds int64
+}
+
+func (s *Signer) activation(csr *parsedCSR) activation {
+	var usages []string
+	for _, usage := range csr.spec.Usages {
+		usages = append(usages, string(usage))
+	}
+	// A request must not evade a rule about purposes by naming none.
+	if requested, _ := newUsages(csr.spec.Usages); requested.isUnrestricted() {
+		usages = append(usages, string(certificatesv1.UsageAny))
+	}
+	extra := map[string][]string{}
+	for name, values := range csr.spec.Extra {
+		extra[name] = values
+	}
+	a := activation{spec: map[string]any{
+		"signerName": csr.spec.SignerName, "usages": usages, "expirationSeconds": int64(ptr.Deref(csr.spec.ExpirationSeconds, 0)),
+	}}
+	a.variables = map[string]any{
+		"csr":     s.csrVariable(csr),
+		"spec":    a.spec,
+		"request": map[string]any{"username": csr.spec.Username, "uid": csr.spec.UID, "groups": csr.spec.Groups, "extra": extra},
+	}
+	if csr.spec.ExpirationSeconds == nil {
+		a.defaultSeconds = int64(s.duration(nil).Seconds())
+	}
+	return a
+}
+
+func (s *Signer) csrVariable(csr *parsedCSR) map[string]any {
+	extensions, extensionValues := []string{}, map[string]string{}
+	for _, extension := range csr.request.Extensions {
+		oid := extension.Id.String()
+		extensions = append(extensions, oid)
+		if slices.Contains(s.config.Extensions, oid) {
+			extensionValues[oid] = hex.EncodeToString(extension.Value)
+		}
+	}
+	subject, sans, key := csr.identity.subject.Values(), s.names.sanValues(csr.request, csr.identity), keyOf(csr.request.PublicKey)
+	extraSANs := maps.Clone(sans)
+	maps.DeleteFunc(extraSANs, func(sanType string, _ []string) bool { return !s.names.extraSANTypes.Has(sanType) })
+	isCA, _ := requestsCA(csr.request) // malformed constraints never yield a CA certificate
+	return map[string]any{
+		"subject": map[string]any{
+			"commonName": last(subject[x509name.CommonName]), "serialNumber": last(subject[x509name.SerialNumber]), "organizations": subject["O"],
+			"organizationalUnits": subject["OU"], "countries": subject["C"], "provinces": subject["ST"], "localities": subject["L"],
+			"streetAddresses": subject["street"], "postalCodes": subject["postalCode"], "attributes": subject, "dn": csr.identity.subject.String(),
+		},
+		"dnsNames": sans[x509name.DNS], "ipAddresses": sans[x509name.IP], "uris": sans[x509name.URI], "emailAddresses": sans[x509name.Email],
+		"extraSANs": extraSANs, "extensions": extensions, "extensionValues": extensionValues,
+		"key": map[string]any{"algorithm": string(key.algorithm), "size": int64(key.size)}, "isCA": isCA,
+	}
+}
+
+func last(values []string) string {
+	if len(values) == 0 {
+		return ""
+	}
+	return values[len(values)-1]
+}
+
+// satisfies evaluates a rule or an approval.
+//
+// An omitted spec.expirationSeconds reads as 0 but gets the longest lifetime, so it must not pass an upper bound such as
+// "spec.expirationSeconds <= 3600". An expression that rejects the actual lifetime is therefore false, unless it tests for the omission
+// itself, by accepting 0 but not 1.
+func (a activation) satisfies(program cel.Program) (bool, error) {
+	satisfied, err := evaluate[bool](program, a.variables)
+	if !satisfied || a.defaultSeconds == 0 {
+		return satisfied, err
+	}
+	if satisfied, err := evaluate[bool](program, a.withExpiration(a.defaultSeconds)); satisfied || err != nil {
+		return satisfied, err
+	}
+	isUpperBound, err := evaluate[bool](program, a.withExpiration(1))
+	return err == nil && !isUpperBound, err
+}
+
+func (a activation) withExpiration(seconds int64) map[string]any {
+	variables, spec := maps.Clone(a.variables), maps.Clone(a.spec)
+	variables["spec"], spec["expirationSeconds"] = spec, seconds
+	return variables
+}

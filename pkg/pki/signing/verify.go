@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"bytes"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/x509name"
+)
+
+// verify returns an error if Go clients would reject a new certificate because of the constraints in the CA's chain.
+func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
+	if !a.limited { // the rest of the chain was checked when it was loaded
+		return nil
+	}
+	roots, intermediates := x509.NewCertPool(), x509.NewCertPool()
+	last := len(a.certificates) - 1
+	roots.AddCert(a.certificates[last])
+	for _, certificate := range a.certificates[:last] {
+		intermediates.AddCert(certificate)
+	}
+	certificate.UnhandledCriticalExtensions = nil // the signer's configuration allows them
+	usages := certificate.ExtKeyUsage
+	if len(usages) == 0 {
+		usages = []x509.ExtKeyUsage{x509.ExtKeyUsageAny}
+	}
+	for _, usage := range usages { // given several, Verify accepts any one
+		options := x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage}}
+		if _, err := certificate.Verify(options); err != nil {
+			return err
+		}
+	}
+	// Verify ignores the policy constraints of its anchor, which is an intermediate for clients if the file omits the root.
+	top := a.certificates[last]
+	requiresPolicy := top.RequireExplicitPolicyZero || 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.certificates)
+	if requiresPolicy && len(certificate.Policies) == 0 && !isRoot(top) {
+		return fmt.Errorf("%s requires a certificate policy", subjectOf(top))
+	}
+	return nil
+}
+
+// verifyStrictly adds the checks in which OpenSSL is stricter than Go.
+func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
+	for _, purpose := range leaf.ExtKeyUsage {
+		if err := a.checkPurpose(purpose); err != nil {
+			return err
+		}
+	}
+	subject, err := x509name.ParseDN(leaf.RawSubject)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(a.names, subject.Equal) {
+		return errors.New("the subject is that of a CA in the chain")
+	}
+	below := []*x509.Certificate{leaf}
+	for _, ca := range a.certificates {
+		child := below[len(below)-1]
+		if len(child.AuthorityKeyId) > 0 && len(ca.SubjectKeyId) > 0 && !bytes.Equal(child.AuthorityKeyId, ca.SubjectKeyId) {
+			return fmt.Errorf("the authority key identifier of %s does not match %s", subjectOf(child), subjectOf(ca))
+		}
+		if err := checkNameConstraints(ca, below); err != nil {
+			return fmt.Errorf("name constraints of %s: %w", subjectOf(ca), err)
+		}
+		below = append(below, ca)
+	}
+	return nil
+}
+
+// checkNameConstraints applies a CA's constraints to the certificates below it, of which the first is the leaf.
+func checkNameConstraints(ca *x509.Certificate, below []*x509.Certificate) error {
+	extension := findExtension(ca.Extensions, oidNameConstraints)
+	if extension == nil {
+		return nil
+	}
+	constraints, err := x509name.ParseConstraints(extension.Value)
+	if err != nil {
+		return err
+	}
+	for i, certificate := range below {
+		if i > 0 && bytes.Equal(certificate.RawSubject, certificate.RawIssuer) {
+			continue // self-issued intermediates are exempt (RFC 5280, 6.1.3)
+		}
+		if err := constraints.Check(certificate, i == 0); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkPurpose returns an error if a CA in the chain has extended key usages that omit purpose. OpenSSL does not accept "any" in its place.
+func (a *authority) checkPurpose(purpose x509.ExtKeyUsage) error {
+	for _, ca := range a.certificates {
+		if findExtension(ca.Extensions, oidExtendedKeyUsage) != nil && !slices.Contains(ca.ExtKeyUsage, purpose) {
+			return fmt.Errorf("the extended key usages of %s do not include %v", subjectOf(ca), purpose)
+		}
+	}
+	return nil
+}
