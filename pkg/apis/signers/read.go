@@ -4,6 +4,7 @@
 package signers
 
 import (
+	stdjson "encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -26,6 +27,8 @@ func Read(content []byte) (*Configuration, error) {
 	// Decoding continues after a syntax error where it can, to report all errors at once.
 	document, err := yaml.YAMLToJSON(content)
 	switch {
+	case err != nil && stdjson.Valid(content): // YAML lacks some of JSON's escapes
+		document = content
 	case err != nil && syntaxErr != nil:
 		return nil, syntaxErr
 	case err != nil:

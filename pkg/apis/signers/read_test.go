@@ -37,7 +37,7 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		"empty CA paths":        {"authorities: [{name: a, certificateFile: '', keyFile: ''}]", "certificateFile: Required"},
 		"harmless blanks":       {signer + "rules:\n  approval: []\n  extensions:\n  retention:", loads},
 		"final separator":       {signer + "\n---\n", loads},
-		"curve name":            {"authorities: [{name: a, keySize: P-384}]", `authorities[0].keySize: Invalid value: "P-384": must be a number of bits: 256, 384 or 521`},
+		"curve name":            {"authorities: [{name: a, keySize: P-384}]", `authorities[0].keySize: Invalid value: "P-384": must be an unquoted number of bits: 256, 384 or 521`},
 		"scalar for a list":     {signer + "usages: server auth", `signers[0].usages: Invalid value: "server auth": must be a list`},
 		"boolean expression":    {approval + "true", "expression: Invalid value: true: must be a string; quote it"},
 		"unknown attribute":     {signer + "extraSubjectAttributes: ['*']", "must be an OID or one of CN, O"},
@@ -52,5 +52,13 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(err), tt.want) {
 			t.Errorf("%s: got %v, want %s", name, err, tt.want)
 		}
+	}
+}
+
+func TestJSONEscapes(t *testing.T) {
+	t.Parallel()
+	config, err := signers.Read([]byte(`{"signers": [{"rules": [{"message": "\ud83d\udd12\/"}]}]}`))
+	if err != nil || config.Signers[0].Rules[0].Message != "\U0001F512/" {
+		t.Errorf("got %+v, %v", config, err)
 	}
 }

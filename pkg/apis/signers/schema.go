@@ -66,9 +66,9 @@ func typeError(value json.RawMessage, t reflect.Type, path *field.Path) []error 
 		return []error{errors.New("the file must be a mapping with apiVersion and kind")}
 	}
 	name := path.String()[strings.LastIndex(path.String(), ".")+1:]
-	const sizeLimit = "a number of bits: 256, 384 or 521 for ECDSA; 2048 to 8192 for RSA"
+	const sizeLimit = "an unquoted number of bits: 256, 384 or 521 for ECDSA; 2048 to 8192 for RSA"
 	byName := map[string]string{
-		"keySize": "a number of bits: 256, 384 or 521 for ECDSA; 2048, 3072 or 4096 for RSA", "minSize": sizeLimit, "maxSize": sizeLimit,
+		"keySize": "an unquoted number of bits: 256, 384 or 521 for ECDSA; 2048, 3072 or 4096 for RSA", "minSize": sizeLimit, "maxSize": sizeLimit,
 	}
 	byKind := map[reflect.Kind]string{
 		reflect.Struct: "a mapping", reflect.Slice: "a list", reflect.String: "a string; quote it", reflect.Bool: "true or false", reflect.Int: "a number",
