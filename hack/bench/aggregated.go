@@ -31,14 +31,14 @@ func aggregated(ctx context.Context, args []string) error {
 	csrs := requests()
 	get := func(i int) request { return request{method: http.MethodGet, path: csrs.object(i % 20)} }
 	f.parts = [][]workload{{
-		{"GET CSR", "One of 20 CertificateSigningRequests, as etcd has it now. That the user may read it is known after the first time.", load{
+		{"GET CSR", "A consistent read of one of 20 CSRs, with a cached authorization decision.", load{
 			count: 4000, rate: 200, prepare: having(csrs, 20), request: get}.run},
-		{"GET CSR, each another", "Each for the first time, so that Pinnace asks kube-apiserver each time whether the user may.", load{
+		{"GET CSR, uncached authorization", "Reads a different CSR each time, so that each request needs a SubjectAccessReview.", load{
 			count: 1000, rate: 100, prepare: having(csrs, 0), request: func(i int) request {
 				return request{method: http.MethodGet, path: csrs.object(i)}
 			}}.run},
-		{"create CSR", "A request for a certificate, which nobody signs.", load{count: 1000, rate: 100, request: newRequests().create}.run},
-		{"GET CSR beside 200 watches", "50 a second for 20 seconds, while 200 watches are open the same way. One that takes over 10 seconds has failed.",
+		{"create CSR", "Creates a CSR, which stays pending.", load{count: 1000, rate: 100, request: newRequests().create}.run},
+		{"GET CSR with 200 open watches", "50 requests per second for 20 s, on the same route as the watches. A request fails after 10 s.",
 			func(ctx context.Context, s *session) error { return besideWatches(ctx, s, get) }},
 	}}
 	return f.publish(ctx, "make bench-aggregated")
@@ -125,7 +125,7 @@ func holder(dir string) ([]int, error) {
 	}
 	var id int
 	if _, err := fmt.Sscanf(string(lock), "pid: %d", &id); err != nil {
-		return nil, fmt.Errorf("the lock of %s names no process: %w", dir, err)
+		return nil, fmt.Errorf("reading the process ID from the lock file in %s: %w", dir, err)
 	}
 	return []int{id}, nil
 }

@@ -24,7 +24,7 @@ const (
 	steadyShare = 0.3
 )
 
-// allocs are allocations for a request.
+// allocs are allocations per request.
 type allocs struct {
 	// built names the Go and the architecture, on which the counts depend.
 	built string
@@ -40,7 +40,7 @@ type allocsRow struct {
 func guardAllocs(ctx context.Context, args []string) error {
 	set := flag.NewFlagSet("bench allocs", flag.ExitOnError)
 	update := set.Bool("update", false, "write the file instead of comparing with it")
-	path := set.String("file", filepath.Join("hack", "bench", "allocs.txt"), "where the counts are written down")
+	path := set.String("file", filepath.Join("hack", "bench", "allocs.txt"), "path of the baseline file")
 	_ = set.Parse(args) // it exits when something is wrong
 	found, err := countAllocs(ctx)
 	if err != nil {
@@ -59,7 +59,7 @@ func guardAllocs(ctx context.Context, args []string) error {
 	}
 	report, err := known.compare(found)
 	if errors.Is(err, errGrown) {
-		fmt.Print(report, "Counting again, since two runs differ by some per cent: what counts is the mean.\n")
+		fmt.Print(report, "Measuring again to reduce noise; the mean of both runs is used.\n")
 		again, countErr := countAllocs(ctx)
 		if countErr != nil {
 			return countErr
@@ -108,22 +108,22 @@ func (a *allocs) mean(other *allocs) *allocs {
 	return out
 }
 
-var errGrown = errors.New("requests allocate more than before. When that has to be: make update-allocs")
+var errGrown = errors.New("allocations increased; if this is intended, run make update-allocs")
 
 // compare tells what differs from what was written down. What has to be mended is an error.
 func (a *allocs) compare(found *allocs) (report string, err error) {
 	text, kinds := a.differences(found)
 	switch {
 	case !sameCompiler(a.built, found.built):
-		text += fmt.Sprintf("Nothing fails, since the counts that are written down were taken with %s, and these with %s.\n", a.built, found.built)
+		text += fmt.Sprintf("Not enforced: the baseline was recorded with %s, and this run used %s.\n", a.built, found.built)
 	case kinds["grown"]:
 		err = errGrown
 	case kinds["new"] || kinds["gone"]:
-		err = errors.New("the workloads are others than before. To mend it: make update-allocs")
+		err = errors.New("the set of workloads changed; run make update-allocs")
 	case kinds["shrunk"]:
-		text += "To keep that: make update-allocs\n"
+		text += "To record the improvement, run make update-allocs\n"
 	default:
-		text += fmt.Sprintf("All %d counts are within %g %% of those that are written down.\n", len(found.rows), 100*allowance)
+		text += fmt.Sprintf("All %d counts are within %g %% of the baseline.\n", len(found.rows), 100*allowance)
 	}
 	return text, err
 }
@@ -140,11 +140,11 @@ func (a *allocs) differences(found *allocs) (text string, kinds map[string]bool)
 		change := row.count/before - 1
 		switch {
 		case before == 0:
-			tell("new", "%s: %s allocations for a request", row.workload, digits(row.count))
+			tell("new", "%s: %s allocations per request", row.workload, digits(row.count))
 		case change > allowance:
-			tell("grown", "%s: from %s to %s allocations for a request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
+			tell("grown", "%s: from %s to %s allocations per request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
 		case change < -allowance:
-			tell("shrunk", "%s: from %s to %s allocations for a request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
+			tell("shrunk", "%s: from %s to %s allocations per request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
 		}
 	}
 	for _, row := range a.rows {
@@ -173,7 +173,7 @@ func sameCompiler(a, b string) bool {
 	return version.Lang(goA) == version.Lang(goB) && archA == archB
 }
 
-const allocsHeader = `# What Pinnace allocates for a request. "make verify-allocs" compares with it, "make update-allocs" writes it.
+const allocsHeader = `# Baseline of allocations per request. "make verify-allocs" checks it, "make update-allocs" writes it.
 `
 
 func (a *allocs) String() string {
@@ -195,7 +195,7 @@ func parseAllocs(text string) (*allocs, error) {
 		}
 		count, err := strconv.ParseFloat(first, 64)
 		if err != nil {
-			return nil, fmt.Errorf("the line %q begins with no count: %w", line, err)
+			return nil, fmt.Errorf("line %q does not start with a count: %w", line, err)
 		}
 		a.rows = append(a.rows, allocsRow{rest, count})
 	}

@@ -19,26 +19,26 @@ func TestCompareAllocs(t *testing.T) {
 	}{
 		"a little more or less is the same": {
 			built: "go1.26.1 amd64", rows: []allocsRow{{"GET", 104}, {"PUT", 960}},
-			report: "All 2 counts are within 5 % of those that are written down.\n",
+			report: "All 2 counts are within 5 % of the baseline.\n",
 		},
 		"growth fails": {
 			built: amd, rows: []allocsRow{{"GET", 106}, {"PUT", 500}},
-			report: "grown   GET: from 100 to 106 allocations for a request, +6 %\nshrunk  PUT: from 1000 to 500 allocations for a request, -50 %\n",
-			err:    "requests allocate more than before. When that has to be: make update-allocs",
+			report: "grown   GET: from 100 to 106 allocations per request, +6 %\nshrunk  PUT: from 1000 to 500 allocations per request, -50 %\n",
+			err:    "allocations increased; if this is intended, run make update-allocs",
 		},
 		"less is told": {
 			built: amd, rows: []allocsRow{{"GET", 100}, {"PUT", 500}},
-			report: "shrunk  PUT: from 1000 to 500 allocations for a request, -50 %\nTo keep that: make update-allocs\n",
+			report: "shrunk  PUT: from 1000 to 500 allocations per request, -50 %\nTo record the improvement, run make update-allocs\n",
 		},
 		"the file has to have the workloads": {
 			built: amd, rows: []allocsRow{{"GET", 100}, {"POST", 500}},
-			report: "new     POST: 500 allocations for a request\ngone    PUT\n",
-			err:    "the workloads are others than before. To mend it: make update-allocs",
+			report: "new     POST: 500 allocations per request\ngone    PUT\n",
+			err:    "the set of workloads changed; run make update-allocs",
 		},
 		"another Go proves nothing": {
 			built: "go1.27.0 amd64", rows: []allocsRow{{"GET", 200}, {"PUT", 1000}},
-			report: "grown   GET: from 100 to 200 allocations for a request, +100 %\n" +
-				"Nothing fails, since the counts that are written down were taken with go1.26.8 amd64, and these with go1.27.0 amd64.\n",
+			report: "grown   GET: from 100 to 200 allocations per request, +100 %\n" +
+				"Not enforced: the baseline was recorded with go1.26.8 amd64, and this run used go1.27.0 amd64.\n",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -51,7 +51,7 @@ func describe(ctx context.Context, assets, program string) (string, error) {
 		return "", err
 	}
 	line("Machine", fmt.Sprintf("%d CPUs, %s; %s of memory", runtime.NumCPU(), processor, total))
-	line("Load before", strings.Join(strings.Fields(string(load))[:3], " "))
+	line("Load average at start", strings.Join(strings.Fields(string(load))[:3], " "))
 	return text.String(), nil
 }
 
@@ -76,10 +76,10 @@ const quietShare = 0.1
 func (out *result) conditions(r run) string {
 	text := fmt.Sprintf("- Rounds: %d\n", out.rounds)
 	if r.share != 1 {
-		text = fmt.Sprintf("- Rounds: %d, with %g times the requests\n", out.rounds, r.share)
+		text = fmt.Sprintf("- Rounds: %d, with request counts scaled by %g\n", out.rounds, r.share)
 	}
-	text += fmt.Sprintf("- A sync of 4 KiB: %v to %v\n", slices.Min(out.syncs), slices.Max(out.syncs))
-	text += fmt.Sprintf("- Other programs kept %.2f CPUs busy\n", out.others)
+	text += fmt.Sprintf("- fsync of 4 KiB: %v to %v\n", slices.Min(out.syncs), slices.Max(out.syncs))
+	text += fmt.Sprintf("- CPU used by other processes: %.2f cores\n", out.others)
 	for _, note := range out.notes {
 		text += "- " + note + "\n"
 	}
@@ -87,14 +87,14 @@ func (out *result) conditions(r run) string {
 	if out.others > quietShare {
 		doubts = append(doubts, "the machine was busy")
 	}
-	if r.keep && moved(out.syncs) {
-		doubts = append(doubts, "the disk changed its pace")
+	if r.keep && !r.skipLatency && moved(out.syncs) {
+		doubts = append(doubts, "fsync latency varied")
 	}
 	if out.rounds < r.enough || r.share < 1 {
-		doubts = append(doubts, "it was a quick look")
+		doubts = append(doubts, "the run was shortened")
 	}
 	if len(doubts) > 0 {
-		text += "\n**Not to be quoted: " + strings.Join(doubts, ", ") + ".**\n"
+		text += "\n**Low confidence: " + strings.Join(doubts, ", ") + ".**\n"
 	}
 	return text
 }

@@ -102,7 +102,7 @@ func readUntil(body io.Reader, text string) error {
 	for {
 		line, err := lines.ReadSlice('\n')
 		if err != nil {
-			return fmt.Errorf("there was no line with %s: %w", text, err)
+			return fmt.Errorf("no line contains %s: %w", text, err)
 		}
 		if bytes.Contains(line, []byte(text)) {
 			return nil

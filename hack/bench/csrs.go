@@ -23,18 +23,18 @@ func changeRequests(ctx context.Context, args []string) error {
 	f.contenders = []contender{kubeAPIServer(assets), pinnace("Pinnace", program)}
 	csrs, sets := requests(), daemonSets(present)
 	f.parts = [][]workload{{
-		{"GET DaemonSet", "One DaemonSet, as etcd has it now.", load{count: 3000, prepare: having(sets, 1000), request: func(i int) request {
+		{"GET DaemonSet", "A consistent read of one DaemonSet.", load{count: 3000, prepare: having(sets, 1000), request: func(i int) request {
 			return request{method: http.MethodGet, path: sets.object(i % 1000)}
 		}}.run},
-		{"PUT CSR", "The whole object, with another label.", change{of: csrs, method: http.MethodPut, contentType: jsonType, body: labelled}.run},
-		{"PATCH CSR, merge", "The label.", change{of: csrs, contentType: "application/merge-patch+json", body: label}.run},
-		{"PATCH CSR, strategic", "The same.", change{of: csrs, contentType: "application/strategic-merge-patch+json", body: label}.run},
-		{"PATCH CSR, JSON", "The same, by its place.", change{of: csrs, contentType: "application/json-patch+json", body: func(_, turn string) []byte {
+		{"PUT CSR", "Replaces the object, changing a label.", change{of: csrs, method: http.MethodPut, contentType: jsonType, body: labelled}.run},
+		{"PATCH CSR, merge", "Changes a label.", change{of: csrs, contentType: "application/merge-patch+json", body: label}.run},
+		{"PATCH CSR, strategic", "Changes a label.", change{of: csrs, contentType: "application/strategic-merge-patch+json", body: label}.run},
+		{"PATCH CSR, JSON", "Changes a label.", change{of: csrs, contentType: "application/json-patch+json", body: func(_, turn string) []byte {
 			return fmt.Appendf(nil, `[{"op": "replace", "path": "/metadata/labels/team", "value": "team-%s"}]`, turn)
 		}}.run},
 		{"apply CSR", "Server-side apply of the whole object, with another label.", change{of: csrs, contentType: applyType, suffix: applyQuery, body: labelled}.run},
-		{"PUT CSR status", "Its signer notes something.", change{of: csrs, method: http.MethodPut, contentType: jsonType, suffix: "/status", body: condition("Seen")}.run},
-		{"PUT CSR approval", "Somebody approves it.", change{of: csrs, method: http.MethodPut, contentType: jsonType, suffix: "/approval", body: condition("Approved")}.run},
+		{"PUT CSR status", "Adds a status condition.", change{of: csrs, method: http.MethodPut, contentType: jsonType, suffix: "/status", body: condition("Seen")}.run},
+		{"PUT CSR approval", "Approves the CSR.", change{of: csrs, method: http.MethodPut, contentType: jsonType, suffix: "/approval", body: condition("Approved")}.run},
 		{"delete CSR", "Without a certificate.", load{count: 1000, prepare: having(newRequests(), 0), request: func(i int) request {
 			return request{method: http.MethodDelete, path: newRequests().object(i)}
 		}}.run},

@@ -38,21 +38,19 @@ type curve struct {
 // byObjects are measured with more and more CertificateSigningRequests, each time after a restart.
 func byObjects() []curve {
 	return []curve{
-		{"Memory", "All processes, idle, 10 s after a restart and a collection of garbage.", "MiB", memoryHeld, 1, "KiB an object", 1024, heldMemory},
-		{"Memory without pages of files", "The same. Such pages the kernel can have at any time.", "MiB", ownMemoryHeld, 1, "KiB an object", 1024,
-			func(_ context.Context, s *session, _ int) error { return s.recordMemory() }},
-		{"Restart", "Until the server finds itself ready.", "s", readyAfter, 1, "µs an object", 1e6, restarted},
-		{"Restart, CPU", "The same, CPU time of all processes.", "s", readyCPU, 1, "µs an object", 1e6, restarted},
-		{"GET", "CPU time for one object.", "µs", cpuPerRequest, 1, "ns an object", 1e3, getSome},
-		{"LIST by signer", "CPU time for a list by the field spec.signerName, which 100 objects match.", "ms", cpuPerRequest, 1e-3, "µs an object", 1e3, listRare},
-		{"Write, 100 watches by signer", "CPU time for a change that none of them sees.", "µs", cpuPerRequest, 1, "ns an object", 1e3, writeUnseen},
+		{"Anonymous memory", "All processes, 10 s after a restart and a forced garbage collection.", "MiB", anonymousMiB, 1, "KiB per object", 1024, heldMemory},
+		{"Restart", "Time until the server is ready.", "s", readyAfter, 1, "µs per object", 1e6, restarted},
+		{"Restart, CPU", "CPU time of all processes until the server is ready.", "s", readyCPU, 1, "µs per object", 1e6, restarted},
+		{"GET", "CPU time for one object.", "µs", cpuPerRequest, 1, "ns per object", 1e3, getSome},
+		{"LIST by signer", "CPU time for a list by the field spec.signerName, which 100 objects match.", "ms", cpuPerRequest, 1e-3, "µs per object", 1e3, listRare},
+		{"Write, 100 watches by signer", "CPU time for an update that matches none of the watches.", "µs", cpuPerRequest, 1, "ns per object", 1e3, writeUnseen},
 	}
 }
 
 // byWatchers are measured with more and more watches, and the fewest objects.
 func byWatchers() []curve {
 	return []curve{
-		{"Write, watches of all", "CPU time for a change that all of them see, 100 on a connection.", "µs", cpuPerRequest, 1, "µs a watch", 1, writeSeen},
+		{"Write, unfiltered watches", "CPU time for an update that every watch receives, with 100 watches per connection.", "µs", cpuPerRequest, 1, "µs per watch", 1, writeSeen},
 	}
 }
 
@@ -72,11 +70,11 @@ type growthRun struct {
 
 func measureGrowth(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench growth", flag.ExitOnError)
-	most := set.Int("objects", 100_000, "the most CertificateSigningRequests there are; fewer are faster, for a quick look")
-	document := set.String("write", "", "replace the figures in this document, and growth.svg beside it")
+	most := set.Int("objects", 100_000, "maximum number of CSRs")
+	document := set.String("write", "", "replace the generated results in this Markdown file, and growth.svg beside it")
 	_ = set.Parse(args) // it exits when something is wrong
 	if *most < 1000 {
-		return errors.New("--objects has to be 1000 or more")
+		return errors.New("--objects must be at least 1000")
 	}
 	assets, err := kube.Assets()
 	if err != nil {
@@ -103,12 +101,14 @@ func measureGrowth(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	report := circumstances + fmt.Sprintf("- Other programs kept %.2f CPUs busy\n", others)
+	report := circumstances + fmt.Sprintf("- CPU used by other processes: %.2f cores\n", others)
 	if others > quietShare || *most < 100_000 {
-		report += "\n**Not to be quoted: the machine was busy, or it was a quick look.**\n"
+		report += "\n**Low confidence: the machine was busy, or the run was shortened.**\n"
 	}
 	report += "\n" + g.table()
-	fmt.Print("\n" + report)
+	if err := saveReport("make bench-growth", report); err != nil {
+		return err
+	}
 	picture := filepath.Join("bin", "growth.svg")
 	if *document != "" {
 		picture = filepath.Join(filepath.Dir(*document), "growth.svg")

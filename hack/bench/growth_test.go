@@ -18,9 +18,9 @@ func TestSlopeOf(t *testing.T) {
 		values plotter.XYs
 		want   string
 	}{
-		"MiB are told as KiB for one object": {plotter.XYs{{X: 1000, Y: 100}, {X: 10_000, Y: 150}, {X: 103_400, Y: 600}}, "5.00 KiB an object"},
-		"a tenth more is chance":             {plotter.XYs{{X: 1000, Y: 100}, {X: 100_000, Y: 110}}, "hardly anything"},
-		"there is only one value":            {plotter.XYs{{X: 1000, Y: 100}}, "hardly anything"},
+		"MiB are told as KiB for one object": {plotter.XYs{{X: 1000, Y: 100}, {X: 10_000, Y: 150}, {X: 103_400, Y: 600}}, "5.00 KiB per object"},
+		"a tenth more is chance":             {plotter.XYs{{X: 1000, Y: 100}, {X: 100_000, Y: 110}}, "negligible"},
+		"there is only one value":            {plotter.XYs{{X: 1000, Y: 100}}, "negligible"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := memory.slopeOf(test.values); got != test.want {
@@ -46,7 +46,7 @@ func TestDrawGrowth(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, text := range []string{"theirs", "ours", "Memory, MiB", "100000", "watches"} {
+	for _, text := range []string{"theirs", "ours", "Anonymous memory, MiB", "100000", "watches"} {
 		if !strings.Contains(string(picture), ">"+text+"<") {
 			t.Errorf("the picture lacks the text %q", text)
 		}

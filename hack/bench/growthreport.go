@@ -37,7 +37,7 @@ func (g *growthRun) rows(of string, curves []curve, counts []int) string {
 	for _, n := range counts {
 		header = append(header, strconv.Itoa(n))
 	}
-	rows := [][]string{append(header, "one more costs"), nil}
+	rows := [][]string{append(header, "Marginal cost"), nil}
 	for _, c := range curves {
 		rows = append(rows, append([]string{"**" + c.name + ", " + c.unit + "**"}, make([]string, len(counts)+1)...))
 		for _, contender := range g.contenders {
@@ -57,7 +57,7 @@ func (c curve) slopeOf(values plotter.XYs) string {
 	// So much is chance.
 	const hardly = 1.2
 	if last.X == first.X || last.Y < first.Y*hardly {
-		return "hardly anything"
+		return "negligible"
 	}
 	return digits((last.Y-first.Y)/(last.X-first.X)*c.slopeScale) + " " + c.slope
 }

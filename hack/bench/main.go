@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command bench measures Pinnace beside kube-apiserver: the same requests to one server after the other, in rounds, and what
-// they cost each. "make bench" builds all that takes part, and runs it in the root of the repository.
+// Command bench compares Pinnace with kube-apiserver. It sends the same requests to each server in turn, over several rounds,
+// and reports their cost. Run it from the repository root; see docs/development/benchmarking.md.
 package main
 
 import (
@@ -28,6 +28,8 @@ import (
 type flags struct {
 	run
 	before, document string
+	// condense, if set, returns the text for the document in place of the full report.
+	condense func(*result) (string, error)
 }
 
 func main() {
@@ -56,6 +58,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"csrs":       changeRequests,
 		"replicas":   replicas,
 		"soak":       soak,
+		"summary":    summarize,
 	}
 }
 
@@ -65,18 +68,19 @@ func manyRounds() run { return run{rounds: 6, enough: 5, limit: 25 * time.Minute
 // newFlags has the flags that all comparisons have.
 func newFlags(name string, defaults run) (*flag.FlagSet, *flags) {
 	set, f := flag.NewFlagSet(name, flag.ExitOnError), &flags{run: defaults}
-	set.IntVar(&f.rounds, "rounds", f.rounds, "how often each server is measured; fewer than 5 prove little, and 6 have each order of three servers")
-	set.Float64Var(&f.share, "share", 1, "the share of the requests that is made; less is faster, and less exact")
-	set.DurationVar(&f.limit, "limit", f.limit, "begin no round that would end later")
-	set.BoolVar(&f.keep, "noisy", f.keep, "let rounds count in which the disk has changed its pace")
-	set.StringVar(&f.document, "write", "", "replace the figures in this document")
+	set.IntVar(&f.rounds, "rounds", f.rounds, "number of times each server is measured; confidence intervals need at least 5")
+	set.Float64Var(&f.share, "share", 1, "scale factor for request counts; smaller is faster and less precise")
+	set.DurationVar(&f.limit, "limit", f.limit, "time limit; a measurement that would exceed it is not started")
+	set.BoolVar(&f.keep, "noisy", f.keep, "keep measurements during which fsync latency changed")
+	set.StringVar(&f.document, "write", "", "replace the generated results in this Markdown file")
 	return set, f
 }
 
 func compare(ctx context.Context, args []string) error {
 	set, f := newFlags("bench", manyRounds())
 	pattern := set.String("only", "", "run the workloads that match this regular expression, such as 'PATCH|apply'")
-	set.StringVar(&f.before, "before", "", "another pinnace that takes part, built before a change for instance")
+	paired := set.Bool("paired", false, "compare bin/pinnace only with the --before binary")
+	set.StringVar(&f.before, "before", "", "path of a second pinnace binary to measure, such as one built before a change")
 	_ = set.Parse(args) // it exits when something is wrong
 	assets, err := kube.Assets()
 	if err != nil {
@@ -86,11 +90,7 @@ func compare(ctx context.Context, args []string) error {
 	if err != nil {
 		return fmt.Errorf("--only: %w", err)
 	}
-	for _, part := range all() {
-		if part = slices.DeleteFunc(part, func(w workload) bool { return !only.MatchString(w.name) }); len(part) > 0 {
-			f.parts = append(f.parts, part)
-		}
-	}
+	f.parts = selectWorkloads(only.MatchString)
 	if len(f.parts) == 0 {
 		return fmt.Errorf("--only: no workload matches %q", *pattern)
 	}
@@ -98,7 +98,23 @@ func compare(ctx context.Context, args []string) error {
 	if f.before != "" {
 		f.contenders = append(f.contenders, pinnace("Pinnace before", f.before))
 	}
-	return f.publish(ctx, "make bench")
+	if *paired {
+		if f.before == "" {
+			return errors.New("--paired requires --before")
+		}
+		f.contenders = []contender{pinnace("Pinnace before", f.before), pinnace("Pinnace", program)}
+	}
+	return f.publish(ctx, "make bench-full")
+}
+
+// selectWorkloads returns the workloads whose names match, without the parts that become empty.
+func selectWorkloads(match func(name string) bool) (parts [][]workload) {
+	for _, part := range all() {
+		if part = slices.DeleteFunc(part, func(w workload) bool { return !match(w.name) }); len(part) > 0 {
+			parts = append(parts, part)
+		}
+	}
+	return parts
 }
 
 // program is what is measured, in the root of the repository.
@@ -107,7 +123,7 @@ const program = "bin/pinnace"
 // publish measures, prints the figures, and writes them into the document as those of a command.
 func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if f.rounds < 1 || f.share <= 0 {
-		return errors.New("--rounds and --share have to be more than 0")
+		return errors.New("--rounds and --share must be greater than 0")
 	}
 	assets, err := kube.Assets()
 	if err != nil {
@@ -136,17 +152,36 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		return err
 	}
 	if out.rounds == 0 {
-		return errors.New("no round counts: try again when the machine is quiet, or with --noisy")
+		return errors.New("no round completed: raise --limit, use an idle machine, or pass --noisy")
 	}
-	report := circumstances + fmt.Sprintf("- It took %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n" + out.table(f.contenders, f.workloads())
-	fmt.Print("\n" + report)
-	if err := writeSamples(filepath.Join("bin", strings.TrimPrefix(command, "make ")+".txt"), out, f.run); err != nil {
+	header := circumstances + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
+	body := out.table(f.contenders, f.workloads()) + "\n" + legend(f.workloads())
+	if err := errors.Join(saveReport(command, header+body), writeSamples(resultPath(command, ".txt"), out, f.run)); err != nil {
 		return err
 	}
 	if f.document == "" {
 		return nil
 	}
-	return writeDocument(f.document, command, report+"\n"+legend(f.workloads()))
+	if f.condense == nil {
+		return writeDocument(f.document, command, header+body)
+	}
+	summary, err := f.condense(out)
+	if err != nil {
+		return err
+	}
+	return writeDocument(f.document, command, summary+"\n"+strings.TrimSuffix(header, "\n"))
+}
+
+// resultPath returns the file in bin for the results of a make command.
+func resultPath(command, extension string) string {
+	return filepath.Join("bin", strings.TrimPrefix(command, "make ")+extension)
+}
+
+// saveReport prints the full report and writes it to bin.
+func saveReport(command, report string) error {
+	path := resultPath(command, ".md")
+	fmt.Printf("\n%s\nFull report: %s\n", report, path)
+	return os.WriteFile(path, []byte(report), 0o644)
 }
 
 func writeSamples(path string, out *result, r run) (err error) {
@@ -155,22 +190,22 @@ func writeSamples(path string, out *result, r run) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	fmt.Printf("\nAll values are in %s, for benchstat.\n", path)
+	fmt.Printf("Samples for benchstat: %s\n", path)
 	return out.writeSamples(file, r.contenders, r.workloads())
 }
 
 // writeDocument replaces what a command has written into a document earlier: what stands between the line that names the command and
-// the line "<!-- Until here. -->".
+// the line "<!-- END results -->".
 func writeDocument(path, command, figures string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
-	first, last := fmt.Sprintf("<!-- %q writes what follows. -->\n", command), "<!-- Until here. -->\n"
+	first, last := fmt.Sprintf("<!-- BEGIN results generated by %q -->\n", command), "<!-- END results -->\n"
 	before, rest, begins := strings.Cut(string(text), first)
 	_, after, ends := strings.Cut(rest, last)
 	if !begins || !ends {
-		return fmt.Errorf("%s lacks the line %q, after which the figures belong, or after that the line %q", path, strings.TrimSpace(first), strings.TrimSpace(last))
+		return fmt.Errorf("%s must contain the marker line %q followed by %q", path, strings.TrimSpace(first), strings.TrimSpace(last))
 	}
 	return os.WriteFile(path, []byte(before+first+"\n"+figures+"\n"+last+after), 0o644)
 }

@@ -45,7 +45,7 @@ func parseMachineStat(stat []byte) (time.Duration, error) {
 	line, _, _ := bytes.Cut(stat, []byte("\n"))
 	f := bytes.Fields(line)
 	if len(f) < 9 || string(f[0]) != "cpu" {
-		return 0, fmt.Errorf("not the stat of a machine: %q", line)
+		return 0, fmt.Errorf("unexpected line in /proc/stat: %q", line)
 	}
 	return sumTicks(f[1], f[2], f[3], f[6], f[7], f[8])
 }
@@ -64,16 +64,11 @@ func sumTicks(fields ...[]byte) (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// memory is what processes hold, in bytes. Pages that they share count once.
-func memory(processes []int) (float64, error) { return sumKilobytes(processes, "smaps_rollup", "Pss") }
-
-// ownMemory is memory without pages of files.
-func ownMemory(processes []int) (float64, error) {
+// anonymousMemory returns the anonymous memory of processes, in bytes. File-backed pages, such as the executable and etcd's
+// mapped database, are excluded because the kernel can reclaim them at any time.
+func anonymousMemory(processes []int) (float64, error) {
 	return sumKilobytes(processes, "smaps_rollup", "Pss_Anon")
 }
-
-// peakMemory is the most that each process has held since it started, in bytes.
-func peakMemory(processes []int) (float64, error) { return sumKilobytes(processes, "status", "VmHWM") }
 
 func sumKilobytes(processes []int, file, key string) (sum float64, err error) {
 	for _, id := range processes {
@@ -98,7 +93,7 @@ func parseKilobytes(content, key string) (float64, error) {
 			return n * 1024, err
 		}
 	}
-	return 0, fmt.Errorf("there is no %s", key)
+	return 0, fmt.Errorf("field %s not found", key)
 }
 
 func processFile(id int, name string) string { return filepath.Join("/proc", strconv.Itoa(id), name) }
@@ -127,7 +122,7 @@ func parseHeap(metrics []byte) (h heap, err error) {
 func parseMetric(metrics []byte, name string) (float64, error) {
 	_, after, found := bytes.Cut(metrics, []byte("\n"+name+" "))
 	if !found {
-		return 0, fmt.Errorf("there is no metric %s", name)
+		return 0, fmt.Errorf("metric %s not found", name)
 	}
 	value, _, _ := bytes.Cut(after, []byte("\n"))
 	return strconv.ParseFloat(string(value), 64)

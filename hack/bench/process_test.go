@@ -60,11 +60,11 @@ func TestOwnProcess(t *testing.T) {
 	if got, err := cpuTime([]int{os.Getpid(), 1 << 22}); err == nil {
 		t.Errorf("a process that can't exist has used %v", got)
 	}
-	held, err := memory(self)
+	held, err := anonymousMemory(self)
 	if err != nil {
 		t.Fatal(err)
 	}
-	most, err := peakMemory(self)
+	most, err := sumKilobytes(self, "status", "VmHWM")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ func replicas(ctx context.Context, args []string) error {
 	}
 	f.contenders = []contender{kubeReplicas(assets), pinnaceReplicas(assets)}
 	f.parts = [][]workload{{{name: "create CSR on both, 64 at once", run: createOnBoth,
-		what: "32 at once on each of the servers. Then each lists all there are. A request's CPU is that of all five processes."}}}
+		what: "32 concurrent requests per server, then a list from each to detect lost objects. CPU covers all five processes."}}}
 	return f.publish(ctx, "make bench-replicas")
 }
 

@@ -24,6 +24,8 @@ type run struct {
 	share  float64
 	// steady has only the costs of requests measured, with one request at a time.
 	steady bool
+	// skipLatency omits the fixed-rate phase of each load.
+	skipLatency bool
 	// limit is how long all of it may take. A round that won't be done by then isn't begun.
 	limit time.Duration
 	// lasts is how much longer than workloadTimeout a workload may take.
@@ -93,6 +95,12 @@ func (r *run) play(ctx context.Context) (*result, error) {
 		out.add(measured)
 		turn++
 	}
+	// Drop the samples of an incomplete last round, so that every row has the reported number of rounds.
+	for _, byServer := range out.samples {
+		for name, values := range byServer {
+			byServer[name] = values[:min(len(values), out.rounds)]
+		}
+	}
 	out.others, err = out.watch.busy()
 	return out, err
 }
@@ -122,7 +130,7 @@ type measurement struct {
 }
 
 // errLate says that there's no time left.
-var errLate = errors.New("another round would take too long")
+var errLate = errors.New("the next measurement would exceed --limit")
 
 // turn has each contender do a part of a round. When the disk has another pace beside one than beside those before, they do the part again.
 func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measurement, error) {
@@ -141,14 +149,14 @@ func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measu
 			return nil, fmt.Errorf("%s: %w", c.name, err) // it would fail again
 		case err != nil:
 			out.failed = c.name
-			r.note(out, "Thrown away, from %q on: %s: %v", first, c.name, err)
+			r.note(out, "Discarded, starting at %q: %s: %v", first, c.name, err)
 			continue
 		}
 		out.failed, out.syncs = "", append(out.syncs, one.sync)
 		out.longest[part][c.name] = max(out.longest[part][c.name], time.Since(began))
 		for _, other := range r.contenders {
 			if before, ok := measured[other.name]; ok && !r.keep && moved([]time.Duration{before.sync, one.sync}) {
-				r.note(out, "Thrown away, from %q on: %s, since a sync to the disk took %v beside it, and %v beside %s", first, other.name, before.sync, one.sync, c.name)
+				r.note(out, "Discarded, starting at %q: %s, because fsync took %v for it and %v for %s", first, other.name, before.sync, one.sync, c.name)
 				delete(measured, other.name)
 			}
 		}
@@ -179,7 +187,7 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 	if err != nil {
 		return measurement{}, err
 	}
-	s.log, s.steady = r.log, r.steady
+	s.log, s.steady, s.skipLatency = r.log, r.steady, r.skipLatency
 	defer func() {
 		used, usedErr := cpuTime(slices.Concat(s.server.processes, s.server.around))
 		out.watch.server += used

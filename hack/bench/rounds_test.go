@@ -80,14 +80,14 @@ func TestPlay(t *testing.T) {
 	}{
 		"all goes well": {rounds: 3},
 		"the disk is slower once": {syncs: []time.Duration{steady, 150}, rounds: 3, notes: []string{
-			"Thrown away, from \"work\" on: a, since a sync to the disk took 100ns beside it, and 150ns beside b",
-			"Thrown away, from \"work\" on: b, since a sync to the disk took 150ns beside it, and 100ns beside a",
+			"Discarded, starting at \"work\": a, because fsync took 100ns for it and 150ns for b",
+			"Discarded, starting at \"work\": b, because fsync took 150ns for it and 100ns for a",
 		}},
 		"the disk stays slower": {syncs: []time.Duration{steady, 150, 150, 150, 150, 150, 150}, rounds: 3, notes: []string{
-			"Thrown away, from \"work\" on: a, since a sync to the disk took 100ns beside it, and 150ns beside b",
+			"Discarded, starting at \"work\": a, because fsync took 100ns for it and 150ns for b",
 		}},
 		"that is to be kept":        {syncs: []time.Duration{steady, 150}, keep: true, rounds: 3},
-		"a request fails":           {fails: 3, rounds: 3, notes: []string{"Thrown away, from \"work\" on: b: work: no luck"}},
+		"a request fails":           {fails: 3, rounds: 3, notes: []string{"Discarded, starting at \"work\": b: work: no luck"}},
 		"the very first fails":      {fails: 1, err: "a: work: no luck"},
 		"there is time for nothing": {late: true, notes: []string{"Ended after"}},
 	} {

@@ -40,7 +40,7 @@ type server struct {
 	twin func(name string, groups ...string) (*rest.Config, error)
 	// inside is an administrator's way to the server that is measured, if user leads to another one.
 	inside *rest.Config
-	// etcd is the URL of one that runs beside it, if there is one.
+	// etcd is the URL of one that runs for it, if there is one.
 	etcd  string
 	close func(context.Context) error
 }
@@ -148,7 +148,7 @@ func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
 		}
 		select {
 		case <-ended:
-			return errors.New("it has ended")
+			return errors.New("the process exited")
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-time.After(2 * time.Millisecond):

@@ -23,12 +23,12 @@ const (
 	latencyMedian
 	latencyTail
 	requestRate
-	shareOfEtcd
+	requestCount
 	readyAfter
 	readyCPU
-	memoryHeld
-	ownMemoryHeld
+	anonymousMiB
 	memoryPerWatch
+	livePerWatch
 	failures
 	lostObjects
 	afterBurst
@@ -41,39 +41,39 @@ const (
 func (f figure) heading() (title, unit string) {
 	switch f {
 	case cpuPerRequest:
-		return "Server CPU for a request, µs", "cpu-µs/op"
+		return "Server CPU per request, µs", "cpu-µs/op"
 	case bytesPerRequest:
-		return "Allocated for a request, KiB", "KiB/op"
+		return "Memory allocated per request, KiB", "KiB/op"
 	case allocsPerRequest:
-		return "Allocations for a request", "allocs/op"
+		return "Allocations per request", "allocs/op"
 	case latencyMedian:
 		return "Latency at a fixed rate, median, ms", "p50-ms"
 	case latencyTail:
 		return "Latency at a fixed rate, 99th percentile, ms", "p99-ms"
 	case requestRate:
-		return "Requests a second (more is better)", "ops/s"
-	case shareOfEtcd:
-		return "Creates a second, as a part of those of etcd alone (more is better)", "of-etcd"
+		return "Requests per second (higher is better)", "ops/s"
+	case requestCount:
+		return "Requests per round", "ops"
 	case readyAfter:
 		return "Seconds until ready", "ready-s"
 	case readyCPU:
 		return "CPU seconds until ready", "ready-cpu-s"
-	case memoryHeld:
-		return "Memory, MiB", "MiB"
-	case ownMemoryHeld:
-		return "Memory without pages of files, MiB", "own-MiB"
+	case anonymousMiB:
+		return "Anonymous memory, MiB", "anon-MiB"
 	case memoryPerWatch:
-		return "Memory for a watch, KiB", "KiB/watch"
+		return "Anonymous memory per watch, KiB", "anon-KiB/watch"
+	case livePerWatch:
+		return "Live heap and stack per watch, KiB", "live-KiB/watch"
 	case failures:
-		return "Requests that failed", "failed"
+		return "Failed requests", "failed"
 	case lostObjects:
-		return "Objects that were created and aren't there", "lost"
+		return "Lost objects", "lost"
 	case afterBurst:
-		return "Latency after a burst, 99th percentile, by that before", "after/before"
+		return "99th percentile latency after a burst, relative to before", "after/before"
 	case memoryGrowth:
-		return "More memory each minute, KiB", "KiB/min"
+		return "Anonymous memory growth, KiB per minute", "KiB/min"
 	case goroutineGrowth:
-		return "More goroutines each minute", "goroutines/min"
+		return "Goroutine growth per minute", "goroutines/min"
 	}
 	return fmt.Sprint(int(f)), "?"
 }
@@ -87,8 +87,6 @@ type point struct {
 // session is a server while it's measured.
 type session struct {
 	server *server
-	// dir is where its data lie. What else is put there goes with them.
-	dir string
 	// took and cpu are what the start has taken.
 	took, cpu time.Duration
 	// share of the requests is made, for a quick look.
@@ -96,6 +94,8 @@ type session struct {
 	// steady leaves out latencies, and has loads send one request at a time: how many meet in the server depends on the machine, and
 	// what they cost depends on that.
 	steady bool
+	// skipLatency omits the fixed-rate phase of each load.
+	skipLatency bool
 	// user is an ordinary one, whom a role allows what the workloads do. admin does the rest.
 	user, admin *client
 	// inside reads the metrics of the API server that is measured.
@@ -117,7 +117,7 @@ func newSession(ctx context.Context, c contender, dir string, share float64) (*s
 	if err != nil {
 		return nil, err
 	}
-	s := &session{server: running, dir: dir, took: time.Since(began), share: share, measured: map[point]float64{}, made: map[string]int{}}
+	s := &session{server: running, took: time.Since(began), share: share, measured: map[point]float64{}, made: map[string]int{}}
 	if err := s.prepare(ctx); err != nil {
 		return nil, errors.Join(err, s.close(ctx))
 	}
@@ -223,6 +223,7 @@ func (s *session) cost(ctx context.Context, n int, send func() error) error {
 	s.record(cpuPerRequest, (after-before).Seconds()*1e6*each)
 	s.record(bytesPerRequest, allocated.bytes/1024*each)
 	s.record(allocsPerRequest, allocated.objects*each)
+	s.record(requestCount, float64(n))
 	s.record(requestRate, float64(n)/took.Seconds())
 	return nil
 }

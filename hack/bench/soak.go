@@ -21,11 +21,11 @@ import (
 func soak(ctx context.Context, args []string) error {
 	// It takes too long to be thrown away.
 	set, f := newFlags("bench soak", run{rounds: 1, enough: 1, limit: 2 * time.Hour, keep: true})
-	burst := set.Duration("burst", 30*time.Second, "how long the burst is; twice that comes before and after it")
-	length := set.Duration("soak", 10*time.Minute, "how long the soak is")
+	burst := set.Duration("burst", 30*time.Second, "duration of the burst; the phases before and after it each take twice as long")
+	length := set.Duration("soak", 10*time.Minute, "duration of the soak test")
 	_ = set.Parse(args) // it exits when something is wrong
 	if min(*burst, *length) < time.Second {
-		return errors.New("--burst and --soak have to be at least a second")
+		return errors.New("--burst and --soak must be at least 1s")
 	}
 	assets, err := kube.Assets()
 	if err != nil {
@@ -35,13 +35,12 @@ func soak(ctx context.Context, args []string) error {
 	f.contenders = []contender{kubeAPIServer(assets), pinnace("Pinnace", program)}
 	f.parts = [][]workload{{
 		{name: "soak",
-			what: fmt.Sprintf("%d requests a second for %v. Growth is counted after three tenths of that. Memory is that of all processes, without pages of files: "+
-				"etcd maps its database. Goroutines are those of the API server, which has etcd inside in the case of Pinnace.", soakRate, *length),
+			what: fmt.Sprintf("%d requests per second for %v. Growth excludes the first 30 %% of that time. Memory covers all processes. "+
+				"Goroutines are those of the API server, which for Pinnace includes embedded etcd.", soakRate, *length),
 			run: func(ctx context.Context, s *session) error { return growth(ctx, s, *length) }},
 		{name: "burst",
-			what: fmt.Sprintf("First the server is sent as many requests as it can answer. Then it gets half of that for %v, half as much again for %v, and half for %v. "+
-				"Latencies are those before the burst, and what comes after it is compared with them but for the first %v. Failures are those of all the time: "+
-				"most are requests that the server turned away during the burst.", 2**burst, *burst, 2**burst, *burst/3),
+			what: fmt.Sprintf("The server gets 50 %% of its own measured capacity for %v, 150 %% for %v, and 50 %% for %v. "+
+				"Latency is measured before the burst, and again from %v after it. Failures include requests rejected during the burst; each counts as 10 s.", 2**burst, *burst, 2**burst, *burst/3),
 			run: func(ctx context.Context, s *session) error { return recovery(ctx, s, *burst) }},
 	}}
 	return f.publish(ctx, "make bench-soak")
@@ -196,7 +195,7 @@ func (s *session) sizes(ctx context.Context, length time.Duration) (out sizes) {
 }
 
 func (s *session) size(ctx context.Context) (held, goroutines float64, err error) {
-	if held, err = ownMemory(s.server.processes); err != nil {
+	if held, err = anonymousMemory(s.server.processes); err != nil {
 		return 0, 0, err
 	}
 	metrics, err := s.inside.read(ctx, request{method: http.MethodGet, path: "/metrics?name[]=go_goroutines"})

@@ -89,7 +89,7 @@ func (s *session) outcomes(all ...outcome) {
 	for _, o := range all {
 		failed += o.failed
 		if o.failed > 0 {
-			s.log("%d of %d requests failed, the first one so: %v", o.failed, len(o.took), o.reason)
+			s.log("%d of %d requests failed; first error: %v", o.failed, len(o.took), o.reason)
 		}
 	}
 	s.record(failures, float64(failed))

@@ -64,8 +64,15 @@ func (s *session) watch(ctx context.Context, c collection, query string, n int) 
 }
 
 func idleWatches(ctx context.Context, s *session) error {
-	const watches = 1000
+	const watches = 5000
+	if s.steady {
+		return nil // no allocation count comes from this workload
+	}
 	before, err := s.live(ctx)
+	if err != nil {
+		return err
+	}
+	anonymousBefore, err := anonymousMemory(s.server.processes)
 	if err != nil {
 		return err
 	}
@@ -76,12 +83,17 @@ func idleWatches(ctx context.Context, s *session) error {
 	}
 	time.Sleep(time.Second)
 	after, err := s.live(ctx)
-	s.record(memoryPerWatch, (after-before)/1024/watches)
+	if err != nil {
+		return err
+	}
+	s.record(livePerWatch, (after-before)/1024/watches)
+	anonymousAfter, err := anonymousMemory(s.server.processes)
+	s.record(memoryPerWatch, (anonymousAfter-anonymousBefore)/1024/watches)
 	return err
 }
 
-// live is what the API server needs, in bytes. What its processes hold is no measure: it grows when garbage is collected late, and
-// doesn't when there was room.
+// live forces a garbage collection and returns the API server's live heap and stack, in bytes. Unlike anonymous memory, this
+// does not depend on when the runtime returns free pages.
 func (s *session) live(ctx context.Context) (sum float64, err error) {
 	if err := s.admin.do(ctx, request{method: http.MethodGet, path: "/debug/pprof/heap?gc=1"}); err != nil {
 		return 0, err
@@ -166,7 +178,7 @@ func follow(stream io.Reader, changes int, since func(turn int) time.Duration) (
 			return nil, fmt.Errorf("after %d of %d events: %w", turn, changes, err)
 		}
 		if !bytes.Contains(event, fmt.Appendf(nil, `"turn":"%d"`, turn)) {
-			return nil, errors.New("another event than that of the last change: " + string(event))
+			return nil, errors.New("unexpected watch event: " + string(event))
 		}
 		took = append(took, since(turn))
 	}

@@ -28,7 +28,16 @@ type workload struct {
 // longer a part takes, the more often the disk changes its pace meanwhile.
 //
 // A new workload is a new entry: mostly a load, which says how to make request i. What adds objects comes after what lists them.
-func all() [][]workload { return [][]workload{reading(), changing(), creating()} }
+func all() [][]workload { return [][]workload{idling(), reading(), changing(), creating()} }
+
+// idling has a server of its own, because thousands of watches change the heap that later workloads would start with.
+func idling() []workload {
+	return []workload{
+		{"startup", "From an empty data directory until the server is ready.", start},
+		{"idle", "A few seconds after startup.", idle},
+		{"5,000 idle watches", "Watches on CSRs, 100 per connection. Memory is read after a forced garbage collection.", idleWatches},
+	}
+}
 
 func reading() []workload {
 	csrs, sets := requests(), daemonSets(present)
@@ -36,66 +45,61 @@ func reading() []workload {
 		return func(int) request { return request{method: http.MethodGet, path: c.path + query, accept: accept} }
 	}
 	return []workload{
-		{"start", "From an empty directory until the server finds itself ready.", start},
-		{"idle", "All processes, some seconds after that, before any other request.", idle},
-		{"idle watches", "What 1,000 watches of CertificateSigningRequests add to heap and stacks of the API server, 100 on a connection.", idleWatches},
-
-		{"GET CSR", "One CertificateSigningRequest, as etcd has it now.", load{
+		{"GET CSR", "A consistent read of one CSR.", load{
 			count: 4000, rate: 200, prepare: having(csrs, 1000), request: func(i int) request {
 				return request{method: http.MethodGet, path: csrs.object(i % 1000)}
 			}}.run},
-		{"GET CSR, from the cache", "The same with resourceVersion=0, which any state will do for.", load{
+		{"GET CSR, from the cache", "A read with resourceVersion=0, served by the watch cache.", load{
 			count: 3000, rate: 200, prepare: having(csrs, 1000), request: func(i int) request {
 				return request{method: http.MethodGet, path: csrs.object(i%1000) + "?resourceVersion=0"}
 			}}.run},
-		{"LIST 1,000 DaemonSets, JSON", "A whole namespace.", load{
+		{"LIST 1,000 DaemonSets, JSON", "Repeated lists of one namespace.", load{
 			count: 40, workers: 4, rate: 10, prepare: exactly(sets, 1000, jsonType), request: list(sets, "", jsonType)}.run},
-		{"LIST 1,000 DaemonSets, protobuf", "The same, as informers of Kubernetes ask for it.", load{
+		{"LIST 1,000 DaemonSets, protobuf", "As above, in protobuf.", load{
 			count: 40, workers: 4, rate: 10, prepare: exactly(sets, 1000, protobufType), request: list(sets, "", protobufType)}.run},
-		{"first LIST of 10,000 CSRs, JSON", "All there are, before anybody else has asked for them.", first(csrs, 10_000, jsonType)},
-		{"first LIST of 10,000 CSRs, protobuf", "The same.", first(csrs, 10_000, protobufType)},
-		{"LIST 10,000 CSRs, JSON", "All again.", load{
+		{"first LIST of 10,000 CSRs, JSON", "The first list of new objects, with a cold list cache.", first(csrs, 10_000, jsonType)},
+		{"first LIST of 10,000 CSRs, protobuf", "As above, in protobuf.", first(csrs, 10_000, protobufType)},
+		{"LIST 10,000 CSRs, JSON", "Repeated lists of unchanged objects.", load{
 			count: 16, workers: 2, prepare: exactly(csrs, 10_000, jsonType), request: list(csrs, "", jsonType)}.run},
-		{"LIST 10,000 CSRs, protobuf", "The same.", load{
+		{"LIST 10,000 CSRs, protobuf", "As above, in protobuf.", load{
 			count: 16, workers: 2, prepare: exactly(csrs, 10_000, protobufType), request: list(csrs, "", protobufType)}.run},
 		{"LIST CSRs of a signer", "100 of the 10,000, by the field spec.signerName.", load{
 			count: 400, steady: 2000, workers: 4, rate: 50, prepare: having(csrs, 10_000), request: list(csrs, "?fieldSelector=spec.signerName%3D"+rareSigner, jsonType)}.run},
 
-		{"LIST while others write", "One DaemonSet, as etcd has it now, 40 times a second, while 50 CertificateSigningRequests a second are changed: the cache has to " +
-			"make sure that it has missed no DaemonSet.", listBesideWrites},
-		{"watch list, 10,000 CSRs", "All there are as events, up to the bookmark after them, as informers begin.", load{
+		{"LIST while others write", "40 consistent lists of one DaemonSet per second, during 50 CSR updates per second.", listBesideWrites},
+		{"watch list, 10,000 CSRs", "A watch with sendInitialEvents=true, up to the bookmark that ends the initial events.", load{
 			count: 3, workers: 1, prepare: having(csrs, 10_000), request: watchList}.run},
-		{"watch list, 10,000 CSRs, 8 at once", "The same for 8 informers that begin together.", load{
+		{"watch list, 10,000 CSRs, 8 at once", "As above, with 8 concurrent clients.", load{
 			count: 8, workers: 8, prepare: having(csrs, 10_000), request: watchList}.run},
-		{"after all this", "The most that each process has held so far.", peak},
+		{"after the read workloads", "Directly after the lists, including garbage that has not been collected.", afterReads},
 	}
 }
 
 func changing() []workload {
 	return []workload{
-		{"PUT DaemonSet", "The whole object, with another image.", change{method: http.MethodPut, contentType: jsonType, body: whole, rate: 100}.run},
-		{"PATCH DaemonSet, merge", "An annotation of the template.", change{contentType: "application/merge-patch+json", body: annotation}.run},
-		{"PATCH DaemonSet, strategic", "The image of one of two containers.", change{contentType: "application/strategic-merge-patch+json", body: image}.run},
-		{"PATCH DaemonSet, JSON", "The same, by its place.", change{contentType: "application/json-patch+json", body: place}.run},
+		{"PUT DaemonSet", "Replaces the object, changing an image.", change{method: http.MethodPut, contentType: jsonType, body: whole, rate: 100}.run},
+		{"PATCH DaemonSet, merge", "Changes a pod template annotation.", change{contentType: "application/merge-patch+json", body: annotation}.run},
+		{"PATCH DaemonSet, strategic", "Changes the image of one of two containers.", change{contentType: "application/strategic-merge-patch+json", body: image}.run},
+		{"PATCH DaemonSet, JSON", "Changes the same image by list index.", change{contentType: "application/json-patch+json", body: place}.run},
 		{"apply DaemonSet", "Server-side apply of the whole object, with another image.", change{contentType: applyType, suffix: applyQuery, body: whole, rate: 100}.run},
-		{"apply DaemonSet, no change", "The same object again.", load{
+		{"apply DaemonSet, no change", "Applies an unchanged configuration.", load{
 			count: 1000, prepare: applied, request: func(i int) request { return apply(i % 100) }}.run},
-		{"PUT DaemonSet status", "As its controller does when something has changed on a node.", change{
+		{"PUT DaemonSet status", "A status update like the DaemonSet controller's.", change{
 			method: http.MethodPut, contentType: jsonType, suffix: "/status", body: status}.run},
 	}
 }
 
 func creating() []workload {
 	return []workload{
-		{"create CSR", "A request for a certificate, which nobody signs.", load{count: 1000, rate: 100, request: newRequests().create}.run},
-		{"create CSR, 64 at once", "The same. Beside it etcd alone, inside the measuring program and on the same disk, stores as many objects of the same size, 64 at once.", besideEtcd},
+		{"create CSR", "Creates a CSR, which stays pending.", load{count: 1000, rate: 100, request: newRequests().create}.run},
+		{"create CSR, 64 at once", "As above, with 64 concurrent requests.", load{
+			count: 3000, workers: manyWorkers, request: manyRequests().create}.run},
 		{"create DaemonSet", "Two containers, 0.9 KB of JSON.", load{count: 1000, rate: 100, request: daemonSets(created).create}.run},
 		{"delete DaemonSet", "Without dependents.", load{
 			count: 1000, rate: 100, prepare: having(daemonSets(deleted), 0), request: func(i int) request {
 				return request{method: http.MethodDelete, path: daemonSets(deleted).object(i)}
 			}}.run},
-		{"watch DaemonSets", "500 watchers see 20 changes a second. A request is an event that arrives: a 500th of a change is its own, and its latency " +
-			"begins with that.", fanOut},
+		{"watch DaemonSets", "500 watchers receive 20 updates per second. Each delivered event counts as a request; its latency starts with the update.", fanOut},
 	}
 }
 
@@ -112,6 +116,9 @@ type load struct {
 	request func(i int) request
 }
 
+// manyWorkers is enough concurrency to saturate a server.
+const manyWorkers = 64
+
 // latencySeconds is how long the second part takes.
 const latencySeconds = 2
 
@@ -125,6 +132,9 @@ func (l load) run(ctx context.Context, s *session) error {
 	fast := max(l.workers, int(float64(l.count)*s.share))
 	if s.steady {
 		l.workers, l.rate, fast = 1, 0, max(fast, fewestSteady, l.steady)
+	}
+	if s.skipLatency {
+		l.rate = 0
 	}
 	all := make([]request, fast+int(math.Ceil(l.rate*latencySeconds*s.share)))
 	if l.prepare != nil {
@@ -284,15 +294,9 @@ func idle(_ context.Context, s *session) error {
 }
 
 func (s *session) recordMemory() error {
-	held, err := memory(s.server.processes)
-	s.record(memoryHeld, held/(1<<20))
-	own, ownErr := ownMemory(s.server.processes)
-	s.record(ownMemoryHeld, own/(1<<20))
-	return errors.Join(err, ownErr)
-}
-
-func peak(_ context.Context, s *session) error {
-	held, err := peakMemory(s.server.processes)
-	s.record(memoryHeld, held/(1<<20))
+	held, err := anonymousMemory(s.server.processes)
+	s.record(anonymousMiB, held/(1<<20))
 	return err
 }
+
+func afterReads(_ context.Context, s *session) error { return s.recordMemory() }

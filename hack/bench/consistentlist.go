@@ -1,0 +1,55 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// listBesideWrites measures the latency of a consistent list while another resource is written. Revisions are global, so the
+// watch cache has to confirm with etcd that it is up to date.
+func listBesideWrites(ctx context.Context, s *session) error {
+	const (
+		lists, writes = 40, 50 // a second
+		seconds       = 3
+		objects       = 100
+	)
+	quiet, busy := daemonSets(watched), requests()
+	if err := errors.Join(s.fill(ctx, quiet, 1), s.fill(ctx, busy, objects)); err != nil {
+		return err
+	}
+	all := max(10, int(lists*seconds*s.share))
+	changes := make([]request, all*writes/lists)
+	for i := range changes {
+		s.turns++
+		changes[i] = request{method: http.MethodPatch, path: busy.object(i % objects), contentType: "application/merge-patch+json",
+			body: fmt.Appendf(nil, `{"metadata": {"annotations": {"turn": "%d"}}}`, s.turns)}
+	}
+	group, running := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		_, err := s.admin.openLoop(running, writes, changes)
+		return err
+	})
+	group.Go(func() error {
+		took, err := s.user.openLoop(running, lists, repeat(request{method: http.MethodGet, path: quiet.path}, all))
+		if err == nil {
+			s.latencies(took)
+		}
+		return err
+	})
+	return group.Wait()
+}
+
+func repeat(r request, n int) []request {
+	all := make([]request, n)
+	for i := range all {
+		all[i] = r
+	}
+	return all
+}
