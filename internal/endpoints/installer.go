@@ -72,8 +72,7 @@ type installer struct {
 	codecs listcache.Codecs
 	// patches limits the cost of patches. install sets it.
 	patches patch.Limiter
-	// sets tell which lists managedFields keep apart. install sets them.
-	sets patchcost.Sets
+	costs   *patchcost.Estimator
 	// watches get the resources that can be watched.
 	watches watchhandler.Routes
 }
@@ -82,8 +81,8 @@ type installer struct {
 func (i installer) install(apis []API) error {
 	i.codecs = listcache.New(i.scheme.Requests, unchanging(apis), listcache.DefaultSize)
 	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
-	i.sets = patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions)
-	i.patches = patch.NewLimiter(i.scheme.Codecs, i.sets)
+	i.costs = patchcost.NewEstimator(patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions))
+	i.patches = patch.NewLimiter(i.scheme.Codecs, i.costs)
 	i.server.Handler.GoRestfulContainer.Filter(i.patches.Filter)
 	// The core group knows nothing of the structure of others, nor they of its: who writes an Event in one of its groups takes it from
 	// the managers of the other. kube-apiserver installs the two sorts apart, and so does the same.
@@ -93,7 +92,7 @@ func (i installer) install(apis []API) error {
 		for _, a := range below {
 			served = append(served, a.Served)
 		}
-		converter, err := fieldmanager.NewTypeConverter(i.config.OpenAPIV3Config, i.scheme, served, i.sets)
+		converter, err := fieldmanager.NewTypeConverter(i.config.OpenAPIV3Config, i.scheme, served, i.costs)
 		if err != nil {
 			return err
 		}

@@ -55,12 +55,12 @@ func (c readableConvertor) ConvertToVersion(object runtime.Object, gv runtime.Gr
 // take more space than etcd has for an object.
 type briefly struct {
 	managedfields.TypeConverter
-	sets patchcost.Sets
+	costs *patchcost.Estimator
 }
 
 // ObjectToTyped implements managedfields.TypeConverter.
 func (b briefly) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
-	items, err := patchcost.Keyed(object, b.sets)
+	items, err := b.costs.Keyed(object)
 	if err != nil {
 		return nil, err
 	}

@@ -37,7 +37,6 @@ type trusting struct {
 func newTrusting(library managedfields.TypeConverter, objects map[schema.GroupVersionKind]runtime.Object) (*trusting, error) {
 	t := &trusting{TypeConverter: library, types: map[schema.GroupVersionKind]*typed.TypedValue{}}
 	for kind, object := range objects {
-		object.GetObjectKind().SetGroupVersionKind(kind)
 		empty, err := library.ObjectToTyped(object)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", kind, err)
@@ -113,7 +112,7 @@ func isPlainStruct(t reflect.Type) bool {
 }
 
 // NewTypeConverter returns what tells managedFields the structure of the kinds of some groups, made from the OpenAPI schemas.
-func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, sets patchcost.Sets) (managedfields.TypeConverter, error) {
+func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, costs *patchcost.Estimator) (managedfields.TypeConverter, error) {
 	var names []string
 	objects := map[schema.GroupVersionKind]runtime.Object{}
 	for _, a := range groups {
@@ -124,6 +123,7 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 				return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
 			}
 			names = append(names, openapiutil.GetCanonicalTypeName(served))
+			served.GetObjectKind().SetGroupVersionKind(kind)
 			objects[kind] = served
 		}
 	}
@@ -139,7 +139,12 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 	if err != nil {
 		return nil, fmt.Errorf("could not build the type converter of managedFields: %w", err)
 	}
-	return briefly{trusting, sets}, nil
+	for _, empty := range objects {
+		if err := costs.Register(converter, empty); err != nil {
+			return nil, err
+		}
+	}
+	return briefly{trusting, costs}, nil
 }
 
 // WithoutManagedFields returns a copy of an object without managedFields. The rest is shared.

@@ -45,8 +45,7 @@ func converters(t testing.TB) (s *scheme.Scheme, ours, library managedfields.Typ
 	}
 	config := genericapiserver.NewConfig(s.Codecs)
 	openapi.Apply(config, s, native(), generatedopenapi.GetOpenAPIDefinitions)
-	var sets patchcost.Sets
-	converter, err := NewTypeConverter(config.OpenAPIV3Config, s, native(), sets)
+	converter, err := NewTypeConverter(config.OpenAPIV3Config, s, native(), patchcost.NewEstimator(nil))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,15 +32,15 @@ type patch struct {
 	kind types.PatchType
 	body bytes.Buffer
 	// met tells whether the patch has met its object.
-	met  bool
-	sets patchcost.Sets
+	met   bool
+	costs *patchcost.Estimator
 	*bareOnce
 }
 
 // check returns an API error for a patch that would cost too much.
 func (p *patch) check(object runtime.Object) error {
 	p.met = true
-	return patchcost.Check(p.kind, p.body.Bytes(), object, p.sets)
+	return p.costs.Check(p.kind, p.body.Bytes(), object)
 }
 
 // patchKey is the key of the patch in the context of a request.
@@ -50,20 +50,19 @@ type patchKey struct{}
 type Limiter struct {
 	serializer runtime.NegotiatedSerializer
 	bareOnce   *bareOnce
-	// sets are those of all kinds.
-	sets patchcost.Sets
+	costs      *patchcost.Estimator
 }
 
 // NewLimiter returns a Limiter that writes errors with serializer.
-func NewLimiter(serializer runtime.NegotiatedSerializer, sets patchcost.Sets) Limiter {
-	return Limiter{serializer: serializer, bareOnce: &bareOnce{}, sets: sets}
+func NewLimiter(serializer runtime.NegotiatedSerializer, costs *patchcost.Estimator) Limiter {
+	return Limiter{serializer: serializer, bareOnce: &bareOnce{}, costs: costs}
 }
 
 // Filter is a filter of routes: they tell which requests patch.
 func (s Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if route := r.SelectedRoute(); route != nil && route.Metadata()[genericapi.RouteMetaAction] == "patch" && r.Request.Body != nil {
 		kind, _, _ := strings.Cut(r.Request.Header.Get("Content-Type"), ";")
-		p := &patch{kind: types.PatchType(kind), sets: s.sets, bareOnce: s.bareOnce}
+		p := &patch{kind: types.PatchType(kind), costs: s.costs, bareOnce: s.bareOnce}
 		if p.kind == types.StrategicMergePatchType {
 			defer s.answerBadKey(r, w)
 		}
