@@ -23,7 +23,7 @@ const (
 // Prepare creates dir if needed and restricts it to its owner, who must be the current user.
 func Prepare(logger klog.Logger, dir string) error {
 	if err := os.MkdirAll(dir, DirMode); err != nil {
-		return fmt.Errorf("data directory %s cannot be made: %w", dir, StripPath(err))
+		return fmt.Errorf("data directory %s cannot be created: %w", dir, StripPath(err))
 	}
 	if err := checkSymlink(dir); err != nil {
 		return err
@@ -38,9 +38,9 @@ func Prepare(logger klog.Logger, dir string) error {
 	}
 	if mode := info.Mode().Perm(); mode&^DirMode != 0 {
 		if err := os.Chmod(dir, DirMode); err != nil {
-			return fmt.Errorf("data directory %s is open to other users (mode %04o) and cannot be closed to them: %w", dir, mode, StripPath(err))
+			return fmt.Errorf("data directory %s is accessible to other users (mode %04o) and chmod failed: %w", dir, mode, StripPath(err))
 		}
-		logger.Info("Closed the data directory to other users", "dataDir", dir, "oldMode", fmt.Sprintf("%04o", mode), "mode", fmt.Sprintf("%04o", DirMode))
+		logger.Info("Restricted data directory permissions to its owner", "dataDir", dir, "oldMode", fmt.Sprintf("%04o", mode), "mode", fmt.Sprintf("%04o", DirMode))
 	}
 	return nil
 }
@@ -50,7 +50,7 @@ func Prepare(logger klog.Logger, dir string) error {
 // directory owned by the current user is made private.
 func PrepareShared(logger klog.Logger, dir string) error {
 	if err := os.MkdirAll(dir, DirMode); err != nil {
-		return fmt.Errorf("data directory %s cannot be made: %w", dir, StripPath(err))
+		return fmt.Errorf("data directory %s cannot be created: %w", dir, StripPath(err))
 	}
 	if err := checkSymlink(dir); err != nil {
 		return err
@@ -73,11 +73,11 @@ func PrepareShared(logger klog.Logger, dir string) error {
 	}
 	switch mode := info.Mode().Perm(); {
 	case mode&0o002 != 0:
-		return fmt.Errorf("data directory %s can be written by every user (mode %04o): choose one of its own, such as %s, or close it with chmod 700",
+		return fmt.Errorf("data directory %s is world-writable (mode %04o): use a dedicated directory such as %s, or run chmod 700 on it",
 			dir, mode, filepath.Join(dir, "pinnace"))
 	case mode&0o020 != 0 && ok && !inGroup(int(stat.Gid)):
 		// Write access for one of our groups is normal: user private groups and fsGroup volumes have it.
-		return fmt.Errorf("data directory %s can be written by group %d, which this process isn't in (mode %04o): choose one of its own, such as %s, or close it with chmod 700",
+		return fmt.Errorf("data directory %s is writable by group %d, which this process is not a member of (mode %04o): use a dedicated directory such as %s, or run chmod 700 on it",
 			dir, stat.Gid, mode, filepath.Join(dir, "pinnace"))
 	}
 	return nil
@@ -91,7 +91,7 @@ func checkSymlink(dir string) error {
 	}
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if ok && info.Mode()&fs.ModeSymlink != 0 && stat.Uid != 0 && int(stat.Uid) != os.Geteuid() {
-		return fmt.Errorf("data directory %s is a link of user %d, but this process runs as user %d: make it anew as that user, or as root", dir, stat.Uid, os.Geteuid())
+		return fmt.Errorf("data directory %s is a symlink owned by user %d, but this process runs as user %d: recreate the symlink as the process's user or as root", dir, stat.Uid, os.Geteuid())
 	}
 	return nil
 }

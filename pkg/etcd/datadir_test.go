@@ -149,7 +149,7 @@ func TestLockDir(t *testing.T) {
 		t.Errorf("the other file has %q: %v", content, err)
 	}
 	_, err = LockDir(t.Context(), other)
-	wantError(t, err, "data directory %s cannot be made: not a directory", other)
+	wantError(t, err, "data directory %s cannot be created: not a directory", other)
 }
 
 func TestDataDirErrors(t *testing.T) {
@@ -160,18 +160,18 @@ func TestDataDirErrors(t *testing.T) {
 	}{
 		"a file": {
 			func(t *testing.T, dir string) { writeFile(t, dir, "") },
-			"data directory %[1]s cannot be made: not a directory",
+			"data directory %[1]s cannot be created: not a directory",
 		},
 		"below a file": {
 			func(t *testing.T, dir string) { writeFile(t, filepath.Dir(dir), "") },
-			"data directory %[1]s cannot be made: not a directory",
+			"data directory %[1]s cannot be created: not a directory",
 		},
 		"a dangling link": {
 			func(t *testing.T, dir string) {
 				must(t, os.MkdirAll(filepath.Dir(dir), 0o700))
 				must(t, os.Symlink("nowhere", dir))
 			},
-			"data directory %[1]s cannot be made: file exists",
+			"data directory %[1]s cannot be created: file exists",
 		},
 		"the lock is a directory": {
 			func(t *testing.T, dir string) { must(t, os.MkdirAll(filepath.Join(dir, "LOCK"), 0o700)) },
@@ -230,7 +230,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 	}{
 		"it can't be made": {
 			func(*testing.T, string) {},
-			"data directory %s cannot be made: permission denied\n",
+			"data directory %s cannot be created: permission denied\n",
 		},
 		"owned by another user": {
 			func(t *testing.T, dir string) { must(t, os.Mkdir(dir, 0o777)) },
@@ -261,7 +261,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 	must(t, err)
 	must(t, lock.Release())
 	must(t, os.Lchown(link, nobody, nobody))
-	want := fmt.Sprintf("data directory %s is a link of user 65534, but this process runs as user 0: make it anew as that user, or as root", link)
+	want := fmt.Sprintf("data directory %s is a symlink owned by user 65534, but this process runs as user 0: recreate the symlink as the process's user or as root", link)
 	_, startErr := Start(t.Context(), EmbeddedConfig{DataDir: link})
 	_, lockErr := LockDir(t.Context(), link)
 	for _, err := range []error{startErr, lockErr} {
@@ -276,7 +276,7 @@ func testDataDirUnprivileged(t *testing.T) {
 	must(t, os.Chmod(parent, 0o500))
 	dir := filepath.Join(parent, "etcd")
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
-	if want := fmt.Sprintf("data directory %s cannot be made: permission denied", dir); err == nil || err.Error() != want {
+	if want := fmt.Sprintf("data directory %s cannot be created: permission denied", dir); err == nil || err.Error() != want {
 		t.Errorf("error: %v, want %s", err, want)
 	}
 }
@@ -305,7 +305,7 @@ func TestDataDirPermissionsAreRestricted(t *testing.T) {
 	if info.Mode().Perm() != 0o700 {
 		t.Errorf("mode %v", info.Mode())
 	}
-	if want := `"Closed the data directory to other users" logger="etcd" dataDir="` + dir + `" oldMode="0775" mode="0700"`; !strings.Contains(log.String(), want) {
+	if want := `"Restricted data directory permissions to its owner" logger="etcd" dataDir="` + dir + `" oldMode="0775" mode="0700"`; !strings.Contains(log.String(), want) {
 		t.Errorf("no line %s in\n%s", want, log)
 	}
 }
@@ -323,7 +323,7 @@ func TestLockDirChecksPermissions(t *testing.T) {
 		"it is new and open":              {mode: 0o777, wantMode: 0o700},
 		"our own group writes to it":      {mode: 0o775, wantMode: 0o775, shared: true},
 		"it is shared":                    {mode: 0o755, wantMode: 0o755, shared: true},
-		"world-writable":                  {mode: 0o777 | os.ModeSticky, wantMode: 0o777, shared: true, want: "data directory DIR can be written by every user (mode 0777): choose one of its own, such as DIR/pinnace, or close it with chmod 700"},
+		"world-writable":                  {mode: 0o777 | os.ModeSticky, wantMode: 0o777, shared: true, want: "data directory DIR is world-writable (mode 0777): use a dedicated directory such as DIR/pinnace, or run chmod 700 on it"},
 		"it is closed, and has been used": {mode: 0o700, wantMode: 0o700, shared: true},
 	}
 	if os.Geteuid() == 0 { // chown requires root
@@ -333,7 +333,7 @@ func TestLockDirChecksPermissions(t *testing.T) {
 		}
 		tests["another group writes to it"] = directory{
 			mode: 0o770, wantMode: 0o770, group: 65534, shared: true,
-			want: "data directory DIR can be written by group 65534, which this process isn't in (mode 0770): choose one of its own, such as DIR/pinnace, or close it with chmod 700",
+			want: "data directory DIR is writable by group 65534, which this process is not a member of (mode 0770): use a dedicated directory such as DIR/pinnace, or run chmod 700 on it",
 		}
 	}
 	for name, tt := range tests {
@@ -386,7 +386,7 @@ func TestFreeSpaceCheck(t *testing.T) {
 		return (&preflight.Checker{Logger: klog.Background(), Dir: dir, LockTimeout: time.Second, FreeBytes: free}).Run()
 	}
 	wantError(t, inspect(freeSpace(100<<20, nil)), "data directory %s: only 100 MiB are free on its file system, etcd needs 138 MiB", dir)
-	wantError(t, inspect(freeSpace(0, errors.New("no idea"))), "data directory %s: the room on its file system can't be told: no idea", dir)
+	wantError(t, inspect(freeSpace(0, errors.New("no idea"))), "data directory %s: checking free disk space: no idea", dir)
 	must(t, inspect(freeSpace(1<<30, nil)))
 	closeBackend(t, start(t, inDir(dir)))
 	must(t, inspect(freeSpace(100<<20, nil)))

@@ -23,7 +23,7 @@ func TestDiskFailureWhileWriting(t *testing.T) {
 	output := c.stderr.String()
 	// Which file is the first to fail is a matter of timing: the log (its segment was made in wal.tmp, and etcd still
 	// calls it by that name), or the database.
-	want := regexp.MustCompile(`"etcd cannot go on and ends this process: restart it once the cause is gone, nothing that was acknowledged is lost" ` +
+	want := regexp.MustCompile(`"Fatal etcd error; exiting. Fix the cause and restart; acknowledged writes are not lost" ` +
 		`err="(failed to save Raft hard state and entries: write ` + etcddatadir.ToWALDir(dir) + `\S*/0000000000000000-0000000000000000.wal|failed to commit tx: write ` + etcddatadir.ToBackendFileName(dir) + `): file too large" ` +
 		`logger="etcd" dataDir="` + dir + `"`)
 	if len(want.FindAllString(output, -1)) != 1 {

@@ -311,11 +311,11 @@ func (e *Embedded) awaitReady(ctx context.Context) error {
 	case <-e.etcd.Server.ReadyNotify():
 		return nil
 	case <-e.etcd.Server.StopNotify():
-		return errors.New("it stopped while it started")
+		return errors.New("server stopped during startup")
 	case <-e.hook.Failed():
 		return e.hook.Err()
 	case <-timeout.C:
-		return fmt.Errorf("it was not ready within %s", e.config.StartTimeout)
+		return fmt.Errorf("not ready within %s", e.config.StartTimeout)
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
@@ -341,7 +341,7 @@ func (e *Embedded) initialize(ctx context.Context) error {
 	}
 	e.client = client.Client
 	if err := e.defragmentIfWorthwhile(ctx); err != nil {
-		e.logger.Error(err, "The database keeps the free room that is inside of it, until there's another start", "dataDir", e.config.DataDir)
+		e.logger.Error(err, "Failed to defragment the etcd database; will retry at the next startup", "dataDir", e.config.DataDir)
 	}
 	if err := e.checkAlarms(ctx); err != nil {
 		return err
@@ -390,7 +390,7 @@ func (e *Embedded) watchServer() {
 		select {
 		case <-e.closing:
 		default:
-			e.errc <- fmt.Errorf("%s has stopped by itself", e)
+			e.errc <- fmt.Errorf("%s stopped unexpectedly", e)
 		}
 	}
 }

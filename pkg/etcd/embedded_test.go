@@ -185,7 +185,7 @@ func TestEmbeddedReportsUnexpectedStop(t *testing.T) {
 	e := start(t)
 	e.etcd.Server.HardStop()
 	err := <-e.Err()
-	if want := e.String() + " has stopped by itself"; err == nil || err.Error() != want {
+	if want := e.String() + " stopped unexpectedly"; err == nil || err.Error() != want {
 		t.Errorf("Err: %v, want %s", err, want)
 	}
 	closeBackend(t, e)
@@ -246,7 +246,7 @@ func TestStartTimeout(t *testing.T) {
 	checkLeaks(t)
 	dir := newDir(t)
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir, StartTimeout: time.Nanosecond})
-	if want := "etcd in " + dir + " cannot start: it was not ready within 1ns"; err == nil || err.Error() != want {
+	if want := "etcd in " + dir + " cannot start: not ready within 1ns"; err == nil || err.Error() != want {
 		t.Fatalf("error: %v, want %s", err, want)
 	}
 	start(t, inDir(dir))

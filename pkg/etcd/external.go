@@ -79,7 +79,7 @@ func (c ExternalConfig) validate() error {
 		}
 	}
 	if (c.CertFile == "") != (c.KeyFile == "") {
-		errs = append(errs, errors.New("CertFile and KeyFile: both or none"))
+		errs = append(errs, errors.New("CertFile and KeyFile: must be set together"))
 	}
 	for _, file := range []struct{ field, path string }{{"CertFile", c.CertFile}, {"KeyFile", c.KeyFile}, {"CAFile", c.CAFile}} {
 		if file.path == "" {
@@ -108,7 +108,7 @@ func ValidateEndpoint(endpoint string) error {
 			return nil
 		case "http", "https":
 		default:
-			return fmt.Errorf("scheme %q is none of http, https, unix, unixs", parsed.Scheme)
+			return fmt.Errorf("scheme %q must be one of http, https, unix, unixs", parsed.Scheme)
 		}
 		if strings.Trim(parsed.Path, "/") != "" {
 			return errors.New("a path is not allowed")
@@ -197,7 +197,7 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 		client:  client,
 		ready:   make(chan struct{}),
 		errc:    make(chan error),
-		pending: errors.New("not asked yet"),
+		pending: errors.New("no response yet"),
 		closed:  make(chan struct{}),
 	}
 	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
@@ -272,7 +272,7 @@ func (x *External) probe(ctx context.Context) error {
 	go read()
 	diagnoseCtx, cancel := context.WithTimeout(ctx, checkTimeout/2)
 	defer cancel()
-	diagnosis := x.diagnose(diagnoseCtx, fmt.Errorf("a read isn't answered in %s", checkTimeout))
+	diagnosis := x.diagnose(diagnoseCtx, fmt.Errorf("read timed out after %s", checkTimeout))
 	for range cap(results) {
 		if err := <-results; err == nil {
 			return nil
@@ -286,7 +286,7 @@ func (x *External) diagnose(ctx context.Context, read error) error {
 	if _, err := x.memberStatus(ctx); err != nil {
 		return err
 	}
-	return fmt.Errorf("etcd at %s answers, but has no quorum or no leader: %w", strings.Join(x.config.Endpoints, ", "), read)
+	return fmt.Errorf("etcd at %s is reachable, but has no quorum or no leader: %w", strings.Join(x.config.Endpoints, ", "), read)
 }
 
 // memberStatus queries all members concurrently and returns the first response, or the errors of all.

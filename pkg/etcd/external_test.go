@@ -469,12 +469,12 @@ func TestExternalConfigErrors(t *testing.T) {
 	}{
 		"everything at once": {
 			ExternalConfig{Prefix: "x", CertFile: missing, CAFile: missing},
-			"external etcd: Endpoints: required\nCertFile and KeyFile: both or none\nCertFile: open " + missing + ": no such file or directory\n" +
+			"external etcd: Endpoints: required\nCertFile and KeyFile: must be set together\nCertFile: open " + missing + ": no such file or directory\n" +
 				"CAFile: open " + missing + ": no such file or directory\nPrefix: \"x\" is not a clean absolute path such as \"/registry\"",
 		},
 		"endpoints of all kinds": {
 			ExternalConfig{Endpoints: []string{"ftp://a:1", "http://a", "a", "http://:2379", "http://a:1/b", "http://a:%zz", "unix:///run/etcd.sock", "a:1"}},
-			"external etcd: Endpoints: \"ftp://a:1\": scheme \"ftp\" is none of http, https, unix, unixs\n" +
+			"external etcd: Endpoints: \"ftp://a:1\": scheme \"ftp\" must be one of http, https, unix, unixs\n" +
 				"Endpoints: \"http://a\": not host:port\nEndpoints: \"a\": not host:port\nEndpoints: \"http://:2379\": the host is missing\n" +
 				"Endpoints: \"http://a:1/b\": a path is not allowed\nEndpoints: \"http://a:%zz\": invalid port \":%zz\" after host",
 		},

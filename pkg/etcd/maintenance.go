@@ -82,7 +82,7 @@ func (e *Embedded) recoverSpace() {
 		err = e.checkAlarms(ctx)
 	}
 	if err != nil {
-		e.logger.Error(err, "Could not make room in etcd's database, trying again", "after", spaceRecoveryPeriod)
+		e.logger.Error(err, "Failed to reclaim space in the etcd database; retrying", "after", spaceRecoveryPeriod)
 	}
 }
 
@@ -101,10 +101,10 @@ func (e *Embedded) checkAlarms(ctx context.Context) error {
 		switch alarm.Alarm {
 		case pb.AlarmType_NOSPACE:
 			if err := e.resolveNoSpace(ctx, alarm); err != nil {
-				return fmt.Errorf("its NOSPACE alarm cannot be dealt with: %w", err)
+				return fmt.Errorf("clearing the NOSPACE alarm: %w", err)
 			}
 		case pb.AlarmType_CORRUPT:
-			return errors.New("its CORRUPT alarm is set, and it answers nothing: restore the directory from a snapshot")
+			return errors.New("the CORRUPT alarm is active: restore the directory from a snapshot")
 		}
 	}
 	return nil
@@ -127,7 +127,7 @@ func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) er
 		}
 		if err := e.defragment(status); err != nil {
 			// Not fatal: reads and deletes still work, and the quota may have been raised.
-			e.logger.Error(err, "etcd's database is full (alarm NOSPACE), and can't be made smaller", "dataDir", e.config.DataDir)
+			e.logger.Error(err, "etcd's database is full (alarm NOSPACE) and defragmentation failed", "dataDir", e.config.DataDir)
 		}
 		if status, err = e.Status(ctx); err != nil {
 			return err
@@ -140,7 +140,7 @@ func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) er
 	if _, err := e.client.AlarmDisarm(ctx, (*clientv3.AlarmMember)(alarm)); err != nil {
 		return err
 	}
-	e.logger.Error(nil, "etcd's database had been full (alarm NOSPACE). It is below its quota now, and the alarm is cleared: writes are accepted again",
+	e.logger.Error(nil, "Cleared the NOSPACE alarm: the etcd database is below its quota and accepts writes again",
 		"dataDir", e.config.DataDir, "databaseBytes", status.DatabaseBytes, "quotaBytes", status.QuotaBytes)
 	return nil
 }

@@ -75,7 +75,7 @@ func store20MiB(t *testing.T, e *Embedded, keys int) {
 func TestFullDatabase(t *testing.T) {
 	t.Parallel()
 	const (
-		clearedLine = `"etcd's database had been full (alarm NOSPACE). It is below its quota now, and the alarm is cleared: writes are accepted again"`
+		clearedLine = `"Cleared the NOSPACE alarm: the etcd database is below its quota and accepts writes again"`
 		fullLine    = `"etcd's database is full (alarm NOSPACE): only reads and deletes are accepted. Delete objects, or restart with a higher quota"`
 	)
 	for name, tt := range map[string]struct {
@@ -176,7 +176,7 @@ func TestCorruptAlarm(t *testing.T) {
 	raiseAlarm(t, e, pb.AlarmType_CORRUPT)
 	closeBackend(t, e)
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
-	wantError(t, err, "etcd in %s cannot start: its CORRUPT alarm is set, and it answers nothing: restore the directory from a snapshot", dir)
+	wantError(t, err, "etcd in %s cannot start: the CORRUPT alarm is active: restore the directory from a snapshot", dir)
 }
 
 func TestDefragment(t *testing.T) {

@@ -87,7 +87,7 @@ func TestKilledDuringFirstStart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(log.String(), "An earlier first start did not finish") {
+		if strings.Contains(log.String(), "Previous initialization was interrupted") {
 			discarded++
 		}
 		_, err = e.client.Put(t.Context(), "/key", "value")
@@ -251,7 +251,7 @@ func TestDamagedLog(t *testing.T) {
 				must(t, os.RemoveAll(etcddatadir.ToWALDir(dir)))
 				return 0
 			},
-			"data directory %[1]s is damaged: its write-ahead log %[1]s/member/wal is missing, and without it what was written last is lost: restore the directory from a snapshot",
+			"data directory %[1]s is damaged: its write-ahead log %[1]s/member/wal is missing, so the most recent writes are lost: restore the directory from a snapshot",
 		},
 		"the log's segment is gone": {
 			func(t *testing.T, _, segment string, _ []frame) int {
@@ -272,7 +272,7 @@ func TestDamagedLog(t *testing.T) {
 				writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir), "a.wal"), "")
 				return 0
 			},
-			"data directory %[1]s is damaged: %[1]s/member/wal/a.wal: wal: file not found: not the name of a log segment",
+			"data directory %[1]s is damaged: %[1]s/member/wal/a.wal: wal: file not found: invalid WAL segment name",
 		},
 		"damage in a segment that is not the last": {
 			func(t *testing.T, dir, segment string, all []frame) int {
@@ -361,7 +361,7 @@ func TestTornLog(t *testing.T) {
 			must(t, err)
 			t.Cleanup(func() { closeBackend(t, e) })
 			for _, want := range []string{
-				"The write-ahead log ends in a torn record, as a power loss leaves it", `log="` + segment + `"`,
+				"The write-ahead log ends in a torn record, typically after a power loss", `log="` + segment + `"`,
 				fmt.Sprintf("offset=%d lastEntry=%d", last.offset, index-1), `copy="` + segment + `.broken"`,
 			} {
 				if !strings.Contains(log.Errors(), want) {
@@ -405,7 +405,7 @@ func TestTornLogThatCannotBeSaved(t *testing.T) {
 	setApplied(t, dir, entryIndex(t, last)-1)
 	must(t, os.Mkdir(segment+".broken", 0o700))
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
-	wantError(t, err, "data directory %s: write-ahead log %s ends in a torn record and cannot be saved before it is cut: is a directory", dir, segment)
+	wantError(t, err, "data directory %s: write-ahead log %s ends in a torn record and cannot be backed up before truncation: is a directory", dir, segment)
 }
 
 func TestDamagedDatabase(t *testing.T) {
@@ -416,7 +416,7 @@ func TestDamagedDatabase(t *testing.T) {
 	}{
 		"it is cut short": {
 			func(t *testing.T, dir string) { must(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 16<<10)) },
-			"data directory %[1]s is damaged: %[1]s/member/snap/db: the file is cut short: 16384 bytes of ",
+			"data directory %[1]s is damaged: %[1]s/member/snap/db: the file is truncated: 16384 bytes of ",
 		},
 		"not a database": {
 			func(t *testing.T, dir string) {
@@ -434,7 +434,7 @@ func TestDamagedDatabase(t *testing.T) {
 		},
 		"a newer etcd has written it": {
 			func(t *testing.T, dir string) { setMeta(t, dir, schema.MetaStorageVersionName, []byte("3.9.0")) },
-			"data directory %[1]s was written by etcd 3.9, this is etcd 3.7.3: use a build with that etcd, or run \"etcdutl migrate\" of it",
+			"data directory %[1]s was written by etcd 3.9, this is etcd 3.7.3: use a newer Pinnace, or downgrade the data with that version's \"etcdutl migrate\"",
 		},
 		"a far newer etcd has written it": {
 			func(t *testing.T, dir string) { setMeta(t, dir, schema.MetaStorageVersionName, []byte("4.0.0")) },
@@ -478,7 +478,7 @@ func TestMissingDatabase(t *testing.T) {
 			if err != nil || len(got.Kvs) != 20 {
 				t.Errorf("%d keys are left, %v", len(got.Kvs), err)
 			}
-			if !strings.Contains(log.Errors(), "The database is missing and will be made again from the log, which is whole") {
+			if !strings.Contains(log.Errors(), "Database file is missing or truncated; rebuilding it from the write-ahead log") {
 				t.Errorf("got\n%s", log)
 			}
 		})
@@ -555,7 +555,7 @@ func TestUnfinishedFirstStart(t *testing.T) {
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
 			must(t, err)
 			closeBackend(t, e)
-			if want := `"An earlier first start did not finish: starting over, nothing had been stored" logger="etcd" removed="` + etcddatadir.ToMemberDir(dir); !strings.Contains(log.Errors(), want) {
+			if want := `"Previous initialization was interrupted before any data was stored; reinitializing" logger="etcd" removed="` + etcddatadir.ToMemberDir(dir); !strings.Contains(log.Errors(), want) {
 				t.Errorf("got\n%swant\n%s", log, want)
 			}
 		})
@@ -578,6 +578,6 @@ func TestLegacyWAL(t *testing.T) {
 	must(t, log.Save(state, []*raftpb.Entry{{Type: raftpb.EntryNormal.Enum(), Term: state.Term, Index: &index, Data: []byte(request)}}))
 	must(t, log.Close())
 	_, err = Start(t.Context(), EmbeddedConfig{DataDir: dir})
-	wantError(t, err, "data directory %s was written by etcd before 3.6, whose log etcd %s can't read: take a snapshot with that etcd, and restore it with \"etcdutl snapshot restore\"",
+	wantError(t, err, "data directory %s was written by etcd before 3.6, whose write-ahead log etcd %s cannot read: take a snapshot with the old version, and restore it with \"etcdutl snapshot restore\"",
 		dir, version.Version)
 }

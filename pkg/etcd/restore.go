@@ -42,7 +42,7 @@ func Restore(ctx context.Context, dataDir, file string) (err error) {
 		return fmt.Errorf("restoring %s: %w", dir, err)
 	}
 	if _, err := os.Stat(etcddatadir.ToMemberDir(dir)); err == nil {
-		return fmt.Errorf("data directory %s holds data already: move %s away first", dir, etcddatadir.ToMemberDir(dir))
+		return fmt.Errorf("data directory %s already contains data: move %s away first", dir, etcddatadir.ToMemberDir(dir))
 	}
 	r := restorer{logger: logger, dir: dir, file: file}
 	defer func() { err = errors.Join(err, os.RemoveAll(datadir.StagingDir(dir))) }()

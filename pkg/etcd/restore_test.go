@@ -51,7 +51,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 		t.Errorf("restoring what runs: %v", err) // ends with the context, before the lock's timeout
 	}
 	closeBackend(t, restored)
-	wantError(t, Restore(t.Context(), dir, file), "data directory %s holds data already: move %s/member away first", dir, dir)
+	wantError(t, Restore(t.Context(), dir, file), "data directory %s already contains data: move %s/member away first", dir, dir)
 
 	broken := newDir(t)
 	must(t, os.WriteFile(file, snapshot.Bytes()[:snapshot.Len()-100], datadir.FileMode))
@@ -68,7 +68,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 		t.Errorf("restoring a damaged snapshot: %v", err)
 	}
 	wantError(t, Restore(t.Context(), broken, file+".missing"), "restoring %s from snapshot %s.missing: open %s.missing: no such file or directory", broken, file, file)
-	wantError(t, Restore(t.Context(), file, file), "data directory %s cannot be made: not a directory", file)
+	wantError(t, Restore(t.Context(), file, file), "data directory %s cannot be created: not a directory", file)
 }
 
 // Clients that have seen later revisions than the restored ones must be made to relist.

@@ -68,7 +68,7 @@ func (h *FatalHook) OnWrite(entry *zapcore.CheckedEntry, fields []zapcore.Field)
 	h.mu.Unlock()
 	if started {
 		h.exitOnce.Do(func() {
-			h.logger.Error(err, "etcd cannot go on and ends this process: restart it once the cause is gone, nothing that was acknowledged is lost",
+			h.logger.Error(err, "Fatal etcd error; exiting. Fix the cause and restart; acknowledged writes are not lost",
 				"dataDir", h.dir)
 			h.exit(1)
 		})

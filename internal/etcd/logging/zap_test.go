@@ -116,7 +116,7 @@ func TestFatalAfterStartup(t *testing.T) {
 	if code != 1 {
 		t.Errorf("status %d", code)
 	}
-	want := `"etcd cannot go on and ends this process: restart it once the cause is gone, nothing that was acknowledged is lost" err="failed to save file=x n=2" dataDir="/dir"`
+	want := `"Fatal etcd error; exiting. Fix the cause and restart; acknowledged writes are not lost" err="failed to save file=x n=2" dataDir="/dir"`
 	if !strings.Contains(buffer.String(), want) {
 		t.Errorf("got\n%swant\n%s", buffer, want)
 	}
@@ -135,7 +135,7 @@ func TestConcurrentFatalsExitOnce(t *testing.T) {
 		group.Go(func() { logger.Fatal("failed to save") })
 	}
 	group.Wait()
-	if output := strings.Count(buffer.String(), "etcd cannot go on"); output != 1 || exits.Load() != 1 {
+	if output := strings.Count(buffer.String(), "Fatal etcd error"); output != 1 || exits.Load() != 1 {
 		t.Errorf("%d exits and %d log entries:\n%s", exits.Load(), output, buffer)
 	}
 }

@@ -60,14 +60,14 @@ type database struct {
 // before any write was acknowledged: etcd would wait forever for quorum there (etcd issue 16596).
 func (c *Checker) Run() error {
 	if err := datadir.RecoverMember(c.Dir); err != nil {
-		return fmt.Errorf("data directory %s: data that was to be replaced can't be put back: %w", c.Dir, err)
+		return fmt.Errorf("data directory %s: recovering from an interrupted renumber: %w", c.Dir, err)
 	}
 	db, err := c.readDatabase()
 	if err != nil {
 		return err
 	}
 	if err := datadir.RemoveLeftovers(c.Dir); err != nil {
-		return fmt.Errorf("data directory %s: what a process has left that was killed can't be removed: %w", c.Dir, err)
+		return fmt.Errorf("data directory %s: removing leftover temporary files: %w", c.Dir, err)
 	}
 	names, err := walNames(c.Dir)
 	if err != nil {
@@ -75,7 +75,7 @@ func (c *Checker) Run() error {
 	}
 	if len(names) == 0 {
 		if db.applied > 0 {
-			return fmt.Errorf("data directory %s is damaged: its write-ahead log %s is missing, and without it what was written last is lost: "+
+			return fmt.Errorf("data directory %s is damaged: its write-ahead log %s is missing, so the most recent writes are lost: "+
 				"restore the directory from a snapshot", c.Dir, etcddatadir.ToWALDir(c.Dir))
 		}
 		return errors.Join(c.discardUnfinished(), c.checkFreeSpace(minFreeBytesFirstStart))
@@ -85,7 +85,7 @@ func (c *Checker) Run() error {
 		return err
 	}
 	if log.legacyEntry > log.snapshot {
-		return fmt.Errorf("data directory %s was written by etcd before 3.6, whose log etcd %s can't read: take a snapshot with that etcd, and restore it with \"etcdutl snapshot restore\"",
+		return fmt.Errorf("data directory %s was written by etcd before 3.6, whose write-ahead log etcd %s cannot read: take a snapshot with the old version, and restore it with \"etcdutl snapshot restore\"",
 			c.Dir, version.Version)
 	}
 	if log.damage != nil {
@@ -101,9 +101,9 @@ func (c *Checker) Run() error {
 			"restore the directory from a snapshot", c.Dir, etcddatadir.ToBackendFileName(c.Dir), db.applied, log.snapshot)
 	case !db.initialized:
 		if err := os.Remove(etcddatadir.ToBackendFileName(c.Dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("data directory %s is damaged: %s is cut short: remove it, it will be made again from the log: %w", c.Dir, etcddatadir.ToBackendFileName(c.Dir), datadir.StripPath(err))
+			return fmt.Errorf("data directory %s is damaged: %s is truncated: remove it so that it is rebuilt from the write-ahead log: %w", c.Dir, etcddatadir.ToBackendFileName(c.Dir), datadir.StripPath(err))
 		}
-		c.Logger.Error(nil, "The database is missing and will be made again from the log, which is whole", "database", etcddatadir.ToBackendFileName(c.Dir))
+		c.Logger.Error(nil, "Database file is missing or truncated; rebuilding it from the write-ahead log", "database", etcddatadir.ToBackendFileName(c.Dir))
 	}
 	return c.checkFreeSpace(MinFreeBytes)
 }
@@ -111,7 +111,7 @@ func (c *Checker) Run() error {
 func (c *Checker) checkFreeSpace(need uint64) error {
 	free, err := c.FreeBytes(c.Dir)
 	if err != nil {
-		return fmt.Errorf("data directory %s: the room on its file system can't be told: %w", c.Dir, err)
+		return fmt.Errorf("data directory %s: checking free disk space: %w", c.Dir, err)
 	}
 	if free < need {
 		return fmt.Errorf("data directory %s: only %d MiB are free on its file system, etcd needs %d MiB", c.Dir, free>>20, need>>20)
@@ -124,9 +124,9 @@ func (c *Checker) discardUnfinished() error {
 	if _, err := os.Stat(etcddatadir.ToMemberDir(c.Dir)); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	c.Logger.Error(nil, "An earlier first start did not finish: starting over, nothing had been stored", "removed", etcddatadir.ToMemberDir(c.Dir))
+	c.Logger.Error(nil, "Previous initialization was interrupted before any data was stored; reinitializing", "removed", etcddatadir.ToMemberDir(c.Dir))
 	if err := os.RemoveAll(etcddatadir.ToMemberDir(c.Dir)); err != nil {
-		return fmt.Errorf("data directory %s holds an unfinished first start: remove %s: %w", c.Dir, etcddatadir.ToMemberDir(c.Dir), datadir.StripPath(err))
+		return fmt.Errorf("data directory %s is only partly initialized: remove %s: %w", c.Dir, etcddatadir.ToMemberDir(c.Dir), datadir.StripPath(err))
 	}
 	return nil
 }
@@ -161,7 +161,7 @@ func (c *Checker) readDatabase() (database, error) {
 	}
 	current := semver.New(version.Version)
 	if v := db.version; v != nil && (v.Major > current.Major || v.Major == current.Major && v.Minor > current.Minor) {
-		return database{}, fmt.Errorf("data directory %s was written by etcd %d.%d, this is etcd %s: use a build with that etcd, or run \"etcdutl migrate\" of it",
+		return database{}, fmt.Errorf("data directory %s was written by etcd %d.%d, this is etcd %s: use a newer Pinnace, or downgrade the data with that version's \"etcdutl migrate\"",
 			c.Dir, v.Major, v.Minor, version.Version)
 	}
 	return db, nil
@@ -177,7 +177,7 @@ func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
 	db.initialized = true
 	err = bolt.View(func(tx *bbolt.Tx) error {
 		if tx.Size() > size { // reading a missing page would raise SIGBUS
-			return fmt.Errorf("the file is cut short: %d bytes of %d", size, tx.Size())
+			return fmt.Errorf("the file is truncated: %d bytes of %d", size, tx.Size())
 		}
 		meta := tx.Bucket(schema.Meta.Name())
 		if meta == nil {
@@ -208,11 +208,11 @@ func (c *Checker) checkWALDamage(log *walState, db database) error {
 	}
 	backup := damage.file + brokenSuffix
 	if err := copyFile(backup, damage.file); err != nil {
-		return fmt.Errorf("data directory %s: write-ahead log %s ends in a torn record and cannot be saved before it is cut: %w",
+		return fmt.Errorf("data directory %s: write-ahead log %s ends in a torn record and cannot be backed up before truncation: %w",
 			c.Dir, damage.file, datadir.StripPath(err))
 	}
-	c.Logger.Error(damage.err, "The write-ahead log ends in a torn record, as a power loss leaves it; the log is cut there. "+
-		"Nothing that was acknowledged is known to be lost", "log", damage.file, "offset", damage.offset, "lastEntry", log.last, "copy", backup)
+	c.Logger.Error(damage.err, "The write-ahead log ends in a torn record, typically after a power loss; truncating it. "+
+		"No acknowledged write is known to be lost", "log", damage.file, "offset", damage.offset, "lastEntry", log.last, "copy", backup)
 	return nil
 }
 

@@ -175,7 +175,7 @@ func (s *walState) checkEnd(file *os.File, offset int64, last bool) error {
 		s.damage = &walDamage{file: file.Name(), offset: offset, err: checksumError(io.ErrUnexpectedEOF)}
 		return nil
 	}
-	return s.setDamage(file, offset, fmt.Errorf("%w: empty, but %d bytes further the log goes on", errTorn, rest-offset))
+	return s.setDamage(file, offset, fmt.Errorf("%w: %d zero bytes are followed by more data", errTorn, rest-offset))
 }
 
 // setDamage records damage that may be a torn write.
@@ -312,7 +312,7 @@ func walNames(dir string) ([]string, error) {
 func walSequence(name string) (uint64, error) {
 	var sequence, index uint64
 	if _, err := fmt.Sscanf(name, "%016x-%016x.wal", &sequence, &index); err != nil {
-		return 0, fmt.Errorf("%w: not the name of a log segment", wal.ErrFileNotFound)
+		return 0, fmt.Errorf("%w: invalid WAL segment name", wal.ErrFileNotFound)
 	}
 	return sequence, nil
 }

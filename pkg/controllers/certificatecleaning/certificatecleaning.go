@@ -1,15 +1,15 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certificatecleaning removes CertificateSigningRequests that nobody needs any more: by state and age, as kube-controller-manager's
-// cleaner does (pkg/controller/certificates/cleaner of k8s.io/kubernetes), but at the moment when it is due and not once an hour, and by number,
-// so that a client which makes requests without an end doesn't fill memory.
+// Package certificatecleaning deletes CertificateSigningRequests by state and age, like kube-controller-manager's
+// cleaner (k8s.io/kubernetes/pkg/controller/certificates/cleaner), but when each is due instead of hourly. It also
+// limits their number, so that a runaway client cannot exhaust memory. It decides from the informer cache, so every
+// delete has UID and resourceVersion preconditions.
 //
-// # Pace
+// # Rate limiting
 //
-// What is due is known from the informer: requests are read from no server, and deleted one at a time. After each deletion the cleaner rests as
-// long as that has taken, so that it burdens a server as half a client would, and a busy one more rarely. The more requests there are, the less it
-// rests. Beyond the limit it deletes many at a time.
+// CSRs are deleted one at a time, with a pause as long as the delete took, which slows the cleaner on a busy server.
+// The pause shrinks as the count approaches the limit. Above the limit, deletes run concurrently.
 package certificatecleaning
 
 import (
@@ -155,7 +155,7 @@ func (c *Controller) remove(ctx context.Context, csr *certificatesv1.Certificate
 	if err != nil {
 		return err
 	}
-	klog.FromContext(ctx).V(2).Info("Removed a CertificateSigningRequest", "csr", csr.Name, "reason", reason)
+	klog.FromContext(ctx).V(2).Info("Deleted CertificateSigningRequest", "csr", csr.Name, "reason", reason)
 	c.config.Metrics.Removed(reason)
 	return nil
 }

@@ -45,11 +45,11 @@ func (c *Controller) keepLimit(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		for excess := c.count(); excess > 0 && ctx.Err() == nil; excess = c.count() {
-			klog.FromContext(ctx).Error(nil, "There are too many CertificateSigningRequests, removing the oldest before their time", "excess", excess, "limit", c.config.Limit)
+			klog.FromContext(ctx).Error(nil, "CertificateSigningRequest limit exceeded; deleting the oldest before their retention expires", "excess", excess, "limit", c.config.Limit)
 			// A twentieth more, so that not every new request needs a round of its own.
 			if err := c.removeFirst(ctx, excess+c.config.Limit/20, min(most, fewest+most*excess/c.config.Limit)); err != nil {
 				if ctx.Err() == nil {
-					klog.FromContext(ctx).Error(err, "Could not remove CertificateSigningRequests beyond the limit, trying again", "after", countPeriod)
+					klog.FromContext(ctx).Error(err, "Failed to delete excess CertificateSigningRequests; retrying", "after", countPeriod)
 				}
 				break
 			}

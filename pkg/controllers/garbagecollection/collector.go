@@ -1,20 +1,18 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package garbagecollection deletes objects whose owners are gone, and does what an owner's deletion asks for: to wait for its dependents
-// (foreground), or to leave them alone (orphan). The rules are kube-controller-manager's (pkg/controller/garbagecollector of
-// k8s.io/kubernetes).
+// Package garbagecollection deletes objects whose owners no longer exist, and implements foreground and orphan deletion,
+// following kube-controller-manager (k8s.io/kubernetes/pkg/controller/garbagecollector).
 //
-// Watches of metadata fill a graph of who owns whom. These hold:
+// Metadata watches maintain a graph of owner references. The invariants are:
 //
-//   - The graph says what to look at, the API what is true. Nothing is deleted or changed but for what the API has answered just before.
-//   - What is written holds for the object that was looked at, by its uid or version. So there is no leader: any number of collectors may
-//     work on the same data.
-//   - Whenever the graph changes so that something may have to be done about an object, that object is in the queue.
-//   - Nothing is done before all kinds have been listed: an owner must not be let go because nobody has heard of its dependents.
-//   - An orphan stays, also one that has come to its owner so late that the graph hasn't heard of it. Upstream deletes that.
-//   - Objects that wait for each other in a circle are let go. Upstream sees only some of those circles.
-//   - An owner that can't be looked up, since its kind isn't served or is in a namespace while the dependent is not, is taken to be alive.
+//   - The graph only selects what to examine. Deletes and finalizer removals are decided from live reads.
+//   - Every write is conditional on a UID or resourceVersion, so no leader election is needed.
+//   - A change to the graph enqueues every object that it may affect.
+//   - Workers start only after every kind has been listed.
+//   - Before an owner's finalizer is removed, kinds whose watch lags behind the owner are listed to find its dependents.
+//   - Cycles of blocking owner references are broken.
+//   - An owner is assumed to exist if its kind is not served, or is namespaced while the dependent is cluster-scoped.
 package garbagecollection
 
 import (
@@ -83,7 +81,7 @@ func (c *Collector) Run(ctx context.Context) {
 	err := wait.PollUntilContextCancel(ctx, discoveryPeriod, true, func(ctx context.Context) (bool, error) {
 		var err error
 		if c.kinds, err = discover(ctx, c.discovery); err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Could not find out which kinds are served, trying again before any garbage is collected")
+			klog.FromContext(ctx).Error(err, "API discovery failed; garbage collection is paused until it succeeds")
 		}
 		return err == nil, nil
 	})
@@ -160,7 +158,7 @@ func (c *Collector) work(ctx context.Context, queue workqueue.TypedRateLimitingI
 	}
 	// A conflict is another writer's success.
 	if !apierrors.IsConflict(err) && ctx.Err() == nil {
-		klog.FromContext(ctx).Error(err, "Could not collect garbage, trying again", "kind", object.kind.Kind, "object", object, "uid", uid)
+		klog.FromContext(ctx).Error(err, "Failed to garbage collect object; retrying", "kind", object.kind.Kind, "object", object, "uid", uid)
 	}
 	queue.AddRateLimited(uid)
 	return true

@@ -341,7 +341,7 @@ func (s *source) Resync() error { return nil }
 func (s *source) object(item any) (*object, error) {
 	m, ok := item.(*metav1.PartialObjectMetadata)
 	if !ok {
-		return nil, fmt.Errorf("%T is no metadata", item)
+		return nil, fmt.Errorf("expected PartialObjectMetadata, got %T", item)
 	}
 	return newObject(s.kind, m), nil
 }

@@ -21,7 +21,7 @@ const (
 )
 
 // errNoAnswer means that nobody can say whether an owner is there.
-var errNoAnswer = errors.New("an owner can't be looked up")
+var errNoAnswer = errors.New("owner reference cannot be resolved")
 
 // owners looks up what one object refers to.
 type owners struct {

@@ -57,7 +57,7 @@ func (c *Collector) letGo(ctx context.Context, owner *object) error {
 			return err
 		}
 		if err != nil {
-			klog.FromContext(ctx).Error(err, "Could not collect a dependent of a deleted object, which doesn't wait for it", "kind", dependent.kind.Kind, "object", dependent)
+			klog.FromContext(ctx).Error(err, "Failed to delete a non-blocking dependent during foreground deletion", "kind", dependent.kind.Kind, "object", dependent)
 		}
 	}
 	return c.release(ctx, owner, metav1.FinalizerDeleteDependents)
@@ -152,7 +152,7 @@ func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) e
 		switch {
 		case errors.Is(err, errNoAnswer):
 			c.tellIfElsewhere(o, reference)
-			klog.FromContext(ctx).V(2).Info("Left an object alone", "reason", err, "kind", o.kind.Kind, "object", o, "owner", reference)
+			klog.FromContext(ctx).V(2).Info("Skipped garbage collection of object", "reason", err, "kind", o.kind.Kind, "object", o, "owner", reference)
 			return nil
 		case err != nil:
 			return err

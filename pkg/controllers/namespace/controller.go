@@ -1,11 +1,12 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package namespace empties deleted namespaces and then lets them go, with the conditions and the delays of
-// kube-controller-manager (pkg/controller/namespace of k8s.io/kubernetes). Discovery says what there can be in one, each time anew.
+// Package namespace deletes the contents of terminating namespaces and then removes their "kubernetes" finalizer, with
+// the same conditions and delays as kube-controller-manager (k8s.io/kubernetes/pkg/controller/namespace). It discovers
+// the namespaced resources on every attempt.
 //
-// There is no leader: any number of controllers may work on the same data. To delete what is deleted changes nothing, and what is
-// written to a namespace holds for the version that was read.
+// It needs no leader election. Each delete follows a check of the namespace's UID and has preconditions, and each
+// update of a namespace carries the resourceVersion that was read.
 package namespace
 
 import (
@@ -98,7 +99,7 @@ func (c *Controller) Run(ctx context.Context) {
 	registration, err := c.config.Informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: notice, UpdateFunc: func(_, now any) { notice(now) }})
 	if err != nil {
 		// The informer has ended, and so will ctx.
-		klog.FromContext(ctx).V(2).Info("No namespaces will be emptied", "reason", err)
+		klog.FromContext(ctx).V(2).Info("Namespace controller did not start", "reason", err)
 	} else {
 		defer func() { _ = c.config.Informer.RemoveEventHandler(registration) }()
 	}
@@ -126,7 +127,7 @@ func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimiting
 	case err != nil:
 		// A conflict is another writer's success.
 		if !apierrors.IsConflict(err) && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Could not empty a deleted namespace, trying again", "namespace", key.name)
+			klog.FromContext(ctx).Error(err, "Failed to delete namespace contents; retrying", "namespace", key.name)
 		}
 		queue.AddRateLimited(key)
 	case again > 0:

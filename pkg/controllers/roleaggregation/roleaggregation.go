@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package roleaggregation gathers the rules of ClusterRoles in those whose aggregationRule selects them, as kube-controller-manager does.
+// Package roleaggregation sets the rules of each ClusterRole that has an aggregationRule to the union of the rules of
+// the ClusterRoles it selects, as kube-controller-manager does.
 package roleaggregation
 
 import (
@@ -72,7 +73,7 @@ func (c *Controller) Run(ctx context.Context) {
 		if err := c.gatherAll(ctx); err == nil {
 			retry = firstRetry
 		} else if ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Could not gather the rules of all ClusterRoles, trying again", "after", retry)
+			klog.FromContext(ctx).Error(err, "Failed to aggregate ClusterRole rules; retrying", "after", retry)
 			again = time.After(retry)
 			retry = min(2*retry, lastRetry)
 		}

@@ -45,12 +45,12 @@ func (c *Controller) look(ctx context.Context) []apiService {
 		object, err := c.apiServices().Get(ctx, name, metav1.GetOptions{})
 		switch {
 		case apierrors.IsNotFound(err):
-			c.tellOf(ctx, name, fmt.Errorf("kube-apiserver sends no requests: apply the APIService, without a caBundle, which is written here: %w", err))
+			c.tellOf(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
 		case err != nil:
 			c.tellOf(ctx, name, err)
 			out = append(out, apiService{name: name})
 		case !c.leadsHere(object):
-			c.tellOf(ctx, name, errors.New("it leads to no Service of ours: kube-apiserver sends its requests elsewhere, and its caBundle is left alone"))
+			c.tellOf(ctx, name, errors.New("spec.service does not refer to this server's Service: kube-apiserver routes requests elsewhere, and the caBundle is not updated"))
 		default:
 			encoded, _, _ := unstructured.NestedString(object.Object, "spec", "caBundle")
 			// What kube-apiserver has accepted is base64.
@@ -111,7 +111,7 @@ func certificatesIn(bundle []byte) sets.Set[string] {
 
 func (c *Controller) tellOf(ctx context.Context, service string, err error) {
 	if apierrors.IsForbidden(err) {
-		err = fmt.Errorf("its caBundle can't be written: grant get and patch on it: %w", err)
+		err = fmt.Errorf("cannot update caBundle: grant get and patch on the APIService: %w", err)
 	}
 	c.tell(ctx, "APIService "+service, err)
 }

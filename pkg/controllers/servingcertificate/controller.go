@@ -1,16 +1,16 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package servingcertificate keeps the serving certificate of an aggregated server: in a Secret that the replicas share, in the
-// library's serving code, which shows a new one without a restart, and in the caBundle of the APIServices, by which
-// kube-apiserver trusts it. What is replaced when, package rotation decides.
+// Package servingcertificate manages the serving certificate in aggregated mode. It stores the certificate in a Secret
+// shared by the replicas, reloads it without a restart, and injects its CA into the caBundle of the APIServices.
+// Package rotation decides when certificates are rotated.
 //
 // # Permissions
 //
-//   - get, create, update, patch and watch on the Secret, by its name
-//   - get, patch and watch on apiservices.apiregistration.k8s.io, by their names
+//   - get, create, update, patch and watch on the Secret
+//   - get, patch and watch on the APIServices
 //
-// All can be limited by resourceNames. Without watch, what others change is noticed a minute later.
+// All can be restricted with resourceNames. Without watch, changes are detected by polling every minute.
 package servingcertificate
 
 import (
@@ -55,7 +55,7 @@ const (
 )
 
 // errOvertaken means that something has changed since it was read.
-var errOvertaken = errors.New("another was faster")
+var errOvertaken = errors.New("modified concurrently")
 
 // Config says what is kept.
 type Config struct {
@@ -135,7 +135,7 @@ func newController(config Config, shown expiry.Gauge) (*Controller, error) {
 }
 
 func (c *Controller) start(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("still after %s", startTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("timed out after %s", startTimeout))
 	defer cancel()
 	for {
 		err := c.round(ctx)
@@ -201,10 +201,10 @@ func (c *Controller) tell(ctx context.Context, about string, err error) {
 	switch before, told := c.told[about]; {
 	case err == nil && told:
 		delete(c.told, about)
-		logger.Info("What the serving certificate needs is in order again", "about", about)
+		logger.Info("Serving certificate reconciliation recovered", "about", about)
 	case err != nil && before != err.Error() && ctx.Err() == nil:
 		c.told[about] = err.Error()
-		logger.Error(err, "The serving certificate is not kept as it should be, trying again", "about", about)
+		logger.Error(err, "Failed to reconcile the serving certificate; retrying", "about", about)
 	}
 }
 
@@ -234,7 +234,7 @@ func (c *Controller) keep(ctx context.Context, services []apiService) error {
 		secret, err = c.create(ctx)
 	}
 	if err != nil {
-		return fmt.Errorf("the Secret %s can't be had: %w", c.Name(), err)
+		return fmt.Errorf("the Secret %s cannot be read or created: %w", c.Name(), err)
 	}
 	state, err := rotation.Load(secret.Data)
 	if err != nil {
@@ -256,9 +256,9 @@ func (c *Controller) keep(ctx context.Context, services []apiService) error {
 			return fmt.Errorf("writing the Secret %s: %w", c.Name(), err)
 		}
 		logger := klog.FromContext(ctx)
-		logger.Info("Changed the Secret of the serving certificate", "secret", c.Name(), "changes", changes)
+		logger.Info("Updated the serving certificate Secret", "secret", c.Name(), "changes", changes)
 		if slices.Contains(changes, rotation.CAExpired) {
-			logger.Error(nil, "The CA of the serving certificate had expired, and kube-apiserver has trusted no replica since", "secret", c.Name())
+			logger.Error(nil, "Replaced an expired serving CA; kube-apiserver could not verify any replica while it was expired", "secret", c.Name())
 		}
 	}
 	c.use(state)

@@ -233,13 +233,13 @@ func testAPIServiceLater(t *testing.T, i *installation) {
 		i.clock.Step(retryPeriod)
 	}
 	eventually(t, "it waits", i.clock.HasWaiters)
-	if n := log.count("apply the APIService", "v1.later.pinnace.example"); n != 1 {
+	if n := log.count("create the APIService", "v1.later.pinnace.example"); n != 1 {
 		t.Errorf("it says %d times what to apply: %q", n, log.lines)
 	}
 	i.register(t, 443)
 	i.clock.Step(retryPeriod)
 	eventually(t, "the APIService has its caBundle", func() bool { return i.caBundle(t) == string(i.stored(t).Bundle()) })
-	eventually(t, "it says that all is well", func() bool { return log.count("in order again", "v1.later.pinnace.example") == 1 })
+	eventually(t, "it says that all is well", func() bool { return log.count("reconciliation recovered", "v1.later.pinnace.example") == 1 })
 }
 
 // testWatched: what somebody changes is mended while the clock stands still.
@@ -283,7 +283,7 @@ func testElsewhere(t *testing.T, i *installation) {
 	if got := i.caBundle(t); got != "" {
 		t.Errorf("its caBundle is written: %s", got)
 	}
-	if n := log.count("left alone", "v1.elsewhere.pinnace.example"); n != 1 {
+	if n := log.count("caBundle is not updated", "v1.elsewhere.pinnace.example"); n != 1 {
 		t.Errorf("it says %d times that it's left alone: %q", n, log.lines)
 	}
 	i.start(t)
@@ -296,7 +296,7 @@ func testElsewhere(t *testing.T, i *installation) {
 func testPermissions(t *testing.T, i *installation) {
 	i.register(t, 443)
 	_, err := New(t.Context(), i.config)
-	const want = `the Secret permissions/pinnace-serving can't be had: secrets "pinnace-serving" is forbidden: User "pinnace-permissions" cannot get resource`
+	const want = `the Secret permissions/pinnace-serving cannot be read or created: secrets "pinnace-serving" is forbidden: User "pinnace-permissions" cannot get resource`
 	if err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("error: %v, want %s", err, want)
 	}
@@ -307,7 +307,7 @@ func testPermissions(t *testing.T, i *installation) {
 	for range 2 {
 		must(t, c.start(log.context(t.Context())))
 	}
-	if n := log.count("grant get and patch on it", "v1.permissions.pinnace.example"); n != 1 {
+	if n := log.count("grant get and patch on the APIService", "v1.permissions.pinnace.example"); n != 1 {
 		t.Errorf("it says %d times what to grant: %q", n, log.lines)
 	}
 	i.allowAPIServices(t)

@@ -26,7 +26,7 @@ func (w watched) run(ctx context.Context, changed chan<- struct{}) {
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		events, err := w.open(ctx, metav1.SingleObject(metav1.ObjectMeta{Name: w.name}))
 		if err != nil {
-			klog.FromContext(ctx).V(2).Info("Changes are noticed late, as they can't be watched", "name", w.name, "err", err)
+			klog.FromContext(ctx).V(2).Info("Watch failed; falling back to polling", "name", w.name, "err", err)
 			return
 		}
 		defer events.Stop()

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package systemnamespaces keeps the namespaces that every Kubernetes user expects
-// (pkg/controlplane/controller/systemnamespaces of k8s.io/kubernetes).
+// Package systemnamespaces creates the default, kube-system, kube-public and kube-node-lease namespaces, as
+// k8s.io/kubernetes/pkg/controlplane/controller/systemnamespaces does.
 package systemnamespaces
 
 import (
@@ -43,7 +43,7 @@ func Run(ctx context.Context, client corev1client.NamespaceInterface, existing c
 		case <-time.After(period):
 		}
 		if err := ensure(ctx, client, existing); err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Could not make the system namespaces")
+			klog.FromContext(ctx).Error(err, "Failed to create system namespaces")
 		}
 	}, 0)
 	return err
@@ -58,7 +58,7 @@ func ensure(ctx context.Context, client corev1client.NamespaceInterface, existin
 		_, err := client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{FieldManager: manager})
 		// The lister may be a little behind.
 		if err != nil && !apierrors.IsAlreadyExists(err) {
-			errs = append(errs, fmt.Errorf("the namespace %s: %w", name, err))
+			errs = append(errs, fmt.Errorf("creating namespace %s: %w", name, err))
 		}
 	}
 	return errors.Join(errs...)

@@ -95,7 +95,7 @@ func TestFirstRound(t *testing.T) {
 		},
 		"one that fails doesn't keep the others away": {
 			refused: map[string]error{"kube-system": errors.New("full")},
-			want:    []string{"kube-public", "default", "kube-node-lease"}, err: "the namespace kube-system: full",
+			want:    []string{"kube-public", "default", "kube-node-lease"}, err: "creating namespace kube-system: full",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
