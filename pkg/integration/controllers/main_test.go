@@ -85,6 +85,9 @@ func startCluster(ctx context.Context, cluster *kube.Cluster) (*rest.Config, err
 func onEach(t *testing.T, test func(*testing.T, *rest.Config)) {
 	t.Helper()
 	t.Parallel()
+	if _, err := kube.Assets(); err != nil {
+		t.Run(upstream, func(t *testing.T) { t.Skip(err) })
+	}
 	for name, config := range servers {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
