@@ -11,10 +11,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/apis/example"
+	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/cacher"
 	cachermetrics "k8s.io/apiserver/pkg/storage/cacher/metrics"
@@ -43,8 +47,8 @@ func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 	}
 }
 
-// TestReadsWhileOthersWrite: a write to another resource leaves a watch cache behind. Reads that have to be of now wait for it, but not
-// for upstream's 100 ms, and miss nothing.
+// A write to another resource leaves the watch cache behind etcd's revision. Consistent reads miss nothing, and do not
+// wait for upstream's 100 ms progress period.
 func TestReadsWhileOthersWrite(t *testing.T) {
 	cachermetrics.Register() // unregistered metrics record nothing
 	for name, connected := range backends() {
@@ -173,4 +177,65 @@ func podNames(pods []example.Pod) []string {
 		names = append(names, pod.Name)
 	}
 	return names
+}
+
+// TestCacherMatchesUpstream compares our watch cache with upstream's unmodified one on the same etcd.
+func TestCacherMatchesUpstream(t *testing.T) {
+	address := freePort(t, "http")
+	server(t, address)
+	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
+	ours := decorated(t, x, "pods", true)
+
+	config := podConfig(t, false)
+	config.Transport.ServerList, config.Prefix = x.config.Endpoints, DefaultPrefix
+	keyFunc := func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) }
+	upstream, destroy, err := genericregistry.StorageWithCacher()(config, podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
+	must(t, err)
+	t.Cleanup(destroy)
+	must(t, wait.PollUntilContextTimeout(t.Context(), time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+		return upstream.ReadinessCheck() == nil && feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress), nil
+	}))
+	compareStorage(t, x.client, upstream, ours)
+}
+
+// compareStorage creates, updates and deletes pods, and compares the lists and watch events of two views of one etcd.
+func compareStorage(t *testing.T, client *clientv3.Client, want, got storage.Interface) {
+	t.Helper()
+	all := storage.ListOptions{Predicate: everything(0, "")}
+	events := func(s storage.Interface) func() watch.Event {
+		w, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{Predicate: all.Predicate, Recursive: true, ResourceVersion: list(t, s, all).ResourceVersion})
+		must(t, err)
+		t.Cleanup(w.Stop)
+		return func() watch.Event {
+			event := <-w.ResultChan()
+			if cached, ok := event.Object.(runtime.CacheableObject); ok {
+				event.Object = cached.GetObject()
+			}
+			return event
+		}
+	}
+	wantEvent, gotEvent := events(want), events(got)
+	for step := range 9 {
+		name := fmt.Sprint("pod-", step%3)
+		key, out := podsPrefix+"ns/"+name, &example.Pod{}
+		switch step / 3 {
+		case 0:
+			must(t, got.Create(t.Context(), key, &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: map[string]string{"app": "agent"}}}, out, 0))
+		case 1:
+			must(t, got.GuaranteedUpdate(t.Context(), key, out, false, nil, storage.SimpleUpdate(func(obj runtime.Object) (runtime.Object, error) {
+				obj.(*example.Pod).Labels["app"] = name
+				return obj, nil
+			}), nil))
+		case 2:
+			must(t, got.Delete(t.Context(), key, out, nil, storage.ValidateAllObjectFunc, nil, storage.DeleteOptions{}))
+		}
+		_, err := client.Put(t.Context(), "/other", "x") // makes the lists wait for a progress notification
+		must(t, err)
+		if diff := cmp.Diff(list(t, want, all), list(t, got, all)); diff != "" {
+			t.Errorf("step %d: list (-want +got):\n%s", step, diff)
+		}
+		if diff := cmp.Diff(wantEvent(), gotEvent()); diff != "" {
+			t.Errorf("step %d: event (-want +got):\n%s", step, diff)
+		}
+	}
 }
