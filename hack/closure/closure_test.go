@@ -147,8 +147,8 @@ func TestPruneOpenAPIOfOddInput(t *testing.T) {
 		"no table": {"package p\nfunc Other() {}\n", "cannot find function GetOpenAPIDefinitions in the generated file"},
 		"definitions that are keyed by Go names": {
 			"package p\nfunc GetOpenAPIDefinitions() map[string]int {\n\treturn map[string]int{\n\t\t\"example.com/a.B\": 1,\n\t\t\"example.com/a.C\": 1,\n\t}\n}\n",
-			"these types have no OpenAPIModelName(): \"example.com/a.B\", \"example.com/a.C\"\nto mend it, put +k8s:openapi-model-package=NAME into doc.go of their package, " +
-				"and have openapi-gen write it, as examples/fleet/main.go does",
+			"these types have no OpenAPIModelName(): \"example.com/a.B\", \"example.com/a.C\"\nadd +k8s:openapi-model-package=NAME to their package's doc.go " +
+				"and run openapi-gen, as examples/fleet/main.go does",
 		},
 	}
 	for name, tc := range tests {
