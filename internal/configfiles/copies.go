@@ -54,6 +54,9 @@ func (c *Copies) Kubeconfig(ctx context.Context, path string) (string, error) {
 		return "", err
 	}
 	file.Warnings.Log(ctx, path)
+	if _, err := file.RESTConfig(); clientcmd.IsEmptyConfig(err) {
+		return "", fmt.Errorf("%s: %w", path, err)
+	}
 	content, err := clientcmd.Write(*file.Config)
 	if err != nil {
 		return "", err

@@ -18,6 +18,8 @@ import (
 
 var (
 	yamlErrorLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+	// jsonOnlyEscape matches the escapes that the YAML parser lacks, and "\\" so that it is skipped as a whole.
+	jsonOnlyEscape = regexp.MustCompile(`(?i)\\[\\/]|\\ud[89ab]..\\ud[c-f]..`)
 	// needsQuotes matches a line whose value starts with an indicator, continues after a closing quote, or contains ": ".
 	needsQuotes = regexp.MustCompile(`^[^#"']*(: |- |\[)\s*([!*&@%\x60]|('[^']*'|"[^"]*") *[^\s#,:\]}'])|^[\s\w-]+: +[^\s"'{\[#][^#]*:( |$)`)
 )
@@ -32,10 +34,14 @@ func YAML(content []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	isJSON := json.Valid([]byte(text))
+	if isJSON {
+		text = jsonOnlyEscape.ReplaceAllStringFunc(text, unescapeJSON)
+	}
 	lines := strings.Split(text, "\n")
 	documents, skipped, err := parseDocuments(text)
 	switch {
-	case err != nil && json.Valid([]byte(text)): // YAML lacks some of JSON's escapes
+	case err != nil && isJSON: // for example, with a line break before a colon
 		return []byte(text), nil
 	case err != nil:
 		return nil, explainSyntax(err, lines)
@@ -58,6 +64,14 @@ func YAML(content []byte) ([]byte, error) {
 		return content, nil
 	}
 	return []byte(text), nil
+}
+
+func unescapeJSON(escape string) string {
+	var text string
+	if escape == `\\` || json.Unmarshal([]byte(`"`+escape+`"`), &text) != nil {
+		return escape
+	}
+	return text
 }
 
 // parseDocuments returns the documents that have content, and whether an empty one precedes them.
@@ -91,13 +105,17 @@ func explainSyntax(err error, lines []string) error {
 	}
 	problem := yamlErrorLine.ReplaceAllString(err.Error(), "")
 	attempts := 20 // each one parses the file again
-	for i := max(from-1, 0); i < len(lines) && attempts > 0; i++ {
+	for i := max(from-2, 0); i < len(lines) && attempts > 0; i++ {
 		var advice string
 		switch line := lines[i]; {
 		case !utf8.ValidString(line):
 			advice = "save the file as UTF-8"
 		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
 			advice = "indent with spaces, not tabs"
+		case strings.HasPrefix(line, "```"):
+			advice = "remove the Markdown code fence"
+		case strings.Contains(line, ":\u00a0"):
+			return fmt.Errorf("line %d: invalid YAML: replace the no-break space after the colon with a normal space", i+1)
 		case needsQuotes.MatchString(line):
 			advice = "if the value is text, quote it"
 		default:

@@ -89,6 +89,8 @@ func (l *yamlLinter) checkUnquoted(node *yaml.Node) {
 		l.report(node.Line, `YAML reads a value that starts with "&" as an anchor; quote it`)
 	case literal != nil && strings.Contains(node.LineComment, literal[1]):
 		l.report(node.Line, `YAML reads " #" inside this value as the start of a comment; quote it`)
+	case strings.HasPrefix(node.Value, "// "):
+		l.report(node.Line, `YAML reads "//" as text; start a comment with "#", or quote it`)
 	case octalNumber.MatchString(node.Value):
 		l.report(node.Line, "YAML reads a number with a leading zero as octal; remove the zero, or quote it")
 	case curlyQuoted.MatchString(node.Value):

@@ -53,6 +53,9 @@ func parseTokens(content []byte) (map[string]*user.DefaultInfo, userfile.Warning
 			return nil, nil, fmt.Errorf("line %d: %w", p.line, err)
 		}
 	}
+	if len(p.users) == 0 {
+		p.warnings = append(p.warnings, "file contains no tokens")
+	}
 	return p.users, p.warnings, nil
 }
 
@@ -89,12 +92,22 @@ func (p *tokenParser) parseLine(line string) error {
 	return nil
 }
 
+// splitFields also accepts the semicolons or tabs that spreadsheets write, unless the line could be read either way.
 func splitFields(line string) ([]string, error) {
-	if otherSeparator.MatchString(line) {
-		return nil, errors.New("columns must be separated by commas, not by semicolons or tabs")
+	fields, err := splitAt(line, ',')
+	switch {
+	case !otherSeparator.MatchString(line):
+		return fields, err
+	case err == nil:
+		return nil, errors.New("ambiguous column separator: use commas, not semicolons or tabs")
 	}
+	return splitAt(line, rune(line[strings.IndexAny(line, ";\t")]))
+}
+
+func splitAt(line string, separator rune) ([]string, error) {
 	reader := csv.NewReader(strings.NewReader(line))
-	reader.TrimLeadingSpace = true
+	reader.Comma = separator
+	reader.TrimLeadingSpace = separator != '\t' // it would swallow empty columns
 	fields, err := reader.Read()
 	if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
 		return nil, fmt.Errorf("column %d: %w", syntax.Column, syntax.Err)

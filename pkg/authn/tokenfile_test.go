@@ -20,6 +20,9 @@ func TestTokenFileForms(t *testing.T) {
 	for name, test := range map[string]struct{ content, token, want, warning string }{
 		"BOM":                  {"\ufeffs3c,ann,1\r\n", "s3c", ann, ""},
 		"UTF-16":               {"\xff\xfe" + strings.Join(strings.Split("s3c,ann,1", ""), "\x00") + "\x00", "s3c", ann, ""},
+		"semicolons":           {"s3c;ann;1;ops", "s3c", annOps, ""},
+		"tabs":                 {"s3c\tann\t1\tops", "s3c", annOps, ""},
+		"empty file":           {"", "s3c", invalid, "no tokens"},
 		"spaces":               {"s3c , ann, 1, ops ", "s3c", annOps, ""},
 		"spaces in groups":     {`s3c,ann,1, "dev, ops" `, "s3c", "ann uid=1 groups=dev,ops,system:authenticated", ""},
 		"empty cells and rows": {" \n,,,\ns3c,ann,1,,\n", "s3c", ann, ""},
@@ -62,7 +65,7 @@ func TestTokenFileForms(t *testing.T) {
 
 func TestTokenFileErrors(t *testing.T) {
 	t.Parallel()
-	for _, line := range []string{"t,ann", "t;ann;1", "t;ann;1;a,b,c", "t\tann\t1\ta,b,c", "t,ann,1,\"ops\nu,bob,2,dev\""} {
+	for _, line := range []string{"t,ann", "t;ann;1;a,b,c", "t\tann\t1\ta,b,c", "t,ann,1,\"ops\nu,bob,2,dev\""} {
 		path := filepath.Join(t.TempDir(), "tokens.csv")
 		write(t, path, "\n"+line)
 		if err := authn.CheckTokenFile(path); err == nil || !strings.Contains(err.Error(), "line 2: ") {

@@ -76,7 +76,7 @@ func (f doctorFlags) run(ctx context.Context, out io.Writer) error {
 	}
 	cluster, err := f.restConfig(ctx)
 	if clientcmd.IsEmptyConfig(err) {
-		err = errors.New("no kubeconfig found: set --kubeconfig or $KUBECONFIG")
+		err = errors.New("no kubeconfig with a current context found: set --kubeconfig or $KUBECONFIG")
 	}
 	if err != nil {
 		return usageError{err}

@@ -24,7 +24,7 @@ func TestRenumber(t *testing.T) {
 		checkOutput(t, "stderr", problems.String(), stderr)
 	}
 	name := regexp.QuoteMeta(dir)
-	renumber(1, "", `^error: there is no database in `+name+`: restore the backup first; etcdutl .*\n$`)
+	renumber(1, "", `^error: there is no database in `+name+`: restore the backup first \(for an external etcd, use etcdutl .*\n$`)
 
 	database, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: filepath.Join(dir, "etcd")})
 	if err != nil {

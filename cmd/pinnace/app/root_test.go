@@ -305,7 +305,7 @@ func TestRunStandaloneWithoutAKubeconfig(t *testing.T) {
 	o := newOptions(t, dir)
 	var stdout output
 	for range 2 { // the second finds the directory free
-		if err := (mode{}).serve(t.Context(), o, &stdout); err == nil || !strings.HasPrefix(err.Error(), "could not write the admin kubeconfig: ") {
+		if err := (mode{}).serve(t.Context(), o, &stdout); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
 			t.Errorf("error is %v, want one that the kubeconfig could not be written", err)
 		}
 	}

@@ -66,7 +66,12 @@ func Load(paths ...string) (*File, error) {
 // RESTConfig returns the client configuration of the current context.
 func (f *File) RESTConfig() (*rest.Config, error) {
 	// The deferred loader falls back to the pod's service account, as kubectl and kube-apiserver do.
-	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(loaded{config: f.Config, ClientConfigLoader: &clientcmd.ClientConfigLoadingRules{}}, nil).ClientConfig()
+	loader := loaded{config: f.Config, ClientConfigLoader: &clientcmd.ClientConfigLoadingRules{}}
+	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(loader, nil).ClientConfig()
+	if clientcmd.IsEmptyConfig(err) {
+		return nil, clientcmd.NewEmptyConfigError("kubeconfig is empty or has no current-context")
+	}
+	return config, err
 }
 
 type loaded struct {

@@ -77,8 +77,13 @@ func separate(err error) []error {
 	if errors.As(err, &several) {
 		return several.Errors()
 	}
-	if joined, ok := err.(interface{ Unwrap() []error }); ok {
-		return joined.Unwrap()
+	// errors.Join writes one error per line. An error with several %w verbs is a single message.
+	if joined, ok := err.(interface{ Unwrap() []error }); ok && strings.Contains(err.Error(), "\n") {
+		var errs []error
+		for _, part := range joined.Unwrap() {
+			errs = append(errs, separate(part)...)
+		}
+		return errs
 	}
 	if err == nil {
 		return nil
