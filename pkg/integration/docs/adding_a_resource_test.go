@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -23,20 +24,16 @@ import (
 // maxLines is what a new resource may take, in lines that are written by hand.
 const maxLines = 60
 
-// file is one that the page shows: its path in backquotes, then a block of Go.
+// file matches a source file in the guide: its path in backquotes, followed by a Go block.
 var file = regexp.MustCompile("(?m)^`([^`]+\\.go)`\n```go\n((?s:.*?))^```$")
 
-// TestAddingAResource does what docs/adding-a-resource.md says in a copy of the module, and gets what the page shows.
+// TestAddingAResource follows the guide in a copy of the module.
 func TestAddingAResource(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test builds a server")
-	for _, tool := range []string{"bash", "kubectl", "make"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("docs/adding-a-resource.md isn't tested, for want of %s: %v", tool, err)
-		}
-	}
+	requireTools(t, "bash", "kubectl", "make")
 	root := filepath.Join("..", "..", "..")
-	page, err := os.ReadFile(filepath.Join(root, "docs", "adding-a-resource.md"))
+	page, err := os.ReadFile(filepath.Join(root, addingAResource))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +70,7 @@ func TestAddingAResource(t *testing.T) {
 	session := append([]consoleStep{{command: "export KUBECONFIG=" + filepath.Join(data, "admin.kubeconfig")}}, steps[1:last-1]...)
 	outputs := runSession(t, t.TempDir(), session)
 	for i, step := range session {
-		checkStep(t, "docs/adding-a-resource.md", step, outputs[i])
+		checkStep(t, addingAResource, step, outputs[i])
 	}
 
 	inModule(t, dir, steps[last-1].command)
@@ -82,18 +79,18 @@ func TestAddingAResource(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inModule(t, dir, "diff -r '"+original+"' pkg") // nothing is left of it
+	inModule(t, dir, "diff -r '"+original+"' pkg") // removal must restore the original tree
 }
 
-// generate does a step that generates code.
+// generate runs a code generation step and compares its output.
 func generate(t *testing.T, dir string, step consoleStep) {
 	t.Helper()
 	if diff := cmp.Diff(sortedLines(step.output), sortedLines(inModule(t, dir, step.command))); diff != "" {
-		t.Errorf("docs/adding-a-resource.md:%d: %s (-want +got):\n%s", step.line, step.command, diff)
+		t.Errorf("%s:%d: %s (-want +got):\n%s", addingAResource, step.line, step.command, diff)
 	}
 }
 
-// handWritten counts lines that say something: not blank ones, and not the header that every file has.
+// handWritten counts lines, excluding blank ones and the license header.
 func handWritten(text string) int {
 	count := 0
 	for line := range strings.Lines(text) {
@@ -104,7 +101,7 @@ func handWritten(text string) int {
 	return count
 }
 
-// sortedLines is text without regard to order: stdout and stderr of a command may mix.
+// sortedLines sorts the lines of text, because stdout and stderr can interleave.
 func sortedLines(text string) []string {
 	var lines []string
 	for line := range strings.Lines(text) {
@@ -114,10 +111,39 @@ func sortedLines(text string) []string {
 	return lines
 }
 
-// copyModule copies what the module is built from to a new directory: no build output, and no history.
+// scratchDir returns a path that is the same in every run, because Go's build cache is keyed by directory.
+// A lock serializes concurrent runs.
+func scratchDir(t *testing.T, root string) string {
+	t.Helper()
+	dir, err := filepath.Abs(filepath.Join(root, "bin", "test", "adding-a-resource"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	lock, err := os.Create(dir + ".lock")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = lock.Close() })
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		t.Fatal(err)
+	}
+	remove := func() {
+		if err := os.RemoveAll(dir); err != nil {
+			t.Error(err)
+		}
+	}
+	remove()
+	t.Cleanup(remove)
+	return dir
+}
+
+// copyModule copies the module's sources to the scratch directory.
 func copyModule(t *testing.T, root string) string {
 	t.Helper()
-	dir := t.TempDir()
+	dir := scratchDir(t, root)
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -131,7 +157,7 @@ func copyModule(t *testing.T, root string) string {
 			return filepath.SkipDir
 		case entry.IsDir():
 			return os.MkdirAll(filepath.Join(dir, relative), 0o755)
-		case !entry.Type().IsRegular():
+		case !entry.Type().IsRegular() || entry.Name() == ".git": // in a linked worktree, .git is a file
 			return nil
 		}
 		info, err := entry.Info()
@@ -150,7 +176,7 @@ func copyModule(t *testing.T, root string) string {
 	return dir
 }
 
-// inModule runs a command in a module and returns what it printed; it has to succeed.
+// inModule runs a command that must succeed in dir and returns its output.
 func inModule(t *testing.T, dir, command string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)

@@ -4,6 +4,7 @@
 package docs
 
 import (
+	"bytes"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,17 +12,18 @@ import (
 	"testing"
 
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/internal/issuer"
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// TestAuthenticationPage does what docs/authentication.md says, and gets what it shows. The issuer is the test's.
+// TestAuthenticationPage runs the examples against a local OIDC issuer.
 func TestAuthenticationPage(t *testing.T) {
 	t.Parallel()
 	var token string
-	page{
-		path: "docs/authentication.md", tools: []string{"curl", "openssl"},
+	dir := page{
+		path: "docs/reference/authentication.md", tools: []string{"curl", "openssl"},
 		before: func(dir string) {
 			provider := issuer.Start(t)
 			token = provider.Token(t, map[string]any{"aud": "pinnace", "email": "carol@example.com", "email_verified": true, "hd": "example.com", "groups": []string{"developers"}})
@@ -42,4 +44,30 @@ func TestAuthenticationPage(t *testing.T) {
 			})
 		},
 	}.run(t)
+	for _, user := range []string{"ann", "bob", "carol"} {
+		checkUserKubeconfig(t, dir, user)
+	}
+}
+
+// checkUserKubeconfig checks that a kubeconfig can be handed to its user: it is self-contained and has no other credentials.
+func checkUserKubeconfig(t *testing.T, dir, user string) {
+	t.Helper()
+	adminKey, err := os.ReadFile(filepath.Join(dir, pageDataDir, "pki", "admin.key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	config, err := clientcmd.LoadFromFile(filepath.Join(dir, user+".kubeconfig"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, credentials := range config.AuthInfos {
+		if name != user || bytes.Equal(credentials.ClientKeyData, adminKey) {
+			t.Errorf("%s.kubeconfig has another user's credentials in the entry %q", user, name)
+		}
+	}
+	for _, path := range clientcmd.GetConfigFileReferences(config) {
+		if *path != "" {
+			t.Errorf("%s.kubeconfig depends on the file %s", user, *path)
+		}
+	}
 }

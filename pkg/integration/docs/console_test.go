@@ -16,8 +16,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// runSession types the commands of steps into one bash, whose working directory is dir, and returns what each of them
-// printed to stdout and stderr.
+// requireTools skips the test unless all the tools are in PATH.
+func requireTools(t *testing.T, tools ...string) {
+	t.Helper()
+	for _, tool := range tools {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skipf("%s not found: install it", tool)
+		}
+	}
+}
+
+// runSession runs the steps in one bash process in dir and returns the combined output of each.
 func runSession(t *testing.T, dir string, steps []consoleStep) []string {
 	t.Helper()
 	const end = "=== end of a step ==="
@@ -29,21 +38,21 @@ func runSession(t *testing.T, dir string, steps []consoleStep) []string {
 	defer cancel()
 	command := exec.CommandContext(ctx, "bash", "-c", "exec 2>&1 </dev/null\n"+script.String())
 	command.Dir = dir
-	// HOME, since kubectl caches discovery there by address, and ports are used again.
+	// Use a new HOME: kubectl caches discovery there by address, and ports are reused.
 	command.Env = append(environWithout("KUBECONFIG", "HOME", "KUBECACHEDIR"), "HOME="+t.TempDir(), "TZ=UTC", "LC_ALL=C")
 	command.WaitDelay = 10 * time.Second
 	printed, err := command.CombinedOutput()
 	if err != nil {
-		t.Errorf("the last command of README.md failed: %v", err)
+		t.Errorf("the last command of the page failed: %v", err)
 	}
 	outputs := strings.Split(string(printed), end+"\n")
 	if len(outputs) != len(steps)+1 {
-		t.Fatalf("got the outputs of %d of the %d commands of README.md:\n%s", len(outputs)-1, len(steps), printed)
+		t.Fatalf("got the outputs of %d of the %d commands of the page:\n%s", len(outputs)-1, len(steps), printed)
 	}
 	return outputs[:len(steps)]
 }
 
-// environWithout returns the environment but for some variables.
+// environWithout returns the environment without the named variables.
 func environWithout(names ...string) []string {
 	var kept []string
 next:
@@ -58,9 +67,9 @@ next:
 	return kept
 }
 
-// consoleStep is a command in a console block of a document, and what the block shows of its output.
+// consoleStep is a command in a console block, with its expected output.
 type consoleStep struct {
-	// line is where the command stands, from 1.
+	// line is the command's line number.
 	line            int
 	command, output string
 }
@@ -106,8 +115,7 @@ func checkStep(t *testing.T, page string, step consoleStep, got string) {
 	}
 }
 
-// normalize replaces what is different in each run, and drops white space at the ends of lines and of the text, which a
-// document can't hold.
+// normalize masks values that differ between runs and trims trailing whitespace.
 func normalize(text string) string {
 	for _, volatile := range []struct{ pattern, replacement string }{
 		{`ready after \d+\.\d\d s`, "ready after SECONDS s"},
@@ -115,7 +123,7 @@ func normalize(text string) string {
 		{`/\S*/\.pinnace`, "/FOLDER/.pinnace"},
 		{`"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"`, `"TIME"`},
 		{`X509SHA256=[0-9a-f]{64}`, "X509SHA256=HASH"},
-		// A kubelet's request is named after its key, and a bootstrap token is made by chance.
+		// A kubelet's request is named after its key, and a bootstrap token is random.
 		{`node-csr-[0-9A-Za-z_-]{43}`, "node-csr-HASH"},
 		{`system:bootstrap:[0-9a-f]{6}`, "system:bootstrap:TOKEN"},
 		// The column AGE of a table, which is as wide as what is in it.
@@ -128,7 +136,7 @@ func normalize(text string) string {
 	return text
 }
 
-func TestReadmeParsing(t *testing.T) {
+func TestParseConsole(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		text    string
@@ -164,13 +172,13 @@ func TestReadmeParsing(t *testing.T) {
 	}
 }
 
-func TestReadmeNormalization(t *testing.T) {
+func TestNormalize(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		a, b string
 		same bool
 	}{
-		"seconds, port and folder of a start": {
+		"seconds, port and directory of a start": {
 			"Pinnace is ready after 0.30 s, with etcd in /a/.pinnace/etcd.\n https://127.0.0.1:7443\n", "Pinnace is ready after 12.01 s, with etcd in /b/c/.pinnace/etcd.\n https://127.0.0.1:1\n", true,
 		},
 		"times":                       {`at: "2026-11-30T23:07:10Z"`, `at: "2027-01-02T03:04:05Z"`, true},

@@ -18,22 +18,20 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// makeRun is the command of README.md that starts the server. The test starts the program itself, to choose the port.
+const gettingStarted = "docs/tutorials/getting-started.md"
+
+// makeRun is the command that starts the server in the tutorial. The test runs the binary directly, to use a free port.
 const makeRun = "make run"
 
-// readmeDataDir is where makeRun keeps its data, relative to the folder that it runs in.
-const readmeDataDir = ".pinnace"
+// pageDataDir is the data directory that the pages use, relative to the working directory.
+const pageDataDir = ".pinnace"
 
-// TestReadme does what README.md says, and gets what README.md shows.
-func TestReadme(t *testing.T) {
+// TestGettingStarted follows the tutorial and checks that it removes the files it creates.
+func TestGettingStarted(t *testing.T) {
 	t.Parallel()
-	for _, tool := range []string{"bash", "kubectl", "make", "openssl"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("README.md isn't tested, for want of %s: %v", tool, err)
-		}
-	}
+	requireTools(t, "bash", "kubectl", "make", "openssl")
 	root := filepath.Join("..", "..", "..")
-	text, err := os.ReadFile(filepath.Join(root, "README.md"))
+	text, err := os.ReadFile(filepath.Join(root, gettingStarted))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,16 +40,16 @@ func TestReadme(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(steps) < 2 || steps[0].command != makeRun {
-		t.Fatalf("README.md doesn't begin with %q and go on from there: %+v", makeRun, steps)
+		t.Fatalf("the page doesn't begin with %q and go on from there: %+v", makeRun, steps)
 	}
 	dir := t.TempDir()
 	if err := os.CopyFS(filepath.Join(dir, "artifacts", "examples"), os.DirFS(filepath.Join(root, "artifacts", "examples"))); err != nil {
 		t.Fatal(err)
 	}
-	checkStep(t, "README.md", steps[0], makeRunOutput(t, root, dir, steps[0].output))
+	checkStep(t, gettingStarted, steps[0], makeRunOutput(t, root, dir, steps[0].output))
 	outputs := runSession(t, dir, steps[1:])
 	for i, step := range steps[1:] {
-		checkStep(t, "README.md", step, outputs[i])
+		checkStep(t, gettingStarted, step, outputs[i])
 	}
 	var left []string
 	entries, err := os.ReadDir(dir)
@@ -61,13 +59,13 @@ func TestReadme(t *testing.T) {
 	for _, entry := range entries {
 		left = append(left, entry.Name())
 	}
-	if diff := cmp.Diff([]string{readmeDataDir, "artifacts"}, left); diff != "" {
-		t.Errorf("README.md doesn't tidy up its files (-want +got):\n%s", diff)
+	if diff := cmp.Diff([]string{pageDataDir, "artifacts"}, left); diff != "" {
+		t.Errorf("the page doesn't tidy up its files (-want +got):\n%s", diff)
 	}
 }
 
-// makeRunOutput starts the server that makeRun would start in dir, on a free port, and returns what makeRun would have
-// printed by then: make's echo of its commands, then what the program prints. The server ends with the test.
+// makeRunOutput starts the server in dir for the duration of the test. It returns what makeRun would print: make's
+// echo of its commands, followed by the server's startup message.
 func makeRunOutput(t *testing.T, root, dir, want string) string {
 	t.Helper()
 	dryRun := exec.CommandContext(t.Context(), "make", "--no-print-directory", "--dry-run", "-C", root, "run")
@@ -85,7 +83,7 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 	}
 	defer func() { _ = stdout.Close() }()
 	var stderr bytes.Buffer
-	command := exec.Command(ts.Binary(t), "standalone", "--data-dir="+readmeDataDir, "--secure-port=0")
+	command := exec.Command(ts.Binary(t), "standalone", "--data-dir="+pageDataDir, "--secure-port=0")
 	command.Dir, command.Stdout, command.Stderr = dir, stdout, &stderr
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
@@ -105,7 +103,7 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 		}
 	})
 
-	// The program prints all that it prints at once, when it is ready.
+	// The server prints its whole startup message once it is ready.
 	lines := strings.Count(want, "\n")
 	for deadline := time.Now().Add(60 * time.Second); ; time.Sleep(20 * time.Millisecond) {
 		printed, err := os.ReadFile(stdout.Name())
@@ -117,7 +115,7 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 			return got
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("the server did not print as many lines as README.md shows within 60 s (-want +got):\n%s", cmp.Diff(normalize(want), normalize(got)))
+			t.Fatalf("the server did not print as many lines as the page shows within 60 s (-want +got):\n%s", cmp.Diff(normalize(want), normalize(got)))
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube"
 )
 
-// TestKubeletPage does what docs/kubelet.md says, and gets what it shows, by the kubelet of "make kube-binaries".
+// TestKubeletPage follows the tutorial with a real kubelet.
 func TestKubeletPage(t *testing.T) {
 	t.Parallel()
 	assets, err := kube.Assets()
@@ -21,5 +21,5 @@ func TestKubeletPage(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(assets, "kubelet")); err != nil {
 		t.Skipf(`run "make kube-binaries" without KUBEBUILDER_ASSETS: %v`, err)
 	}
-	page{path: "docs/kubelet.md", tools: []string{"openssl"}, programs: assets}.run(t)
+	page{path: "docs/tutorials/kubelet.md", tools: []string{"openssl"}, programs: assets}.run(t)
 }

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestMonitoringPage does what docs/monitoring.md says, and gets what it shows.
+// TestMonitoringPage issues the scrape certificate and reads the metrics with it.
 func TestMonitoringPage(t *testing.T) {
 	t.Parallel()
-	page{path: "docs/monitoring.md", tools: []string{"openssl", "curl"}}.run(t)
+	page{path: "docs/operations/monitoring.md", tools: []string{"openssl", "curl"}}.run(t)
 }

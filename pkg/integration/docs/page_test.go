@@ -5,7 +5,6 @@ package docs
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,28 +16,24 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// page is a document whose commands a test runs in an empty folder. One of them starts a server in the foreground: the test starts it in its place.
+// page is a document whose commands run in an empty directory. The test replaces the one that starts the server with envtest.
 type page struct {
 	// path is relative to the root of the module.
 	path string
 	// tools are the programs that it needs besides bash and kubectl.
 	tools []string
-	// programs is a folder where further ones are.
+	// programs is a directory to add to PATH.
 	programs string
-	// before is called in the folder before the server starts, and after when it is ready. Both may be nil.
+	// before is called in the directory before the server starts, and after when it is ready. Both may be nil.
 	before func(dir string)
 	after  func(*rest.Config)
 }
 
-// run does what the page says, and checks that it gets what the page shows.
-func (p page) run(t *testing.T) {
+// run runs the commands of the page and compares their output. It returns the working directory.
+func (p page) run(t *testing.T) string {
 	t.Helper()
 	ts.SkipIfExternal(t, "the page is about Pinnace")
-	for _, tool := range append([]string{"bash", "kubectl"}, p.tools...) {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("the page isn't tested, for want of %s: %v", tool, err)
-		}
-	}
+	requireTools(t, append([]string{"bash", "kubectl"}, p.tools...)...)
 	const start, dataDir = "pinnace standalone ", "--data-dir=.pinnace"
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", p.path))
 	if err != nil {
@@ -67,7 +62,7 @@ func (p page) run(t *testing.T) {
 	for _, arg := range strings.Fields(strings.TrimPrefix(steps[serving].command, start+dataDir)) {
 		flag, value, _ := strings.Cut(arg, "=")
 		if _, err := os.Stat(filepath.Join(dir, value)); err == nil {
-			value = filepath.Join(dir, value) // the test isn't in that folder
+			value = filepath.Join(dir, value) // the test isn't in that directory
 		}
 		args = append(args, flag+"="+value)
 	}
@@ -76,4 +71,5 @@ func (p page) run(t *testing.T) {
 		p.after(config)
 	}
 	session(steps[serving+1:])
+	return dir
 }
