@@ -105,7 +105,7 @@ func explainSyntax(err error, lines []string) error {
 	}
 	problem := yamlErrorLine.ReplaceAllString(err.Error(), "")
 	attempts := 20 // each one parses the file again
-	for i := max(from-2, 0); i < len(lines) && attempts > 0; i++ {
+	for i := max(from-3, 0); i < len(lines) && attempts > 0; i++ {
 		var advice string
 		switch line := lines[i]; {
 		case !utf8.ValidString(line):
@@ -116,6 +116,8 @@ func explainSyntax(err error, lines []string) error {
 			advice = "remove the Markdown code fence"
 		case strings.Contains(line, ":\u00a0"):
 			return fmt.Errorf("line %d: invalid YAML: replace the no-break space after the colon with a normal space", i+1)
+		case strings.HasPrefix(strings.TrimSpace(line), "//"):
+			return fmt.Errorf(`line %d: invalid YAML: %s; "//" does not start a comment`, i+1, problem)
 		case needsQuotes.MatchString(line):
 			advice = "if the value is text, quote it"
 		default:
