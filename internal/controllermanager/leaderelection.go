@@ -12,6 +12,7 @@ import (
 	"os"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
@@ -127,8 +128,8 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 	}
 	resign()
 	<-done
-	if err := release(context.WithoutCancel(ctx), lock); err != nil {
-		klog.FromContext(ctx).Info("Failed to release the leader Lease; it will expire", "reason", err)
+	if err := release(context.WithoutCancel(ctx), lock); err != nil && !apierrors.IsNotFound(err) {
+		klog.FromContext(ctx).Error(err, "Failed to release the leader Lease; it will expire")
 	}
 	return nil
 }

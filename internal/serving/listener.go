@@ -139,7 +139,7 @@ func (l *trackingListener) closeAfter(ctx context.Context, limit time.Duration, 
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	klog.FromContext(ctx).Info("Closing connections that are blocking shutdown", "count", len(l.open), "after", limit)
+	klog.FromContext(ctx).Error(nil, "Closing connections that are blocking shutdown", "count", len(l.open), "after", limit)
 	for c := range l.open {
 		// Close below TLS, whose close_notify alert would block as well.
 		_ = c.Conn.Close()
