@@ -4,6 +4,7 @@
 package filters
 
 import (
+	"context"
 	"net/http"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,24 +15,50 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/labelselector"
 )
 
-// shortQuery is the length up to which a query cannot contain an expensive selector.
-const shortQuery = 200
+const (
+	labelSelectorParameter = "labelSelector"
+	// shortQuery is the length up to which a query cannot contain an expensive selector.
+	shortQuery = 200
+	// truncatedSelector is how many bytes of an expensive selector the other filters and the audit log see.
+	truncatedSelector = 512
+)
 
-func rejectSelector(w http.ResponseWriter, r *http.Request, serializer runtime.NegotiatedSerializer) bool {
-	for _, selector := range r.URL.Query()["labelSelector"] {
-		if err := labelselector.Check(selector); err != nil {
-			responsewriters.ErrorNegotiated(apierrors.NewBadRequest(err.Error()), serializer, schema.GroupVersion{Version: "v1"}, w, r)
-			return true
+type selectorErrorKey struct{}
+
+// WithLabelSelectorTruncation truncates invalid label selectors that would be expensive to parse. It must wrap the
+// upstream handler chain, which parses selectors before authentication.
+//
+// A truncated selector may be valid and match other objects, so the chain must end in WithLabelSelectorRejection.
+func WithLabelSelectorTruncation(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if len(r.URL.RawQuery) > shortQuery {
+			r = truncateSelector(r)
 		}
-	}
-	return false
+		next.ServeHTTP(w, r)
+	})
 }
 
-// WithLabelSelectorLimit responds with 400 to invalid label selectors that would be expensive to parse.
-func WithLabelSelectorLimit(next http.Handler, serializer runtime.NegotiatedSerializer) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if len(r.URL.RawQuery) <= shortQuery || !rejectSelector(w, r, serializer) {
-			next.ServeHTTP(w, r)
+func truncateSelector(r *http.Request) *http.Request {
+	query := r.URL.Query()
+	for _, selector := range query[labelSelectorParameter] {
+		if err := labelselector.Check(selector); err != nil {
+			query.Set(labelSelectorParameter, selector[:min(len(selector), truncatedSelector)])
+			r = r.Clone(context.WithValue(r.Context(), selectorErrorKey{}, apierrors.NewBadRequest(err.Error())))
+			r.URL.RawQuery = query.Encode()
+			break
 		}
+	}
+	return r
+}
+
+// WithLabelSelectorRejection responds with 400 to the requests that WithLabelSelectorTruncation has flagged. It runs
+// after authentication, audit and authorization, like the selector validation of kube-apiserver.
+func WithLabelSelectorRejection(next http.Handler, serializer runtime.NegotiatedSerializer) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err, ok := r.Context().Value(selectorErrorKey{}).(error); ok {
+			responsewriters.ErrorNegotiated(err, serializer, schema.GroupVersion{Version: "v1"}, w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
 	})
 }

@@ -24,6 +24,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = watchhandler.WithRoutes(handler, c.watches)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
+	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	if c.proxied {
 		handler = filters.WithoutDuplicateCacheControl(handler)
 	}
@@ -31,12 +32,12 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	// Authorization, flow control, impersonation, audit, authentication, timeouts and panic recovery.
 	handler = genericapiserver.DefaultBuildHandlerChain(handler, config)
 
-	// These run before authentication and audit.
+	// These run before authentication and audit, so they must never reject a request.
 	if c.proxied {
 		handler = filters.WithProxyDetection(handler)
 	}
 	handler = filters.WithConnectionDrain(handler, config.ShutdownInitiatedNotify())
-	handler = filters.WithLabelSelectorLimit(handler, config.Serializer)
+	handler = filters.WithLabelSelectorTruncation(handler)
 	handler = serving.WithConnectionTracking(handler)
 	return handler
 }
