@@ -5,52 +5,45 @@
 package audit
 
 import (
-	_ "embed" // for the default policy
+	"context"
 	"errors"
 	"fmt"
 	"os"
 
+	"k8s.io/apiserver/pkg/audit/policy"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 )
 
-//go:embed policy.yaml
-var defaultPolicy string
-
-// DefaultPolicy returns the YAML policy that applies when a backend is configured without --audit-policy-file.
-func DefaultPolicy() string { return defaultPolicy }
-
 // Config configures audit logging.
 type Config struct {
+	// Options.PolicyFile is read twice, so it must not be a pipe. options.OpenFiles ensures that.
 	Options genericoptions.AuditOptions
 }
 
 // ApplyTo sets the audit policy and backend of config.
-func (c Config) ApplyTo(config *genericapiserver.Config) error {
+func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) error {
 	o := c.Options
-	enabled := o.LogOptions.Path != "" || o.WebhookOptions.ConfigFile != ""
-	content := []byte(defaultPolicy)
-	switch {
-	case enabled && o.PolicyFile == "":
+	if o.LogOptions.Path == "" && o.WebhookOptions.ConfigFile == "" {
+		return o.ApplyTo(config) // only validates the policy file, if there is one
+	}
+	p, err := c.loadPolicy(ctx)
+	if err != nil {
+		return fmt.Errorf("--audit-policy-file: %w", err)
+	}
+	if o.PolicyFile == "" { // AuditOptions creates no backend without one
 		file, err := pipe(defaultPolicy)
 		if err != nil {
 			return fmt.Errorf("loading the default audit policy (set --audit-policy-file instead): %w", err)
 		}
-		defer func() { _ = file.Close() }()
+		defer file.Close()
 		o.PolicyFile = fmt.Sprintf("/dev/fd/%d", file.Fd())
-	case enabled:
-		var err error
-		if content, err = os.ReadFile(o.PolicyFile); err != nil {
-			return fmt.Errorf("--audit-policy-file: %w", err)
-		}
 	}
 	if err := o.ApplyTo(config); err != nil {
 		return fmt.Errorf("configuring audit logging (check --audit-log-path and --audit-webhook-config-file): %w", err)
 	}
-	if !enabled {
-		return nil
-	}
-	return applyRedaction(config, content)
+	config.AuditPolicyRuleEvaluator = policy.NewPolicyRuleEvaluator(p)
+	return applyRedaction(config, p)
 }
 
 // pipe returns a file from which content can be read once. AuditOptions accepts a policy only as a path, and there may

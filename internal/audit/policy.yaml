@@ -16,6 +16,7 @@ metadata:
     # Other API servers ignore this annotation.
     audit.pinnace.dev/omit: granted-reads,private-keys
 # Log a request when it completes. Keep ResponseStarted: failed authentication (401) is logged only in that stage.
+# The blocking-strict mode needs RequestReceived. Pinnace then ignores the next line; in a copy, remove it yourself.
 omitStages: [RequestReceived]
 omitManagedFields: true
 rules:

@@ -16,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	auditinternal "k8s.io/apiserver/pkg/apis/audit"
 	"k8s.io/apiserver/pkg/audit"
-	"k8s.io/apiserver/pkg/audit/policy"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 )
 
@@ -28,12 +27,8 @@ const (
 )
 
 // applyRedaction wraps the audit backend as the policy's omitAnnotation requests.
-func applyRedaction(config *genericapiserver.Config, content []byte) error {
-	loaded, err := policy.LoadPolicyFromBytes(content)
-	if err != nil {
-		return fmt.Errorf("--audit-policy-file: %w", err)
-	}
-	omit := loaded.Annotations[omitAnnotation]
+func applyRedaction(config *genericapiserver.Config, p *auditinternal.Policy) error {
+	omit := p.Annotations[omitAnnotation]
 	if omit == "" {
 		return nil
 	}

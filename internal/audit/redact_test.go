@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	auditinternal "k8s.io/apiserver/pkg/apis/audit"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 )
 
@@ -36,8 +37,9 @@ func TestRedactJSON(t *testing.T) {
 
 func TestUnknownOmitValue(t *testing.T) {
 	t.Parallel()
-	policy := strings.Replace(DefaultPolicy(), "private-keys\n", "everything\n", 1)
-	err := applyRedaction(&genericapiserver.Config{}, []byte(policy))
+	p := &auditinternal.Policy{}
+	p.Annotations = map[string]string{omitAnnotation: "granted-reads,everything"}
+	err := applyRedaction(&genericapiserver.Config{}, p)
 	if want := `--audit-policy-file: the annotation audit.pinnace.dev/omit has "everything", want granted-reads or private-keys`; err == nil || err.Error() != want {
 		t.Errorf("error is %v, want %s", err, want)
 	}
