@@ -35,7 +35,7 @@ func send(t *testing.T, s *Server, r testRequest) string {
 	body, err := io.ReadAll(response.Body)
 	must(t, err)
 	if response.StatusCode != r.code {
-		t.Fatalf("%s %s is answered %d, want %d: %s", r.method, r.path, response.StatusCode, r.code, body)
+		t.Fatalf("%s %s returned %d, want %d: %s", r.method, r.path, response.StatusCode, r.code, body)
 	}
 	return string(body)
 }
@@ -63,19 +63,19 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 		testRequest
 		want string
 	}{
-		"a typed client creates one":     {testRequest{"POST", ships, either, `{"metadata":{"name":"second"}}`, http.StatusCreated}, `"kind":"Ship"`},
-		"a typed client lists":           {testRequest{"GET", ships, either, "", http.StatusOK}, `"kind":"ShipList"`},
-		"a typed client watches":         {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", either, "", http.StatusOK}, `"type":"ADDED"`},
-		"metadata is read":               {testRequest{"GET", ships + "/first", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
-		"metadata is watched":            {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
-		"a client takes protobuf alone":  {testRequest{"GET", ships + "/first", alone, "", http.StatusNotAcceptable}, "application/json, application/yaml"},
-		"managedFields know its fields":  {testRequest{"GET", ships + "/first", "", "", http.StatusOK}, `"f:port"`},
-		"OpenAPI tells of other formats": {testRequest{"GET", "/openapi/v3/apis/fleet.test/v1", "", "", http.StatusOK}, "application/yaml"},
+		"a typed client creates one":    {testRequest{"POST", ships, either, `{"metadata":{"name":"second"}}`, http.StatusCreated}, `"kind":"Ship"`},
+		"a typed client lists":          {testRequest{"GET", ships, either, "", http.StatusOK}, `"kind":"ShipList"`},
+		"a typed client watches":        {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", either, "", http.StatusOK}, `"type":"ADDED"`},
+		"metadata is read":              {testRequest{"GET", ships + "/first", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
+		"metadata is watched":           {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
+		"a client takes protobuf alone": {testRequest{"GET", ships + "/first", alone, "", http.StatusNotAcceptable}, "application/json, application/yaml"},
+		"managedFields know its fields": {testRequest{"GET", ships + "/first", "", "", http.StatusOK}, `"f:port"`},
+		"OpenAPI lists other formats":   {testRequest{"GET", "/openapi/v3/apis/fleet.test/v1", "", "", http.StatusOK}, "application/yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			body := send(t, s, test.testRequest)
 			if !strings.Contains(body, test.want) {
-				t.Errorf("the answer has no %s: %s", test.want, body)
+				t.Errorf("the response has no %s: %s", test.want, body)
 			}
 			if strings.HasPrefix(test.path, "/openapi") && strings.Contains(body, runtime.ContentTypeProtobuf) {
 				t.Error("protobuf is offered")

@@ -27,6 +27,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -174,10 +175,15 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 	if err != nil {
 		return err
 	}
-	// Unlike kube-apiserver, keep retrying instead of exiting: a full etcd can only be cleaned up through a running server.
+	roles := controllermanager.BootstrapRoles{
+		Policy:             policy,
+		Client:             client.RbacV1(),
+		Informers:          m.Informers.Rbac().V1(),
+		WaitForAggregation: m.options.RunsController(roleaggregation.Name),
+	}
 	bootstrapRoles := func(ctx genericapiserver.PostStartHookContext) error {
 		defer closeIdle()
-		policy.Reconcile(ctx, client.RbacV1())
+		roles.Ensure(ctx)
 		return nil
 	}
 	m.postStartHooks = append(m.postStartHooks,

@@ -1,0 +1,132 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
+	rbacinformers "k8s.io/client-go/informers/rbac/v1"
+	rbacclient "k8s.io/client-go/kubernetes/typed/rbac/v1"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+)
+
+const (
+	bootstrapSelector = "kubernetes.io/bootstrapping=rbac-defaults"
+	// aggregationTimeout keeps a role that cannot be aggregated from blocking readiness forever.
+	aggregationTimeout = 30 * time.Second
+)
+
+// BootstrapRoles installs the default RBAC policy.
+type BootstrapRoles struct {
+	Policy *rbac.Policy
+	Client rbacclient.RbacV1Interface
+	// Informers are those that the authorizer reads.
+	Informers rbacinformers.Interface
+	// WaitForAggregation also waits for the rules of admin, edit and view. Set it if the aggregation controller runs.
+	WaitForAggregation bool
+}
+
+// Ensure reconciles the policy and waits until the authorizer has observed the result, or ctx is done.
+//
+// kube-apiserver exits if reconciling fails for 30 seconds. Ensure keeps retrying, because the process may be a test
+// binary, and because a full etcd can only be cleaned up through a running server.
+func (b BootstrapRoles) Ensure(ctx context.Context) {
+	b.Policy.Reconcile(ctx, b.Client)
+	if !cache.WaitFor(ctx, "", b.Informers.ClusterRoles().Informer().HasSyncedChecker(), b.Informers.ClusterRoleBindings().Informer().HasSyncedChecker()) {
+		return
+	}
+	logger, start := klog.FromContext(ctx), time.Now()
+	backoff := wait.Backoff{Duration: 5 * time.Millisecond, Factor: 1.5, Steps: math.MaxInt, Cap: time.Second}
+	// The only possible error is that of ctx.
+	_ = backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+		roles, err := b.observedRoles(ctx)
+		if err != nil {
+			logger.V(2).Info("Waiting for the authorizer to observe the bootstrap roles", "reason", err)
+			return false, nil
+		}
+		if b.WaitForAggregation && !isAggregated(roles) {
+			if time.Since(start) < aggregationTimeout {
+				return false, nil
+			}
+			logger.Error(nil, "Timed out waiting for ClusterRole aggregation; admin, edit and view may lack rules")
+		}
+		return true, nil
+	})
+}
+
+// observedRoles returns the stored bootstrap roles, or an error if the informers lag behind any role or binding.
+// It compares with storage rather than with the policy, because administrators may customize the objects.
+func (b BootstrapRoles) observedRoles(ctx context.Context) ([]rbacv1.ClusterRole, error) {
+	options := metav1.ListOptions{LabelSelector: bootstrapSelector}
+	roles, err := b.Client.ClusterRoles().List(ctx, options)
+	if err != nil {
+		return nil, err
+	}
+	bindings, err := b.Client.ClusterRoleBindings().List(ctx, options)
+	if err != nil {
+		return nil, err
+	}
+	for _, role := range roles.Items {
+		if !isObserved(&role, b.Informers.ClusterRoles().Lister().Get) {
+			return nil, fmt.Errorf("the cache of ClusterRole %q is stale", role.Name)
+		}
+	}
+	for _, binding := range bindings.Items {
+		if !isObserved(&binding, b.Informers.ClusterRoleBindings().Lister().Get) {
+			return nil, fmt.Errorf("the cache of ClusterRoleBinding %q is stale", binding.Name)
+		}
+	}
+	return roles.Items, nil
+}
+
+// isObserved reports whether a cache holds stored or a newer version of it.
+func isObserved[T metav1.Object](stored T, getCached func(name string) (T, error)) bool {
+	cached, err := getCached(stored.GetName())
+	if err != nil {
+		return false
+	}
+	order, err := resourceversion.CompareResourceVersion(cached.GetResourceVersion(), stored.GetResourceVersion())
+	return err == nil && order >= 0
+}
+
+// isAggregated reports whether each role contains the rules of those among roles that it selects.
+func isAggregated(roles []rbacv1.ClusterRole) bool {
+	for _, role := range roles {
+		if role.AggregationRule == nil {
+			continue
+		}
+		for _, labelSelector := range role.AggregationRule.ClusterRoleSelectors {
+			selector, err := metav1.LabelSelectorAsSelector(&labelSelector)
+			if err != nil {
+				continue // the controller reports it
+			}
+			for _, source := range roles {
+				if selector.Matches(labels.Set(source.Labels)) && !ruleSet(role).IsSuperset(ruleSet(source)) {
+					return false
+				}
+			}
+		}
+	}
+	return true
+}
+
+func ruleSet(role rbacv1.ClusterRole) sets.Set[string] {
+	rules := sets.New[string]()
+	for _, rule := range role.Rules {
+		rules.Insert(rule.String())
+	}
+	return rules
+}
