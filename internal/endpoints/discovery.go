@@ -31,25 +31,25 @@ import (
 
 const openAPIV3Root = "/openapi/v3"
 
-// front answers what kube-aggregator, the first server in kube-apiserver, answers itself: the list of groups, a group,
-// and the list of OpenAPI v3 documents. It differs from the library's handlers in form: any method is read as GET, lists
-// have an apiVersion and no addresses, and a document that isn't listed is 404. The rules are those of
-// k8s.io/kube-aggregator: pkg/apiserver/handler_apis.go and pkg/controllers/openapiv3/aggregator.
-type front struct {
+// discoveryHandler serves the paths that kube-aggregator handles in kube-apiserver: the group list, each group and the OpenAPI
+// v3 index. Unlike the generic handlers, it treats every method as GET, sets apiVersion, omits server addresses and returns 404
+// for an unlisted document. See pkg/apiserver/handler_apis.go and pkg/controllers/openapiv3/aggregator in
+// k8s.io/kube-aggregator.
+type discoveryHandler struct {
 	next   http.Handler
 	codecs runtime.NegotiatedSerializer
 	groups metav1.APIGroupList
-	// apis answers /apis, also with everything in one document for whoever asks for that.
+	// apis serves /apis, including aggregated discovery.
 	apis http.Handler
-	// list answers /openapi/v3, and document what is below it. Both count their requests.
+	// list serves /openapi/v3, and document the paths below it.
 	list, document http.Handler
-	// proxied tells that an aggregator is in between.
+	// proxied is true in aggregated mode.
 	proxied bool
-	// decoded is the list of OpenAPI documents as it was last.
+	// decoded caches the OpenAPI v3 index.
 	decoded atomic.Pointer[documentList]
 }
 
-// documentList is a list of OpenAPI documents, which nobody changes, and the content that it was decoded from.
+// documentList is an immutable OpenAPI v3 index and the JSON it was decoded from.
 type documentList struct {
 	*handler3.OpenAPIV3Discovery
 	content []byte
@@ -65,19 +65,19 @@ type DiscoveryConfig struct {
 
 // WithDiscovery serves /apis and /openapi/v3 as kube-aggregator does. all serves the aggregated discovery document.
 func WithDiscovery(next http.Handler, c DiscoveryConfig, all http.Handler) http.Handler {
-	f := &front{next: next, codecs: c.Scheme.Codecs, groups: metav1.APIGroupList{Groups: discovered(c.Served)}, proxied: c.Proxied}
-	f.list, f.document = countedAs("openapi/v3", f.serveDocuments), countedAs("openapi/v3/", f.serveDocument)
-	f.apis = aggregated.WrapAggregatedDiscoveryToHandler(http.HandlerFunc(f.serveGroups), all, nil)
-	return f
+	h := &discoveryHandler{next: next, codecs: c.Scheme.Codecs, groups: metav1.APIGroupList{Groups: discoveryGroups(c.Served)}, proxied: c.Proxied}
+	h.list, h.document = instrument("openapi/v3", h.serveDocuments), instrument("openapi/v3/", h.serveDocument)
+	h.apis = aggregated.WrapAggregatedDiscoveryToHandler(http.HandlerFunc(h.serveGroups), all, nil)
+	return h
 }
 
-// countedAs counts requests as kube-aggregator does.
-func countedAs(subresource string, handler http.HandlerFunc) http.Handler {
+// instrument records request metrics with the same labels as kube-aggregator.
+func instrument(subresource string, handler http.HandlerFunc) http.Handler {
 	return metrics.InstrumentHandlerFunc(http.MethodGet, "", "", "", subresource, "", "", false, "", handler)
 }
 
-// discovered are the groups that are served under a name, in the order of groupPriority and then by name, as in the document of all.
-func discovered(served []scheme.Served) []metav1.APIGroup {
+// discoveryGroups returns the named groups by priority and then by name, as in aggregated discovery.
+func discoveryGroups(served []scheme.Served) []metav1.APIGroup {
 	var out []metav1.APIGroup
 	for _, s := range served {
 		if s.As.Group != "" {
@@ -91,46 +91,46 @@ func discovered(served []scheme.Served) []metav1.APIGroup {
 }
 
 // ServeHTTP implements http.Handler.
-func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (h *discoveryHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	switch {
 	case path == genericapiserver.APIGroupPrefix:
-		f.apis.ServeHTTP(w, r)
+		h.apis.ServeHTTP(w, r)
 	case path == genericapiserver.APIGroupPrefix+"/":
-		f.serveGroups(w, r)
+		h.serveGroups(w, r)
 	case path == openAPIV3Root:
-		f.list.ServeHTTP(w, r)
+		h.list.ServeHTTP(w, r)
 	case strings.HasPrefix(path, openAPIV3Root+"/"):
-		f.document.ServeHTTP(w, r)
+		h.document.ServeHTTP(w, r)
 	case strings.HasPrefix(path, genericapiserver.APIGroupPrefix+"/"):
-		f.serveGroup(w, r)
+		h.serveGroup(w, r)
 	default:
-		f.next.ServeHTTP(w, r)
+		h.next.ServeHTTP(w, r)
 	}
 }
 
-func (f *front) serveGroups(w http.ResponseWriter, r *http.Request) {
-	f.write(w, r, f.groups.DeepCopy())
+func (h *discoveryHandler) serveGroups(w http.ResponseWriter, r *http.Request) {
+	h.write(w, r, h.groups.DeepCopy())
 }
 
-// serveGroup answers /apis/<group>, with a slash at the end or without.
-func (f *front) serveGroup(w http.ResponseWriter, r *http.Request) {
+// serveGroup serves /apis/<group>, with or without a trailing slash.
+func (h *discoveryHandler) serveGroup(w http.ResponseWriter, r *http.Request) {
 	name := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, genericapiserver.APIGroupPrefix+"/"), "/")
-	for i := range f.groups.Groups {
-		if f.groups.Groups[i].Name == name {
-			f.write(w, r, f.groups.Groups[i].DeepCopy())
+	for i := range h.groups.Groups {
+		if h.groups.Groups[i].Name == name {
+			h.write(w, r, h.groups.Groups[i].DeepCopy())
 			return
 		}
 	}
-	f.next.ServeHTTP(w, r)
+	h.next.ServeHTTP(w, r)
 }
 
-func (f *front) write(w http.ResponseWriter, r *http.Request, object runtime.Object) {
-	responsewriters.WriteObjectNegotiated(f.codecs, negotiation.DefaultEndpointRestrictions, schema.GroupVersion{}, w, r, http.StatusOK, object, false)
+func (h *discoveryHandler) write(w http.ResponseWriter, r *http.Request, object runtime.Object) {
+	responsewriters.WriteObjectNegotiated(h.codecs, negotiation.DefaultEndpointRestrictions, schema.GroupVersion{}, w, r, http.StatusOK, object, false)
 }
 
-func (f *front) serveDocuments(w http.ResponseWriter, r *http.Request) {
-	documents, err := f.documents(r)
+func (h *discoveryHandler) serveDocuments(w http.ResponseWriter, r *http.Request) {
+	documents, err := h.documents(r)
 	if err != nil {
 		responsewriters.InternalError(w, r, err)
 		return
@@ -143,8 +143,8 @@ func (f *front) serveDocuments(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, openAPIV3Root, time.Now(), bytes.NewReader(content))
 }
 
-func (f *front) serveDocument(w http.ResponseWriter, r *http.Request) {
-	documents, err := f.documents(r)
+func (h *discoveryHandler) serveDocument(w http.ResponseWriter, r *http.Request) {
+	documents, err := h.documents(r)
 	if err != nil {
 		responsewriters.InternalError(w, r, err)
 		return
@@ -154,15 +154,15 @@ func (f *front) serveDocument(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
 		return
 	}
-	if f.proxied {
-		r = withoutOldHash(r, document.ServerRelativeURL)
+	if h.proxied {
+		r = withoutStaleHash(r, document.ServerRelativeURL)
 	}
-	f.next.ServeHTTP(w, r)
+	h.next.ServeHTTP(w, r)
 }
 
-// withoutOldHash asks for a document as it is now, where the request has the hash of an older one: the library would redirect to the
-// new address, which an aggregator permits no server behind it.
-func withoutOldHash(r *http.Request, current string) *http.Request {
+// withoutStaleHash removes an outdated hash parameter. The OpenAPI handler would respond with a redirect, which kube-aggregator
+// rejects.
+func withoutStaleHash(r *http.Request, current string) *http.Request {
 	const hash = "hash"
 	query := r.URL.Query()
 	if now, err := url.Parse(current); err != nil || query.Get(hash) == now.Query().Get(hash) {
@@ -174,24 +174,24 @@ func withoutOldHash(r *http.Request, current string) *http.Request {
 	return out
 }
 
-// documents asks the library's handler for its list, which hardly ever changes but may.
-func (f *front) documents(r *http.Request) (*handler3.OpenAPIV3Discovery, error) {
+// documents fetches the OpenAPI v3 index from the next handler. The index can change at runtime.
+func (h *discoveryHandler) documents(r *http.Request) (*handler3.OpenAPIV3Discovery, error) {
 	list, err := http.NewRequestWithContext(r.Context(), http.MethodGet, openAPIV3Root, nil)
 	if err != nil {
 		return nil, err
 	}
-	answer := responsewriter.NewInMemoryResponseWriter()
-	f.next.ServeHTTP(answer, list)
-	if answer.RespCode() != http.StatusOK {
-		return nil, fmt.Errorf("the list of OpenAPI documents has status %d", answer.RespCode())
+	response := responsewriter.NewInMemoryResponseWriter()
+	h.next.ServeHTTP(response, list)
+	if response.RespCode() != http.StatusOK {
+		return nil, fmt.Errorf("fetching the OpenAPI v3 index: status %d", response.RespCode())
 	}
-	if last := f.decoded.Load(); last != nil && bytes.Equal(last.content, answer.Data()) {
+	if last := h.decoded.Load(); last != nil && bytes.Equal(last.content, response.Data()) {
 		return last.OpenAPIV3Discovery, nil
 	}
 	var documents handler3.OpenAPIV3Discovery
-	if err := json.Unmarshal(answer.Data(), &documents); err != nil {
-		return nil, fmt.Errorf("the list of OpenAPI documents: %w", err)
+	if err := json.Unmarshal(response.Data(), &documents); err != nil {
+		return nil, fmt.Errorf("decoding the OpenAPI v3 index: %w", err)
 	}
-	f.decoded.Store(&documentList{OpenAPIV3Discovery: &documents, content: answer.Data()})
+	h.decoded.Store(&documentList{OpenAPIV3Discovery: &documents, content: response.Data()})
 	return &documents, nil
 }

@@ -17,16 +17,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-func TestFront(t *testing.T) {
+func TestDiscovery(t *testing.T) {
 	t.Parallel()
 	const (
 		apps      = `{"kind":"APIGroup","apiVersion":"v1","name":"apps","versions":[{"groupVersion":"apps/v1","version":"v1"}],"preferredVersion":{"groupVersion":"apps/v1","version":"v1"}}`
 		documents = `{"paths":{"apis/apps/v1":{"serverRelativeURL":"/openapi/v3/apis/apps/v1?hash=1"}}}`
 		all       = "all in one"
-		library   = "the library"
+		delegate  = "delegate"
 	)
 	var names []string
-	for _, group := range discovered(native()) {
+	for _, group := range discoveryGroups(native()) {
 		names = append(names, strings.ReplaceAll(`{"name":"X","versions":[{"groupVersion":"X/v1","version":"v1"}],"preferredVersion":{"groupVersion":"X/v1","version":"v1"}}`, "X", group.Name))
 	}
 	groups := `{"kind":"APIGroupList","apiVersion":"v1","groups":[` + strings.Join(names, ",") + "]}"
@@ -35,22 +35,22 @@ func TestFront(t *testing.T) {
 		code                 int
 		want                 string
 	}{
-		"the groups":                             {path: "/apis", code: http.StatusOK, want: groups},
-		"the groups by any method":               {method: http.MethodPost, path: "/apis", code: http.StatusOK, want: groups},
-		"all in one document":                    {path: "/apis", accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList", code: http.StatusOK, want: all},
-		"the groups with a slash":                {path: "/apis/", code: http.StatusOK, want: groups},
-		"with a slash there is no such document": {path: "/apis/", accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList", code: http.StatusNotAcceptable},
-		"a group":                                {path: "/apis/apps", code: http.StatusOK, want: apps},
-		"a group with a slash":                   {path: "/apis/apps/", code: http.StatusOK, want: apps},
-		"a group by any method":                  {method: http.MethodDelete, path: "/apis/apps", code: http.StatusOK, want: apps},
-		"a group that isn't served":              {path: "/apis/frob", code: http.StatusTeapot, want: library},
-		"a version":                              {path: "/apis/apps/v1", code: http.StatusTeapot, want: library},
-		"the core group":                         {path: "/api", code: http.StatusTeapot, want: library},
-		"the OpenAPI documents":                  {path: "/openapi/v3", code: http.StatusOK, want: documents},
-		"an OpenAPI document":                    {path: "/openapi/v3/apis/apps/v1", code: http.StatusTeapot, want: library},
-		"an OpenAPI document that isn't there":   {path: "/openapi/v3/apis/apps/v2", code: http.StatusNotFound},
-		"an OpenAPI document without a name":     {path: "/openapi/v3/", code: http.StatusNotFound},
-		"OpenAPI v2":                             {path: "/openapi/v2", code: http.StatusTeapot, want: library},
+		"the groups":                           {path: "/apis", code: http.StatusOK, want: groups},
+		"the groups by any method":             {method: http.MethodPost, path: "/apis", code: http.StatusOK, want: groups},
+		"aggregated discovery":                 {path: "/apis", accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList", code: http.StatusOK, want: all},
+		"the groups with a slash":              {path: "/apis/", code: http.StatusOK, want: groups},
+		"aggregated discovery with a slash":    {path: "/apis/", accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList", code: http.StatusNotAcceptable},
+		"a group":                              {path: "/apis/apps", code: http.StatusOK, want: apps},
+		"a group with a slash":                 {path: "/apis/apps/", code: http.StatusOK, want: apps},
+		"a group by any method":                {method: http.MethodDelete, path: "/apis/apps", code: http.StatusOK, want: apps},
+		"a group that isn't served":            {path: "/apis/frob", code: http.StatusTeapot, want: delegate},
+		"a version":                            {path: "/apis/apps/v1", code: http.StatusTeapot, want: delegate},
+		"the core group":                       {path: "/api", code: http.StatusTeapot, want: delegate},
+		"the OpenAPI documents":                {path: "/openapi/v3", code: http.StatusOK, want: documents},
+		"an OpenAPI document":                  {path: "/openapi/v3/apis/apps/v1", code: http.StatusTeapot, want: delegate},
+		"an OpenAPI document that isn't there": {path: "/openapi/v3/apis/apps/v2", code: http.StatusNotFound},
+		"an OpenAPI document without a name":   {path: "/openapi/v3/", code: http.StatusNotFound},
+		"OpenAPI v2":                           {path: "/openapi/v2", code: http.StatusTeapot, want: delegate},
 	}
 	s, err := scheme.New(native(), scheme.Options{})
 	if err != nil {
@@ -62,7 +62,7 @@ func TestFront(t *testing.T) {
 			return
 		}
 		w.WriteHeader(http.StatusTeapot)
-		_, _ = w.Write([]byte(library))
+		_, _ = w.Write([]byte(delegate))
 	}), DiscoveryConfig{Scheme: s, Served: native()}, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte(all))
 	}))
@@ -90,22 +90,22 @@ func TestFront(t *testing.T) {
 	}
 }
 
-// The library's list is asked for at every document; without one nothing is known.
-func TestFrontWithoutDocuments(t *testing.T) {
+// Every OpenAPI v3 request needs the index, and fails without it.
+func TestOpenAPIIndexErrors(t *testing.T) {
 	t.Parallel()
 	s, err := scheme.New(native(), scheme.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, answer := range map[string]http.HandlerFunc{
-		"the list is refused": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) },
-		"the list is no JSON": func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("<")) },
+	for name, response := range map[string]http.HandlerFunc{
+		"error status": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) },
+		"invalid JSON": func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("<")) },
 	} {
 		for _, path := range []string{openAPIV3Root, openAPIV3Root + "/apis/apps/v1"} {
 			t.Run(name+", "+path, func(t *testing.T) {
 				t.Parallel()
 				w := httptest.NewRecorder()
-				WithDiscovery(answer, DiscoveryConfig{Scheme: s}, nil).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
+				WithDiscovery(response, DiscoveryConfig{Scheme: s}, nil).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
 				if w.Code != http.StatusInternalServerError {
 					t.Errorf("status is %d, want 500", w.Code)
 				}
@@ -114,24 +114,24 @@ func TestFrontWithoutDocuments(t *testing.T) {
 	}
 }
 
-// The list is decoded when it is another one than before, and only then.
-func TestFrontDecodesDocumentsOnce(t *testing.T) {
+// The index is decoded again only if it has changed.
+func TestOpenAPIIndexIsCached(t *testing.T) {
 	t.Parallel()
 	list := `{"paths":{"apis/apps/v1":{"serverRelativeURL":"/openapi/v3/apis/apps/v1?hash=1"}}}`
-	f := &front{next: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(list)) })}
-	ask := func() *handler3.OpenAPIV3Discovery {
-		documents, err := f.documents(httptest.NewRequestWithContext(t.Context(), http.MethodGet, openAPIV3Root, nil))
+	h := &discoveryHandler{next: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(list)) })}
+	fetch := func() *handler3.OpenAPIV3Discovery {
+		documents, err := h.documents(httptest.NewRequestWithContext(t.Context(), http.MethodGet, openAPIV3Root, nil))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return documents
 	}
-	first := ask()
-	if again := ask(); again != first {
+	first := fetch()
+	if again := fetch(); again != first {
 		t.Error("the same list was decoded again")
 	}
 	list = `{"paths":{"apis/apps/v1":{"serverRelativeURL":"/openapi/v3/apis/apps/v1?hash=2"}}}`
-	if got, want := ask().Paths["apis/apps/v1"].ServerRelativeURL, "/openapi/v3/apis/apps/v1?hash=2"; got != want {
+	if got, want := fetch().Paths["apis/apps/v1"].ServerRelativeURL, "/openapi/v3/apis/apps/v1?hash=2"; got != want {
 		t.Errorf("another list has %s, want %s", got, want)
 	}
 }

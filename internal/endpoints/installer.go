@@ -6,9 +6,9 @@ package endpoints
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
-	"sort"
 	"time"
 
 	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
@@ -34,13 +34,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// API is a group that is ready to be installed: its endpoints are built.
+// API is an API group with its REST storage.
 type API struct {
 	scheme.Served
 	Storage map[string]rest.Storage
 }
 
-// root is the URL prefix of the group: the core group has one of its own.
+// root returns /api for the core group and /apis for all others.
 func (a API) root() string {
 	if a.As.Group == "" {
 		return genericapiserver.DefaultLegacyAPIPrefix
@@ -61,42 +61,40 @@ func Install(server *genericapiserver.GenericAPIServer, c Config, apis []API) er
 	return installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches}.install(apis)
 }
 
-// installer installs groups into a generic server. It does what GenericAPIServer.InstallAPIGroups does
-// (k8s.io/apiserver/pkg/server/genericapiserver.go), which takes all conversion from a *runtime.Scheme; requests
-// here go through the normalizing codecs and convertors of scheme.Scheme instead.
+// installer replaces GenericAPIServer.InstallAPIGroups, which takes all conversion from a *runtime.Scheme. Pinnace needs the
+// normalizing codecs and convertors of scheme.Scheme instead. See ADR 0005.
 type installer struct {
 	server *genericapiserver.GenericAPIServer
 	config *genericapiserver.Config
 	scheme *scheme.Scheme
-	// codecs are those of requests and answers. install sets them.
+	// codecs decodes requests and encodes responses. install sets it.
 	codecs listcache.Codecs
 	// patches limits the cost of patches. install sets it.
 	patches patch.Limiter
 	costs   *patchcost.Estimator
-	// watches get the resources that can be watched.
+	// watches receives a route for each resource that can be watched.
 	watches watchhandler.Routes
 }
 
-// install makes every api reachable, listed in discovery, tracked in managedFields, and waited for by readyz.
 func (i installer) install(apis []API) error {
-	i.codecs = listcache.New(i.scheme.Requests, unchanging(apis), listcache.DefaultSize)
+	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), listcache.DefaultSize)
 	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
 	i.costs = patchcost.NewEstimator(patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions))
 	i.patches = patch.NewLimiter(i.scheme.Codecs, i.costs)
 	i.server.Handler.GoRestfulContainer.Filter(i.patches.Filter)
-	// The core group knows nothing of the structure of others, nor they of its: who writes an Event in one of its groups takes it from
-	// the managers of the other. kube-apiserver installs the two sorts apart, and so does the same.
+	// As in kube-apiserver, the core group and the named groups have separate type converters. Clients can observe this: writing an
+	// Event through one group drops the managedFields entries of the other.
 	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {
-		below := slices.DeleteFunc(slices.Clone(apis), func(a API) bool { return a.root() != root })
+		groups := slices.DeleteFunc(slices.Clone(apis), func(a API) bool { return a.root() != root })
 		var served []scheme.Served
-		for _, a := range below {
+		for _, a := range groups {
 			served = append(served, a.Served)
 		}
 		converter, err := fieldmanager.NewTypeConverter(i.config.OpenAPIV3Config, i.scheme, served, i.costs)
 		if err != nil {
 			return err
 		}
-		for _, a := range below {
+		for _, a := range groups {
 			if err := i.installGroup(a, converter); err != nil {
 				return fmt.Errorf("could not install %s: %w", a.As, err)
 			}
@@ -105,8 +103,8 @@ func (i installer) install(apis []API) error {
 	return nil
 }
 
-// unchanging returns an object of each kind whose lists show what etcd has.
-func unchanging(apis []API) (objects []runtime.Object) {
+// cacheableObjects returns an empty object of each kind that meets the requirements of listcache.New.
+func cacheableObjects(apis []API) (objects []runtime.Object) {
 	for _, a := range apis {
 		for _, resource := range a.Resources {
 			if !resource.Stored() || resource.Transient {
@@ -120,24 +118,24 @@ func unchanging(apis []API) (objects []runtime.Object) {
 	return objects
 }
 
-// someFormats are codecs that offer some of their formats: who would rather have another is answered in the next one that he takes.
-type someFormats struct {
+// restrictedSerializer offers a subset of media types, so that negotiation falls back to the client's next choice.
+type restrictedSerializer struct {
 	runtime.NegotiatedSerializer
 	offered []runtime.SerializerInfo
 }
 
 // SupportedMediaTypes implements runtime.NegotiatedSerializer.
-func (c someFormats) SupportedMediaTypes() []runtime.SerializerInfo { return c.offered }
+func (c restrictedSerializer) SupportedMediaTypes() []runtime.SerializerInfo { return c.offered }
 
 func withoutProtobuf(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
 	offered := slices.DeleteFunc(slices.Clone(codecs.SupportedMediaTypes()), func(info runtime.SerializerInfo) bool {
 		return info.MediaType == runtime.ContentTypeProtobuf
 	})
-	return someFormats{codecs, offered}
+	return restrictedSerializer{codecs, offered}
 }
 
 func (i installer) installGroup(a API, converter managedfields.TypeConverter) error {
-	// The library knows but one set of formats for all of a group.
+	// Media types are configured per group version, not per resource.
 	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool { return !r.Protobuf() }) {
 		i.codecs.NegotiatedSerializer = withoutProtobuf(i.codecs.NegotiatedSerializer)
 	}
@@ -147,7 +145,7 @@ func (i installer) installGroup(a API, converter managedfields.TypeConverter) er
 		return err
 	}
 	codecs := watchhandler.Codecs(i.codecs)
-	for _, name := range sortedKeys(a.Storage) {
+	for _, name := range slices.Sorted(maps.Keys(a.Storage)) {
 		if err := i.watches.Add(group, name, a.Storage[name], codecs); err != nil {
 			return err
 		}
@@ -179,7 +177,7 @@ func (i installer) groupVersion(a API, converter managedfields.TypeConverter) *g
 		GroupVersion:                a.As,
 		Storage:                     a.Storage,
 		AllServedVersionsByResource: served,
-		// DeleteOptions, Status and their like are v1, whatever the version of the group.
+		// Meta types such as DeleteOptions are v1 in every group.
 		OptionsExternalVersion: &schema.GroupVersion{Version: "v1"},
 
 		Serializer:            fieldmanager.LimitSerializer(i.patches.Serializer(i.codecs)),
@@ -220,11 +218,11 @@ func (i installer) discoverGroup(gv schema.GroupVersion, version apidiscoveryv2.
 	i.server.Handler.GoRestfulContainer.Add(discovery.NewAPIGroupHandler(i.server.Serializer, group).WebService())
 }
 
-// versionPriority places a version among those of its group. There is but one.
+// versionPriority orders the versions of a group. Each group has only one.
 const versionPriority = 15
 
-// groupPriority places a group among the others in discovery, the highest first: those of kube-apiserver, then all others. Clients that know
-// a resource by its name alone take it from the first group that has it.
+// groupPriority orders groups in discovery: kube-apiserver's groups in its order, then all others. Clients resolve an
+// unqualified resource name to the first group that has it.
 func groupPriority(group string) int {
 	groups := kubegroups.Named()
 	if at := slices.Index(groups, group); at >= 0 {
@@ -238,17 +236,7 @@ func discoveryGroup(gv schema.GroupVersion) metav1.APIGroup {
 	return metav1.APIGroup{Name: gv.Group, Versions: []metav1.GroupVersionForDiscovery{preferred}, PreferredVersion: preferred}
 }
 
-// sortedKeys makes what is done for each endpoint happen in the same order at every start.
-func sortedKeys(storage map[string]rest.Storage) []string {
-	keys := make([]string, 0, len(storage))
-	for key := range storage {
-		keys = append(keys, key)
-	}
-	sort.Strings(keys)
-	return keys
-}
-
-// minRequestTimeout is the shortest time that a watch without a timeout of its own is given.
+// minRequestTimeout returns the minimum duration of a watch without timeoutSeconds.
 func minRequestTimeout(c *genericapiserver.Config) time.Duration {
 	return time.Duration(c.MinRequestTimeout) * time.Second
 }

@@ -40,7 +40,7 @@ func TestOrderOfGroups(t *testing.T) {
 	}
 	slices.Reverse(served)
 	got := []string{}
-	for _, group := range discovered(served) {
+	for _, group := range discoveryGroups(served) {
 		got = append(got, group.Name)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

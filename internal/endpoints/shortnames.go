@@ -5,8 +5,8 @@ package endpoints
 
 import "k8s.io/apiserver/pkg/registry/rest"
 
-// endpoint is all that the library asks of the endpoint of a resource.
-type endpoint interface {
+// resourceStorage lists the interfaces of generated storage that the API installer checks for.
+type resourceStorage interface {
 	rest.StorageWithReadiness
 	rest.Scoper
 	rest.SingularNameProvider
@@ -18,28 +18,28 @@ type endpoint interface {
 	rest.ResetFieldsStrategy
 }
 
-// nameless is an endpoint without short names.
-type nameless struct{ endpoint }
+// withoutShortNames hides the ShortNames method of a storage.
+type withoutShortNames struct{ resourceStorage }
 
-var _ rest.CategoriesProvider = nameless{}
+var _ rest.CategoriesProvider = withoutShortNames{}
 
-// Categories implements rest.CategoriesProvider: "kubectl get all" shows a renamed kind beside the cluster's own.
-func (n nameless) Categories() []string {
-	if provider, ok := n.endpoint.(rest.CategoriesProvider); ok {
+// Categories implements rest.CategoriesProvider, so that "kubectl get all" includes a renamed resource.
+func (n withoutShortNames) Categories() []string {
+	if provider, ok := n.resourceStorage.(rest.CategoriesProvider); ok {
 		return provider.Categories()
 	}
 	return nil
 }
 
-// HideShortNames leaves them to the cluster's own kinds, for a group that is served beside those: kubectl warns whoever uses a name
-// that two kinds have. An endpoint that can do less than those of the generator keeps its names, rather than lose what it can do.
+// HideShortNames removes the short names of a renamed group, because kubectl warns about a short name that the host cluster
+// also uses. Storage that does not implement resourceStorage is left unchanged, since wrapping would hide its other methods.
 func HideShortNames(storage map[string]rest.Storage) {
 	for name, s := range storage {
 		if _, short := s.(rest.ShortNamesProvider); !short {
 			continue
 		}
-		if e, ok := s.(endpoint); ok {
-			storage[name] = nameless{e}
+		if e, ok := s.(resourceStorage); ok {
+			storage[name] = withoutShortNames{e}
 		}
 	}
 }

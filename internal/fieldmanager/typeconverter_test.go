@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +26,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
+	"github.com/pinnace-io/pinnace/internal/fieldmanager/unvalidated"
 	"github.com/pinnace-io/pinnace/internal/gen"
 	"github.com/pinnace-io/pinnace/internal/parity/fuzz"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
@@ -36,8 +36,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// converters are the server's own type converter, and the library's that is inside.
-func converters(t testing.TB) (s *scheme.Scheme, ours, library managedfields.TypeConverter) {
+// converters returns the server's type converter and the upstream one that it wraps.
+func converters(t testing.TB) (s *scheme.Scheme, ours, upstream managedfields.TypeConverter) {
 	t.Helper()
 	s, err := scheme.New(native(), scheme.Options{})
 	if err != nil {
@@ -50,7 +50,7 @@ func converters(t testing.TB) (s *scheme.Scheme, ours, library managedfields.Typ
 		t.Fatal(err)
 	}
 	ours = converter
-	return s, ours, converter.(briefly).TypeConverter.(*trusting).TypeConverter
+	return s, ours, converter.(sizeLimitedConverter).TypeConverter.(*unvalidated.Converter).TypeConverter
 }
 
 // randomObject returns an object of one of the kinds, valid or not.
@@ -64,7 +64,7 @@ func randomObject(t testing.TB, random *rand.Rand, kind schema.GroupVersionKind)
 		}
 		ds := &appsv1.DaemonSet{}
 		if err := json.Unmarshal(text, ds); err != nil {
-			return &appsv1.DaemonSet{} // such a mistake never gets so far
+			return &appsv1.DaemonSet{} // the decoder would have rejected the request
 		}
 		return ds
 	case "CertificateSigningRequest":
@@ -73,11 +73,10 @@ func randomObject(t testing.TB, random *rand.Rand, kind schema.GroupVersionKind)
 	return gen.RandomRBAC(random, kind.Kind)
 }
 
-// Whatever is written, managedFields are those that the library's converter makes, byte for byte: when an object is created, replaced,
-// replaced by itself, written with other managedFields, and applied.
-func TestTrustingConverterMakesTheSameManagedFields(t *testing.T) {
+// managedFields and errors are byte for byte those of the upstream converter, for every kind of write.
+func TestManagedFieldsMatchUpstream(t *testing.T) {
 	t.Parallel()
-	s, ours, library := converters(t)
+	s, ours, upstream := converters(t)
 	kinds := []schema.GroupVersionKind{appsv1.SchemeGroupVersion.WithKind("DaemonSet"), certificatesv1.SchemeGroupVersion.WithKind("CertificateSigningRequest")}
 	for _, kind := range gen.RBACKinds() {
 		kinds = append(kinds, rbacv1.SchemeGroupVersion.WithKind(kind))
@@ -86,7 +85,7 @@ func TestTrustingConverterMakesTheSameManagedFields(t *testing.T) {
 		t.Run(kind.Kind, func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(7, 7)) // a fixed seed: every run sees the same objects
-			managers := [2]*managedfields.FieldManager{fieldManager(t, s, ours, kind), fieldManager(t, s, library, kind)}
+			managers := [2]*managedfields.FieldManager{fieldManager(t, s, ours, kind), fieldManager(t, s, upstream, kind)}
 			written := 0
 			for i := range 400 {
 				empty, err := s.New(kind)
@@ -95,13 +94,13 @@ func TestTrustingConverterMakesTheSameManagedFields(t *testing.T) {
 				}
 				lives := [2]runtime.Object{empty, empty}
 				for step := range 4 {
-					next, sort := randomObject(t, random, kind), random.IntN(4)
+					next, operation := randomObject(t, random, kind), random.IntN(4)
 					var results [2]string
 					for which, manager := range managers {
-						lives[which], results[which] = write(manager, kind, writing{live: lives[which], next: next, sort: sort, manager: fmt.Sprint("m", step%3)})
+						lives[which], results[which] = write(manager, kind, writeRequest{live: lives[which], next: next, operation: operation, manager: fmt.Sprint("m", step%3)})
 					}
 					if diff := cmp.Diff(results[1], results[0]); diff != "" {
-						t.Fatalf("object %d, write %d of sort %d (-library +ours):\n%s", i, step, sort, diff)
+						t.Fatalf("object %d, write %d with operation %d (-upstream +ours):\n%s", i, step, operation, diff)
 					}
 					if len(results[0]) > len("null") {
 						written++
@@ -109,7 +108,7 @@ func TestTrustingConverterMakesTheSameManagedFields(t *testing.T) {
 				}
 			}
 			if written < 400 {
-				t.Errorf("only %d writes left managedFields: the comparison says little", written)
+				t.Errorf("only %d writes left managedFields, want at least 400", written)
 			}
 		})
 	}
@@ -125,21 +124,21 @@ func fieldManager(t testing.TB, s *scheme.Scheme, converter managedfields.TypeCo
 	return manager
 }
 
-// writing is a write to an object.
-type writing struct {
+// writeRequest is a write to an object.
+type writeRequest struct {
 	live, next runtime.Object
-	// sort is 0 for a replacement, 1 for one by the same, 2 for one that takes managedFields along, 3 for an application.
-	sort    int
-	manager string
+	// operation is 0 for an update, 1 for a no-op update, 2 for an update with managedFields, and 3 for an apply.
+	operation int
+	manager   string
 }
 
 // write returns the object afterwards, and what there is to compare: its managedFields without times, or the error.
-func write(manager *managedfields.FieldManager, kind schema.GroupVersionKind, w writing) (runtime.Object, string) {
+func write(manager *managedfields.FieldManager, kind schema.GroupVersionKind, w writeRequest) (runtime.Object, string) {
 	next := w.next.DeepCopyObject()
 	live, _ := meta.Accessor(w.live)
 	var result runtime.Object
 	var err error
-	switch w.sort {
+	switch w.operation {
 	case 3:
 		content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(next)
 		applied := &unstructured.Unstructured{Object: content}
@@ -157,7 +156,7 @@ func write(manager *managedfields.FieldManager, kind schema.GroupVersionKind, w 
 		result, err = manager.Update(w.live.DeepCopyObject(), next, w.manager)
 	}
 	if err != nil {
-		lines := strings.Split(err.Error(), "\n") // in an order that is chance
+		lines := strings.Split(err.Error(), "\n") // their order is not deterministic
 		slices.Sort(lines)
 		return w.live, strings.Join(lines, "\n")
 	}
@@ -173,11 +172,10 @@ func write(manager *managedfields.FieldManager, kind schema.GroupVersionKind, w 
 	return result, string(text)
 }
 
-// kubectl that applies on the server takes over from kubectl that applied before, unless the library can't tell what that was: a list that has an item twice
-// keeps it from that.
-func TestConflictOfAnObjectWithAnItemTwice(t *testing.T) {
+// Migrating from client-side to server-side apply does not conflict, unless the object has duplicate list keys.
+func TestConflictWithDuplicateKeys(t *testing.T) {
 	t.Parallel()
-	s, ours, library := converters(t)
+	s, ours, upstream := converters(t)
 	kind := appsv1.SchemeGroupVersion.WithKind("DaemonSet")
 	object := func(image, env string) string {
 		return `{"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "x"}, "spec": {"selector": {}, "template": {"metadata": {}, "spec": {"containers": [
@@ -187,11 +185,11 @@ func TestConflictOfAnObjectWithAnItemTwice(t *testing.T) {
 		env      string
 		conflict bool
 	}{
-		"each item once": {`{"name": "A"}`, false},
-		"an item twice":  {`{"name": "A"}, {"name": "A"}`, true},
+		"unique keys":    {`{"name": "A"}`, false},
+		"duplicate keys": {`{"name": "A"}, {"name": "A"}`, true},
 	} {
-		for whose, converter := range map[string]managedfields.TypeConverter{"ours": ours, "the library's": library} {
-			t.Run(name+", "+whose, func(t *testing.T) {
+		for variant, converter := range map[string]managedfields.TypeConverter{"ours": ours, "upstream": upstream} {
+			t.Run(name+", "+variant, func(t *testing.T) {
 				t.Parallel()
 				manager := fieldManager(t, s, converter, kind)
 				created := &appsv1.DaemonSet{}
@@ -215,79 +213,29 @@ func TestConflictOfAnObjectWithAnItemTwice(t *testing.T) {
 	}
 }
 
-// Kinds of which a list may have items without keys are left to the library, which finds such items. None of those that are served has one.
-func TestMayLackKeys(t *testing.T) {
+func TestBuiltInKindsSkipValidation(t *testing.T) {
 	t.Parallel()
-	type written struct {
-		Key   string `json:"key"`
-		Other string `json:"other,omitempty"`
-	}
-	type omitted struct {
-		Key   string `json:"key,omitempty"`
-		Other string `json:"other"`
-	}
-	type inside struct {
-		Items []omitted `json:"items"`
-	}
-	for name, test := range map[string]struct {
-		object       any
-		keys, preset string
-		want         bool
-	}{
-		"a key that is always written":       {object: struct{ Items []written }{}, keys: "key"},
-		"a key that may be left out":         {object: struct{ Items []omitted }{}, keys: "key", want: true},
-		"one that has a default":             {object: struct{ Items []omitted }{}, keys: "key", preset: "default: x"},
-		"one beside another that is written": {object: struct{ Items []omitted }{}, keys: "key, other"},
-		"items that may be null":             {object: struct{ Items []*written }{}, keys: "key", want: true},
-		"a list in a pointer":                {object: struct{ In *inside }{}, keys: "key", want: true},
-		"a list in a map":                    {object: struct{ By map[string]inside }{}, keys: "key", want: true},
-		"a list in an atomic list":           {object: struct{ All []inside }{}, keys: "key", want: true},
-		"a set":                              {object: struct{ Set []string }{}, keys: "key"},
-		"a set whose items may be null":      {object: struct{ Set []*string }{}, keys: "key", want: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			parser, err := typed.NewParser(typed.YAMLObject(fmt.Sprintf(`types:
-- name: object
-  map:
-    fields:
-    - {name: Items, type: {namedType: items}}
-    - {name: In, type: {namedType: inside}}
-    - {name: By, type: {map: {elementType: {namedType: inside}}}}
-    - {name: Set, type: {list: {elementType: {scalar: string}, elementRelationship: associative}}}
-    - {name: All, type: {list: {elementType: {namedType: inside}, elementRelationship: atomic}}}
-- name: inside
-  map: {fields: [{name: items, type: {namedType: items}}]}
-- name: items
-  list: {elementType: {namedType: item}, elementRelationship: associative, keys: [%s]}
-- name: item
-  map:
-    fields:
-    - {name: key, type: {scalar: string}, %s}
-    - {name: other, type: {scalar: string}}
-`, test.keys, test.preset)))
+	s, ours, _ := converters(t)
+	// The deduced converter has a different schema, which shows whether an object was passed on to it.
+	fallback := managedfields.NewDeducedTypeConverter()
+	ours.(sizeLimitedConverter).TypeConverter.(*unvalidated.Converter).TypeConverter = fallback
+	for _, group := range native() {
+		for _, resource := range group.Resources {
+			kind := group.As.WithKind(resource.Kind)
+			object, err := s.New(kind)
 			if err != nil {
 				t.Fatal(err)
 			}
-			object := parser.Type("object")
-			if got := mayLackKeys(reflect.TypeOf(test.object), object.Schema, object.TypeRef, map[reflect.Type]bool{}); got != test.want {
-				t.Errorf("got %t, want %t", got, test.want)
-			}
-		})
-	}
-	_, ours, _ := converters(t)
-	trusted := ours.(briefly).TypeConverter.(*trusting).types
-	for _, group := range native() {
-		for _, resource := range group.Resources {
-			if _, ok := trusted[group.As.WithKind(resource.Kind)]; !ok {
-				t.Errorf("%s in %s is left to the library", resource.Kind, group.As)
+			object.GetObjectKind().SetGroupVersionKind(kind)
+			if value, err := ours.ObjectToTyped(object, typed.AllowDuplicates); err != nil || value.Schema() == typed.DeducedParseableType.Schema {
+				t.Errorf("%s was passed to the wrapped converter; error: %v", kind, err)
 			}
 		}
 	}
 }
 
 func BenchmarkManagedFields(b *testing.B) {
-	s, ours, library := converters(b)
+	s, ours, upstream := converters(b)
 	kind := appsv1.SchemeGroupVersion.WithKind("DaemonSet")
 	ds := &appsv1.DaemonSet{}
 	if err := json.Unmarshal([]byte(`{"metadata": {"name": "x", "labels": {"a": "b"}}, "spec": {"selector": {"matchLabels": {"a": "b"}}, "template": {
@@ -295,7 +243,7 @@ func BenchmarkManagedFields(b *testing.B) {
 			{"name": "a", "image": "i", "env": [{"name": "A", "value": "1"}], "ports": [{"containerPort": 80, "protocol": "TCP"}]}, {"name": "b", "image": "i"}]}}}}`), ds); err != nil {
 		b.Fatal(err)
 	}
-	for name, converter := range map[string]managedfields.TypeConverter{"library": library, "ours": ours} {
+	for name, converter := range map[string]managedfields.TypeConverter{"upstream": upstream, "ours": ours} {
 		manager := fieldManager(b, s, converter, kind)
 		created, err := manager.Update(&appsv1.DaemonSet{}, ds.DeepCopy(), "m")
 		if err != nil {

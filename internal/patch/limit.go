@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package patch rejects PATCH requests that would take too much CPU time to apply.
+//
+// The cost depends on both the patch and the stored object. Limiter.Filter records the patch in the request context, and the
+// storage decorator WithCostLimit checks it just before it is applied. See ADR 0012.
 package patch
 
 import (
@@ -24,29 +27,26 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// What a patch costs depends on the object, and the library applies patches in a function that it hands to the storage. So a patch is
-// kept in the context of its request, and the storage looks at both before it calls that function. ADR 0012 has the reasons.
-
-// patch is a patch as far as the library has read it. That has all of it when it asks the storage.
+// patch is a recorded request body. It is complete by the time the handler calls the storage.
 type patch struct {
 	kind types.PatchType
 	body bytes.Buffer
-	// met tells whether the patch has met its object.
-	met   bool
-	costs *patchcost.Estimator
+	// checked is true once the patch has been checked against an object.
+	checked bool
+	costs   *patchcost.Estimator
 	*bareOnce
 }
 
 // check returns an API error for a patch that would cost too much.
 func (p *patch) check(object runtime.Object) error {
-	p.met = true
+	p.checked = true
 	return p.costs.Check(p.kind, p.body.Bytes(), object)
 }
 
 // patchKey is the key of the patch in the context of a request.
 type patchKey struct{}
 
-// Limiter has what answers are written with.
+// Limiter records patches for WithCostLimit.
 type Limiter struct {
 	serializer runtime.NegotiatedSerializer
 	bareOnce   *bareOnce
@@ -58,36 +58,36 @@ func NewLimiter(serializer runtime.NegotiatedSerializer, costs *patchcost.Estima
 	return Limiter{serializer: serializer, bareOnce: &bareOnce{}, costs: costs}
 }
 
-// Filter is a filter of routes: they tell which requests patch.
-func (s Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
+// Filter is a go-restful filter that records the body of each PATCH request.
+func (l Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if route := r.SelectedRoute(); route != nil && route.Metadata()[genericapi.RouteMetaAction] == "patch" && r.Request.Body != nil {
 		kind, _, _ := strings.Cut(r.Request.Header.Get("Content-Type"), ";")
-		p := &patch{kind: types.PatchType(kind), costs: s.costs, bareOnce: s.bareOnce}
+		p := &patch{kind: types.PatchType(kind), costs: l.costs, bareOnce: l.bareOnce}
 		if p.kind == types.StrategicMergePatchType {
-			defer s.answerBadKey(r, w)
+			defer l.recoverInvalidMergeKey(r, w)
 		}
 		r.Request = r.Request.WithContext(context.WithValue(r.Request.Context(), patchKey{}, p))
-		r.Request.Body = &keptBody{ReadCloser: r.Request.Body, kept: &p.body}
+		r.Request.Body = &recordingBody{ReadCloser: r.Request.Body, recorded: &p.body}
 	}
 	chain.ProcessFilter(r, w)
 }
 
-// keptBody is the body of a request, of which is kept what has been read.
-type keptBody struct {
+// recordingBody copies a request body as the handler reads it, so the handler's size limit applies.
+type recordingBody struct {
 	io.ReadCloser
-	kept *bytes.Buffer
+	recorded *bytes.Buffer
 }
 
 // Read implements io.Reader.
-func (b *keptBody) Read(data []byte) (int, error) {
+func (b *recordingBody) Read(data []byte) (int, error) {
 	n, err := b.ReadCloser.Read(data)
-	b.kept.Write(data[:n])
+	b.recorded.Write(data[:n])
 	return n, err
 }
 
-// answerBadKey answers a strategic merge patch whose list has a map or a list for a merge key: the library panics when it compares two of
-// them. That is before anything is written, and arrives here as a text.
-func (s Limiter) answerBadKey(r *restful.Request, w *restful.Response) {
+// recoverInvalidMergeKey returns 400 for a merge key that cannot be compared. The resulting panic happens before anything is
+// written, and k8s.io/apiserver rethrows it as a string.
+func (l Limiter) recoverInvalidMergeKey(r *restful.Request, w *restful.Response) {
 	reason := recover()
 	if reason == nil {
 		return
@@ -97,15 +97,15 @@ func (s Limiter) answerBadKey(r *restful.Request, w *restful.Response) {
 		!strings.HasPrefix(first, "runtime error: hash of unhashable type") {
 		panic(reason)
 	}
-	err := apierrors.NewBadRequest("The strategic merge patch has a list or a map where the key of a list item should be")
-	responsewriters.ErrorNegotiated(err, s.serializer, schema.GroupVersion{Version: "v1"}, w, r.Request)
+	err := apierrors.NewBadRequest("invalid strategic merge patch: a merge key must not be a list or a map")
+	responsewriters.ErrorNegotiated(err, l.serializer, schema.GroupVersion{Version: "v1"}, w, r.Request)
 }
 
-// patched is a storage that refuses patches which would cost too much.
-type patched struct{ storage.Interface }
+// limitedStorage rejects patches that are too expensive.
+type limitedStorage struct{ storage.Interface }
 
 // GuaranteedUpdate implements storage.Interface.
-func (s patched) GuaranteedUpdate(
+func (s limitedStorage) GuaranteedUpdate(
 	ctx context.Context, key string, destination runtime.Object, ignoreNotFound bool, preconditions *storage.Preconditions, update storage.UpdateFunc,
 	cached runtime.Object,
 ) error {
@@ -124,18 +124,18 @@ func (s patched) GuaranteedUpdate(
 	return s.Interface.GuaranteedUpdate(ctx, key, destination, ignoreNotFound, preconditions, update, cached)
 }
 
-// Get implements storage.Interface. A dry run gets the object that it would change, before it gets anything else.
-func (s patched) Get(ctx context.Context, key string, options storage.GetOptions, object runtime.Object) error {
+// Get implements storage.Interface. A dry run does not call GuaranteedUpdate; its first Get reads the object to patch.
+func (s limitedStorage) Get(ctx context.Context, key string, options storage.GetOptions, object runtime.Object) error {
 	if err := s.Interface.Get(ctx, key, options, object); err != nil {
 		return err
 	}
-	if p, ok := ctx.Value(patchKey{}).(*patch); ok && !p.met {
+	if p, ok := ctx.Value(patchKey{}).(*patch); ok && !p.checked {
 		return p.check(object)
 	}
 	return nil
 }
 
-// WithCostLimit makes the storages of a decorator refuse patches which would cost too much.
+// WithCostLimit returns 413 for recorded patches that are too expensive.
 func WithCostLimit(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return pinnacestorage.Wrap(decorate, func(s storage.Interface) storage.Interface { return patched{s} })
+	return pinnacestorage.Wrap(decorate, func(s storage.Interface) storage.Interface { return limitedStorage{s} })
 }

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/fieldmanager"
+	"github.com/pinnace-io/pinnace/internal/fieldmanager/unvalidated"
 )
 
 // To patch an object, the library makes JSON or maps of all of it and an object of what comes out. Half of that are managedFields, which hardly
@@ -30,7 +30,7 @@ type bareOnce struct{ objects sync.Map }
 // read returns what the reader of an object gets.
 func (b *bareOnce) read(object runtime.Object) runtime.Object {
 	if _, ok := b.objects.LoadAndDelete(object); ok {
-		return fieldmanager.WithoutManagedFields(object)
+		return unvalidated.WithoutManagedFields(object)
 	}
 	return object
 }
@@ -117,11 +117,11 @@ func (c bareConvertor) ConvertToVersion(object runtime.Object, gv runtime.GroupV
 }
 
 // Serializer hides managedFields from JSON patches and merge patches that do not use them.
-func (s Limiter) Serializer(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
-	return bareCodecs{codecs, s.bareOnce}
+func (l Limiter) Serializer(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
+	return bareCodecs{codecs, l.bareOnce}
 }
 
 // Convertor hides managedFields from strategic merge patches that do not use them.
-func (s Limiter) Convertor(convertor runtime.ObjectConvertor) runtime.ObjectConvertor {
-	return bareConvertor{convertor, s.bareOnce}
+func (l Limiter) Convertor(convertor runtime.ObjectConvertor) runtime.ObjectConvertor {
+	return bareConvertor{convertor, l.bareOnce}
 }

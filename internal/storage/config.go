@@ -34,8 +34,7 @@ type Config struct {
 	Cached, Uncached generic.StorageDecorator
 }
 
-// ApplyTo says how and where each resource is stored: in the served version, under kube-apiserver's keys, by the
-// backend.
+// ApplyTo configures each resource to be stored in its served version, under the same keys as in kube-apiserver.
 func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	encoding := serverstorage.NewDefaultResourceEncodingConfig(c.Scheme.Scheme)
 	enabled := serverstorage.NewResourceConfig()
@@ -49,12 +48,12 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	config.MergedResourceConfig = enabled
 
 	etcdOptions := c.Etcd
-	// The backend has checks of its own. The library's option also leaves out those of the encryption, see applyEncryption.
+	// The backend provides the etcd health checks. This option also skips the KMS checks, so they are added below.
 	etcdOptions.SkipHealthEndpoints = true
 	etcdOptions.StorageConfig.StorageObjectCountTracker = config.StorageObjectCountTracker
 	etcdOptions.StorageConfig.Transport.TracerProvider = config.TracerProvider
 	factory := serverstorage.NewDefaultStorageFactory(
-		etcdOptions.StorageConfig, etcdOptions.DefaultStorageMediaType, c.Scheme.Storage, encoding, enabled, c.prefixesOfOthers())
+		etcdOptions.StorageConfig, etcdOptions.DefaultStorageMediaType, c.Scheme.Storage, encoding, enabled, c.groupKeyPrefixes())
 	c.shareStorage(factory)
 	c.storeAsJSON(factory)
 	if err := applyEncryption(etcdOptions, config); err != nil {
@@ -66,24 +65,24 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	if reloading, ok := config.ResourceTransformers.(healthz.HealthChecker); ok {
 		addEncryptionChecks(config, reloading)
 	}
-	config.RESTOptionsGetter = decorated{
+	config.RESTOptionsGetter = restOptionsGetter{
 		RESTOptionsGetter: config.RESTOptionsGetter,
 		cached:            c.Cached, uncached: c.Uncached, transient: c.transient(),
 	}
 	config.AddHealthChecks(c.Backend.HealthChecks()...)
 	config.AddReadyzChecks(c.Backend.ReadyChecks()...)
-	// The library's own monitors would dial an etcd that the embedded one does not listen as.
+	// The default monitors dial an address, and embedded etcd has no client listener.
 	monitors := c.Backend.Monitors()
 	metrics.SetStorageMonitorGetter(func() ([]metrics.Monitor, error) { return monitors, nil })
 	quotaOf := c.Backend.Quota
-	shownQuota().ask.Store(&quotaOf)
+	registeredQuota().source.Store(&quotaOf)
 	if c.Embedded {
-		showEtcd()
+		registerEtcdMetrics()
 	}
 	return nil
 }
 
-// transient returns the resources whose objects go away by themselves.
+// transient returns the resources whose objects expire after a TTL.
 func (c Config) transient() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {
@@ -94,8 +93,8 @@ func (c Config) transient() map[schema.GroupResource]bool {
 	return resources
 }
 
-// shareStorage lets resources of Kubernetes with one Go type share their keys, as Events of two groups do. The first one's group names the
-// stored version.
+// shareStorage gives Kubernetes resources with the same Go type, such as the Events of both groups, the same keys. The first
+// group determines the storage version.
 func (c Config) shareStorage(factory *serverstorage.DefaultStorageFactory) {
 	first := map[reflect.Type]schema.GroupResource{}
 	for _, group := range c.Served {
@@ -113,7 +112,7 @@ func (c Config) shareStorage(factory *serverstorage.DefaultStorageFactory) {
 	}
 }
 
-// storeAsJSON has objects without protobuf stored as custom resources are.
+// storeAsJSON stores types without protobuf support as JSON, like custom resources.
 func (c Config) storeAsJSON(factory *serverstorage.DefaultStorageFactory) {
 	for _, group := range c.Served {
 		for _, resource := range group.Resources {
@@ -124,9 +123,9 @@ func (c Config) storeAsJSON(factory *serverstorage.DefaultStorageFactory) {
 	}
 }
 
-// prefixesOfOthers are the keys of resources whose group isn't one of kube-apiserver's, be it another name of one or somebody's own. They have
-// the group in them, as those of custom resources do: one etcd can hold resources of one name.
-func (c Config) prefixesOfOthers() map[schema.GroupResource]string {
+// groupKeyPrefixes returns the key prefixes for renamed and out-of-tree API groups. They include the group, as for custom
+// resources, so that resources with the same name can share an etcd.
+func (c Config) groupKeyPrefixes() map[schema.GroupResource]string {
 	prefixes := map[schema.GroupResource]string{}
 	for _, group := range c.Served {
 		if kubegroups.Contains(group.As.Group) {

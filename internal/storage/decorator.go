@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
 
-// decorated are the library's REST options with the backend's storage.
-type decorated struct {
+// restOptionsGetter replaces the default storage decorator with the backend's.
+type restOptionsGetter struct {
 	generic.RESTOptionsGetter
 	cached, uncached generic.StorageDecorator
 	// transient are the resources that have no watch cache.
@@ -24,7 +24,7 @@ type decorated struct {
 }
 
 // GetRESTOptions returns the options of one resource.
-func (d decorated) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+func (d restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
 	options, err := d.RESTOptionsGetter.GetRESTOptions(resource, example)
 	if err != nil {
 		return generic.RESTOptions{}, err
@@ -36,20 +36,20 @@ func (d decorated) GetRESTOptions(resource schema.GroupResource, example runtime
 	return options, nil
 }
 
-// WithSharedWatches has the storages of a decorator share watches.
+// WithSharedWatches serves identical watches from one watch of the underlying storage.
 func WithSharedWatches(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return wrappedFor(decorate, sharedwatch.NewStorage)
+	return wrapWithResource(decorate, sharedwatch.NewStorage)
 }
 
-// Wrap puts wrap around each storage of a decorator.
+// Wrap returns a decorator that applies wrap to each storage that decorate creates.
 func Wrap(decorate generic.StorageDecorator, wrap func(storage.Interface) storage.Interface) generic.StorageDecorator {
-	return wrappedFor(decorate, func(s storage.Interface, _ schema.GroupResource, _ func() runtime.Object) storage.Interface {
+	return wrapWithResource(decorate, func(s storage.Interface, _ schema.GroupResource, _ func() runtime.Object) storage.Interface {
 		return wrap(s)
 	})
 }
 
-// wrappedFor is Wrap for those who need to know the resource, and how its objects are made.
-func wrappedFor[S storage.Interface](
+// wrapWithResource is Wrap for wrappers that need the resource and its object constructor.
+func wrapWithResource[S storage.Interface](
 	decorate generic.StorageDecorator, wrap func(storage.Interface, schema.GroupResource, func() runtime.Object) S,
 ) generic.StorageDecorator {
 	return func(

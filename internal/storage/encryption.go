@@ -14,8 +14,8 @@ import (
 	encryptionmetrics "k8s.io/apiserver/pkg/server/options/encryptionconfig/metrics"
 )
 
-// applyEncryption loads an encryption configuration that is not reloaded: its checks are to be had from whoever loads it.
-// One that is reloaded is loaded by the library, whose transformers are their own check.
+// applyEncryption loads a static encryption configuration, because only the loader gets its KMS health checks. With automatic
+// reload, k8s.io/apiserver loads the file and its transformers implement the check.
 func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Config) (err error) {
 	if o.EncryptionProviderConfigFilepath == "" || o.EncryptionProviderConfigAutomaticReload {
 		return nil
@@ -37,7 +37,7 @@ func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Conf
 	return nil
 }
 
-// addEncryptionChecks spares /livez: a restart revives no plugin.
+// addEncryptionChecks skips /livez, because restarting the server does not fix a KMS plugin.
 func addEncryptionChecks(config *genericapiserver.Config, checks ...healthz.HealthChecker) {
 	config.HealthzChecks = append(config.HealthzChecks, checks...)
 	config.ReadyzChecks = append(config.ReadyzChecks, checks...)

@@ -18,54 +18,54 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// doubtAfter is how long a request may take until somebody looks whether etcd is there at all.
-const doubtAfter = 2 * time.Second
+// probeInterval is the time after which a pending request checks whether etcd is reachable, and between further checks.
+const probeInterval = 2 * time.Second
 
-// impatient is a storage whose requests fail soon when etcd can't be reached. The library waits for etcd as long as a request may
-// last, and with it waits whoever goes through all kinds of a cluster, as the deletion of every namespace does.
-type impatient struct {
+// failFastStorage returns 503 when etcd is unreachable. Otherwise requests would hang until their timeout, and block clients
+// that visit every resource of a cluster, such as the namespace controller.
+type failFastStorage struct {
 	storage.Interface
 	checks []healthz.HealthChecker
 }
 
-// WithFailFast makes the storages of a decorator impatient. checks are those of the backend.
+// WithFailFast makes requests fail with 503 while the backend's health checks find etcd unreachable.
 func WithFailFast(decorate generic.StorageDecorator, checks []healthz.HealthChecker) generic.StorageDecorator {
-	return Wrap(decorate, func(s storage.Interface) storage.Interface { return impatient{Interface: s, checks: checks} })
+	return Wrap(decorate, func(s storage.Interface) storage.Interface { return failFastStorage{Interface: s, checks: checks} })
 }
 
-// write ends a write when etcd turns out to be away.
-func (s impatient) write(ctx context.Context, request func(context.Context) error) error {
-	return s.do(ctx, "etcd can't be reached; the change may have been stored all the same", request)
+// write returns 503 if etcd is unreachable. The write may still commit.
+func (s failFastStorage) write(ctx context.Context, request func(context.Context) error) error {
+	return s.do(ctx, "etcd can't be reached; the write may still have been committed", request)
 }
 
-// read ends a read when etcd turns out to be away.
-func (s impatient) read(ctx context.Context, request func(context.Context) error) error {
+// read returns 503 if etcd is unreachable.
+func (s failFastStorage) read(ctx context.Context, request func(context.Context) error) error {
 	return s.do(ctx, "etcd can't be reached", request)
 }
 
-func (s impatient) do(ctx context.Context, message string, request func(context.Context) error) error {
+func (s failFastStorage) do(ctx context.Context, message string, request func(context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	away := apierrors.NewServiceUnavailable(message)
-	defer time.AfterFunc(doubtAfter, func() {
-		for !s.away(ctx) {
+	unavailable := apierrors.NewServiceUnavailable(message)
+	defer time.AfterFunc(probeInterval, func() {
+		for !s.unreachable(ctx) {
 			select {
 			case <-ctx.Done():
 				return
-			case <-time.After(doubtAfter):
+			case <-time.After(probeInterval):
 			}
 		}
-		cancel(away)
+		cancel(unavailable)
 	}).Stop()
 	err := request(ctx)
-	if err != nil && errors.Is(context.Cause(ctx), away) {
-		return away
+	if err != nil && errors.Is(context.Cause(ctx), unavailable) {
+		return unavailable
 	}
 	return err
 }
 
-// away tells whether nobody answers. An etcd that is slow to answer is there.
-func (s impatient) away(ctx context.Context) bool {
+// unreachable reports whether connecting to etcd fails. A slow etcd counts as reachable.
+func (s failFastStorage) unreachable(ctx context.Context) bool {
 	for _, check := range s.checks {
 		if status.Code(check.Check(new(http.Request).WithContext(ctx))) == codes.Unavailable {
 			return true
@@ -75,12 +75,12 @@ func (s impatient) away(ctx context.Context) bool {
 }
 
 // Create implements storage.Interface.
-func (s impatient) Create(ctx context.Context, key string, obj, out runtime.Object, ttl uint64) error {
+func (s failFastStorage) Create(ctx context.Context, key string, obj, out runtime.Object, ttl uint64) error {
 	return s.write(ctx, func(ctx context.Context) error { return s.Interface.Create(ctx, key, obj, out, ttl) })
 }
 
 // Delete implements storage.Interface.
-func (s impatient) Delete(
+func (s failFastStorage) Delete(
 	ctx context.Context, key string, out runtime.Object, preconditions *storage.Preconditions,
 	validate storage.ValidateObjectFunc, cached runtime.Object, opts storage.DeleteOptions,
 ) error {
@@ -90,17 +90,17 @@ func (s impatient) Delete(
 }
 
 // Get implements storage.Interface.
-func (s impatient) Get(ctx context.Context, key string, opts storage.GetOptions, out runtime.Object) error {
+func (s failFastStorage) Get(ctx context.Context, key string, opts storage.GetOptions, out runtime.Object) error {
 	return s.read(ctx, func(ctx context.Context) error { return s.Interface.Get(ctx, key, opts, out) })
 }
 
 // GetList implements storage.Interface.
-func (s impatient) GetList(ctx context.Context, key string, opts storage.ListOptions, out runtime.Object) error {
+func (s failFastStorage) GetList(ctx context.Context, key string, opts storage.ListOptions, out runtime.Object) error {
 	return s.read(ctx, func(ctx context.Context) error { return s.Interface.GetList(ctx, key, opts, out) })
 }
 
 // GuaranteedUpdate implements storage.Interface.
-func (s impatient) GuaranteedUpdate(
+func (s failFastStorage) GuaranteedUpdate(
 	ctx context.Context, key string, out runtime.Object, ignoreNotFound bool,
 	preconditions *storage.Preconditions, update storage.UpdateFunc, cached runtime.Object,
 ) error {

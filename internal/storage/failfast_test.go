@@ -19,10 +19,10 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// slow is a storage that needs half a minute.
-type slow struct{ storage.Interface }
+// slowStorage takes 30 seconds to respond.
+type slowStorage struct{ storage.Interface }
 
-func (slow) Get(ctx context.Context, _ string, _ storage.GetOptions, _ runtime.Object) error {
+func (slowStorage) Get(ctx context.Context, _ string, _ storage.GetOptions, _ runtime.Object) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
@@ -31,17 +31,17 @@ func (slow) Get(ctx context.Context, _ string, _ storage.GetOptions, _ runtime.O
 	}
 }
 
-func TestAway(t *testing.T) {
+func TestFailFast(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		check error
-		took  time.Duration
-		ends  func(error) bool
+		check   error
+		took    time.Duration
+		wantErr func(error) bool
 	}{
-		"nobody answers: the request ends": {status.Error(codes.Unavailable, "refused"), doubtAfter, apierrors.IsServiceUnavailable},
-		"etcd is slow to answer: so is the request": {status.FromContextError(context.DeadlineExceeded).Err(), 30 * time.Second,
+		"etcd is unreachable": {status.Error(codes.Unavailable, "refused"), probeInterval, apierrors.IsServiceUnavailable},
+		"etcd is slow": {status.FromContextError(context.DeadlineExceeded).Err(), 30 * time.Second,
 			func(err error) bool { return err == nil }},
-		"etcd answers": {nil, 30 * time.Second, func(err error) bool { return err == nil }},
+		"etcd is healthy": {nil, 30 * time.Second, func(err error) bool { return err == nil }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -53,8 +53,8 @@ func TestAway(t *testing.T) {
 					return fmt.Errorf("etcd at a: %w", test.check)
 				})
 				began := time.Now()
-				err := impatient{Interface: slow{}, checks: []healthz.HealthChecker{check}}.Get(t.Context(), "", storage.GetOptions{}, nil)
-				if took := time.Since(began); !test.ends(err) || took != test.took {
+				err := failFastStorage{Interface: slowStorage{}, checks: []healthz.HealthChecker{check}}.Get(t.Context(), "", storage.GetOptions{}, nil)
+				if took := time.Since(began); !test.wantErr(err) || took != test.took {
 					t.Errorf("after %s: %v", took, err)
 				}
 			})

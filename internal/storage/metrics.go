@@ -16,44 +16,45 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// quota is a metric beside the library's apiserver_storage_size_bytes: without it nobody can tell how much room is left.
-type quota struct {
+// quotaCollector exports the etcd quota, so that free space can be computed from apiserver_storage_size_bytes.
+type quotaCollector struct {
 	metrics.BaseStableCollector
 	desc *metrics.Desc
-	// ask is Quota of the backend.
-	ask atomic.Pointer[func(context.Context) (int64, error)]
+	// source is the backend's Quota method.
+	source atomic.Pointer[func(context.Context) (int64, error)]
 }
 
-// shownQuota is what /metrics shows. It's the process's: of several servers the last one to start is seen.
+// registeredQuota returns the process-wide collector. With several servers, it reports the last one started.
 //
-//nolint:gochecknoglobals // the registry of metrics is the process's, and takes each name once
-var shownQuota = sync.OnceValue(func() *quota {
-	q := &quota{desc: metrics.NewDesc("pinnace_storage_quota_bytes", "The size of the storage database file, in bytes, at which etcd refuses writes. "+
-		"apiserver_storage_size_bytes is what it has", []string{"storage_cluster_id"}, nil, metrics.ALPHA, "")}
+//nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
+var registeredQuota = sync.OnceValue(func() *quotaCollector {
+	q := &quotaCollector{desc: metrics.NewDesc("pinnace_storage_quota_bytes", "Database size in bytes at which etcd rejects writes. "+
+		"Compare with apiserver_storage_size_bytes.", []string{"storage_cluster_id"}, nil, metrics.ALPHA, "")}
 	legacyregistry.CustomMustRegister(q)
-	prometheus.Unregister(q) // the library registers it twice, and etcd.Metrics looks there, too
+	prometheus.Unregister(q) // it was also added to the default registry, which etcd.Metrics exports
 	return q
 })
 
-// showEtcd has /metrics show what the embedded etcd tells of itself.
+// registerEtcdMetrics adds the metrics of embedded etcd to /metrics.
 //
 //nolint:gochecknoglobals // as above
-var showEtcd = sync.OnceFunc(func() { legacyregistry.Registerer().MustRegister(etcd.Metrics{}) })
+var registerEtcdMetrics = sync.OnceFunc(func() { legacyregistry.Registerer().MustRegister(etcd.Metrics{}) })
 
 // DescribeWithStability implements metrics.StableCollector.
-func (q *quota) DescribeWithStability(ch chan<- *metrics.Desc) { ch <- q.desc }
+func (q *quotaCollector) DescribeWithStability(ch chan<- *metrics.Desc) { ch <- q.desc }
 
-// CollectWithStability implements metrics.StableCollector. An etcd that doesn't answer, or doesn't tell, has no sample.
-func (q *quota) CollectWithStability(ch chan<- metrics.Metric) {
-	ask := q.ask.Load()
-	if ask == nil {
+// CollectWithStability implements metrics.StableCollector. There is no sample if etcd is unavailable or does not report its
+// quota.
+func (q *quotaCollector) CollectWithStability(ch chan<- metrics.Metric) {
+	source := q.source.Load()
+	if source == nil {
 		return
 	}
-	// As long as the library gives the question for the size.
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second) //nolint:forbidigo // whoever reads metrics brings no context
+	// The same timeout as for apiserver_storage_size_bytes.
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second) //nolint:forbidigo // collectors are not given a context
 	defer cancel()
-	if bytes, err := (*ask)(ctx); err == nil && bytes > 0 {
-		// The library calls the first etcd so, and we have one.
+	if bytes, err := (*source)(ctx); err == nil && bytes > 0 {
+		// The same label value as in apiserver_storage_size_bytes.
 		ch <- metrics.NewLazyConstMetric(q.desc, metrics.GaugeValue, float64(bytes), "etcd-0")
 	}
 }

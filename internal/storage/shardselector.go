@@ -20,20 +20,21 @@ import (
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 )
 
-// A shardSelector that can't be parsed is the client's mistake. The library's store, which parses it last of all, has no status
-// for the error, so that it would be answered 500. Therefore such a selector is taken out of the request before, and the
-// storage below the store answers 400 in its place: whatever else is wrong with the request is told first, as it is upstream.
+// The generic registry returns 500 for a malformed shardSelector. To return 400, a filter removes the selector from the request
+// and a storage decorator reports the error. The filter does not report it directly, so that all other errors take precedence,
+// as they do upstream.
 
 // ShardSelectorParameter is the name of the query parameter.
 const ShardSelectorParameter = "shardSelector"
 
-// malformedSelector is the key of the error in the context of a request whose selector was taken out.
-type malformedSelector struct{}
+// selectorErrorKey is the context key of the parse error.
+type selectorErrorKey struct{}
 
-// ShardSelectorFilter is a filter of routes: they tell which requests select.
+// ShardSelectorFilter moves a malformed shardSelector from the query to an error in the context. All storage must be decorated
+// with WithShardSelectorErrors, or the request would run without its selector.
 func ShardSelectorFilter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if err := checkShardSelector(r.Request, r.SelectedRoute()); err != nil {
-		r.Request = r.Request.Clone(context.WithValue(r.Request.Context(), malformedSelector{}, err))
+		r.Request = r.Request.Clone(context.WithValue(r.Request.Context(), selectorErrorKey{}, err))
 		query := r.Request.URL.Query()
 		query.Del(ShardSelectorParameter)
 		r.Request.URL.RawQuery = query.Encode()
@@ -41,8 +42,7 @@ func ShardSelectorFilter(r *restful.Request, w *restful.Response, chain *restful
 	chain.ProcessFilter(r, w)
 }
 
-// checkShardSelector returns what is wrong with the selector of a request that would be selected by it. route is nil where
-// there is none.
+// checkShardSelector parses the selector if the route uses it. route is nil if none matched.
 func checkShardSelector(r *http.Request, route restful.RouteReader) error {
 	if r.URL.RawQuery == "" || route == nil || !utilfeature.DefaultFeatureGate.Enabled(features.ShardedListAndWatch) {
 		return nil
@@ -57,32 +57,32 @@ func checkShardSelector(r *http.Request, route restful.RouteReader) error {
 		return nil
 	}
 	if _, err := sharding.Parse(selector); err != nil {
-		// The words are the store's.
+		// The same message as in the generic registry.
 		return fmt.Errorf("invalid shard selector: %w", err)
 	}
 	return nil
 }
 
-// selecting is a storage that refuses to select where the selector was taken out of the request.
-type selecting struct{ storage.Interface }
+// shardSelectorStorage rejects lists and watches whose selector was removed.
+type shardSelectorStorage struct{ storage.Interface }
 
 // GetList implements storage.Interface.
-func (s selecting) GetList(ctx context.Context, key string, options storage.ListOptions, list runtime.Object) error {
-	if err, ok := ctx.Value(malformedSelector{}).(error); ok {
+func (s shardSelectorStorage) GetList(ctx context.Context, key string, options storage.ListOptions, list runtime.Object) error {
+	if err, ok := ctx.Value(selectorErrorKey{}).(error); ok {
 		return apierrors.NewBadRequest(err.Error())
 	}
 	return s.Interface.GetList(ctx, key, options, list)
 }
 
 // Watch implements storage.Interface.
-func (s selecting) Watch(ctx context.Context, key string, options storage.ListOptions) (watch.Interface, error) {
-	if err, ok := ctx.Value(malformedSelector{}).(error); ok {
+func (s shardSelectorStorage) Watch(ctx context.Context, key string, options storage.ListOptions) (watch.Interface, error) {
+	if err, ok := ctx.Value(selectorErrorKey{}).(error); ok {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
 	return s.Interface.Watch(ctx, key, options)
 }
 
-// WithShardSelectorErrors makes the storages of a decorator selecting ones.
+// WithShardSelectorErrors returns 400 for the errors that ShardSelectorFilter found.
 func WithShardSelectorErrors(decorate generic.StorageDecorator) generic.StorageDecorator {
-	return Wrap(decorate, func(s storage.Interface) storage.Interface { return selecting{s} })
+	return Wrap(decorate, func(s storage.Interface) storage.Interface { return shardSelectorStorage{s} })
 }

@@ -21,14 +21,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// everything is a storage that finds what it is asked for.
-type everything struct{ storage.Interface }
+// emptyStorage accepts every list and watch.
+type emptyStorage struct{ storage.Interface }
 
-func (everything) GetList(context.Context, string, storage.ListOptions, runtime.Object) error {
+func (emptyStorage) GetList(context.Context, string, storage.ListOptions, runtime.Object) error {
 	return nil
 }
 
-func (everything) Watch(context.Context, string, storage.ListOptions) (watch.Interface, error) {
+func (emptyStorage) Watch(context.Context, string, storage.ListOptions) (watch.Interface, error) {
 	return watch.NewEmptyWatch(), nil
 }
 
@@ -38,14 +38,14 @@ type route struct {
 	list, watch error
 }
 
-// routed is a container behind the filter, with one route for each action, at its name. What a route sees is written to seen.
-func routed(seen *route, actions ...string) http.Handler {
+// newContainer returns a filtered container with a route per action. Each route records its request in seen.
+func newContainer(seen *route, actions ...string) http.Handler {
 	container := restful.NewContainer()
 	container.Filter(ShardSelectorFilter)
 	service := new(restful.WebService).Path("/apis")
 	for _, action := range actions {
 		route := service.GET(action).To(func(r *restful.Request, _ *restful.Response) {
-			s, ctx := selecting{everything{}}, r.Request.Context()
+			s, ctx := shardSelectorStorage{emptyStorage{}}, r.Request.Context()
 			seen.query = r.Request.URL.Query().Encode()
 			seen.list = s.GetList(ctx, "", storage.ListOptions{}, nil)
 			_, seen.watch = s.Watch(ctx, "", storage.ListOptions{})
@@ -69,24 +69,24 @@ func TestShardSelector(t *testing.T) {
 	)
 	for name, test := range map[string]struct {
 		method, action, query string
-		// code is that of the answer, sees the query that arrives at the route; refused tells whether the storage refuses to select.
-		code    int
-		sees    string
-		refused bool
+		// wantQuery is the query that reaches the route, and rejected is true if the storage returns an error.
+		code      int
+		wantQuery string
+		rejected  bool
 	}{
-		"a list without a selector":                            {action: "list", query: "limit=1", sees: "limit=1"},
-		"a list":                                               {action: "list", query: good, sees: good},
-		"a list with a selector that is none":                  {action: "list", query: "limit=1&" + bad + "&watch=0", sees: "limit=1&watch=0", refused: true},
-		"a selector that is none, in another spelling":         {action: "list", query: "shard%53elector=x", refused: true},
-		"a selector that is none after an empty one":           {action: "list", query: "shardSelector=&" + bad, sees: "shardSelector=&" + bad},
-		"a watch with a selector that is none":                 {action: "watch", query: bad, refused: true},
-		"the old watch path with a selector that is none":      {action: "watchlist", query: bad, refused: true},
-		"a deletion of what a selector that is none selects":   {action: "deletecollection", query: bad, refused: true},
-		"nothing is selected by a get":                         {action: "get", query: bad, sees: bad},
-		"nothing is selected by a create":                      {action: "post", query: bad, sees: bad},
-		"a route that is no resource's":                        {action: "", query: bad, sees: bad},
-		"a method that isn't served is refused for that alone": {method: http.MethodDelete, action: "list", query: bad, code: http.StatusMethodNotAllowed},
-		"a path that isn't served is refused for that alone":   {action: "proxy", query: bad, code: http.StatusNotFound},
+		"a list without a selector":                    {action: "list", query: "limit=1", wantQuery: "limit=1"},
+		"a list":                                       {action: "list", query: good, wantQuery: good},
+		"a list with a malformed selector":             {action: "list", query: "limit=1&" + bad + "&watch=0", wantQuery: "limit=1&watch=0", rejected: true},
+		"a malformed selector, percent-encoded":        {action: "list", query: "shard%53elector=x", rejected: true},
+		"a malformed selector after an empty one":      {action: "list", query: "shardSelector=&" + bad, wantQuery: "shardSelector=&" + bad},
+		"a watch with a malformed selector":            {action: "watch", query: bad, rejected: true},
+		"the old watch path with a malformed selector": {action: "watchlist", query: bad, rejected: true},
+		"deletecollection with a malformed selector":   {action: "deletecollection", query: bad, rejected: true},
+		"nothing is selected by a get":                 {action: "get", query: bad, wantQuery: bad},
+		"nothing is selected by a create":              {action: "post", query: bad, wantQuery: bad},
+		"a non-resource route":                         {action: "", query: bad, wantQuery: bad},
+		"405 takes precedence":                         {method: http.MethodDelete, action: "list", query: bad, code: http.StatusMethodNotAllowed},
+		"404 takes precedence":                         {action: "proxy", query: bad, code: http.StatusNotFound},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -99,20 +99,20 @@ func TestShardSelector(t *testing.T) {
 			var seen route
 			request := httptest.NewRequestWithContext(t.Context(), test.method, "/apis/"+test.action+"?"+test.query, nil)
 			w := httptest.NewRecorder()
-			routed(&seen, "list", "watch", "watchlist", "deletecollection", "get", "post", "").ServeHTTP(w, request)
+			newContainer(&seen, "list", "watch", "watchlist", "deletecollection", "get", "post", "").ServeHTTP(w, request)
 			if w.Code != test.code {
 				t.Fatalf("status is %d, want %d: %s", w.Code, test.code, w.Body)
 			}
-			if seen.query != test.sees {
-				t.Errorf("the route sees %s, want %s", seen.query, test.sees)
+			if seen.query != test.wantQuery {
+				t.Errorf("the route sees %s, want %s", seen.query, test.wantQuery)
 			}
 			if request.URL.RawQuery != test.query {
-				t.Errorf("the request of the handlers before has become %s", request.URL.RawQuery)
+				t.Errorf("the caller's query was modified to %s", request.URL.RawQuery)
 			}
 			for what, err := range map[string]error{"list": seen.list, "watch": seen.watch} {
-				if !test.refused {
+				if !test.rejected {
 					if err != nil {
-						t.Errorf("%s: the storage refuses: %v", what, err)
+						t.Errorf("%s: unexpected error: %v", what, err)
 					}
 					continue
 				}

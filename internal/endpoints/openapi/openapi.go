@@ -27,20 +27,19 @@ const (
 	openAPITitle = "Pinnace"
 	// groupVersionKinds is the extension that ties a definition to the kinds it describes.
 	groupVersionKinds = "x-kubernetes-group-version-kind"
-	// bearerToken is the security scheme of kube-apiserver's documents, its description the next one. With a scheme, the library adds the
-	// answer 401 to every operation.
+	// bearerToken is the security scheme in kube-apiserver's documents. Defining one adds a 401 response to every operation.
 	bearerToken            = "BearerToken"
 	bearerTokenDescription = "Bearer Token authentication"
 )
 
-// definitionNamer is the library's namer without versions that are not served. A hub type is registered under the
-// internal version too, and under old versions that are only decoded; neither is a business of clients.
+// definitionNamer hides versions that are not served. Hub types are also registered under the internal version and under old
+// versions that are only decoded.
 type definitionNamer struct {
 	*openapinamer.DefinitionNamer
-	// served are the versions of the groups.
+	// served maps each group to its served version.
 	served map[string]string
-	// renamed are the beginnings of the names of definitions, by those of kube-apiserver: where the group has another name, so have its
-	// definitions, since an aggregator merges definitions of one name.
+	// renamed maps native definition name prefixes to those of renamed groups. The names must differ from the host cluster's,
+	// because kube-aggregator merges definitions by name.
 	renamed map[string]string
 }
 
@@ -69,8 +68,8 @@ func (n definitionNamer) GetDefinitionName(name string) (string, spec.Extensions
 	return definition, extensions
 }
 
-// isServed tells whether one element of the extension names a version that clients can use. Kinds of groups that are
-// not served, as of meta.k8s.io, are the library's own affair.
+// isServed reports whether an entry of the extension names a version that clients can use. External versions of other groups,
+// such as meta.k8s.io, are kept.
 func (n definitionNamer) isServed(kind any) bool {
 	gvk, ok := kind.(map[string]any)
 	if !ok {
@@ -81,14 +80,15 @@ func (n definitionNamer) isServed(kind any) bool {
 	return gvk["version"] != runtime.APIVersionInternal && (!served || gvk["version"] == version)
 }
 
-// reversed is a domain from its end, as the names of definitions have it: apps.pinnace.dev is dev.pinnace.apps.
-func reversed(domain string) string {
+// reverseDomain turns apps.pinnace.dev into dev.pinnace.apps.
+func reverseDomain(domain string) string {
 	labels := strings.Split(domain, ".")
 	slices.Reverse(labels)
 	return strings.Join(labels, ".")
 }
 
-// Definitions are the generated definitions and those that groups bring along. Of types that are in both, others may have described a part only.
+// Definitions merges the built-in definitions with those of out-of-tree groups. The built-in ones take precedence, because a
+// group's copy of a shared type may be incomplete.
 func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
 	return func(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 		all := map[string]common.OpenAPIDefinition{}
@@ -108,7 +108,7 @@ func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
 	}
 }
 
-// definitionName is the name of a definition. openapi-gen refers by Go names to types of packages that it wasn't asked to describe.
+// definitionName converts Go import paths, which openapi-gen emits for types outside its input packages, to definition names.
 func definitionName(name string) string {
 	if strings.Contains(name, "/") {
 		return openapiutil.ToRESTFriendlyName(name)
@@ -116,30 +116,30 @@ func definitionName(name string) string {
 	return name
 }
 
-// Apply sets both OpenAPI configurations; the managedFields of every write depend on the second.
+// Apply sets the OpenAPI v2 and v3 configuration. Field management depends on the latter.
 func Apply(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Served, all common.GetOpenAPIDefinitions) {
-	library := openapinamer.NewDefinitionNamer(s.Scheme)
-	namer := definitionNamer{DefinitionNamer: library, served: map[string]string{}, renamed: map[string]string{}}
+	upstream := openapinamer.NewDefinitionNamer(s.Scheme)
+	namer := definitionNamer{DefinitionNamer: upstream, served: map[string]string{}, renamed: map[string]string{}}
 	for _, group := range groups {
 		namer.served[group.As.Group] = group.As.Version
 		if group.As.Group != group.Name {
 			first, _, _ := strings.Cut(group.Name, ".")
-			namer.renamed["io.k8s.api."+first+"."+group.Version+"."] = reversed(group.As.Group) + "." + group.As.Version + "."
+			namer.renamed["io.k8s.api."+first+"."+group.Version+"."] = reverseDomain(group.As.Group) + "." + group.As.Version + "."
 		}
 	}
-	// Without what disabled feature gates leave out, such as enums.
+	// Omit what depends on a disabled feature gate, such as enums.
 	definitions := utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(all)
 
-	config.OpenAPIConfig = genericapiserver.DefaultOpenAPIConfig(definitions, library)
+	config.OpenAPIConfig = genericapiserver.DefaultOpenAPIConfig(definitions, upstream)
 	config.OpenAPIConfig.GetDefinitionName = namer.GetDefinitionName
 	config.OpenAPIConfig.Info.Title = openAPITitle
 	config.OpenAPIConfig.SecurityDefinitions = &spec.SecurityDefinitions{bearerToken: {SecuritySchemeProps: spec.SecuritySchemeProps{
 		Type: "apiKey", Name: "authorization", In: "header", Description: bearerTokenDescription,
 	}}}
 
-	config.OpenAPIV3Config = genericapiserver.DefaultOpenAPIV3Config(definitions, library)
+	config.OpenAPIV3Config = genericapiserver.DefaultOpenAPIV3Config(definitions, upstream)
 	config.OpenAPIV3Config.GetDefinitionName = namer.GetDefinitionName
-	// The library has let its own namer write the references.
+	// DefaultOpenAPIV3Config built the references with the upstream namer, so rebuild them.
 	config.OpenAPIV3Config.Definitions = definitions(func(name string) spec.Ref {
 		definition, _ := namer.GetDefinitionName(name)
 		return spec.MustCreateRef("#/components/schemas/" + common.EscapeJsonPointer(definition))

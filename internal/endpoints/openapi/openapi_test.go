@@ -24,8 +24,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// describe is the OpenAPI configuration of a server, and the library's own namer for the same scheme.
-func describe(t *testing.T, served []scheme.Served) (*genericapiserver.Config, *openapinamer.DefinitionNamer) {
+// newConfig returns a server's OpenAPI configuration and the upstream namer for the same scheme.
+func newConfig(t *testing.T, served []scheme.Served) (*genericapiserver.Config, *openapinamer.DefinitionNamer) {
 	t.Helper()
 	s, err := scheme.New(served, scheme.Options{})
 	if err != nil {
@@ -79,7 +79,7 @@ func inEveryGroup(kind string) []string {
 
 func TestDefinitionNamer(t *testing.T) {
 	t.Parallel()
-	config, library := describe(t, native())
+	config, upstream := newConfig(t, native())
 	tests := map[string]struct {
 		definition string
 		want       []string
@@ -100,7 +100,7 @@ func TestDefinitionNamer(t *testing.T) {
 			definition: "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions",
 			want:       inEveryGroup("DeleteOptions"),
 		},
-		"a kind that is the library's own": {
+		"a meta kind": {
 			definition: "io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList", want: []string{"/v1, Kind=APIResourceList"},
 		},
 		"a part of a kind has none": {definition: "io.k8s.api.apps.v1.DaemonSetSpec"},
@@ -117,11 +117,11 @@ func TestDefinitionNamer(t *testing.T) {
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("kinds (-want +got):\n%s", diff)
 			}
-			// What is filtered is what the library would have shown.
-			_, all := library.GetDefinitionName(test.definition)
+			// The result is a subset of upstream's.
+			_, all := upstream.GetDefinitionName(test.definition)
 			for _, kind := range got {
 				if !slices.Contains(kindsOf(t, all), kind) {
-					t.Errorf("%s is not the library's", kind)
+					t.Errorf("%s is unknown to the upstream namer", kind)
 				}
 			}
 		})
@@ -136,15 +136,15 @@ func TestDefinitionNamerOfARenamedGroup(t *testing.T) {
 			served[i].As.Group = "apps.pinnace.dev"
 		}
 	}
-	config, _ := describe(t, served)
+	config, _ := newConfig(t, served)
 	_, extensions := config.OpenAPIV3Config.GetDefinitionName("io.k8s.api.apps.v1.DaemonSet")
 	if diff := cmp.Diff([]string{"apps.pinnace.dev/v1, Kind=DaemonSet"}, kindsOf(t, extensions)); diff != "" {
 		t.Errorf("kinds (-want +got):\n%s", diff)
 	}
 }
 
-// An extension that is not as the library writes it is left as it is.
-func TestDefinitionNamerLeavesWhatItDoesNotKnow(t *testing.T) {
+// Entries in an unexpected format are kept.
+func TestIsServed(t *testing.T) {
 	t.Parallel()
 	n := definitionNamer{served: map[string]string{"apps": "v1"}}
 	for name, test := range map[string]struct {
@@ -166,7 +166,7 @@ func TestDefinitionNamerLeavesWhatItDoesNotKnow(t *testing.T) {
 // No definition anywhere names a version that clients can't use.
 func TestNoDefinitionNamesAnInternalVersion(t *testing.T) {
 	t.Parallel()
-	config, _ := describe(t, native())
+	config, _ := newConfig(t, native())
 	hidden := regexp.MustCompile(`__internal|v\d+(alpha|beta)\d+`)
 	named := 0
 	for _, goName := range definitionNames() {
@@ -183,17 +183,17 @@ func TestNoDefinitionNamesAnInternalVersion(t *testing.T) {
 	}
 }
 
-// From the kinds of every resource the definitions of all their parts can be reached, and nothing else is built.
+// The definitions are exactly those reachable from the served kinds.
 func TestDefinitionsAreComplete(t *testing.T) {
 	t.Parallel()
-	config, _ := describe(t, native())
+	config, _ := newConfig(t, native())
 	s, err := scheme.New(native(), scheme.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var names, kinds []string
 	add := func(kind schema.GroupVersionKind) {
-		object, err := s.New(kind) // what clients see, which the hub needn't have
+		object, err := s.New(kind) // the served type, which may differ from the hub
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -243,7 +243,7 @@ func TestDefinitionsAreComplete(t *testing.T) {
 
 func TestOpenAPIInfo(t *testing.T) {
 	t.Parallel()
-	config, _ := describe(t, native())
+	config, _ := newConfig(t, native())
 	if config.OpenAPIConfig.Info.Title != "Pinnace" || config.OpenAPIV3Config.Info.Title != "Pinnace" {
 		t.Errorf("titles are %q and %q", config.OpenAPIConfig.Info.Title, config.OpenAPIV3Config.Info.Title)
 	}

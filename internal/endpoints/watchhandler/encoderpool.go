@@ -12,20 +12,20 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 )
 
-// workers are goroutines that do what takes a deep stack for others that last long: a stack that has grown stays as it is.
-type workers struct {
-	// tasks go to those that have nothing to do.
+// encoderPool runs encoders on shared goroutines, so that the stacks of long-lived watch goroutines do not grow.
+type encoderPool struct {
+	// tasks is unbuffered: a send succeeds only if a worker is idle.
 	tasks chan func()
 }
 
-func newWorkers() workers { return workers{tasks: make(chan func())} }
+func newEncoderPool() encoderPool { return encoderPool{tasks: make(chan func())} }
 
-// idleWorker is how long one waits for the next task.
-const idleWorker = time.Second
+// workerIdleTimeout is the time after which an idle worker exits.
+const workerIdleTimeout = time.Second
 
-// run returns when f has, and panics if f does.
-func (w workers) run(f func()) {
-	elsewhere(f, func(task func()) {
+// run calls f on a worker, waits for it, and propagates a panic.
+func (w encoderPool) run(f func()) {
+	runAndWait(f, func(task func()) {
 		select {
 		case w.tasks <- task:
 		default:
@@ -34,8 +34,8 @@ func (w workers) run(f func()) {
 	})
 }
 
-// elsewhere returns when f has, which start runs on another goroutine, and panics when it did.
-func elsewhere(f func(), start func(task func())) {
+// runAndWait calls f on the goroutine that start provides, waits for it, and propagates a panic.
+func runAndWait(f func(), start func(task func())) {
 	done := make(chan any, 1)
 	start(func() {
 		defer func() { done <- withStack(recover()) }()
@@ -46,20 +46,20 @@ func elsewhere(f func(), start func(task func())) {
 	}
 }
 
-// withStack returns what a panic was recovered with, and where it came from, so that another goroutine can panic with it.
+// withStack adds the stack trace to a recovered value, so that it survives a panic on another goroutine.
 func withStack(reason any) any {
-	if reason == nil || reason == http.ErrAbortHandler { //nolint:errorlint // the server compares it like this, too
+	if reason == nil || reason == http.ErrAbortHandler { //nolint:errorlint // net/http also compares by identity
 		return reason
 	}
 	return fmt.Sprintf("%v\n%s", reason, debug.Stack())
 }
 
-func (w workers) work(task func()) {
-	idle := time.NewTimer(idleWorker)
+func (w encoderPool) work(task func()) {
+	idle := time.NewTimer(workerIdleTimeout)
 	defer idle.Stop()
 	for {
 		task()
-		idle.Reset(idleWorker)
+		idle.Reset(workerIdleTimeout)
 		select {
 		case task = <-w.tasks:
 		case <-idle.C:
@@ -69,4 +69,6 @@ func (w workers) work(task func()) {
 }
 
 // Codecs returns watch codecs that encode on a new pool of goroutines.
-func Codecs(codecs listcache.Codecs) listcache.WatchCodecs { return codecs.Watches(newWorkers().run) }
+func Codecs(codecs listcache.Codecs) listcache.WatchCodecs {
+	return codecs.Watches(newEncoderPool().run)
+}

@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package watchhandler serves watch requests with smaller goroutine stacks than the routes of k8s.io/apiserver need.
+//
+// Much of an idle watch's memory is its stack, which routing and setup grow to 32 KiB. This package runs setup and encoding on
+// other goroutines, so 16 KiB is enough. The APIServingWithRoutine feature gate has the same goal, but makes audit and metrics
+// record a watch as complete when it starts.
 package watchhandler
 
 import (
@@ -28,22 +32,21 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
 
-// Routes serve most requests to watch. One that waits holds little but the stack of its goroutine, and that has 32 KiB when the library has
-// found the route, read the options and begun to watch. Here this is done on another goroutine, which ends, and 16 KiB are enough. Its own way to that (the gate APIServingWithRoutine) tells audit and metrics that a watch is over when it begins.
-type Routes map[schema.GroupVersionResource]watchable
+// Routes holds the watch handlers by resource. It must not be modified once the server is serving.
+type Routes map[schema.GroupVersionResource]route
 
 // NewRoutes returns an empty route table.
 func NewRoutes() Routes { return Routes{} }
 
-// watchable are the handlers of a resource.
-type watchable struct {
+// route holds the watch handlers of a resource.
+type route struct {
 	// root is the path of the group and version.
 	root string
-	// namespaced is nil for a resource without namespaces.
+	// namespaced is nil for a cluster-scoped resource.
 	all, namespaced http.Handler
 }
 
-// WithRoutes leaves to next what isn't served from here, and requests with mistakes that the library answers before it looks at the watch.
+// WithRoutes serves ordinary watch requests. All others, including any that the upstream router might reject, go to next.
 func WithRoutes(next http.Handler, served Routes) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if handler := served.find(r); handler != nil {
@@ -56,7 +59,7 @@ func WithRoutes(next http.Handler, served Routes) http.Handler {
 
 func (s Routes) find(r *http.Request) http.Handler {
 	info, ok := request.RequestInfoFrom(r.Context())
-	if !ok || info.Verb != "watch" || r.Method != http.MethodGet || !produced(r.Header.Get("Accept")) || r.URL.Query().Has(pinnacestorage.ShardSelectorParameter) {
+	if !ok || info.Verb != "watch" || r.Method != http.MethodGet || !acceptsKnownType(r.Header.Get("Accept")) || r.URL.Query().Has(pinnacestorage.ShardSelectorParameter) {
 		return nil
 	}
 	resource, ok := s[schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}]
@@ -70,8 +73,8 @@ func (s Routes) find(r *http.Request) http.Handler {
 	return nil
 }
 
-// produced tells whether routes surely take an Accept header.
-func produced(accept string) bool {
+// acceptsKnownType reports whether the upstream router is certain to accept an Accept header.
+func acceptsKnownType(accept string) bool {
 	for one := range strings.SplitSeq(accept, ",") {
 		switch mediaType, _, _ := strings.Cut(one, ";"); strings.TrimSpace(mediaType) {
 		case "*/*", runtime.ContentTypeJSON, runtime.ContentTypeProtobuf:
@@ -81,7 +84,8 @@ func produced(accept string) bool {
 	return accept == ""
 }
 
-// Add has a resource served from here as it's installed in its group, but for the codecs.
+// Add registers a resource if it can be watched. Apart from the codecs, the RequestScope must match the one that
+// k8s.io/apiserver/pkg/endpoints/installer.go builds.
 func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs) error {
 	lister, lists := storage.(rest.Lister)
 	watcher, isWatched := storage.(rest.Watcher)
@@ -102,7 +106,7 @@ func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage 
 		}
 	}
 	handler := func(scope string) http.Handler {
-		of := &handlers.RequestScope{
+		requestScope := &handlers.RequestScope{
 			Namer:                       handlers.ContextBasedNaming{Namer: group.Namer, ClusterScoped: !scoper.NamespaceScoped()},
 			Serializer:                  codecs,
 			ParameterCodec:              group.ParameterCodec,
@@ -121,20 +125,20 @@ func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage 
 			MetaGroupVersion:            metav1.SchemeGroupVersion,
 			MaxRequestBodyBytes:         group.MaxRequestBodyBytes,
 		}
-		list := handlers.ListResource(lister, sharedwatch.Watcher(watcher), of, false, group.MinRequestTimeout)
-		return monitored(gvr, scope, func(w http.ResponseWriter, r *http.Request) (written int) {
+		list := handlers.ListResource(lister, sharedwatch.Watcher(watcher), requestScope, false, group.MinRequestTimeout)
+		return instrument(gvr, scope, func(w http.ResponseWriter, r *http.Request) (written int) {
 			shared := sharedwatch.NewRequest(gvr)
 			defer shared.Close()
-			prepared(func(w http.ResponseWriter, r *http.Request) {
-				if beginsWithAll(r.URL.Query()) {
+			withSetupGoroutine(func(w http.ResponseWriter, r *http.Request) {
+				if sendsInitialEvents(r.URL.Query()) {
 					codecs.Begin(storage.New())
 				}
-				list(w, r.WithContext(shared.With(r.Context(), formats[streamedAs(r, of)])))
+				list(w, r.WithContext(shared.With(r.Context(), formats[sharedMediaType(r, requestScope)])))
 			})(w, r)
 			return shared.Serve(w, r)
 		})
 	}
-	served := watchable{root: path.Join(group.Root, gvr.Group, gvr.Version), all: handler("cluster")}
+	served := route{root: path.Join(group.Root, gvr.Group, gvr.Version), all: handler("cluster")}
 	if scoper.NamespaceScoped() {
 		served.namespaced = handler("namespace")
 	}
@@ -142,8 +146,9 @@ func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage 
 	return nil
 }
 
-// monitored is metrics.InstrumentHandlerFunc for a handler that returns how many bytes it has written past the writer that counts them.
-func monitored(of schema.GroupVersionResource, scope string, handler func(http.ResponseWriter, *http.Request) int) http.Handler {
+// instrument is metrics.InstrumentHandlerFunc for a handler that also writes to the underlying ResponseWriter, and returns the
+// size of those writes.
+func instrument(gvr schema.GroupVersionResource, scope string, handler func(http.ResponseWriter, *http.Request) int) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		received, ok := request.ReceivedTimestampFrom(r.Context())
 		if !ok {
@@ -151,26 +156,27 @@ func monitored(of schema.GroupVersionResource, scope string, handler func(http.R
 		}
 		counted := &metrics.ResponseWriterDelegator{ResponseWriter: w}
 		written := handler(responsewriter.WrapForHTTP1Or2(counted), r)
-		metrics.MonitorRequest(r, "LIST", of.Group, of.Version, of.Resource, "", scope, metrics.APIServerComponent, false, "",
+		metrics.MonitorRequest(r, "LIST", gvr.Group, gvr.Version, gvr.Resource, "", scope, metrics.APIServerComponent, false, "",
 			counted.Status(), counted.ContentLength()+written, time.Since(received))
 	})
 }
 
-// streamedAs returns the media type of a watch's events, or nothing if they aren't the objects as they are, or go over a websocket.
-func streamedAs(r *http.Request, of *handlers.RequestScope) string {
-	asked, _, err := negotiation.NegotiateOutputMediaType(r, of.Serializer, of)
-	if err != nil || asked.Convert != nil || r.Header.Get("Upgrade") != "" {
+// sharedMediaType returns the media type of a watch, or "" if it cannot be shared because it converts objects or uses a
+// WebSocket.
+func sharedMediaType(r *http.Request, requestScope *handlers.RequestScope) string {
+	requested, _, err := negotiation.NegotiateOutputMediaType(r, requestScope.Serializer, requestScope)
+	if err != nil || requested.Convert != nil || r.Header.Get("Upgrade") != "" {
 		return ""
 	}
-	info, err := negotiation.NegotiateOutputMediaTypeStream(r, of.Serializer, of)
+	info, err := negotiation.NegotiateOutputMediaTypeStream(r, requestScope.Serializer, requestScope)
 	if err != nil {
-		return "" // the library will say so
+		return "" // the upstream handler reports the error
 	}
 	return info.MediaType
 }
 
-// beginsWithAll tells whether a watch shows what there is before what happens. Informers list like that.
-func beginsWithAll(query url.Values) bool {
+// sendsInitialEvents reports whether a watch starts with an event for each existing object.
+func sendsInitialEvents(query url.Values) bool {
 	if !query.Has("sendInitialEvents") {
 		version := query.Get("resourceVersion")
 		return version == "" || version == "0"
@@ -179,13 +185,14 @@ func beginsWithAll(query url.Values) bool {
 	return value != "0" && !strings.EqualFold(value, "false")
 }
 
-// prepared runs a handler of the library on a goroutine of its own, and then, on that of the request, what the handler has left to be done.
-func prepared(handler http.HandlerFunc) http.HandlerFunc {
+// withSetupGoroutine runs handler on a temporary goroutine, and then the event loop that it deferred on the request's
+// goroutine.
+func withSetupGoroutine(handler http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		var left routine.Task
-		elsewhere(func() { handler(w, r.WithContext(routine.WithTask(r.Context(), &left))) }, func(task func()) { go task() })
-		if left.Func != nil {
-			left.Func()
+		var deferred routine.Task
+		runAndWait(func() { handler(w, r.WithContext(routine.WithTask(r.Context(), &deferred))) }, func(task func()) { go task() })
+		if deferred.Func != nil {
+			deferred.Func()
 		}
 	}
 }

@@ -17,39 +17,39 @@ import (
 	"k8s.io/apiserver/pkg/server/routine"
 )
 
-func TestWatchesThatAreServedHere(t *testing.T) {
-	answer := func(by string) http.Handler {
+func TestRouting(t *testing.T) {
+	response := func(by string) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, by) })
 	}
 	served := Routes{
-		{Group: "apps", Version: "v1", Resource: "daemonsets"}:                                {root: "/apis/apps/v1", all: answer("all"), namespaced: answer("namespace")},
-		{Group: "certificates.k8s.io", Version: "v1", Resource: "certificatesigningrequests"}: {root: "/apis/certificates.k8s.io/v1", all: answer("all")},
-		schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}:                    {root: "/api/v1", all: answer("all")},
+		{Group: "apps", Version: "v1", Resource: "daemonsets"}:                                {root: "/apis/apps/v1", all: response("all"), namespaced: response("namespace")},
+		{Group: "certificates.k8s.io", Version: "v1", Resource: "certificatesigningrequests"}: {root: "/apis/certificates.k8s.io/v1", all: response("all")},
+		schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}:                    {root: "/api/v1", all: response("all")},
 	}
-	handler := WithRoutes(answer("library"), served)
+	handler := WithRoutes(response("upstream"), served)
 	resolver := &request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
 	for name, test := range map[string]struct {
 		method, url, accept string
 		want                string
 	}{
-		"of all namespaces":                {url: "/apis/apps/v1/daemonsets?watch=true", want: "all"},
-		"of one":                           {url: "/apis/apps/v1/namespaces/x/daemonsets?watch=1", want: "namespace"},
-		"of one object":                    {url: "/apis/apps/v1/namespaces/x/daemonsets?watch=1&fieldSelector=metadata.name%3Dy", want: "namespace"},
-		"without namespaces":               {url: "/apis/certificates.k8s.io/v1/certificatesigningrequests?watch=true", want: "all"},
-		"of namespaces":                    {url: "/api/v1/namespaces?watch=true", want: "all"},
-		"in protobuf":                      {url: "/api/v1/namespaces?watch=true", accept: "application/vnd.kubernetes.protobuf;stream=watch", want: "all"},
-		"as a table":                       {url: "/api/v1/namespaces?watch=true", accept: "application/json;as=Table;v=v1;g=meta.k8s.io", want: "all"},
-		"in a form that routes may refuse": {url: "/api/v1/namespaces?watch=true", accept: "text/html", want: "library"},
-		"with a shard selector, which may be malformed": {url: "/api/v1/namespaces?watch=true&shardSelector=x", want: "library"},
-		"by an old path":                  {url: "/apis/apps/v1/watch/daemonsets", want: "library"},
-		"by a path with a slash too many": {url: "/apis/apps/v1/daemonsets/?watch=true", want: "library"},
-		"a list":                          {url: "/apis/apps/v1/daemonsets", want: "library"},
-		"an object":                       {url: "/apis/apps/v1/namespaces/x/daemonsets/y", want: "library"},
-		"an object that is watched":       {url: "/apis/apps/v1/namespaces/x/daemonsets/y?watch=true", want: "library"},
-		"another resource":                {url: "/apis/apps/v1/deployments?watch=true", want: "library"},
-		"another method":                  {method: http.MethodPost, url: "/apis/apps/v1/daemonsets?watch=true", want: "library"},
-		"a namespace where there are none": {
-			url: "/apis/certificates.k8s.io/v1/namespaces/x/certificatesigningrequests?watch=true", want: "library"},
+		"of all namespaces":      {url: "/apis/apps/v1/daemonsets?watch=true", want: "all"},
+		"of one":                 {url: "/apis/apps/v1/namespaces/x/daemonsets?watch=1", want: "namespace"},
+		"of one object":          {url: "/apis/apps/v1/namespaces/x/daemonsets?watch=1&fieldSelector=metadata.name%3Dy", want: "namespace"},
+		"without namespaces":     {url: "/apis/certificates.k8s.io/v1/certificatesigningrequests?watch=true", want: "all"},
+		"of namespaces":          {url: "/api/v1/namespaces?watch=true", want: "all"},
+		"in protobuf":            {url: "/api/v1/namespaces?watch=true", accept: "application/vnd.kubernetes.protobuf;stream=watch", want: "all"},
+		"as a table":             {url: "/api/v1/namespaces?watch=true", accept: "application/json;as=Table;v=v1;g=meta.k8s.io", want: "all"},
+		"unsupported media type": {url: "/api/v1/namespaces?watch=true", accept: "text/html", want: "upstream"},
+		"with a shard selector, which may be malformed": {url: "/api/v1/namespaces?watch=true&shardSelector=x", want: "upstream"},
+		"by an old path":            {url: "/apis/apps/v1/watch/daemonsets", want: "upstream"},
+		"trailing slash":            {url: "/apis/apps/v1/daemonsets/?watch=true", want: "upstream"},
+		"a list":                    {url: "/apis/apps/v1/daemonsets", want: "upstream"},
+		"an object":                 {url: "/apis/apps/v1/namespaces/x/daemonsets/y", want: "upstream"},
+		"an object that is watched": {url: "/apis/apps/v1/namespaces/x/daemonsets/y?watch=true", want: "upstream"},
+		"another resource":          {url: "/apis/apps/v1/deployments?watch=true", want: "upstream"},
+		"another method":            {method: http.MethodPost, url: "/apis/apps/v1/daemonsets?watch=true", want: "upstream"},
+		"cluster-scoped resource in a namespace": {
+			url: "/apis/certificates.k8s.io/v1/namespaces/x/certificatesigningrequests?watch=true", want: "upstream"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := httptest.NewRequestWithContext(t.Context(), test.method, test.url, nil)
@@ -67,13 +67,13 @@ func TestWatchesThatAreServedHere(t *testing.T) {
 	}
 }
 
-func TestWatchesThatBeginWithAll(t *testing.T) {
+func TestSendsInitialEvents(t *testing.T) {
 	for name, test := range map[string]struct {
 		query string
 		want  bool
 	}{
 		"an informer":                 {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true", true},
-		"one that has seen something": {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&resourceVersion=7", true},
+		"an informer that relists":    {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&resourceVersion=7", true},
 		"by default":                  {"", true},
 		"from any state":              {"resourceVersion=0", true},
 		"after a list":                {"resourceVersion=7", false},
@@ -85,43 +85,43 @@ func TestWatchesThatBeginWithAll(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := beginsWithAll(query); got != test.want {
+			if got := sendsInitialEvents(query); got != test.want {
 				t.Errorf("got %v, want %v", got, test.want)
 			}
 		})
 	}
 }
 
-func TestAPreparedHandler(t *testing.T) {
-	serve := func(handler http.HandlerFunc) (answer string, panicked any) {
+func TestSetupGoroutine(t *testing.T) {
+	serve := func(handler http.HandlerFunc) (response string, panicked any) {
 		defer func() { panicked = recover() }()
 		w := httptest.NewRecorder()
-		prepared(handler)(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
+		withSetupGoroutine(handler)(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
 		return w.Body.String(), nil
 	}
-	t.Run("what it leaves to be done is done", func(t *testing.T) {
-		answer, _ := serve(func(w http.ResponseWriter, r *http.Request) {
+	t.Run("the deferred task runs", func(t *testing.T) {
+		response, _ := serve(func(w http.ResponseWriter, r *http.Request) {
 			_, _ = fmt.Fprint(w, "first, ")
 			routine.TaskFrom(r.Context()).Func = func() { _, _ = fmt.Fprint(w, "then") }
 		})
-		if want := "first, then"; answer != want {
-			t.Errorf("got %q, want %q", answer, want)
+		if want := "first, then"; response != want {
+			t.Errorf("got %q, want %q", response, want)
 		}
 	})
-	t.Run("an error is all there is", func(t *testing.T) {
-		if answer, _ := serve(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no", http.StatusGone) }); answer != "no\n" {
-			t.Errorf("got %q", answer)
+	t.Run("no task is deferred after an error", func(t *testing.T) {
+		if response, _ := serve(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no", http.StatusGone) }); response != "no\n" {
+			t.Errorf("got %q", response)
 		}
 	})
-	t.Run("a panic is one of the request", func(t *testing.T) {
+	t.Run("a panic is propagated", func(t *testing.T) {
 		_, panicked := serve(func(http.ResponseWriter, *http.Request) { panic("gone") })
 		if text := fmt.Sprint(panicked); !strings.HasPrefix(text, "gone\n") || !strings.Contains(text, "watch_test.go") {
-			t.Errorf("got %v, want what it was and where it came from", panicked)
+			t.Errorf("got %v, want the panic value and its stack", panicked)
 		}
 	})
-	t.Run("an answer that is broken off stays one", func(t *testing.T) {
+	t.Run("ErrAbortHandler is preserved", func(t *testing.T) {
 		_, panicked := serve(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
-		if panicked != http.ErrAbortHandler { //nolint:errorlint // the server compares it like this, too
+		if panicked != http.ErrAbortHandler { //nolint:errorlint // net/http also compares by identity
 			t.Errorf("got %v", panicked)
 		}
 	})

@@ -1,0 +1,116 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package unvalidated provides a type converter that skips schema validation for typed objects, which halves the cost of
+// tracking managedFields. The schema is generated from the Go type, so a typed object already conforms to it. Unstructured
+// objects, such as apply configurations, are still validated.
+package unvalidated
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	smdschema "sigs.k8s.io/structured-merge-diff/v6/schema"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
+	"sigs.k8s.io/structured-merge-diff/v6/value"
+)
+
+// Converter is a managedfields.TypeConverter that does not validate typed objects. Create it with New.
+type Converter struct {
+	managedfields.TypeConverter
+	// types holds an empty value, which carries the schema, for each kind that needs no validation.
+	types map[schema.GroupVersionKind]*typed.TypedValue
+}
+
+// New wraps upstream. objects has an empty object of each kind, with apiVersion and kind set. Kinds whose Go type can violate
+// the schema are still validated.
+func New(upstream managedfields.TypeConverter, objects map[schema.GroupVersionKind]runtime.Object) (*Converter, error) {
+	c := &Converter{TypeConverter: upstream, types: map[schema.GroupVersionKind]*typed.TypedValue{}}
+	for kind, object := range objects {
+		empty, err := upstream.ObjectToTyped(object)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", kind, err)
+		}
+		if !mayLackKeys(reflect.TypeOf(object), empty.Schema(), empty.TypeRef(), map[reflect.Type]bool{}) {
+			c.types[kind] = empty
+		}
+	}
+	return c, nil
+}
+
+// ObjectToTyped implements managedfields.TypeConverter. It omits managedFields, which the field manager would decode only to
+// strip them from its result.
+func (c *Converter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
+	empty, known := c.types[object.GetObjectKind().GroupVersionKind()]
+	_, isTyped := object.(metav1.ObjectMetaAccessor)
+	// Without AllowDuplicates, the caller relies on validation to detect duplicate keys.
+	if !known || !isTyped || !slices.Contains(options, typed.AllowDuplicates) {
+		return c.TypeConverter.ObjectToTyped(object, options...)
+	}
+	content, err := value.NewValueReflect(WithoutManagedFields(object))
+	if err != nil {
+		return nil, err
+	}
+	return typed.AsTypedUnvalidated(content, empty.Schema(), empty.TypeRef()), nil //nolint:staticcheck // validation is still half the cost of tracking an update
+}
+
+// mayLackKeys reports whether a value of type t can contain an associative list item that is null or has none of its key
+// fields. Validation rejects such an object.
+func mayLackKeys(t reflect.Type, s *smdschema.Schema, ref smdschema.TypeRef, seen map[reflect.Type]bool) bool {
+	atom, known := s.Resolve(ref)
+	switch {
+	case t.Kind() == reflect.Pointer:
+		return mayLackKeys(t.Elem(), s, ref, seen)
+	case seen[t] || !known:
+		return false
+	case atom.Map != nil && t.Kind() == reflect.Map:
+		return mayLackKeys(t.Elem(), s, atom.Map.ElementType, seen)
+	case atom.Map != nil && isPlainStruct(t):
+		seen[t] = true
+		empty := reflect.New(t).Elem()
+		for name, field := range value.TypeReflectEntryOf(t).Fields() {
+			if in, ok := atom.Map.FindField(name); ok && mayLackKeys(field.GetFrom(empty).Type(), s, in.Type, seen) {
+				return true
+			}
+		}
+	case atom.List != nil && t.Kind() == reflect.Slice:
+		return atom.List.ElementRelationship == smdschema.Associative && !alwaysHasKey(t.Elem(), s, atom.List) ||
+			mayLackKeys(t.Elem(), s, atom.List.ElementType, seen)
+	}
+	return false
+}
+
+// alwaysHasKey reports whether every item of type t serializes a key field or has a default for one. An item of a set is its
+// own key.
+func alwaysHasKey(t reflect.Type, s *smdschema.Schema, list *smdschema.List) bool {
+	if len(list.Keys) == 0 {
+		return t.Kind() == reflect.String || t.Kind() == reflect.Bool || t.ConvertibleTo(reflect.TypeFor[float64]())
+	}
+	item, known := s.Resolve(list.ElementType)
+	if !known || item.Map == nil || !isPlainStruct(t) {
+		return false
+	}
+	empty, fields := reflect.New(t).Elem(), value.TypeReflectEntryOf(t).Fields()
+	return slices.ContainsFunc(list.Keys, func(key string) bool {
+		field, ok := fields[key]
+		in, _ := item.Map.FindField(key)
+		return in.Default != nil || ok && !field.CanOmit(field.GetFrom(empty))
+	})
+}
+
+func isPlainStruct(t reflect.Type) bool {
+	return t.Kind() == reflect.Struct && !value.TypeReflectEntryOf(t).CanConvertToUnstructured()
+}
+
+// WithoutManagedFields returns a shallow copy of object without managedFields.
+func WithoutManagedFields(object runtime.Object) runtime.Object {
+	out := reflect.New(reflect.TypeOf(object).Elem())
+	out.Elem().Set(reflect.ValueOf(object).Elem())
+	out.Interface().(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(nil)
+	return out.Interface().(runtime.Object)
+}
