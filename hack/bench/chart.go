@@ -49,6 +49,7 @@ func drawRatios(path, title string, bars []bar) error {
 	p := plot.New()
 	p.Add(chart, labels, reference)
 	p.NominalY(names...)
+	p.Y.Label.Text = " " // a left margin, in case the viewer substitutes a wider font
 	p.Title.Text, p.Title.Padding, p.X.Max = title, 8, p.X.Max*1.05
 	p.Title.TextStyle.Font, p.X.Tick.Label.Font, p.Y.Tick.Label.Font = sans(12), sans(9), sans(10)
 	return p.Save(20*vg.Centimeter, vg.Points(float64(50+19*len(bars))), path)
