@@ -15,6 +15,7 @@
 //   - controllers: namespace deletion and garbage collection
 //   - aggregated: Pinnace as an extension API server
 //   - manifests: the deployment manifests in artifacts/
+//   - upgrade: opening data that the previous release wrote
 //
 // The first six share the harness in internal/testserver. See docs/development/testing.md for how to run them.
 package integration

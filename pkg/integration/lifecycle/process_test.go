@@ -195,7 +195,7 @@ func TestProcessStartupErrors(t *testing.T) {
 		"every bad flag is reported": {
 			args: []string{"standalone", "--data-dir=", "--secure-port=70000", "--etcd-cafile=x", "--nonsense", "--max-requests-inflight=-1"}, code: 2,
 			want: []string{
-				`^error: unknown flag --nonsense$`, `^error: --data-dir must not be empty$`, `^error: --etcd-cafile is of no use without --etcd-servers$`,
+				`^error: unknown flag --nonsense$`, `^error: --data-dir must not be empty$`, `^error: --etcd-cafile requires --etcd-servers$`,
 				`^error: --max-requests-inflight can not be negative value$`, `^error: --secure-port 70000 must be between 0 and 65535, inclusive; 0 picks a free port$`,
 				`^see: pinnace standalone --help$`,
 			},
@@ -209,7 +209,7 @@ func TestProcessStartupErrors(t *testing.T) {
 		},
 		"arguments": {
 			args: []string{"standalone", "now"}, code: 2,
-			want: []string{`^error: no arguments are taken, got \["now"\]$`, `^see: pinnace standalone --help$`},
+			want: []string{`^error: unexpected arguments: \["now"\]$`, `^see: pinnace standalone --help$`},
 		},
 		"an unknown command": {
 			args: []string{"swim"}, code: 2,
