@@ -85,7 +85,8 @@ func plan(packages string, modules, flags []string, cpus int) [][]string {
 		return [][]string{slices.Concat(test, strings.Fields(packages), flags)}
 	}
 	// Packages start in the order given. The slow ones go first, so that the others run while they wait.
-	commands := [][]string{slices.Concat(test, []string{"./internal/parity", "./pkg/integration/...", allPackages}, flags)}
+	ordered := []string{"./internal/parity", "./pkg/integration/lifecycle", "./pkg/integration/...", allPackages}
+	commands := [][]string{slices.Concat(test, ordered, flags)}
 	for _, dir := range modules {
 		commands = append(commands, slices.Concat([]string{"-C", dir}, test, []string{allPackages}, flags))
 	}

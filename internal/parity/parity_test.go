@@ -295,7 +295,7 @@ func TestReport(t *testing.T) {
 			t.Errorf("got %q, %v, want %q", got, err, want)
 		}
 	}
-	for whole, want := range map[bool][]string{true: {"Played", "This", "That", "Others", "Another", "All,"}, false: {"Played", "This", "All,"}} {
+	for whole, want := range map[bool][]string{true: {"Played", "This", "That", "Others", "Another", "Total"}, false: {"Played", "This", "Total"}} {
 		var out strings.Builder
 		corpus.WriteTable(&out, []Result{same}, whole)
 		var titles []string

@@ -33,7 +33,7 @@ func kubectlFor(t *testing.T) func(arguments ...string) (string, error) {
 	if program == "" {
 		found, err := exec.LookPath("kubectl")
 		if err != nil {
-			t.Skip("there is no kubectl, neither on the PATH nor in " + kubectlVariable)
+			t.Skip(`kubectl not found: run "make kube-binaries", or set ` + kubectlVariable)
 		}
 		program = found
 	}

@@ -34,7 +34,7 @@ func serverOverEtcd(t *testing.T) (*rest.Config, *clientv3.Client) {
 	if ts.External() {
 		endpoint := os.Getenv(etcdVariable)
 		if endpoint == "" {
-			t.Skipf("THIS TEST DID NOT RUN: %s is set, and %s does not name the etcd of that server", ts.KubeconfigEnv, etcdVariable)
+			t.Skipf("%s is set, and %s does not name the etcd of that server", ts.KubeconfigEnv, etcdVariable)
 		}
 		client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
 		if err != nil {

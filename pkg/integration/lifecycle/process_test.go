@@ -137,9 +137,9 @@ func TestProcessDataDirLocked(t *testing.T) {
 	ts.SkipIfExternal(t, "the test starts the program")
 	external := []string{"--etcd-servers=" + ts.StartEtcd(t).Endpoints()[0]}
 	for name, test := range map[string]struct{ first, second []string }{
-		"with etcd inside":               {},
+		"with embedded etcd":               {},
 		"with an external etcd":          {first: external, second: external},
-		"with an external etcd, and not": {first: external},
+		"with external, then embedded etcd": {first: external},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -217,7 +217,7 @@ func TestProcessStartupErrors(t *testing.T) {
 		},
 		"an external etcd that is not there": {
 			args: []string{"standalone", "--data-dir=" + t.TempDir(), "--secure-port=0", "--etcd-servers=http://127.0.0.1:1", "--storage-initialization-timeout=2s"}, code: 1,
-			want: []string{`^error: etcd at http://127\.0\.0\.1:1 is not ready: no answer within 2s \(--storage-initialization-timeout\): .*connection refused`},
+			want: []string{`^error: etcd at http://127\.0\.0\.1:1 is not ready: no response within 2s \(--storage-initialization-timeout\): .*connection refused`},
 		},
 	}
 	for name, test := range tests {
