@@ -21,7 +21,9 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
-// maxLines is what a new resource may take, in lines that are written by hand.
+const addingAResource = "docs/development/adding-a-resource.md"
+
+// maxLines is the bound on hand-written lines that the guide promises.
 const maxLines = 60
 
 // file matches a source file in the guide: its path in backquotes, followed by a Go block.
