@@ -21,6 +21,20 @@ var ErrKeyMismatch = errors.New("private key does not match any certificate")
 // Certificates returns the certificates of a PEM file in file order; there is at least one. The file may also hold the
 // private key. Other blocks, such as a CRL, produce a warning.
 func Certificates(content []byte) ([]*x509.Certificate, Warnings, error) {
+	return parseCertificates(content, false)
+}
+
+// TrustBundle is Certificates for a set of independent CAs. Old system bundles hold intact roots that Go rejects, such as
+// those with a negative serial number. Each is skipped with a warning, which cannot break the others.
+func TrustBundle(content []byte) ([]*x509.Certificate, Warnings, error) {
+	certificates, warnings, err := parseCertificates(content, true)
+	if err != nil {
+		return Certificates(content) // names the first invalid certificate
+	}
+	return certificates, warnings, nil
+}
+
+func parseCertificates(content []byte, skipUnsupported bool) ([]*x509.Certificate, Warnings, error) {
 	blocks, err := decodePEM(content)
 	if err != nil {
 		return nil, nil, err
@@ -31,6 +45,10 @@ func Certificates(content []byte) ([]*x509.Certificate, Warnings, error) {
 		switch {
 		case b.isCertificate():
 			certificate, err := b.certificate()
+			if err != nil && skipUnsupported && b.isIntact() {
+				warnings.Addf(b.line, "certificate is not trusted: %v", err)
+				continue
+			}
 			if err != nil {
 				return nil, nil, fmt.Errorf("line %d: invalid certificate: %w", b.line, err)
 			}
@@ -55,6 +73,13 @@ func notFound(want string, blocks []block) error {
 }
 
 func (b block) isCertificate() bool { return strings.HasSuffix(b.label, "CERTIFICATE") }
+
+// isIntact reports whether the block starts with a complete DER sequence.
+func (b block) isIntact() bool {
+	var value asn1.RawValue
+	_, err := asn1.Unmarshal(b.der, &value)
+	return err == nil && value.Tag == asn1.TagSequence
+}
 
 func (b block) certificate() (*x509.Certificate, error) {
 	if b.label != "TRUSTED CERTIFICATE" {
@@ -121,7 +146,7 @@ func ReadBundle(path string) ([]byte, Warnings, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	certificates, warnings, err := Certificates(content)
+	certificates, warnings, err := TrustBundle(content)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", path, err)
 	}

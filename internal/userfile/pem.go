@@ -16,8 +16,9 @@ var (
 	pemMarker = regexp.MustCompile(`-----(BEGIN|END) ([A-Za-z0-9 #.]+)-----`)
 	// pemFragment matches what is left of a block whose BEGIN line is damaged: part of a marker, or the start of base64 DER.
 	pemFragment = regexp.MustCompile(`^[> ]*(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
-	pemComment  = regexp.MustCompile(`^(#|;|//)`)
-	pemData     = regexp.MustCompile(`[A-Za-z0-9+/]{60}`)
+	// pemComment matches only comment signs. With words after them, the comment more likely lost its final newline.
+	pemComment = regexp.MustCompile(`^(#|;|//)[#;/\s]*$`)
+	pemData    = regexp.MustCompile(`[A-Za-z0-9+/]{60}`)
 )
 
 // block is a PEM block and the line on which it begins.

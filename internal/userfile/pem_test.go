@@ -67,8 +67,29 @@ func TestNoBlockIsSkippedSilently(t *testing.T) {
 	if _, _, err := Certificates([]byte(leaf + "> " + strings.Join(lines, "> "))); err == nil {
 		t.Error("no error for a block that is quoted as in an email")
 	}
+	if _, _, err := Certificates([]byte(leaf + "# policy CA" + root)); err == nil {
+		t.Error("no error for a block that follows a comment without a newline")
+	}
 	if _, warnings, err := Certificates([]byte(strings.ReplaceAll(root, "CERTIFICATE", "X509 CRL") + leaf)); err != nil || len(warnings) != 1 {
 		t.Errorf("CRL: got warnings %q, error %v", warnings, err)
+	}
+}
+
+func TestTrustBundleSkipsUnsupportedRoot(t *testing.T) {
+	leaf, root, _ := newChain(t)
+	legacy, _ := pem.Decode([]byte(root))
+	const serialOffset = 15 // after two sequence headers, the version, and the integer's header
+	legacy.Bytes[serialOffset] = 0x80
+	content := pem.EncodeToMemory(legacy)
+	if _, _, err := TrustBundle(content); err == nil || !strings.Contains(err.Error(), "negative serial") {
+		t.Errorf("no usable certificate: got %v, want the parse error", err)
+	}
+	content = append(content, leaf...)
+	if got, warnings, err := TrustBundle(content); err != nil || len(warnings) != 1 || string(EncodeCertificates(got...)) != leaf {
+		t.Errorf("got %d certificates, warnings %q, error %v; want the second one and a warning", len(got), warnings, err)
+	}
+	if _, _, err := Certificates(content); err == nil {
+		t.Error("a chain loaded without one of its certificates")
 	}
 }
 

@@ -71,7 +71,7 @@ func parseConfiguration(logger klog.Logger, content []byte) (*apiserver.Authenti
 	}
 	for i := range configuration.JWT {
 		if bundle := &configuration.JWT[i].Issuer.CertificateAuthority; *bundle != "" {
-			certificates, warnings, err := userfile.Certificates([]byte(*bundle))
+			certificates, warnings, err := userfile.TrustBundle([]byte(*bundle))
 			if err != nil {
 				return nil, fmt.Errorf("jwt[%d].issuer.certificateAuthority: %w", i, err)
 			}

@@ -24,6 +24,8 @@ var (
 	paddedBase64 = regexp.MustCompile(`^"?([A-Za-z0-9+/]{4}){4,}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]="?,`)
 	// trailingComment captures what precedes a comment outside quotes. "team #1" is a name.
 	trailingComment = regexp.MustCompile(`^((?:[^"]|"[^"]*")*?)\s+(#(\D|$)|//(\s|$))`)
+	// possibleComment matches comment signs that can also be part of a random token or a name.
+	possibleComment = regexp.MustCompile(`^--\w|^[^",]*,(?:[^"]|"[^"]*")*#`)
 	otherSeparator  = regexp.MustCompile(`^[^,;\t]+[;\t][\pL\d_.@: "-]+[;\t][\w "-]*([;\t]|$)`)
 	placeholder     = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
 	tokenHeading    = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
@@ -74,6 +76,9 @@ func (p *tokenParser) parseLine(line string) error {
 	if match := trailingComment.FindStringSubmatch(line); match != nil {
 		line = match[1]
 		p.warn("ignoring a trailing comment; if it is part of a name, put the column in double quotes")
+	}
+	if possibleComment.MatchString(line) {
+		p.warn(`reading "#" or "--" as part of a value; if that is intended, put the column in double quotes`)
 	}
 	fields, err := splitFields(line)
 	if err != nil {

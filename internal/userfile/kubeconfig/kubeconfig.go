@@ -125,7 +125,7 @@ func (f *File) loadCA(cluster *clientcmdapi.Cluster) error {
 	if err != nil || len(content) == 0 {
 		return err
 	}
-	certificates, warnings, err := userfile.Certificates(content)
+	certificates, warnings, err := userfile.TrustBundle(content)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
