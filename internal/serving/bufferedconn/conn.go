@@ -11,180 +11,178 @@ import (
 )
 
 const (
-	// outboxSize is how much has to wait to be sent for a connection to take no more. As much again may be on its way into the kernel.
-	outboxSize = 64 << 10
-	// lingering is how long a client may take to make room for what is left for it when its connection is closed. The kernel gives minutes for
-	// what it has.
-	lingering = time.Minute
+	// bufferSize is the amount of pending data at which Write blocks. As much again may be in a system call.
+	bufferSize = 64 << 10
+	// lingerTimeout is how long a client may take to receive pending data after Close.
+	lingerTimeout = time.Minute
 )
 
-// outbox is a connection that sends what is written to it a moment later. Go's HTTP/2 server writes one thing at a time, each event of each watch
-// for instance, and would have the kernel wake the client each time. What is written until the goroutine that sends has its turn goes out at once.
+// conn sends from a separate goroutine. Everything written until that goroutine is scheduled goes out together.
 //
-// An error in sending is that of the next write. A deadline for writing is one for getting room.
-type outbox struct {
+// A send error is returned by the next Write. The write deadline applies to waiting for buffer space.
+type conn struct {
 	net.Conn
 	buffers *sync.Pool // of *[]byte
-	// left is called when the connection is closed and all has been sent.
-	left func()
+	// onClosed is called once the underlying connection is closed.
+	onClosed func()
 
-	lock sync.Mutex
-	// waiting is what hasn't been sent, and nil when there's nothing. Somebody is sending when there is.
-	waiting *[]byte
+	mu sync.Mutex
+	// pending is the unsent data, or nil. While it is not nil, sending is true.
+	pending *[]byte
 	sending bool
-	// full tells that a write waits for room.
+	// full is true while a Write waits for buffer space.
 	full     bool
 	deadline time.Time
-	// err is why nothing can be written any more.
+	// err, once set, fails every Write.
 	err error
-	// closed tells that Close has been called, and lingers that whoever sends closes the connection.
+	// closed is set by Close. lingers means that the sender closes the underlying connection when it is done.
 	closed, lingers bool
-	// moved wakes the write that waits.
-	moved sync.Cond
+	// cond wakes a blocked Write.
+	cond sync.Cond
 }
 
-func newOutbox(connection net.Conn, buffers *sync.Pool, left func()) *outbox {
-	o := &outbox{Conn: connection, buffers: buffers, left: left}
-	o.moved.L = &o.lock
-	return o
+func newConn(raw net.Conn, buffers *sync.Pool, onClosed func()) *conn {
+	c := &conn{Conn: raw, buffers: buffers, onClosed: onClosed}
+	c.cond.L = &c.mu
+	return c
 }
 
-// Write implements net.Conn. It returns when the outbox has taken the data.
-func (o *outbox) Write(data []byte) (int, error) {
-	o.lock.Lock()
-	defer o.lock.Unlock()
-	if err := o.awaitRoom(); err != nil {
+// Write implements net.Conn. It returns once data is buffered.
+func (c *conn) Write(data []byte) (int, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.waitForSpace(); err != nil {
 		return 0, err
 	}
-	if o.waiting == nil {
-		o.waiting, _ = o.buffers.Get().(*[]byte)
+	if c.pending == nil {
+		c.pending, _ = c.buffers.Get().(*[]byte)
 	}
-	*o.waiting = append(*o.waiting, data...)
-	if !o.sending {
-		o.sending = true
-		go o.send()
+	*c.pending = append(*c.pending, data...)
+	if !c.sending {
+		c.sending = true
+		go c.send()
 	}
 	return len(data), nil
 }
 
 // Read implements net.Conn.
-func (o *outbox) Read(data []byte) (int, error) {
-	n, err := o.Conn.Read(data)
+func (c *conn) Read(data []byte) (int, error) {
+	n, err := c.Conn.Read(data)
 	if err != nil {
-		o.lock.Lock()
-		defer o.lock.Unlock()
-		if o.closed {
-			err = net.ErrClosed // it may still be open for the rest of what was written
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.closed {
+			err = net.ErrClosed // not the deadline error with which Close interrupted the read
 		}
 	}
 	return n, err
 }
 
-// awaitRoom returns when something may be written, or why not. The lock is held.
-func (o *outbox) awaitRoom() error {
+// waitForSpace blocks until the buffer has space or the write must fail. The caller holds mu.
+func (c *conn) waitForSpace() error {
 	for {
 		switch {
-		case o.err != nil:
-			return o.err
-		case !o.deadline.IsZero() && !time.Now().Before(o.deadline):
+		case c.err != nil:
+			return c.err
+		case !c.deadline.IsZero() && !time.Now().Before(c.deadline):
 			return os.ErrDeadlineExceeded
-		case o.waiting == nil || len(*o.waiting) < outboxSize:
+		case c.pending == nil || len(*c.pending) < bufferSize:
 			return nil
 		}
 		stop := func() bool { return false }
-		if !o.deadline.IsZero() {
-			stop = time.AfterFunc(time.Until(o.deadline), o.wake).Stop
+		if !c.deadline.IsZero() {
+			stop = time.AfterFunc(time.Until(c.deadline), c.wake).Stop
 		}
-		o.full = true
-		o.moved.Wait()
-		o.full = false
+		c.full = true
+		c.cond.Wait()
+		c.full = false
 		stop()
 	}
 }
 
-func (o *outbox) wake() {
-	o.lock.Lock()
-	defer o.lock.Unlock()
-	o.moved.Broadcast()
+func (c *conn) wake() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.cond.Broadcast()
 }
 
-// send sends until nothing waits.
-func (o *outbox) send() {
-	if o.sendAll() {
-		_ = o.Conn.Close()
-		o.left()
+// send writes to the underlying connection until nothing is pending.
+func (c *conn) send() {
+	if c.sendAll() {
+		_ = c.Conn.Close()
+		c.onClosed()
 	}
 }
 
-func (o *outbox) sendAll() (last bool) {
-	o.lock.Lock()
-	defer o.lock.Unlock()
-	for o.waiting != nil {
-		next := o.waiting
-		o.waiting = nil
-		o.moved.Broadcast()
-		o.lock.Unlock()
-		_, err := o.Conn.Write(*next)
+func (c *conn) sendAll() (last bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for c.pending != nil {
+		next := c.pending
+		c.pending = nil
+		c.cond.Broadcast()
+		c.mu.Unlock()
+		_, err := c.Conn.Write(*next)
 		*next = (*next)[:0]
-		o.buffers.Put(next)
-		o.lock.Lock()
+		c.buffers.Put(next)
+		c.mu.Lock()
 		if err != nil {
-			o.fail(err)
-			o.waiting = nil
+			c.fail(err)
+			c.pending = nil
 		}
 	}
-	o.sending = false
-	return o.lingers
+	c.sending = false
+	return c.lingers
 }
 
-func (o *outbox) fail(err error) {
-	if o.err == nil {
-		o.err = err
+func (c *conn) fail(err error) {
+	if c.err == nil {
+		c.err = err
 	}
-	o.moved.Broadcast()
+	c.cond.Broadcast()
 }
 
 // SetWriteDeadline implements net.Conn.
-func (o *outbox) SetWriteDeadline(t time.Time) error {
-	o.lock.Lock()
-	defer o.lock.Unlock()
-	o.deadline = t
-	o.moved.Broadcast()
-	return o.err
+func (c *conn) SetWriteDeadline(t time.Time) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.deadline = t
+	c.cond.Broadcast()
+	return c.err
 }
 
 // SetDeadline implements net.Conn.
-func (o *outbox) SetDeadline(t time.Time) error {
-	if err := o.SetReadDeadline(t); err != nil {
+func (c *conn) SetDeadline(t time.Time) error {
+	if err := c.SetReadDeadline(t); err != nil {
 		return err
 	}
-	return o.SetWriteDeadline(t)
+	return c.SetWriteDeadline(t)
 }
 
-// Close implements net.Conn. Like that of a connection without an outbox, it doesn't wait until the client has what was written, nor does it keep
-// that from him, unless a write waits: then it is to end that.
-func (o *outbox) Close() error {
-	o.lock.Lock()
-	if o.closed {
-		o.lock.Unlock()
+// Close implements net.Conn. As with TCP, it returns immediately and pending data is still delivered. If a Write is
+// blocked, Close aborts it and discards the data.
+func (c *conn) Close() error {
+	c.mu.Lock()
+	if c.closed {
+		c.mu.Unlock()
 		return net.ErrClosed
 	}
-	o.closed, o.lingers = true, o.sending && !o.full
-	lingers := o.lingers
-	o.fail(net.ErrClosed)
-	o.lock.Unlock()
+	c.closed, c.lingers = true, c.sending && !c.full
+	lingers := c.lingers
+	c.fail(net.ErrClosed)
+	c.mu.Unlock()
 	if !lingers {
-		defer o.left()
-		return o.Conn.Close()
+		defer c.onClosed()
+		return c.Conn.Close()
 	}
 	now := time.Now()
-	// They fail when the connection has broken, and so does the sending.
-	_, _ = o.SetReadDeadline(now), o.Conn.SetWriteDeadline(now.Add(lingering))
+	// These fail only on a broken connection, which also stops the sender.
+	_, _ = c.SetReadDeadline(now), c.Conn.SetWriteDeadline(now.Add(lingerTimeout))
 	return nil
 }
 
-func (o *outbox) isSending() bool {
-	o.lock.Lock()
-	defer o.lock.Unlock()
-	return o.sending
+func (c *conn) isSending() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.sending
 }

@@ -16,38 +16,37 @@ import (
 	"time"
 )
 
-// withOutbox runs a test in a bubble: there net.Pipe takes what is written when somebody reads it, and time passes when everybody waits.
-// Afterwards the outbox has to be closed.
-func withOutbox(t *testing.T, test func(t *testing.T, o *outbox, client net.Conn)) {
+// withConn runs test on an unbuffered pipe with a fake clock, and then checks that Close releases everything.
+func withConn(t *testing.T, test func(t *testing.T, c *conn, client net.Conn)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		client, server := net.Pipe()
-		left := 0
-		o := newOutbox(server, &sync.Pool{New: func() any { return new([]byte) }}, func() { left++ })
-		test(t, o, client)
-		_, _ = o.Close(), client.Close()
+		onClosed := 0
+		c := newConn(server, &sync.Pool{New: func() any { return new([]byte) }}, func() { onClosed++ })
+		test(t, c, client)
+		_, _ = c.Close(), client.Close()
 		synctest.Wait()
-		if _, err := server.Read(make([]byte, 1)); !errors.Is(err, io.ErrClosedPipe) || left != 1 || o.isSending() {
-			t.Errorf("after Close, reading the connection gives %v, it was left %d times, and something is sent: %t", err, left, o.isSending())
+		if _, err := server.Read(make([]byte, 1)); !errors.Is(err, io.ErrClosedPipe) || onClosed != 1 || c.isSending() {
+			t.Errorf("after Close, reading the connection gives %v, onClosed was called %d times, and something is sent: %t", err, onClosed, c.isSending())
 		}
 	})
 }
 
-func put(t *testing.T, o *outbox, texts ...string) {
+func put(t *testing.T, c *conn, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
-		if n, err := o.Write([]byte(text)); n != len(text) || err != nil {
+		if n, err := c.Write([]byte(text)); n != len(text) || err != nil {
 			t.Fatalf("write %.10q: %d, %v", text, n, err)
 		}
 	}
 	synctest.Wait()
 }
 
-func TestOutboxSendsTogetherWhatHasWaited(t *testing.T) {
+func TestWritesAreCoalesced(t *testing.T) {
 	t.Parallel()
-	withOutbox(t, func(t *testing.T, o *outbox, client net.Conn) {
-		put(t, o, "a")
-		put(t, o, "b", "c", "d")
+	withConn(t, func(t *testing.T, c *conn, client net.Conn) {
+		put(t, c, "a")
+		put(t, c, "b", "c", "d")
 		for _, want := range []string{"a", "bcd"} {
 			all := make([]byte, 10)
 			if n, err := client.Read(all); string(all[:n]) != want || err != nil {
@@ -55,29 +54,29 @@ func TestOutboxSendsTogetherWhatHasWaited(t *testing.T) {
 			}
 			synctest.Wait()
 		}
-		put(t, o, "e")
+		put(t, c, "e")
 		if n, err := client.Read(make([]byte, 10)); n != 1 || err != nil {
 			t.Errorf("after a pause the client gets %d bytes and %v", n, err)
 		}
 	})
 }
 
-func TestOutboxTakesNoMoreThanItHasRoomFor(t *testing.T) {
+func TestBackpressure(t *testing.T) {
 	t.Parallel()
-	withOutbox(t, func(t *testing.T, o *outbox, client net.Conn) {
-		put(t, o, "being sent")
-		put(t, o, strings.Repeat("x", outboxSize))
+	withConn(t, func(t *testing.T, c *conn, client net.Conn) {
+		put(t, c, "being sent")
+		put(t, c, strings.Repeat("x", bufferSize))
 		result := make(chan error)
-		write := func() { _, err := o.Write([]byte("more")); result <- err }
-		began := time.Now()
-		if err := o.SetWriteDeadline(began.Add(time.Hour)); err != nil {
+		write := func() { _, err := c.Write([]byte("more")); result <- err }
+		start := time.Now()
+		if err := c.SetWriteDeadline(start.Add(time.Hour)); err != nil {
 			t.Error(err)
 		}
 		go write()
-		if err := <-result; !errors.Is(err, os.ErrDeadlineExceeded) || time.Since(began) != time.Hour {
-			t.Errorf("without room, a write gets %v after %v", err, time.Since(began))
+		if err := <-result; !errors.Is(err, os.ErrDeadlineExceeded) || time.Since(start) != time.Hour {
+			t.Errorf("with a full buffer, a write gets %v after %v", err, time.Since(start))
 		}
-		if err := o.SetWriteDeadline(time.Time{}); err != nil {
+		if err := c.SetWriteDeadline(time.Time{}); err != nil {
 			t.Error(err)
 		}
 		go write()
@@ -86,58 +85,58 @@ func TestOutboxTakesNoMoreThanItHasRoomFor(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := <-result; err != nil {
-			t.Errorf("with room again: %v", err)
+			t.Errorf("after draining: %v", err)
 		}
 
 		synctest.Wait()
-		put(t, o, strings.Repeat("x", outboxSize))
+		put(t, c, strings.Repeat("x", bufferSize))
 		go write()
 		synctest.Wait()
-		if err := o.Close(); err != nil {
+		if err := c.Close(); err != nil {
 			t.Error(err)
 		}
 		if err := <-result; !errors.Is(err, net.ErrClosed) {
-			t.Errorf("closed while it waits for room, a write gets %v", err)
+			t.Errorf("closed while it is blocked, a write gets %v", err)
 		}
 	})
 }
 
-func TestOutboxLosesNothingWhenItCloses(t *testing.T) {
+func TestCloseDeliversPendingData(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		// after is how long the client does something else.
+		// after is the delay before the client reads.
 		after time.Duration
 		want  string
 	}{
-		"the client reads": {0, "answer, farewell"},
-		"it pauses":        {lingering - 1, "answer, farewell"},
-		"it doesn't read for longer than anyone waits": {lingering + 1, ""},
+		"the client reads":              {0, "response, close_notify"},
+		"it pauses":                     {lingerTimeout - 1, "response, close_notify"},
+		"it exceeds the linger timeout": {lingerTimeout + 1, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			withOutbox(t, func(t *testing.T, o *outbox, client net.Conn) {
-				put(t, o, "answer")
+			withConn(t, func(t *testing.T, c *conn, client net.Conn) {
+				put(t, c, "response")
 				reading := make(chan error)
-				go func() { _, err := o.Read(make([]byte, 1)); reading <- err }()
-				// That is how crypto/tls closes.
-				if err := o.SetWriteDeadline(time.Now().Add(5 * time.Second)); err != nil {
+				go func() { _, err := c.Read(make([]byte, 1)); reading <- err }()
+				// crypto/tls closes a connection with this sequence.
+				if err := c.SetWriteDeadline(time.Now().Add(5 * time.Second)); err != nil {
 					t.Error(err)
 				}
-				put(t, o, ", farewell")
-				if err := o.SetWriteDeadline(time.Now()); err != nil {
+				put(t, c, ", close_notify")
+				if err := c.SetWriteDeadline(time.Now()); err != nil {
 					t.Error(err)
 				}
-				if _, err := o.Write([]byte("late")); !errors.Is(err, os.ErrDeadlineExceeded) {
+				if _, err := c.Write([]byte("late")); !errors.Is(err, os.ErrDeadlineExceeded) {
 					t.Errorf("a late write gets %v", err)
 				}
-				began := time.Now()
-				if err := o.Close(); err != nil || !o.isSending() {
-					t.Errorf("Close returns %v, and what was written is still sent: %t", err, o.isSending())
+				start := time.Now()
+				if err := c.Close(); err != nil || !c.isSending() {
+					t.Errorf("Close returns %v, and what was written is still sent: %t", err, c.isSending())
 				}
-				if err := <-reading; !errors.Is(err, net.ErrClosed) || time.Since(began) > 0 {
-					t.Errorf("whoever reads gets %v after %v", err, time.Since(began))
+				if err := <-reading; !errors.Is(err, net.ErrClosed) || time.Since(start) > 0 {
+					t.Errorf("the reader gets %v after %v", err, time.Since(start))
 				}
-				if _, err := o.Write([]byte("later")); !errors.Is(err, net.ErrClosed) {
+				if _, err := c.Write([]byte("later")); !errors.Is(err, net.ErrClosed) {
 					t.Errorf("after that, a write gets %v", err)
 				}
 				time.Sleep(test.after)
@@ -149,28 +148,28 @@ func TestOutboxLosesNothingWhenItCloses(t *testing.T) {
 	}
 }
 
-func TestOutboxTellsOfErrorsWithTheNextWrite(t *testing.T) {
+func TestSendErrorFailsNextWrite(t *testing.T) {
 	t.Parallel()
-	withOutbox(t, func(t *testing.T, o *outbox, client net.Conn) {
+	withConn(t, func(t *testing.T, c *conn, client net.Conn) {
 		if err := client.Close(); err != nil {
 			t.Fatal(err)
 		}
-		put(t, o, "lost")
-		if _, err := o.Write([]byte("next")); !errors.Is(err, io.ErrClosedPipe) {
+		put(t, c, "lost")
+		if _, err := c.Write([]byte("next")); !errors.Is(err, io.ErrClosedPipe) {
 			t.Errorf("the next write gets %v", err)
 		}
 	})
 }
 
-func TestOutboxForgetsADeadlineThatIsPutOff(t *testing.T) {
+func TestDeadlineCanBeCleared(t *testing.T) {
 	t.Parallel()
-	withOutbox(t, func(t *testing.T, o *outbox, client net.Conn) {
+	withConn(t, func(t *testing.T, c *conn, client net.Conn) {
 		for _, deadline := range []time.Time{time.Now(), {}} {
-			if err := o.SetDeadline(deadline); err != nil {
+			if err := c.SetDeadline(deadline); err != nil {
 				t.Fatal(err)
 			}
 		}
-		put(t, o, "in time")
+		put(t, c, "in time")
 		got := make([]byte, 10)
 		if n, err := client.Read(got); !bytes.Equal(got[:n], []byte("in time")) || err != nil {
 			t.Errorf("the client gets %q and %v", got[:n], err)

@@ -19,12 +19,12 @@ type Listener struct {
 	buffers sync.Pool
 
 	mu   sync.Mutex
-	open map[*outbox]struct{}
+	open map[*conn]struct{}
 }
 
 // NewListener wraps listener.
 func NewListener(listener net.Listener) *Listener {
-	return &Listener{Listener: listener, open: map[*outbox]struct{}{}, buffers: sync.Pool{New: func() any { return new([]byte) }}}
+	return &Listener{Listener: listener, open: map[*conn]struct{}{}, buffers: sync.Pool{New: func() any { return new([]byte) }}}
 }
 
 // Accept implements net.Listener.
@@ -36,8 +36,8 @@ func (l *Listener) Accept() (net.Conn, error) {
 	return l.wrap(raw), nil
 }
 
-func (l *Listener) wrap(raw net.Conn) (c *outbox) {
-	c = newOutbox(raw, &l.buffers, func() {
+func (l *Listener) wrap(raw net.Conn) (c *conn) {
+	c = newConn(raw, &l.buffers, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		delete(l.open, c)
