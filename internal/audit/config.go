@@ -6,13 +6,13 @@ package audit
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
 
 	"k8s.io/apiserver/pkg/audit/policy"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
+
+	"github.com/pinnace-io/pinnace/internal/configfiles"
 )
 
 // Config configures audit logging.
@@ -32,28 +32,15 @@ func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) er
 		return fmt.Errorf("--audit-policy-file: %w", err)
 	}
 	if o.PolicyFile == "" { // AuditOptions creates no backend without one
-		file, err := pipe(defaultPolicy)
-		if err != nil {
-			return fmt.Errorf("loading the default audit policy (set --audit-policy-file instead): %w", err)
+		var copies configfiles.Copies
+		defer copies.Close()
+		if o.PolicyFile, err = copies.BuiltIn("the default audit policy", []byte(defaultPolicy)); err != nil {
+			return err
 		}
-		defer file.Close()
-		o.PolicyFile = fmt.Sprintf("/dev/fd/%d", file.Fd())
 	}
 	if err := o.ApplyTo(config); err != nil {
 		return fmt.Errorf("configuring audit logging (check --audit-log-path and --audit-webhook-config-file): %w", err)
 	}
 	config.AuditPolicyRuleEvaluator = policy.NewPolicyRuleEvaluator(p)
 	return applyRedaction(config, p)
-}
-
-// pipe returns a file from which content can be read once. AuditOptions accepts a policy only as a path, and there may
-// be no writable directory.
-func pipe(content string) (*os.File, error) {
-	out, in, err := os.Pipe()
-	if err != nil {
-		return nil, err
-	}
-	// The content must fit into the pipe buffer.
-	_, err = in.WriteString(content)
-	return out, errors.Join(err, in.Close())
 }
