@@ -17,9 +17,15 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// Read decodes a YAML or JSON file without applying defaults. The error lists each field that is unknown, duplicated, of the wrong type, or
-// blank where that would lift a limit. Validate checks the values, and signing.New also the CA files and expressions.
+// Read is like ReadWithWarnings, but discards the warnings.
 func Read(content []byte) (*Configuration, error) {
+	config, _, err := ReadWithWarnings(content)
+	return config, err
+}
+
+// ReadWithWarnings decodes a YAML or JSON file without applying defaults. The warnings name limits that are blank. The error lists each field
+// that is unknown, duplicated or of the wrong type. Validate checks the values, and signing.New also the CA files and expressions.
+func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 	checked, syntaxErr := userfile.YAML(content)
 	if syntaxErr == nil {
 		content = checked
@@ -30,19 +36,20 @@ func Read(content []byte) (*Configuration, error) {
 	case err != nil && stdjson.Valid(content): // YAML lacks some of JSON's escapes
 		document = content
 	case err != nil && syntaxErr != nil:
-		return nil, syntaxErr
+		return nil, nil, syntaxErr
 	case err != nil:
-		return nil, fmt.Errorf("invalid YAML: %w", err)
+		return nil, nil, fmt.Errorf("invalid YAML: %w", err)
 	}
 	config := &Configuration{}
 	unknownFields, err := json.UnmarshalStrict(document, config)
 	if schemaErrs := checkSchema(document, reflect.TypeFor[Configuration](), nil); len(schemaErrs) > 0 {
 		err = errors.Join(schemaErrs...)
 	}
-	if err := errors.Join(syntaxErr, errors.Join(unknownFields...), err, checkFoldedComments(config, string(content))); err != nil {
-		return nil, err
+	warnings, blankErr := checkBlankFields(document)
+	if err := errors.Join(syntaxErr, errors.Join(unknownFields...), err, blankErr, checkFoldedComments(config, string(content))); err != nil {
+		return nil, nil, err
 	}
-	return config, nil
+	return config, warnings, nil
 }
 
 // celStringOrComment matches a CEL comment in group 1. It also matches strings, to skip the "//" of a URL.

@@ -18,7 +18,7 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		kubelet  = "signers:\n- signerName: kubernetes.io/kube-apiserver-client-kubelet\n  authority: pinnace\n  "
 		approval = kubelet + "approval:\n  - name: a\n    subresource: nodeclient\n    expression: "
 		tag      = `line 9: YAML reads a value that starts with "!" as a tag; quote it`
-		loads    = "<nil>"
+		loads    = "<nil> []"
 	)
 	for name, tt := range map[string]struct{ content, want string }{
 		"negation":              {approval + "!csr.subject.commonName.startsWith('system:node:control-')", tag},
@@ -30,12 +30,14 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		"comment in a block":    {approval + "|\n      true // nodes\n      && false\n", loads},
 		"folded URL":            {approval + ">\n      csr.uris[0] == 'spiffe://a'\n      && false // nodes\n", loads},
 		"empty subresource":     {kubelet + "approval: [{name: a, subresource: '', expression: 'true'}]", "subresource: Required"},
-		"null usages":           {signer + "usages:\n  # - server auth", "signers[0].usages: Required"},
-		"null keys":             {kubelet + "keys: ~", "signers[0].keys: Required"},
-		"null duration":         {signer + "maxDuration:", "maxDuration: Required"},
-		"zero size":             {signer + "keys: [{algorithm: RSA, maxSize: 0}]", "maxSize: Required"},
-		"empty CA paths":        {"authorities: [{name: a, certificateFile: '', keyFile: ''}]", "certificateFile: Required"},
-		"harmless blanks":       {signer + "rules:\n  approval: []\n  extensions:\n  retention:", loads},
+		"null usages":           {signer + "usages:\n  # - server auth", "<nil> [signers[0].usages is blank"},
+		"null keys":             {kubelet + "keys: ~", "<nil> [signers[0].keys is blank"},
+		"null duration":         {signer + "maxDuration:", "<nil> [signers[0].maxDuration is blank"},
+		"zero size":             {signer + "keys: [{algorithm: RSA, maxSize: 0}]", "<nil> [signers[0].keys[0].maxSize is blank"},
+		"empty CA paths":        {"authorities: [{name: a, certificateFile: '', keyFile: ''}]", "<nil> [authorities[0].certificateFile is blank"},
+		"null rules":            {signer + "rules:", "<nil> [signers[0].rules is blank"},
+		"unused subresource":    {signer + "approval: [{name: a, subresource: '', expression: 'true'}]", loads},
+		"harmless blanks":       {signer + "rules: []\n  approval: []\n  extensions:\n  retention:", loads},
 		"final separator":       {signer + "\n---\n", loads},
 		"curve name":            {"authorities: [{name: a, keySize: P-384}]", `authorities[0].keySize: Invalid value: "P-384": must be an unquoted number of bits: 256, 384 or 521`},
 		"scalar for a list":     {signer + "usages: server auth", `signers[0].usages: Invalid value: "server auth": must be a list`},
@@ -45,12 +47,12 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		"empty SAN type":        {signer + "extraSANTypes: ['']", "must be UPN"},
 		"names for kubelets":    {kubelet + "extraSANTypes: [UPN]", "extraSANTypes: Forbidden"},
 	} {
-		config, err := signers.Read([]byte(header + tt.content))
+		config, warnings, err := signers.ReadWithWarnings([]byte(header + tt.content))
 		if err == nil {
 			err = signers.Validate(signers.WithDefaults(config)).ToAggregate()
 		}
-		if !strings.Contains(fmt.Sprint(err), tt.want) {
-			t.Errorf("%s: got %v, want %s", name, err, tt.want)
+		if got := fmt.Sprint(err, warnings); !strings.Contains(got, tt.want) {
+			t.Errorf("%s: got %v, want %s", name, got, tt.want)
 		}
 	}
 }

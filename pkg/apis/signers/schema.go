@@ -13,8 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// checkSchema compares a JSON value with the type that it decodes into. Unlike the decoder, it reports every mismatch with its field path,
-// and it can tell a blank field from an omitted one.
+// checkSchema compares a JSON value with the type that it decodes into. Unlike the decoder, it reports every mismatch with its field path.
 func checkSchema(value json.RawMessage, t reflect.Type, path *field.Path) []error {
 	var errs []error
 	switch t.Kind() {
@@ -25,9 +24,7 @@ func checkSchema(value json.RawMessage, t reflect.Type, path *field.Path) []erro
 		}
 		for _, f := range reflect.VisibleFields(t) {
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-			if isBlankLimit(name, fields) {
-				errs = append(errs, field.Required(path.Child(name), "must not be empty; set a value or remove the field"))
-			} else if value, found := fields[name]; found {
+			if value, found := fields[name]; found {
 				errs = append(errs, checkSchema(value, f.Type, path.Child(name))...)
 			}
 		}
@@ -45,20 +42,6 @@ func checkSchema(value json.RawMessage, t reflect.Type, path *field.Path) []erro
 		}
 	}
 	return errs
-}
-
-// isBlankLimit reports whether a field is present without a value, and its default would allow more than the author probably meant. An unset
-// template variable has this effect, and so does a list whose items are all commented out.
-func isBlankLimit(name string, fields map[string]json.RawMessage) bool {
-	switch value := string(fields[name]); name {
-	case "usages", "keys", "maxDuration", "minSize":
-		return value == "null"
-	case "maxSize":
-		return value == "null" || value == "0" && string(fields["algorithm"]) != `"Ed25519"`
-	case "expression", "subresource", "certificateFile", "keyFile":
-		return value == "null" || value == `""`
-	}
-	return false
 }
 
 func typeError(value json.RawMessage, t reflect.Type, path *field.Path) []error {

@@ -1,0 +1,64 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signers
+
+import (
+	"encoding/json"
+	"errors"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+)
+
+// rawFields is a mapping of the file. Unlike a decoded struct, it tells a blank field from an omitted one. An unset template variable leaves
+// a field blank, and so does a list whose items are all commented out.
+type rawFields map[string]json.RawMessage
+
+func (f rawFields) isBlank(name string) bool {
+	value := string(f[name])
+	return value == "null" || value == `""` || value == "0"
+}
+
+func (f rawFields) list(name string) []rawFields {
+	var items []rawFields
+	_ = json.Unmarshal(f[name], &items) // checkSchema reports wrong types
+	return items
+}
+
+// checkBlankFields warns about blank fields whose default may allow more than the author meant. Half of a kubelet approval is an error,
+// because the other half would approve nodes on its own.
+func checkBlankFields(document []byte) (warnings []string, err error) {
+	var root rawFields
+	_ = json.Unmarshal(document, &root) // checkSchema reports wrong types
+	warn := func(fields rawFields, path *field.Path, effect string, names ...string) {
+		for _, name := range names {
+			if fields.isBlank(name) {
+				warnings = append(warnings, path.Child(name).String()+" is blank, so "+effect)
+			}
+		}
+	}
+	for i, authority := range root.list("authorities") {
+		warn(authority, field.NewPath("authorities").Index(i), "a generated CA is used", "certificateFile")
+	}
+	for i, signer := range root.list("signers") {
+		path := field.NewPath("signers").Index(i)
+		warn(signer, path, "the default applies", "usages", "keys", "maxDuration")
+		warn(signer, path, "no rules apply", "rules")
+		for j, key := range signer.list("keys") {
+			warn(key, path.Child("keys").Index(j), "the default applies", "minSize", "maxSize")
+		}
+		var signerName string
+		if json.Unmarshal(signer["signerName"], &signerName) != nil || signerName != certificatesv1.KubeAPIServerClientKubeletSignerName {
+			continue
+		}
+		for j, approval := range signer.list("approval") {
+			for _, name := range []string{"expression", "subresource"} {
+				if approval.isBlank(name) {
+					err = errors.Join(err, field.Required(path.Child("approval").Index(j).Child(name), "must not be blank; set a value or remove the field"))
+				}
+			}
+		}
+	}
+	return warnings, err
+}
