@@ -70,12 +70,13 @@ type request struct {
 	key                             int
 	seconds                         int32
 	criticalSAN, isCA, hasExtension bool
+	criticalExtension               bool
 }
 
 func (g generator) request(policy signers.Signer) request {
 	r := request{
 		subject: g.subject(), key: g.IntN(len(keys()[3])), seconds: pick[int32](g, 0, 86400, 1<<30),
-		criticalSAN: g.chance(15), isCA: g.chance(2) || policy.CertificateAuthorities && g.chance(10), hasExtension: g.chance(15),
+		criticalSAN: g.chance(15), isCA: g.chance(2) || policy.CertificateAuthorities && g.chance(10), hasExtension: g.chance(15), criticalExtension: g.chance(10),
 		usages: slices.Concat(subset[usage](g, 85, "digital signature"), subset[usage](g, 50, "key encipherment"), subset(g, 3, rareKeyUsages...)),
 	}
 	if g.chance(75) {
@@ -104,7 +105,7 @@ func (r request) csr() *certificatesv1.CertificateSigningRequest {
 		extensions = append(extensions, pkix.Extension{Id: oid("2.5.29.19"), Critical: true, Value: tlv(tagSequence, tlv(1, []byte{0xff}))})
 	}
 	if r.hasExtension {
-		extensions = append(extensions, pkix.Extension{Id: oid(privateExtension), Value: tlv(5)})
+		extensions = append(extensions, pkix.Extension{Id: oid(privateExtension), Critical: r.criticalExtension, Value: tlv(5)})
 	}
 	der := must(x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{RawSubject: r.subject.der(), ExtraExtensions: extensions}, keys()[3][r.key]))
 	spec := certificatesv1.CertificateSigningRequestSpec{SignerName: signerName, Usages: r.usages, Request: encodePEM("CERTIFICATE REQUEST", der)}

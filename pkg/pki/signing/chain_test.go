@@ -7,6 +7,8 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -84,6 +86,34 @@ func TestChainOfTheServerCA(t *testing.T) {
 	must(t, err)
 	if got, want := chain[0].NotAfter, root.Certificate.NotAfter; !got.Equal(want) {
 		t.Errorf("the certificate expires at %s, want the root's expiry %s", got, want)
+	}
+}
+
+func TestIntermediatesThatClientsReject(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	write(t, dir, "root.key", keyPEM(t, keys["ECDSA P-384"]()))
+	write(t, dir, "ca.key", keyPEM(t, keys["ECDSA P-521"]()))
+	write(t, dir, "ca.ext", []byte("basicConstraints=critical,CA:TRUE\nauthorityKeyIdentifier=keyid,issuer:always"))
+	create := func(args, file string) string {
+		openssl(t, dir, args+" -out "+file)
+		content, err := os.ReadFile(filepath.Join(dir, file))
+		must(t, err)
+		return string(content)
+	}
+	const selfSign, issue = "req -x509 -key root.key -subj /CN=root", "x509 -req -in ca.csr -CA root.crt -CAkey root.key -set_serial 2 -extfile ca.ext"
+	root := create(selfSign, "root.crt")
+	create("req -new -key ca.key -subj /CN=issuing", "ca.csr")
+	issuing := create(issue, "ca.crt")
+	for refusal, chain := range map[string]string{
+		"":                         issuing + root,
+		"authority key identifier": issuing + create(selfSign, "reissued.crt"),
+		"ECDSA-SHA1":               create(issue+" -sha1", "sha1.crt"),
+	} {
+		s, err := loadChain(t, chain, string(keyPEM(t, keys["ECDSA P-521"]())))
+		must(t, err)
+		_, err = sign(s, request{}.csr(t))
+		checkRefusal(t, err, refusal)
 	}
 }
 

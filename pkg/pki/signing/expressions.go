@@ -6,9 +6,13 @@ package signing
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/google/cel-go/cel"
+	celast "github.com/google/cel-go/common/ast"
+	"github.com/google/cel-go/common/operators"
+	"github.com/google/cel-go/common/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apimachinery/pkg/util/version"
 	apiservercel "k8s.io/apiserver/pkg/cel"
@@ -34,8 +38,33 @@ func newCompiler() (compiler, error) {
 	return compiler{env}, err
 }
 
+// compiled is an expression that is ready to evaluate.
+type compiled struct {
+	cel.Program
+
+	testsOmittedExpiration bool
+}
+
+// testsOmittedExpiration reports whether an expression has "spec.expirationSeconds == 0" or "!= 0".
+func testsOmittedExpiration(ast *cel.Ast) bool {
+	isZero := func(e celast.Expr) bool { return e.Kind() == celast.LiteralKind && e.AsLiteral() == types.IntZero }
+	calls := celast.MatchDescendants(celast.NavigateAST(ast.NativeRep()), celast.KindMatcher(celast.CallKind))
+	return slices.ContainsFunc(calls, func(e celast.NavigableExpr) bool {
+		name, args := e.AsCall().FunctionName(), e.AsCall().Args()
+		return (name == operators.Equals || name == operators.NotEquals) && slices.ContainsFunc(args, isExpirationTerm) && slices.ContainsFunc(args, isZero)
+	})
+}
+
+// isExpirationTerm reports whether e is spec.expirationSeconds, or a sum that includes it.
+func isExpirationTerm(e celast.Expr) bool {
+	if e.Kind() == celast.CallKind && e.AsCall().FunctionName() == operators.Add {
+		return slices.ContainsFunc(e.AsCall().Args(), isExpirationTerm)
+	}
+	return e.Kind() == celast.SelectKind && e.AsSelect().FieldName() == "expirationSeconds"
+}
+
 // compile returns the program of an expression whose result has a type. No expression has no program.
-func (c compiler) compile(expression string, result *cel.Type, path *field.Path) (cel.Program, field.ErrorList) {
+func (c compiler) compile(expression string, result *cel.Type, path *field.Path) (*compiled, field.ErrorList) {
 	if expression == "" {
 		return nil, nil
 	}
@@ -54,11 +83,11 @@ func (c compiler) compile(expression string, result *cel.Type, path *field.Path)
 	if err != nil {
 		return nil, field.ErrorList{field.Invalid(path, expression, err.Error())}
 	}
-	return program, nil
+	return &compiled{Program: program, testsOmittedExpiration: testsOmittedExpiration(ast)}, nil
 }
 
 // evaluate returns the result of an expression, which has the type T by the way it was compiled.
-func evaluate[T bool | string](program cel.Program, variables map[string]any) (T, error) {
+func evaluate[T bool | string](program *compiled, variables map[string]any) (T, error) {
 	var none T
 	value, _, err := program.Eval(variables)
 	if err != nil {

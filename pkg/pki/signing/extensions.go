@@ -23,6 +23,7 @@ const (
 	oidCRLDistribution     = "2.5.29.31"
 	oidPolicies            = "2.5.29.32"
 	oidPolicyMappings      = "2.5.29.33"
+	oidAuthorityKeyID      = "2.5.29.35"
 	oidPolicyConstraints   = "2.5.29.36"
 	oidExtendedKeyUsage    = "2.5.29.37"
 	oidFreshestCRL         = "2.5.29.46"

@@ -133,22 +133,25 @@ func TestGrantedUsages(t *testing.T) {
 		wantExtended        []x509.ExtKeyUsage
 		refusal             string
 	}{
-		"no purpose":                  {signer: "usages: [digital signature, server auth]", usages: "digital signature", refusal: "needs an extended key usage"},
-		"signer without purposes":     {signer: "usages: [digital signature]", usages: "digital signature", refusal: "needs an extended key usage"},
-		"signer for any purpose":      {signer: "usages: [digital signature, any]", usages: "digital signature", want: signature},
-		"rule against any purpose":    {signer: `usages: [signing, any], rules: [{name: a, expression: "!('any' in spec.usages)"}]`, usages: "signing", refusal: `rule "a"`},
-		"no key usage":                {usages: "server auth", want: signature, wantExtended: server},
-		"RSA":                         {usages: tls, key: "RSA 2048", want: signature | x509.KeyUsageKeyEncipherment, wantExtended: server},
-		"ECDSA":                       {usages: tls, want: signature, wantExtended: server},
-		"Ed25519":                     {usages: tls, key: "Ed25519", want: signature, wantExtended: server},
-		"no applicable key usage":     {signer: "usages: [key encipherment, server auth]", usages: "key encipherment, server auth", refusal: "no key usage that applies"},
-		"purpose without a key usage": {usages: "key encipherment, server auth, client auth", key: "RSA 2048", refusal: "reject the certificate for clientAuth"},
-		"CA inherits purposes":        {signer: "certificateAuthorities: true, usages: [cert sign, server auth]", usages: "cert sign", want: x509.KeyUsageCertSign, wantExtended: server},
+		"no purpose":                   {signer: "usages: [digital signature, server auth]", usages: "digital signature", refusal: "needs an extended key usage"},
+		"signer without purposes":      {signer: "usages: [digital signature]", usages: "digital signature", refusal: "needs an extended key usage"},
+		"signer for any purpose":       {signer: "usages: [digital signature, any]", usages: "digital signature", want: signature},
+		"rule against any purpose":     {signer: `usages: [signing, any], rules: [{name: a, expression: "!('any' in spec.usages)"}]`, usages: "signing", refusal: `rule "a"`},
+		"no key usage":                 {usages: "server auth", want: signature, wantExtended: server},
+		"RSA":                          {usages: tls, key: "RSA 2048", want: signature | x509.KeyUsageKeyEncipherment, wantExtended: server},
+		"ECDSA":                        {usages: tls, want: signature, wantExtended: server},
+		"Ed25519":                      {usages: tls, key: "Ed25519", want: signature, wantExtended: server},
+		"no applicable key usage":      {signer: "usages: [key encipherment, server auth]", usages: "key encipherment, server auth", refusal: "no key usage that applies"},
+		"purpose without a key usage":  {usages: "key encipherment, server auth, client auth", key: "RSA 2048", refusal: "reject the certificate for clientAuth"},
+		"rules see inherited purposes": {signer: `certificateAuthorities: true, rules: [{name: a, expression: "!('server auth' in spec.usages)"}]`, usages: "cert sign", refusal: `rule "a"`},
+		"rules see granted usages":     {signer: `rules: [{name: a, expression: "csr.usages == ['digital signature', 'server auth']"}]`, usages: "key encipherment, server auth", want: signature, wantExtended: server},
+		"CA without purposes":          {signer: "certificateAuthorities: true, usages: [cert sign, signing]", usages: "cert sign, signing", want: x509.KeyUsageCertSign},
+		"CA inherits purposes":         {signer: "certificateAuthorities: true, usages: [cert sign, server auth]", usages: "cert sign", want: x509.KeyUsageCertSign, wantExtended: server},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := request{key: tt.key, usages: usageList(tt.usages)}
-			r.extensions = append(r.extensions, basicConstraints(t, tt.usages == "cert sign"))
+			r.extensions = append(r.extensions, basicConstraints(t, strings.Contains(tt.usages, "cert sign")))
 			chain, err := sign(customSigner(t, tt.signer), r.csr(t))
 			if !checkRefusal(t, err, tt.refusal) {
 				return
@@ -162,7 +165,10 @@ func TestGrantedUsages(t *testing.T) {
 
 func TestOmittedExpirationDoesNotPassAnUpperBound(t *testing.T) {
 	t.Parallel()
-	for comparison, want := range map[string]bool{"<= 3600": false, "<= 7200": true, "== 0": true, "> 0": false} {
+	for comparison, want := range map[string]bool{
+		"<= 3600": false, "<= 7200": true, "== 0": true, "> 0": false,
+		"== 0 || spec.expirationSeconds <= 3600": true, ">= 0 && spec.expirationSeconds <= 3600": false, "% 3600 == 0 && spec.expirationSeconds <= 3600": false,
+	} {
 		policy := "[{name: a, expression: spec.expirationSeconds " + comparison + "}]"
 		signer := customSigner(t, "maxDuration: 2h, rules: "+policy+", approval: "+policy).Find("example.com/robots")
 		approved, err := signer.Approvals()[0].Matches(request{}.csr(t))

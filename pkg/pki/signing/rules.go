@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/google/cel-go/cel"
 	certificatesv1 "k8s.io/api/certificates/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -17,7 +16,7 @@ import (
 type rule struct {
 	signers.Rule
 
-	program, message cel.Program // message may be nil
+	program, message *compiled // message may be nil
 }
 
 // checkRules returns a *Refusal for the first rule that is false or cannot be evaluated.
@@ -55,7 +54,7 @@ type Approval struct {
 	Subresource signers.Subresource
 
 	signer  *Signer
-	program cel.Program // nil if there is no expression
+	program *compiled // nil if there is no expression
 }
 
 // Matches reports whether the rule applies to a CSR, apart from the authorization for Subresource. An error means that the rule could not be

@@ -56,7 +56,7 @@ func TestPolicies(t *testing.T) {
 		"name constraints":                          {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 30)}}, "extensions: the request marks 2.5.29.30 as critical, but this signer does not allow it"},
 		"an odd extension, critical":                {"", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, "extensions: the request marks 1.2.3 as critical, but this signer does not allow it"},
 		"an odd extension, not critical":            {"", request{extensions: []pkix.Extension{extension(false, 1, 2, 3)}}, ""},
-		"an odd extension, critical and allowed":    {"extensions: [1.2.3]", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, ""},
+		"an odd extension, critical and allowed":    {"extensions: [1.2.3]", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, `the certificate would not verify under CA "pinnace": clients do not support the critical extensions [1.2.3]`},
 		"name constraints, allowed, of no names":    {"extensions: [2.5.29.30]", request{extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Value: []byte{48, 0}}}}, "extensions: 2.5.29.30 must be critical, and is valid only in a CA certificate"},
 		"the group that nobody can limit":           {"", request{subject: masters}, `this server trusts CA "pinnace" for client authentication, so this signer does not issue certificates for the group system:masters`},
 		"that group, signed by a CA of no meaning":  {"authority: devices", request{subject: masters}, ""},
@@ -202,13 +202,13 @@ signers:
 		t.Error("a request with CA:FALSE got the certificate of a CA")
 	}
 
-	certificates, err = sign(s, request{signerName: "example.com/windows", extensions: []pkix.Extension{extension(true, 1, 2, 3), extension(false, 1, 2, 4)}}.csr(t))
+	certificates, err = sign(s, request{signerName: "example.com/windows", extensions: []pkix.Extension{extension(false, 1, 2, 3), extension(false, 1, 2, 4)}}.csr(t))
 	must(t, err)
 	got := map[string]bool{}
 	for _, e := range certificates[0].Extensions {
 		got[e.Id.String()] = e.Critical
 	}
-	want := map[string]bool{"1.2.3": true, "2.5.29.14": false, "2.5.29.15": true, "2.5.29.19": true, "2.5.29.35": false, "2.5.29.37": false}
+	want := map[string]bool{"1.2.3": false, "2.5.29.14": false, "2.5.29.15": true, "2.5.29.19": true, "2.5.29.35": false, "2.5.29.37": false}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("extensions: %s", diff)
 	}

@@ -38,6 +38,9 @@ func (s *Signer) grantExtendedUsages(requested usages) ([]x509.ExtKeyUsage, erro
 // purposes are omitted, because many clients request "key encipherment" for every key. The result is never empty, which would allow all.
 func (s *Signer) grantKeyUsages(requested usages, algorithm signers.KeyAlgorithm) (x509.KeyUsage, error) {
 	if requested.isCA() {
+		if len(s.usages.extended) == 0 { // a signature usage would make it an end-entity certificate for any purpose
+			return requested.key & caUsages, nil
+		}
 		return requested.key & (signatureUsages | caUsages), nil
 	}
 	var applicable x509.KeyUsage

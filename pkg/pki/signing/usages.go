@@ -83,6 +83,23 @@ func (u usages) includes(other usages) bool {
 // sorted returns the extended usages in the order in which upstream writes them.
 func (u usages) sorted() []x509.ExtKeyUsage { return slices.Sorted(maps.Keys(u.extended)) }
 
+// names returns the sorted names of the usages, without aliases.
+func (u usages) names() []string {
+	var names []string
+	for name, usage := range keyUsages() {
+		if u.key&usage != 0 && name != certificatesv1.UsageSigning {
+			names = append(names, string(name))
+		}
+	}
+	for name, usage := range extendedKeyUsages() {
+		if u.extended[usage] && name != certificatesv1.UsageSMIME {
+			names = append(names, string(name))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 func (u usages) isCA() bool { return u.key&x509.KeyUsageCertSign != 0 }
 
 // isUnrestricted reports whether these are the usages of an end-entity certificate without extended key usages, which clients accept for

@@ -4,12 +4,11 @@
 package signing
 
 import (
+	"crypto/x509"
 	"encoding/hex"
 	"maps"
 	"slices"
 
-	"github.com/google/cel-go/cel"
-	certificatesv1 "k8s.io/api/certificates/v1"
 	apiservercel "k8s.io/apiserver/pkg/cel"
 	"k8s.io/utils/ptr"
 
@@ -34,7 +33,7 @@ func variableTypes() (csr, spec, request *apiservercel.DeclType) {
 	csr = object("pinnace.Request", map[string]*apiservercel.DeclType{
 		"subject": subject, "dnsNames": texts, "ipAddresses": texts, "uris": texts, "emailAddresses": texts, "extensions": texts,
 		"key":  object("pinnace.Key", map[string]*apiservercel.DeclType{"algorithm": text, "size": number}),
-		"isCA": apiservercel.BoolType, "extraSANs": textsByName, "extensionValues": apiservercel.NewMapType(text, text, -1),
+		"isCA": apiservercel.BoolType, "usages": texts, "extraSANs": textsByName, "extensionValues": apiservercel.NewMapType(text, text, -1),
 	})
 	spec = object("pinnace.Spec", map[string]*apiservercel.DeclType{"signerName": text, "usages": texts, "expirationSeconds": number})
 	request = object("pinnace.Requestor", map[string]*apiservercel.DeclType{
@@ -52,23 +51,16 @@ type activation struct {
 }
 
 func (s *Signer) activation(csr *parsedCSR) activation {
-	var usages []string
-	for _, usage := range csr.spec.Usages {
-		usages = append(usages, string(usage))
-	}
-	// A request must not evade a rule about purposes by naming none.
-	if requested, _ := newUsages(csr.spec.Usages); requested.isUnrestricted() {
-		usages = append(usages, string(certificatesv1.UsageAny))
-	}
+	requested, granted := s.usageVariables(csr)
 	extra := map[string][]string{}
 	for name, values := range csr.spec.Extra {
 		extra[name] = values
 	}
 	a := activation{spec: map[string]any{
-		"signerName": csr.spec.SignerName, "usages": usages, "expirationSeconds": int64(ptr.Deref(csr.spec.ExpirationSeconds, 0)),
+		"signerName": csr.spec.SignerName, "usages": requested, "expirationSeconds": int64(ptr.Deref(csr.spec.ExpirationSeconds, 0)),
 	}}
 	a.variables = map[string]any{
-		"csr":     s.csrVariable(csr),
+		"csr":     s.csrVariable(csr, granted),
 		"spec":    a.spec,
 		"request": map[string]any{"username": csr.spec.Username, "uid": csr.spec.UID, "groups": csr.spec.Groups, "extra": extra},
 	}
@@ -78,7 +70,30 @@ func (s *Signer) activation(csr *parsedCSR) activation {
 	return a
 }
 
-func (s *Signer) csrVariable(csr *parsedCSR) map[string]any {
+// usageVariables returns spec.usages and csr.usages. The former includes implied purposes, so that a request cannot evade a rule by naming none.
+func (s *Signer) usageVariables(csr *parsedCSR) (spec, certificate []string) {
+	for _, usage := range csr.spec.Usages {
+		spec = append(spec, string(usage))
+	}
+	requested, _ := newUsages(csr.spec.Usages)
+	granted := usages{key: requested.key, extended: maps.Clone(requested.extended)}
+	if !s.names.kubernetes { // Issue reports the refusals
+		granted.key, _ = s.grantKeyUsages(requested, keyOf(csr.request.PublicKey).algorithm)
+		purposes, _ := s.grantExtendedUsages(requested)
+		for _, purpose := range purposes {
+			granted.extended[purpose] = true
+		}
+	}
+	if len(granted.extended) == 0 && (!requested.isCA() || s.usages.extended[x509.ExtKeyUsageAny]) {
+		granted.extended[x509.ExtKeyUsageAny] = true
+	}
+	if len(requested.extended) == 0 {
+		spec = append(spec, usages{extended: granted.extended}.names()...)
+	}
+	return spec, granted.names()
+}
+
+func (s *Signer) csrVariable(csr *parsedCSR, usages []string) map[string]any {
 	extensions, extensionValues := []string{}, map[string]string{}
 	for _, extension := range csr.request.Extensions {
 		oid := extension.Id.String()
@@ -99,7 +114,7 @@ func (s *Signer) csrVariable(csr *parsedCSR) map[string]any {
 		},
 		"dnsNames": sans[x509name.DNS], "ipAddresses": sans[x509name.IP], "uris": sans[x509name.URI], "emailAddresses": sans[x509name.Email],
 		"extraSANs": extraSANs, "extensions": extensions, "extensionValues": extensionValues,
-		"key": map[string]any{"algorithm": string(key.algorithm), "size": int64(key.size)}, "isCA": isCA,
+		"key": map[string]any{"algorithm": string(key.algorithm), "size": int64(key.size)}, "isCA": isCA, "usages": usages,
 	}
 }
 
@@ -113,18 +128,13 @@ func last(values []string) string {
 // satisfies evaluates a rule or an approval.
 //
 // An omitted spec.expirationSeconds reads as 0 but gets the longest lifetime, so it must not pass an upper bound such as
-// "spec.expirationSeconds <= 3600". An expression that rejects the actual lifetime is therefore false, unless it tests for the omission
-// itself, by accepting 0 but not 1.
-func (a activation) satisfies(program cel.Program) (bool, error) {
+// "spec.expirationSeconds <= 3600". Unless the expression tests for the omission, it must also accept the actual lifetime.
+func (a activation) satisfies(program *compiled) (bool, error) {
 	satisfied, err := evaluate[bool](program, a.variables)
-	if !satisfied || a.defaultSeconds == 0 {
+	if !satisfied || a.defaultSeconds == 0 || program.testsOmittedExpiration {
 		return satisfied, err
 	}
-	if satisfied, err := evaluate[bool](program, a.withExpiration(a.defaultSeconds)); satisfied || err != nil {
-		return satisfied, err
-	}
-	isUpperBound, err := evaluate[bool](program, a.withExpiration(1))
-	return err == nil && !isUpperBound, err
+	return evaluate[bool](program, a.withExpiration(a.defaultSeconds))
 }
 
 func (a activation) withExpiration(seconds int64) map[string]any {

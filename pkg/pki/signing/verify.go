@@ -6,16 +6,21 @@ package signing
 import (
 	"bytes"
 	"crypto/x509"
+	"encoding/asn1"
 	"errors"
 	"fmt"
+	"math/big"
 	"slices"
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/x509name"
 )
 
-// verify returns an error if Go clients would reject a new certificate because of the constraints in the CA's chain.
+// verify returns an error if Go clients would reject a new certificate because of its extensions or the constraints in the CA's chain.
 func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
+	if unhandled := certificate.UnhandledCriticalExtensions; len(unhandled) > 0 {
+		return fmt.Errorf("clients do not support the critical extensions %s; request them as non-critical", unhandled)
+	}
 	if !a.limited { // the rest of the chain was checked when it was loaded
 		return nil
 	}
@@ -25,7 +30,6 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 	for _, certificate := range a.certificates[:last] {
 		intermediates.AddCert(certificate)
 	}
-	certificate.UnhandledCriticalExtensions = nil // the signer's configuration allows them
 	usages := certificate.ExtKeyUsage
 	if len(usages) == 0 {
 		usages = []x509.ExtKeyUsage{x509.ExtKeyUsageAny}
@@ -45,7 +49,7 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 	return nil
 }
 
-// verifyStrictly adds the checks in which OpenSSL is stricter than Go.
+// verifyStrictly adds the checks for custom signers, mostly those in which OpenSSL is stricter than Go.
 func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 	for _, purpose := range leaf.ExtKeyUsage {
 		if err := a.checkPurpose(purpose); err != nil {
@@ -59,10 +63,17 @@ func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 	if slices.ContainsFunc(a.names, subject.Equal) {
 		return errors.New("the subject is that of a CA in the chain")
 	}
+	// Loading checked the signatures of all other CAs.
+	switch top := a.certificates[len(a.certificates)-1]; top.SignatureAlgorithm {
+	case x509.UnknownSignatureAlgorithm, x509.MD5WithRSA, x509.SHA1WithRSA, x509.ECDSAWithSHA1, x509.DSAWithSHA1, x509.DSAWithSHA256:
+		if !bytes.Equal(top.RawSubject, top.RawIssuer) {
+			return fmt.Errorf("%s is signed with an insecure or unsupported algorithm (%v)", subjectOf(top), top.SignatureAlgorithm)
+		}
+	}
 	below := []*x509.Certificate{leaf}
 	for _, ca := range a.certificates {
 		child := below[len(below)-1]
-		if len(child.AuthorityKeyId) > 0 && len(ca.SubjectKeyId) > 0 && !bytes.Equal(child.AuthorityKeyId, ca.SubjectKeyId) {
+		if !identifiesIssuer(child, ca) {
 			return fmt.Errorf("the authority key identifier of %s does not match %s", subjectOf(child), subjectOf(ca))
 		}
 		if err := checkNameConstraints(ca, below); err != nil {
@@ -71,6 +82,31 @@ func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 		below = append(below, ca)
 	}
 	return nil
+}
+
+// identifiesIssuer reports whether every part of child's authority key identifier matches ca (RFC 5280, 4.2.1.1). A reissued CA keeps its
+// key, but not its serial number.
+func identifiesIssuer(child, ca *x509.Certificate) bool {
+	extension := findExtension(child.Extensions, oidAuthorityKeyID)
+	if extension == nil {
+		return true
+	}
+	var id struct {
+		Key     []byte          `asn1:"optional,tag:0"`
+		Issuers []asn1.RawValue `asn1:"optional,tag:1"`
+		Serial  *big.Int        `asn1:"optional,tag:2"`
+	}
+	if _, err := asn1.Unmarshal(extension.Value, &id); err != nil {
+		return false
+	}
+	for _, name := range id.Issuers {
+		issuer, _ := x509name.ParseDN(ca.RawIssuer) // checked when the CA was loaded
+		if named, err := x509name.ParseDN(name.Bytes); err == nil && !named.Equal(issuer) {
+			return false
+		}
+	}
+	keyMatches := len(id.Key) == 0 || len(ca.SubjectKeyId) == 0 || bytes.Equal(id.Key, ca.SubjectKeyId)
+	return keyMatches && (id.Serial == nil || id.Serial.Cmp(ca.SerialNumber) == 0)
 }
 
 // checkNameConstraints applies a CA's constraints to the certificates below it, of which the first is the leaf.
