@@ -96,7 +96,7 @@ func newRawStore(t *testing.T) *rawStore {
 	s.lists = storagetesting.NewKubernetesRecorder(s.client.Kubernetes)
 	s.kv = storagetesting.NewKVRecorder(s.client.KV, s.lists)
 	s.client.KV, s.client.Kubernetes = s.kv, s.lists
-	store, closeStore, err := storageFactory{s.embedded, &s.embedded.alike}.newStore(s.client, config, podsPrefix, newPod, newPodList)
+	store, closeStore, err := storageFactory{s.embedded, &s.embedded.interned}.newStore(s.client, config, podsPrefix, newPod, newPodList)
 	must(t, err)
 	t.Cleanup(closeStore)
 	s.Interface = store

@@ -28,6 +28,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/inprocess"
+	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 	"github.com/pinnace-io/pinnace/internal/etcd/logging"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 )
@@ -195,7 +196,7 @@ type Embedded struct {
 	// client is used for health checks and maintenance.
 	client    *clientv3.Client
 	compactor stoppableCompactor
-	alike     alike // of all storages
+	interned  intern.Pool // shared by all watch caches
 
 	ready chan struct{} // closed before Start returns
 	// errc is written only by watchServer. shutdown closes it after that has returned.
@@ -419,7 +420,7 @@ func (e *Embedded) shutdown() {
 	e.etcd.Close()
 	e.background.Wait()
 	close(e.errc)
-	if err := errors.Join(e.lock.Release(), e.alike.check()); err != nil {
+	if err := errors.Join(e.lock.Release(), e.interned.Verify()); err != nil {
 		e.closeErr = fmt.Errorf("closing %s: %w", e, err)
 	}
 }

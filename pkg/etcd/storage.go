@@ -18,11 +18,13 @@ import (
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 )
 
 // Decorator implements Backend.
 func (e *Embedded) Decorator() generic.StorageDecorator {
-	return withCacher(e, storageFactory{e, &e.alike}.decorate)
+	return withCacher(e, storageFactory{e, &e.interned}.decorate)
 }
 
 // Uncached implements Backend.
@@ -31,8 +33,8 @@ func (e *Embedded) Uncached() generic.StorageDecorator { return storageFactory{e
 // storageFactory builds etcd3 storage over in-process clients.
 type storageFactory struct {
 	*Embedded
-	// alike is what objects of lists and watches share, nil when nobody keeps them.
-	alike *alike
+	// pool is nil for storage without a watch cache.
+	pool *intern.Pool
 }
 
 func (e storageFactory) decorate(
@@ -88,9 +90,8 @@ func (e storageFactory) newStore(
 		decoder = etcd3.WithCorruptObjErrorHandlingDecoder(decoder)
 	}
 	codec := config.Codec
-	if e.alike != nil {
-		// The store uses the codec to decode only watch events.
-		codec, decoder = alikeCodec{codec, e.alike}, alikeDecoder{decoder, e.alike}
+	if e.pool != nil {
+		codec, decoder = e.pool.Wrap(codec, decoder)
 	}
 	store, err := etcd3.New(client, e.compactor, codec, newFunc, newListFunc, e.config.Prefix, resourcePrefix,
 		config.GroupResource, transformer, config.LeaseManagerConfig, decoder, versioner)

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package etcd
+package intern
 
 import (
 	"fmt"
@@ -24,12 +24,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apiserver/pkg/apis/example"
-	"k8s.io/apiserver/pkg/storage"
 	"sigs.k8s.io/randfill"
 )
 
-func somebodysRequest(n int) *certificatesv1.CertificateSigningRequest {
+func newCSR(n int) *certificatesv1.CertificateSigningRequest {
 	now := metav1.Now()
 	return &certificatesv1.CertificateSigningRequest{
 		ObjectMeta: metav1.ObjectMeta{
@@ -47,7 +45,7 @@ func somebodysRequest(n int) *certificatesv1.CertificateSigningRequest {
 	}
 }
 
-func someSet(n int) *appsv1.DaemonSet {
+func newDaemonSet(n int) *appsv1.DaemonSet {
 	labels := map[string]string{"app": "agent"}
 	return &appsv1.DaemonSet{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprint("set-", n), UID: types.UID(fmt.Sprint("uid-", n)), Labels: labels},
@@ -60,12 +58,12 @@ func someSet(n int) *appsv1.DaemonSet {
 	}
 }
 
-func TestAlikeObjectsShare(t *testing.T) {
-	var a alike
-	first, second := somebodysRequest(1), somebodysRequest(2)
+func TestEqualValuesAreShared(t *testing.T) {
+	var p Pool
+	first, second := newCSR(1), newCSR(2)
 	want := second.DeepCopy()
-	a.share(first)
-	a.share(second)
+	p.intern(first)
+	p.intern(second)
 	if diff := cmp.Diff(want, second); diff != "" {
 		t.Errorf("the object has changed: %s", diff)
 	}
@@ -81,21 +79,21 @@ func TestAlikeObjectsShare(t *testing.T) {
 		t.Error("the signer's name is not shared")
 	}
 	if unsafe.StringData(string(first.UID)) == unsafe.StringData(string(second.UID)) {
-		t.Error("the UID is shared: lists tell by its place which object is which")
+		t.Error("the UID is shared: the list cache identifies objects by its address")
 	}
 	first.Spec.Groups = append(first.Spec.Groups, "mine")
-	if more := append(second.Spec.Groups, "ours"); first.Spec.Groups[1] != "mine" || more[1] != "ours" { //nolint:gocritic // that is the question
-		t.Error("who appends to a list changes that of others")
+	if more := append(second.Spec.Groups, "ours"); first.Spec.Groups[1] != "mine" || more[1] != "ours" { //nolint:gocritic // tests aliasing
+		t.Error("append modified another object's slice")
 	}
 }
 
 func TestLongValuesAreNotShared(t *testing.T) {
-	var a alike
+	var p Pool
 	long := strings.Repeat("long", 100)
 	for range 2 {
-		object := somebodysRequest(1)
+		object := newCSR(1)
 		object.Annotations = map[string]string{"note": long}
-		a.share(object)
+		p.intern(object)
 		if object.Annotations["note"] != long {
 			t.Fatal("the annotation has changed")
 		}
@@ -103,7 +101,6 @@ func TestLongValuesAreNotShared(t *testing.T) {
 	}
 }
 
-// Two values may only be taken for each other if they are equal, however long their parts are.
 func TestOnlyEqualValuesAreShared(t *testing.T) {
 	long := strings.Repeat("a", 253) + "/" + strings.Repeat("b", 63)
 	many := map[string]string{}
@@ -112,10 +109,10 @@ func TestOnlyEqualValuesAreShared(t *testing.T) {
 	}
 	labelled := []map[string]string{
 		{long: "app", long + "c": "agent"}, {"app": "agent"}, {"app": ""}, {"": "app"}, {}, nil, {"a": "b", "c": "d"}, {"a": "bc", "d": ""}, {long: ""}, many,
-		{"a": long}, {"a": strings.Repeat("a", longestAlike)}, {"a": strings.Repeat("a", longestAlike-1)}, {"a": strings.Repeat("a", longestAlike+1)},
+		{"a": long}, {"a": strings.Repeat("a", maxValueBytes)}, {"a": strings.Repeat("a", maxValueBytes-1)}, {"a": strings.Repeat("a", maxValueBytes+1)},
 	}
 	lists := [][]string{{"a", "b"}, {"ab"}, {"a", "b", ""}, {}, nil, {""}, {long}, slices.Sorted(maps.Keys(many))}
-	var a alike
+	var p Pool
 	for range 2 {
 		for _, labels := range labelled {
 			for _, groups := range lists {
@@ -124,72 +121,71 @@ func TestOnlyEqualValuesAreShared(t *testing.T) {
 					Spec:       certificatesv1.CertificateSigningRequestSpec{Groups: groups, Extra: map[string]certificatesv1.ExtraValue{"a": groups, "b": nil}},
 				}
 				want := object.DeepCopy()
-				a.share(object)
+				p.intern(object)
 				if diff := cmp.Diff(want, object); diff != "" {
 					t.Fatal(diff)
 				}
 			}
 		}
 	}
-	if most := longestFields; cap(a.scratch) > 2*most {
-		t.Errorf("%d bytes are kept to compare with, of values of at most %d", cap(a.scratch), most)
+	if limit := maxFieldsBytes; cap(p.scratch) > 2*limit {
+		t.Errorf("%d bytes are kept to compare with, of values of at most %d", cap(p.scratch), limit)
 	}
 }
 
-// Kinds of others may have fields of any type.
-func TestOnlyEqualValuesHaveTheSameContent(t *testing.T) {
-	parts := []string{"", "a", "b", "c", "\x00", "\x01", "\x01a", strings.Repeat("x", 127), strings.Repeat("x", 128), strings.Repeat("x", longestAlike+1)}
+// Out-of-tree kinds may have fields of any type.
+func TestKeysDoNotCollide(t *testing.T) {
+	parts := []string{"", "a", "b", "c", "\x00", "\x01", "\x01a", strings.Repeat("x", 127), strings.Repeat("x", 128), strings.Repeat("x", maxValueBytes+1)}
 	random := rand.New(rand.NewSource(1))
-	var value func(of reflect.Type) reflect.Value
-	value = func(of reflect.Type) reflect.Value {
-		v, size := reflect.New(of).Elem(), random.Intn(5)-1
+	var value func(typ reflect.Type) reflect.Value
+	value = func(typ reflect.Type) reflect.Value {
+		v, size := reflect.New(typ).Elem(), random.Intn(5)-1
 		switch {
-		case of == reflect.TypeFor[*metav1.FieldsV1]() && size > 0:
+		case typ == reflect.TypeFor[*metav1.FieldsV1]() && size > 0:
 			v.Set(reflect.ValueOf(metav1.NewFieldsV1(parts[random.Intn(len(parts))])))
-		case of.Kind() == reflect.String:
+		case typ.Kind() == reflect.String:
 			v.SetString(parts[random.Intn(len(parts))])
-		case of.Kind() == reflect.Slice && size >= 0:
-			v.Set(reflect.MakeSlice(of, size, size))
+		case typ.Kind() == reflect.Slice && size >= 0:
+			v.Set(reflect.MakeSlice(typ, size, size))
 			for i := range size {
-				v.Index(i).Set(value(of.Elem()))
+				v.Index(i).Set(value(typ.Elem()))
 			}
-		case of.Kind() == reflect.Map && size >= 0:
-			v.Set(reflect.MakeMap(of))
+		case typ.Kind() == reflect.Map && size >= 0:
+			v.Set(reflect.MakeMap(typ))
 			for range size {
-				v.SetMapIndex(value(of.Key()), value(of.Elem()))
+				v.SetMapIndex(value(typ.Key()), value(typ.Elem()))
 			}
 		}
 		return v
 	}
-	for _, of := range []reflect.Type{
+	for _, typ := range []reflect.Type{
 		reflect.TypeFor[string](), reflect.TypeFor[[]string](), reflect.TypeFor[map[string]string](), reflect.TypeFor[map[string][]string](),
 		reflect.TypeFor[map[string]map[string]string](), reflect.TypeFor[map[string][]map[string]string](), reflect.TypeFor[map[string]map[string][]string](),
 		reflect.TypeFor[*metav1.FieldsV1](), reflect.TypeFor[map[string]*metav1.FieldsV1](),
 	} {
 		seen := map[string]reflect.Value{}
 		for range 20_000 {
-			v := value(of)
-			content, ok := appendContent(nil, v)
+			v := value(typ)
+			content, ok := appendKey(nil, v)
 			if !ok {
 				continue
 			}
 			if same, ok := seen[string(content)]; ok && !reflect.DeepEqual(same.Interface(), v.Interface()) {
-				t.Fatalf("%s: %#v and %#v are taken for the same", of, same, v)
+				t.Fatalf("%s: %#v and %#v have the same key", typ, same, v)
 			}
 			seen[string(content)] = v
 		}
 		if len(seen) < len(parts)/2 {
-			t.Errorf("%s: only %d values may be shared", of, len(seen))
+			t.Errorf("%s: only %d values may be shared", typ, len(seen))
 		}
 	}
 }
 
-// Whatever an object has, it's the same after others have shared with it.
 func TestSharingChangesNothing(t *testing.T) {
 	scheme := runtime.NewScheme()
 	must(t, appsv1.AddToScheme(scheme))
 	must(t, certificatesv1.AddToScheme(scheme))
-	var a alike
+	var p Pool
 	for seed := range int64(300) {
 		for _, object := range []runtime.Object{&appsv1.DaemonSet{}, &certificatesv1.CertificateSigningRequest{}} {
 			// A few values each, many of which are the same.
@@ -198,7 +194,7 @@ func TestSharingChangesNothing(t *testing.T) {
 			}), rand.NewSource(seed), serializer.NewCodecFactory(scheme)).NumElements(0, 3)
 			filler.Fill(object)
 			want := object.DeepCopyObject()
-			a.share(object)
+			p.intern(object)
 			if diff := cmp.Diff(want, object); diff != "" {
 				t.Fatalf("seed %d: %s", seed, diff)
 			}
@@ -206,26 +202,25 @@ func TestSharingChangesNothing(t *testing.T) {
 	}
 }
 
-// What is kept of old objects is bounded.
-func TestValuesOfThePastAreForgotten(t *testing.T) {
-	var a alike
+func TestPoolIsBounded(t *testing.T) {
+	var p Pool
 	for n := range 20_000 {
-		object := somebodysRequest(n)
+		object := newCSR(n)
 		object.Spec.Username = fmt.Sprint("user-", n)
-		a.share(object)
-		if a.size > alikeBytes {
-			t.Fatalf("%d bytes are kept after %d objects", a.size, n)
+		p.intern(object)
+		if p.size > generationBytes {
+			t.Fatalf("%d bytes are kept after %d objects", p.size, n)
 		}
 	}
-	if most := alikeBytes / perValue; len(a.young) > most || len(a.old) > most {
-		t.Errorf("%d and %d values are kept, at most %d each are right", len(a.young), len(a.old), most)
+	if limit := generationBytes / entryOverhead; len(p.young) > limit || len(p.old) > limit {
+		t.Errorf("%d and %d values are kept, at most %d each are right", len(p.young), len(p.old), limit)
 	}
-	if _, ok := a.young[content{reflect.TypeFor[string](), "\x05agent"}]; !ok {
-		t.Error("what all have is forgotten")
+	if _, ok := p.young[poolKey{reflect.TypeFor[string](), "\x05agent"}]; !ok {
+		t.Error("a value that every object uses was evicted")
 	}
 }
 
-func TestWhatIsChangedInPlaceIsFound(t *testing.T) {
+func TestVerifyDetectsMutation(t *testing.T) {
 	for name, change := range map[string]func(*certificatesv1.CertificateSigningRequest){
 		"a label": func(csr *certificatesv1.CertificateSigningRequest) { csr.Labels["more"] = "" },
 		"a group": func(csr *certificatesv1.CertificateSigningRequest) { csr.Spec.Groups[0] = "others" },
@@ -233,57 +228,33 @@ func TestWhatIsChangedInPlaceIsFound(t *testing.T) {
 			csr.ManagedFields[0].FieldsV1.SetRawBytes([]byte("{}"))
 		},
 	} {
-		var a alike
-		object := somebodysRequest(1)
-		a.share(object)
-		must(t, a.check())
-		object.Spec.Username = "another" // this one's own
-		must(t, a.check())
-		if change(object); a.check() == nil {
-			t.Errorf("%s: nobody noticed", name)
+		var p Pool
+		object := newCSR(1)
+		p.intern(object)
+		must(t, p.Verify())
+		object.Spec.Username = "another" // replaces the field, not the shared value
+		must(t, p.Verify())
+		if change(object); p.Verify() == nil {
+			t.Errorf("%s: the modification was not detected", name)
 		}
 	}
 }
 
-// What a watch cache holds shares, what is read to be changed doesn't.
-func TestOnlyWhatIsKeptIsShared(t *testing.T) {
-	e := start(t)
-	labels := map[string]string{"team": "agents"}
-	create := func(s storage.Interface, name string) {
-		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: labels}}
-		must(t, s.Create(t.Context(), podsPrefix+"ns/"+name, pod, &example.Pod{}, 0))
-	}
-	s, destroy, err := storageFactory{e, &e.alike}.newStorage(podConfig(t, false), podsPrefix, newPod, newPodList)
-	must(t, err)
-	defer destroy()
-	watching, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{ResourceVersion: "1", Predicate: storage.Everything, Recursive: true})
-	must(t, err)
-	defer watching.Stop()
-	create(s, "one")
-	create(s, "two")
-
-	seen := (<-watching.ResultChan()).Object.(*example.Pod)
-	var list example.PodList
-	must(t, s.GetList(t.Context(), podsPrefix, storage.ListOptions{Predicate: storage.Everything, Recursive: true}, &list))
-	var own example.Pod
-	must(t, s.Get(t.Context(), podsPrefix+"ns/one", storage.GetOptions{}, &own))
-	place := func(pod *example.Pod) uintptr { return reflect.ValueOf(pod.Labels).Pointer() }
-	if place(seen) != place(&list.Items[0]) || place(seen) != place(&list.Items[1]) {
-		t.Error("the labels of what is listed and what is watched are not shared")
-	}
-	if place(&own) == place(seen) {
-		t.Error("the labels of an object that was read by itself are shared")
+func BenchmarkIntern(b *testing.B) {
+	for name, object := range map[string]runtime.Object{"request": newCSR(1), "set": newDaemonSet(1)} {
+		b.Run(name, func(b *testing.B) {
+			var p Pool
+			b.ReportAllocs()
+			for b.Loop() {
+				p.intern(object)
+			}
+		})
 	}
 }
 
-func BenchmarkAlike(b *testing.B) {
-	for name, object := range map[string]runtime.Object{"request": somebodysRequest(1), "set": someSet(1)} {
-		b.Run(name, func(b *testing.B) {
-			var a alike
-			b.ReportAllocs()
-			for b.Loop() {
-				a.share(object)
-			}
-		})
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -1,0 +1,51 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package etcd
+
+import (
+	"reflect"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/apis/example"
+	"k8s.io/apiserver/pkg/storage"
+)
+
+// An object read with Get may be modified, so it must not share values.
+func TestOnlyListsAndWatchesAreInterned(t *testing.T) {
+	e := start(t)
+	labels := map[string]string{"team": "agents"}
+	create := func(s storage.Interface, name string) {
+		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: labels}}
+		must(t, s.Create(t.Context(), podsPrefix+"ns/"+name, pod, &example.Pod{}, 0))
+	}
+	s, destroy, err := storageFactory{e, &e.interned}.newStorage(podConfig(t, false), podsPrefix, newPod, newPodList)
+	must(t, err)
+	defer destroy()
+	watching, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{ResourceVersion: "1", Predicate: storage.Everything, Recursive: true})
+	must(t, err)
+	defer watching.Stop()
+	create(s, "one")
+	create(s, "two")
+
+	seen := (<-watching.ResultChan()).Object.(*example.Pod)
+	var list example.PodList
+	must(t, s.GetList(t.Context(), podsPrefix, storage.ListOptions{Predicate: storage.Everything, Recursive: true}, &list))
+	var own example.Pod
+	must(t, s.Get(t.Context(), podsPrefix+"ns/one", storage.GetOptions{}, &own))
+	place := func(pod *example.Pod) uintptr { return reflect.ValueOf(pod.Labels).Pointer() }
+	if place(seen) != place(&list.Items[0]) || place(seen) != place(&list.Items[1]) {
+		t.Error("the labels of what is listed and what is watched are not shared")
+	}
+	if place(&own) == place(seen) {
+		t.Error("the labels of an object that was read by itself are shared")
+	}
+}
+
+func TestInterningDoesNotChangeResponses(t *testing.T) {
+	e := start(t)
+	_, err := e.client.Put(t.Context(), "/other", "x")
+	must(t, err)
+	compareStorage(t, e.client, pods(t, e.Uncached(), "pods", true), decorated(t, e, "pods", true))
+}
