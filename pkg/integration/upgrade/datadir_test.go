@@ -1,0 +1,204 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package upgrade
+
+import (
+	"bytes"
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509/pkix"
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/cert"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const (
+	dataDirFixture = "testdata/data-dir.zip"
+	// Directories in the fixture.
+	serverPKI  = "data/pki"
+	devicesPKI = "data/pki/authorities/devices"
+)
+
+func TestReleasedDataDir(t *testing.T) {
+	if *recordWith != "" {
+		recordDataDir(t)
+	}
+	for name, age := range map[string]time.Duration{
+		"valid certificates":                     24 * time.Hour,
+		"expired serving and admin certificates": 2 * 365 * 24 * time.Hour,
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := unpack(t, dataDirFixture)
+			setCertificateAge(t, filepath.Join(dir, serverPKI), age)
+			setCertificateAge(t, filepath.Join(dir, devicesPKI), age)
+			serverCA, devicesCA := readFile(t, dir, serverPKI, "ca.crt"), readFile(t, dir, devicesPKI, "ca.crt")
+
+			env := startStandalone(t, dir, "")
+			if !bytes.Equal(env.Config.CAData, serverCA) {
+				t.Error("the server CA was replaced")
+			}
+			checkSigner(t, env.Config, devicesCA)
+			checkObjects(t, env.Config, readFile(t, dir, "objects.json"))
+			checkBindings(t, env)
+		})
+	}
+}
+
+// TestReleasedPKIFiles loads the certificates exactly as recorded, which needs a fake clock and therefore no server.
+func TestReleasedPKIFiles(t *testing.T) {
+	dir := unpack(t, dataDirFixture)
+	want := [][]byte{readFile(t, dir, serverPKI, "ca.crt"), readFile(t, dir, serverPKI, "admin.crt"), readFile(t, dir, devicesPKI, "ca.crt")}
+	clock := clocktesting.NewFakePassiveClock(parseCertificate(t, want[0]).NotBefore.Add(48 * time.Hour))
+	bundle, err := pki.EnsureContext(t.Context(), pki.Config{Dir: filepath.Join(dir, serverPKI), Clock: clock})
+	check(t, err)
+	devices, err := pki.EnsureAuthority(t.Context(), pki.AuthorityConfig{Dir: filepath.Join(dir, devicesPKI), Name: "devices", Clock: clock})
+	check(t, err)
+	if diff := cmp.Diff(want, [][]byte{bundle.CA.CertPEM, bundle.Admin.CertPEM, devices.CertPEM}); diff != "" {
+		t.Errorf("server CA, admin certificate and signer CA (-released +got):\n%s", diff)
+	}
+	// The serving certificate is reissued if the host name differs.
+	verifyCertificate(t, bundle.Serving.CertPEM, want[0], "localhost", clock.Now())
+}
+
+// startStandalone starts program, or the current code if program is empty, on the fixture in dir.
+func startStandalone(t *testing.T, dir, program string) *envtest.Environment {
+	t.Helper()
+	env := &envtest.Environment{
+		Program: program,
+		DataDir: filepath.Join(dir, "data"),
+		Args:    []string{"--signers-config=" + filepath.Join(dir, "signers.yaml")},
+	}
+	_, err := env.Start(t.Context())
+	check(t, err)
+	t.Cleanup(func() { check(t, env.Stop(context.WithoutCancel(t.Context()))) })
+	return env
+}
+
+// listAll returns every stored object, by resource.
+func listAll(t *testing.T, config *rest.Config) map[string][]unstructured.Unstructured {
+	t.Helper()
+	served, err := discovery.NewDiscoveryClientForConfigOrDie(config).ServerPreferredResources()
+	check(t, err)
+	resources, err := discovery.GroupVersionResources(discovery.FilteredBy(discovery.SupportsAllVerbs{Verbs: []string{"list"}}, served))
+	check(t, err)
+	objects := map[string][]unstructured.Unstructured{}
+	for resource := range resources {
+		list, err := dynamic.NewForConfigOrDie(config).Resource(resource).List(t.Context(), metav1.ListOptions{})
+		check(t, err)
+		objects[resource.GroupResource().String()] = list.Items
+	}
+	return objects
+}
+
+func isFixture(object unstructured.Unstructured) bool {
+	return strings.HasPrefix(object.GetName(), "fixture")
+}
+
+// checkObjects requires every recorded object to exist, and the fixture's own to be unchanged. The server may update the
+// objects that it manages, such as the bootstrap roles.
+func checkObjects(t *testing.T, config *rest.Config, recorded []byte) {
+	t.Helper()
+	var released map[string][]unstructured.Unstructured
+	check(t, json.Unmarshal(recorded, &released))
+	if len(released) == 0 {
+		t.Fatal("the fixture lists no objects")
+	}
+	current := listAll(t, config)
+	for resource, objects := range released {
+		for _, want := range objects {
+			i := slices.IndexFunc(current[resource], func(got unstructured.Unstructured) bool { return got.GetUID() == want.GetUID() })
+			if i < 0 {
+				t.Errorf("%s %q is missing", resource, want.GetName())
+			} else if diff := cmp.Diff(want, current[resource][i]); diff != "" && isFixture(want) {
+				t.Errorf("%s %q (-released +got):\n%s", resource, want.GetName(), diff)
+			}
+		}
+	}
+}
+
+// checkBindings uses the permissions that the stored roles grant.
+func checkBindings(t *testing.T, env *envtest.Environment) {
+	t.Helper()
+	config, err := env.AddUser("operator", "auditors")
+	check(t, err)
+	client := kubernetes.NewForConfigOrDie(config)
+	_, err = client.CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
+	check(t, err)
+	daemonSet, err := client.AppsV1().DaemonSets("fixture").Get(t.Context(), "fixture", metav1.GetOptions{})
+	check(t, err)
+	daemonSet.Spec.MinReadySeconds++
+	updated, err := client.AppsV1().DaemonSets("fixture").Update(t.Context(), daemonSet, metav1.UpdateOptions{})
+	check(t, err)
+	if updated.Generation != 2 {
+		t.Errorf("DaemonSet generation = %d, want 2", updated.Generation)
+	}
+}
+
+// checkSigner requires the custom signer to keep its CA and its policy.
+func checkSigner(t *testing.T, config *rest.Config, ca []byte) {
+	t.Helper()
+	const dnsName = "sensor.devices.example.com"
+	status := requestCertificate(t, config, "allowed", dnsName)
+	if len(status.Certificate) == 0 {
+		t.Fatalf("no certificate was issued: %v", status.Conditions)
+	}
+	verifyCertificate(t, status.Certificate, ca, dnsName, time.Now())
+	if status := requestCertificate(t, config, "forbidden", "www.example.com"); len(status.Certificate) > 0 {
+		t.Error("a certificate was issued for a name that the signer's rule forbids")
+	}
+}
+
+// requestCertificate creates and approves a CSR for the custom signer, and waits until it is issued or has failed.
+func requestCertificate(t *testing.T, config *rest.Config, name, dnsName string) certificatesv1.CertificateSigningRequestStatus {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	check(t, err)
+	request, err := cert.MakeCSR(key, &pkix.Name{CommonName: dnsName}, []string{dnsName}, nil)
+	check(t, err)
+	client := kubernetes.NewForConfigOrDie(config).CertificatesV1().CertificateSigningRequests()
+	csr, err := client.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Spec: certificatesv1.CertificateSigningRequestSpec{
+			SignerName: "example.com/device", Request: request,
+			Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth},
+		},
+	}, metav1.CreateOptions{})
+	check(t, err)
+	csr.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: "True"}}
+	_, err = client.UpdateApproval(t.Context(), name, csr, metav1.UpdateOptions{})
+	check(t, err)
+	failed := func(c certificatesv1.CertificateSigningRequestCondition) bool {
+		return c.Type == certificatesv1.CertificateFailed
+	}
+	err = wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, wait.ForeverTestTimeout, true, func(ctx context.Context) (bool, error) {
+		if csr, err = client.Get(ctx, name, metav1.GetOptions{}); err != nil {
+			return false, err
+		}
+		return len(csr.Status.Certificate) > 0 || slices.ContainsFunc(csr.Status.Conditions, failed), nil
+	})
+	if err != nil {
+		t.Fatalf("waiting for CSR %q to be issued or to fail: %v", name, err)
+	}
+	return csr.Status
+}
