@@ -74,7 +74,7 @@ test-install: ## Install from an archive and a git URL, then sign a CSR and appl
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
-	go -C hack/certlint test -vet=off ./... $(TEST_FLAGS)
+	go -C hack/certlint test -vet=off -count=1 . $(TEST_FLAGS)
 
 .PHONY: kube-binaries
 kube-binaries: ## Build the Kubernetes and etcd binaries that some tests need into bin/kube
@@ -153,7 +153,7 @@ bench-growth: bench-tool kube-binaries ## Measure scaling with objects and watch
 verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-examples verify-compat verify-vet verify-lint ## Run all checks except verify-allocs
 
 .PHONY: update
-update: update-codegen update-examples update-boilerplate update-mod update-fmt ## Regenerate code, add license headers, tidy modules and format
+update: update-codegen update-examples update-boilerplate update-mod update-fmt update-cli-reference ## Regenerate code and docs, add license headers, tidy modules and format
 
 .PHONY: verify-codegen update-codegen
 verify-codegen: ## Check that generated code is up to date
@@ -166,6 +166,10 @@ verify-examples: ## Check that the examples' generated code is up to date
 	hack/verify-examples.sh
 update-examples: ## Regenerate the examples' code
 	hack/update-examples.sh
+
+.PHONY: update-cli-reference
+update-cli-reference: ## Regenerate docs/reference/cli.md; "make test" checks it
+	go test -vet=off ./cmd/pinnace/app -run='^TestCLIReference$$' -update-reference
 
 .PHONY: verify-fmt update-fmt
 verify-fmt: ## Check Go formatting and import order

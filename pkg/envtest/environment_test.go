@@ -266,7 +266,7 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 		},
 		"no flag at all": {
 			environment: Environment{Args: []string{"--profiling", "odd"}},
-			want:        `parsing Args ["--profiling" "odd"]: "odd" is no flag`,
+			want:        `parsing Args ["--profiling" "odd"]: unexpected argument "odd"`,
 		},
 		"the data directory as a flag": {
 			environment: Environment{Args: []string{"--data-dir=/x"}},
