@@ -108,7 +108,7 @@ func testEdited(t *testing.T, i *installation) {
 	edited.Data["tls.crt"] = []byte("rubbish")
 	_, err := i.admin.CoreV1().Secrets(edited.Namespace).Update(t.Context(), edited, metav1.UpdateOptions{})
 	must(t, err)
-	const want = "the Secret edited/pinnace-serving: tls.crt is damaged: "
+	const want = "the Secret edited/pinnace-serving: tls.crt is invalid: "
 	if err := replica.round(t.Context()); err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("error: %v, want %s", err, want)
 	}
