@@ -63,9 +63,11 @@ func (s *signerLoader) load(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if config, err = apissigners.Read(content); err != nil {
+		var warnings userfile.Warnings
+		if config, warnings, err = apissigners.ReadWithWarnings(content); err != nil {
 			return invalidConfigError{err}
 		}
+		warnings.Log(ctx, s.file)
 		files[s.file] = content
 	}
 	// Read the CA files before signing.New does, so that a change in between triggers a reload.
