@@ -1,0 +1,74 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"go/token"
+	"go/types"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/exp/apidiff"
+	"golang.org/x/tools/go/gcexportdata"
+	"golang.org/x/tools/go/packages"
+)
+
+// loadPublicPackages returns the packages under dir that other modules can import.
+func loadPublicPackages(dir string) ([]*types.Package, error) {
+	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.LoadTypes}, "./...")
+	if err != nil {
+		return nil, err
+	}
+	var public []*types.Package
+	var errs []error
+	for _, pkg := range loaded {
+		for _, err := range pkg.Errors {
+			errs = append(errs, err)
+		}
+		if pkg.Name != "main" && !strings.Contains(pkg.PkgPath+"/", "/internal/") {
+			public = append(public, pkg.Types)
+		}
+	}
+	if len(public) == 0 {
+		errs = append(errs, errors.New("no public packages in "+dir))
+	}
+	return public, errors.Join(errs...)
+}
+
+func incompatibleChanges(released, current []*types.Package) []string {
+	var messages []string
+	for _, change := range apidiff.ModuleChanges(&apidiff.Module{Packages: released}, &apidiff.Module{Packages: current}).Changes {
+		if !change.Compatible {
+			messages = append(messages, change.Message)
+		}
+	}
+	slices.Sort(messages)
+	return messages
+}
+
+func writeBaseline(path string, pkgs []*types.Package) error {
+	var data bytes.Buffer
+	compressor := gzip.NewWriter(&data)
+	// A nil file set omits source positions, and with them the paths on this machine.
+	if err := errors.Join(gcexportdata.WriteBundle(compressor, nil, pkgs), compressor.Close()); err != nil {
+		return err
+	}
+	return os.WriteFile(path, data.Bytes(), 0o644)
+}
+
+func readBaseline(path string) ([]*types.Package, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	bundle, err := gzip.NewReader(bytes.NewReader(data))
+	if err != nil {
+		return nil, err
+	}
+	return gcexportdata.ReadBundle(bundle, token.NewFileSet(), map[string]*types.Package{})
+}

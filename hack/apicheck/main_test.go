@@ -1,0 +1,57 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+// writeModule writes a small module, after applying the old and new string pairs to its file names and contents.
+func writeModule(t *testing.T, replacements ...string) string {
+	t.Helper()
+	edit := strings.NewReplacer(replacements...).Replace
+	files := fstest.MapFS{}
+	for name, text := range map[string]string{
+		"go.mod":          "module example.com/m\ngo 1.26\n",
+		"public/p.go":     "package p\nconst Limit = 10\ntype Config struct{ Name string }\nfunc Start(Config) {}\n",
+		"internal/q/q.go": "package q\nfunc Hidden() {}\n",
+	} {
+		files[edit(name)] = &fstest.MapFile{Data: []byte(edit(text))}
+	}
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, files); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestDetectsIncompatibleChanges(t *testing.T) {
+	t.Parallel()
+	baseline := filepath.Join(t.TempDir(), "api.gz")
+	if err := run(writeModule(t), baseline, true); err != nil {
+		t.Fatal(err)
+	}
+	for name, tc := range map[string]struct{ from, to, wantErr string }{
+		"field added":           {"Name string", "Name, Other string", ""},
+		"internal name changed": {"Hidden", "Renamed", ""},
+		"function renamed":      {"Start", "Run", "public.Start: removed"},
+		"signature changed":     {"(Config)", "(*Config)", "Start: changed from"},
+		"constant changed":      {"= 10", "= 20", "Limit: value changed"},
+		"comparability lost":    {"Name string", "Name string; tags []string", "old is comparable, new is not"},
+		"package moved":         {"public/", "moved/", "example.com/m/public: removed"},
+		"does not compile":      {"Name string", "Name missing", "undefined: missing"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			err := run(writeModule(t, tc.from, tc.to), baseline, false)
+			if (err == nil) != (tc.wantErr == "") || err != nil && !strings.Contains(err.Error(), tc.wantErr) {
+				t.Errorf("got error %v, want %q", err, tc.wantErr)
+			}
+		})
+	}
+}
