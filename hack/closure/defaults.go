@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -50,11 +51,12 @@ func defaults(o options) error {
 
 // removeUnasked removes generated defaults from all packages but those of the groups, and folders that are empty then.
 func removeUnasked(apis string, groups []group) error {
-	files, err := filepath.Glob(filepath.Join(apis, "*", defaultsFile))
+	files, err := fs.Glob(os.DirFS(apis), "*/"+defaultsFile)
 	if err != nil {
 		return err
 	}
 	for _, file := range files {
+		file = filepath.Join(apis, file)
 		dir := filepath.Dir(file)
 		if slices.ContainsFunc(groups, func(g group) bool { return g.dir == dir }) {
 			continue
