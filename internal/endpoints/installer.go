@@ -69,9 +69,8 @@ type installer struct {
 	scheme *scheme.Scheme
 	// codecs decodes requests and encodes responses. install sets it.
 	codecs listcache.Codecs
-	// patches limits the cost of patches. install sets it.
-	patches patch.Limiter
-	costs   *patchcost.Estimator
+	// costs estimates the cost of patches and of tracking managedFields. install sets it.
+	costs *patchcost.Estimator
 	// watches receives a route for each resource that can be watched.
 	watches watchhandler.Routes
 }
@@ -80,8 +79,7 @@ func (i installer) install(apis []API) error {
 	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), listcache.DefaultSize)
 	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
 	i.costs = patchcost.NewEstimator(patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions))
-	i.patches = patch.NewLimiter(i.scheme.Codecs, i.costs)
-	i.server.Handler.GoRestfulContainer.Filter(i.patches.Filter)
+	i.server.Handler.GoRestfulContainer.Filter(patch.NewLimiter(i.scheme.Codecs, i.costs).Filter)
 	// As in kube-apiserver, the core group and the named groups have separate type converters. Clients can observe this: writing an
 	// Event through one group drops the managedFields entries of the other.
 	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {
@@ -180,14 +178,14 @@ func (i installer) groupVersion(a API, converter managedfields.TypeConverter) *g
 		// Meta types such as DeleteOptions are v1 in every group.
 		OptionsExternalVersion: &schema.GroupVersion{Version: "v1"},
 
-		Serializer:            fieldmanager.LimitSerializer(i.patches.Serializer(i.codecs)),
+		Serializer:            fieldmanager.LimitSerializer(i.codecs),
 		ParameterCodec:        i.scheme.ParameterCodec,
 		Typer:                 i.scheme,
 		Creater:               i.scheme,
 		Defaulter:             i.scheme,
 		ConvertabilityChecker: i.scheme,
 		Convertor:             i.scheme.Convertor,
-		UnsafeConvertor:       fieldmanager.LimitConvertor(i.patches.Convertor(i.scheme.UnsafeConvertor)),
+		UnsafeConvertor:       fieldmanager.LimitConvertor(i.scheme.UnsafeConvertor),
 		Namer:                 runtime.Namer(meta.NewAccessor()),
 		TypeConverter:         converter,
 

@@ -34,7 +34,6 @@ type patch struct {
 	// checked is true once the patch has been checked against an object.
 	checked bool
 	costs   *patchcost.Estimator
-	*bareOnce
 }
 
 // check returns an API error for a patch that would cost too much.
@@ -49,20 +48,19 @@ type patchKey struct{}
 // Limiter records patches for WithCostLimit.
 type Limiter struct {
 	serializer runtime.NegotiatedSerializer
-	bareOnce   *bareOnce
 	costs      *patchcost.Estimator
 }
 
 // NewLimiter returns a Limiter that writes errors with serializer.
 func NewLimiter(serializer runtime.NegotiatedSerializer, costs *patchcost.Estimator) Limiter {
-	return Limiter{serializer: serializer, bareOnce: &bareOnce{}, costs: costs}
+	return Limiter{serializer: serializer, costs: costs}
 }
 
 // Filter is a go-restful filter that records the body of each PATCH request.
 func (l Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if route := r.SelectedRoute(); route != nil && route.Metadata()[genericapi.RouteMetaAction] == "patch" && r.Request.Body != nil {
 		kind, _, _ := strings.Cut(r.Request.Header.Get("Content-Type"), ";")
-		p := &patch{kind: types.PatchType(kind), costs: l.costs, bareOnce: l.bareOnce}
+		p := &patch{kind: types.PatchType(kind), costs: l.costs}
 		if p.kind == types.StrategicMergePatchType {
 			defer l.recoverInvalidMergeKey(r, w)
 		}
@@ -111,9 +109,6 @@ func (s limitedStorage) GuaranteedUpdate(
 ) error {
 	if p, ok := ctx.Value(patchKey{}).(*patch); ok {
 		next := update
-		if leavesManagers(p.kind, p.body.Bytes()) {
-			next = p.withBare(next)
-		}
 		update = func(object runtime.Object, response storage.ResponseMeta) (runtime.Object, *uint64, error) {
 			if err := p.check(object); err != nil {
 				return nil, nil, err

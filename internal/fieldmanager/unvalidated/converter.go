@@ -52,7 +52,7 @@ func (c *Converter) ObjectToTyped(object runtime.Object, options ...typed.Valida
 	if !known || !isTyped || !slices.Contains(options, typed.AllowDuplicates) {
 		return c.TypeConverter.ObjectToTyped(object, options...)
 	}
-	content, err := value.NewValueReflect(WithoutManagedFields(object))
+	content, err := value.NewValueReflect(withoutManagedFields(object))
 	if err != nil {
 		return nil, err
 	}
@@ -107,8 +107,8 @@ func isPlainStruct(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !value.TypeReflectEntryOf(t).CanConvertToUnstructured()
 }
 
-// WithoutManagedFields returns a shallow copy of object without managedFields.
-func WithoutManagedFields(object runtime.Object) runtime.Object {
+// withoutManagedFields returns a shallow copy of object without managedFields.
+func withoutManagedFields(object runtime.Object) runtime.Object {
 	out := reflect.New(reflect.TypeOf(object).Elem())
 	out.Elem().Set(reflect.ValueOf(object).Elem())
 	out.Interface().(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(nil)
