@@ -209,7 +209,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 		}
 	}
 	if c.get(first.key) != nil {
-		t.Error("what nobody asked for is still there")
+		t.Error("an unused entry was not evicted")
 	}
 	c.lastUsed = time.Now().Add(-idleTimeout)
 	c.evictIfIdle()
