@@ -105,7 +105,7 @@ linters:
           deny:
             - {pkg: github.com/pinnace-io/pinnace/internal/gen, desc: "this package is for tests"}
             - {pkg: github.com/pinnace-io/pinnace/internal/issuer, desc: "this package is for tests"}
-            - {pkg: github.com/pinnace-io/pinnace/internal/kube, desc: "this package is for tests"}
+            - {pkg: github.com/pinnace-io/pinnace/internal/kube$, desc: "this package is for tests"}
             - {pkg: github.com/pinnace-io/pinnace/internal/parity, desc: "this package is for tests"}
             - {pkg: github.com/pinnace-io/pinnace/internal/testserver, desc: "this package is for tests"}
 

@@ -66,8 +66,8 @@ func TestLoad(t *testing.T) {
 		t.Errorf("plain files: warnings %q, difference from client-go:\n%s", warnings, diff)
 	}
 
-	_, warnings = load(write("typo", sample+"curent-context: d\n"))
-	if diff := cmp.Diff([]string{`ignoring unknown field "curent-context"`}, warnings); diff != "" {
+	_, warnings = load(write("typo", sample+"default-context: d\n"))
+	if diff := cmp.Diff([]string{`ignoring unknown field "default-context"`}, warnings); diff != "" {
 		t.Errorf("warnings (-want +got):\n%s", diff)
 	}
 
