@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -34,9 +35,12 @@ const (
 	workers = 12
 )
 
+// Loading validates every request, which takes seconds. The tests only read the result.
+var loadOnce = sync.OnceValues(func() (*parity.Corpus, error) { return parity.Load(os.DirFS("testdata")) })
+
 func load(t *testing.T) *parity.Corpus {
 	t.Helper()
-	corpus, err := parity.Load(os.DirFS("testdata"))
+	corpus, err := loadOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
