@@ -37,6 +37,9 @@ type Config struct {
 	Seed     uint64
 	Duration time.Duration
 	Log      func(string, ...any)
+	// Workers is the number of concurrent cases, or 0 for the default. With more than one, scheduling decides which
+	// case is reported for a difference.
+	Workers int
 }
 
 // Finding is an object that the servers answer differently.
@@ -63,6 +66,9 @@ func Run(ctx context.Context, c Config) ([]Finding, error) {
 	if c.Seed == 0 {
 		c.Seed = uint64(time.Now().UnixNano()) //nolint:gosec // any number will do
 	}
+	if c.Workers == 0 {
+		c.Workers = workers
+	}
 	if c.Log == nil {
 		c.Log = func(string, ...any) {}
 	}
@@ -84,9 +90,9 @@ func Run(ctx context.Context, c Config) ([]Finding, error) {
 }
 
 func (r *run) work(ctx, timed context.Context) error {
-	errs := make([]error, workers)
+	errs := make([]error, r.Workers)
 	var wait sync.WaitGroup
-	for i := range workers {
+	for i := range r.Workers {
 		wait.Go(func() {
 			for timed.Err() == nil && errs[i] == nil {
 				errs[i] = r.one(ctx, r.number())

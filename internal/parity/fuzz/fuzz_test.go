@@ -67,7 +67,7 @@ func TestADifferenceIsFoundAndMadeSmall(t *testing.T) {
 		},
 	} {
 		t.Run(says, func(t *testing.T) {
-			c := Config{Ours: fake(t, ours), Theirs: fake(t, plain), Namespace: "ns", Seed: 1, Duration: 200 * time.Millisecond, Log: t.Logf}
+			c := Config{Ours: fake(t, ours), Theirs: fake(t, plain), Namespace: "ns", Seed: 1, Workers: 1, Duration: 200 * time.Millisecond, Log: t.Logf}
 			findings, err := Run(t.Context(), c)
 			if err != nil {
 				t.Fatal(err)

@@ -82,9 +82,13 @@ func TestProcessKillKeepsAcknowledgedWrites(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	p := ts.StartProcess(t, dir)
+	// The first write is synchronous, because a busy machine may complete none before the kill.
+	if err := p.CreateNamespace(t, "n0"); err != nil {
+		t.Fatal(err)
+	}
 	acknowledged := make(chan int, 1)
 	go func() {
-		count := 0
+		count := 1
 		for p.CreateNamespace(t, fmt.Sprintf("n%d", count)) == nil {
 			count++
 		}
@@ -93,9 +97,6 @@ func TestProcessKillKeepsAcknowledgedWrites(t *testing.T) {
 	time.Sleep(300 * time.Millisecond)
 	_ = p.Stop(t, syscall.SIGKILL)
 	count := <-acknowledged
-	if count == 0 {
-		t.Fatal("nothing was written before the kill")
-	}
 	p = ts.StartProcess(t, dir)
 	list := ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/api/v1/namespaces"})
 	names := map[string]bool{}
