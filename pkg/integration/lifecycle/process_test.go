@@ -138,8 +138,8 @@ func TestProcessDataDirLocked(t *testing.T) {
 	ts.SkipIfExternal(t, "the test starts the program")
 	external := []string{"--etcd-servers=" + ts.StartEtcd(t).Endpoints()[0]}
 	for name, test := range map[string]struct{ first, second []string }{
-		"with embedded etcd":               {},
-		"with an external etcd":          {first: external, second: external},
+		"with embedded etcd":                {},
+		"with an external etcd":             {first: external, second: external},
 		"with external, then embedded etcd": {first: external},
 	} {
 		t.Run(name, func(t *testing.T) {
