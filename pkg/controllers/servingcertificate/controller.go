@@ -137,8 +137,12 @@ func newController(config Config, shown expiry.Gauge) (*Controller, error) {
 func (c *Controller) start(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("timed out after %s", startTimeout))
 	defer cancel()
+	var err error
 	for {
-		err := c.round(ctx)
+		// An attempt that ctx interrupted says nothing about why the earlier ones failed.
+		if result := c.round(ctx); err == nil || !interrupted(ctx, result) {
+			err = result
+		}
 		certificate := c.state.Serving.Certificate
 		usable := certificate != nil && c.config.Clock.Now().Before(certificate.NotAfter)
 		if !usable && lasting(err) {
@@ -154,6 +158,11 @@ func (c *Controller) start(ctx context.Context) error {
 		case <-time.After(time.Second):
 		}
 	}
+}
+
+func interrupted(ctx context.Context, err error) bool {
+	deadline, _ := ctx.Deadline()
+	return err != nil && (ctx.Err() != nil || !time.Now().Before(deadline))
 }
 
 // lasting tells whether an error is more than a kube-apiserver that is away or busy.
@@ -256,7 +265,7 @@ func (c *Controller) keep(ctx context.Context, services []apiService) error {
 			return fmt.Errorf("writing the Secret %s: %w", c.Name(), err)
 		}
 		logger := klog.FromContext(ctx)
-		logger.Info("Updated the serving certificate Secret", "secret", c.Name(), "changes", changes)
+		logger.Info("Updated the serving certificate Secret", "secret", c.Name(), "changes", describeChanges(changes))
 		if slices.Contains(changes, rotation.CAExpired) {
 			logger.Error(nil, "Replaced an expired serving CA; kube-apiserver could not verify any replica while it was expired", "secret", c.Name())
 		}
