@@ -55,7 +55,7 @@ func (i *Issuer) NewManager(config *rest.Config, options ctrl.Options) (manager.
 	return m, ctrl.NewControllerManagedBy(m).For(requests).Complete(reconcile.AsReconciler(i.client, i))
 }
 
-// newScheme has the types of requests, in a group of any name.
+// newScheme registers the CSR types under the given API group.
 func newScheme(group string) *runtime.Scheme {
 	scheme, version := runtime.NewScheme(), schema.GroupVersion{Group: group, Version: "v1"}
 	scheme.AddKnownTypes(version, &certificatesv1.CertificateSigningRequest{}, &certificatesv1.CertificateSigningRequestList{})

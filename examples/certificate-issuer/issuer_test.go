@@ -68,18 +68,18 @@ func TestIssuerBehindKubeAPIServer(t *testing.T) {
 	})
 }
 
-// startCluster starts a kube-apiserver that ends with the test.
+// startCluster starts a kube-apiserver for the duration of the test.
 func startCluster(t *testing.T) *envtest.Environment {
 	t.Helper()
 	cluster := &envtest.Environment{ControlPlaneStartTimeout: patience, ControlPlaneStopTimeout: patience}
 	arguments := cluster.ControlPlane.GetAPIServer().Configure()
-	// By these it proves to servers behind it that it speaks for users.
+	// Enable the aggregation layer.
 	flags, err := pinnace.FrontProxy(t.TempDir())
 	must(t, err)
 	for name, value := range flags {
 		arguments.Set(name, value)
 	}
-	// It leaves this group to whoever serves it. Renamed groups don't need that.
+	// Only a takeover needs to disable the native group.
 	arguments.Set("runtime-config", "certificates.k8s.io/v1=false")
 	_, err = cluster.Start()
 	must(t, err)
@@ -139,6 +139,11 @@ func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 	answer := bad.Status.Conditions[len(bad.Status.Conditions)-1]
 	if want := `example.com/workload does not allow usage "code signing"`; answer.Type != certificatesv1.CertificateFailed || answer.Message != want {
 		t.Errorf("the answer is %s: %s, want Failed: %s", answer.Type, answer.Message, want)
+	}
+
+	unrestricted := requestCertificate(t, requests, "unrestricted", certificatesv1.UsageKeyEncipherment)
+	if !has(unrestricted, certificatesv1.CertificateFailed) || len(unrestricted.Status.Certificate) > 0 {
+		t.Errorf("a CSR without an extended key usage was not refused: %+v", unrestricted.Status)
 	}
 }
 

@@ -59,6 +59,10 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 			return nil, refusalError(fmt.Sprintf("%s does not allow usage %q", i.SignerName, usage))
 		}
 	}
+	// A certificate without extended key usages is valid for every purpose.
+	if len(template.ExtKeyUsage) == 0 {
+		return nil, refusalError(i.SignerName + ` requires the usage "client auth" or "server auth"`)
+	}
 	// It chooses the serial number as well.
 	certificate, err := x509.CreateCertificate(rand.Reader, template, i.CA.Leaf, request.PublicKey, i.CA.PrivateKey)
 	if err != nil {
