@@ -38,7 +38,10 @@ func (b *Behind) Target(ctx context.Context, need parity.Need) (*parity.Target, 
 		theirs, ours := parity.FeatureGates(need.Profile)
 		clusterArgs, args := kube.HostArgs("--feature-gates="+theirs), []string{}
 		if !b.Renamed {
-			clusterArgs, args = kube.TakeoverArgs("--feature-gates="+theirs), append(args, "--api-group-suffix=")
+			// Not kube.TakeoverArgs: its feature gate makes the host drop podCertificate volumes from its own DaemonSets,
+			// and the recordings have them. pkg/integration/aggregated tests that configuration.
+			clusterArgs = []string{"--feature-gates=" + theirs, "--runtime-config=certificates.k8s.io/v1=false"}
+			args = append(args, "--api-group-suffix=")
 		}
 		if ours != "" {
 			args = append(args, "--feature-gates="+ours)
