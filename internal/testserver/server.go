@@ -21,7 +21,7 @@ import (
 const KubeconfigEnv = "PINNACE_TEST_KUBECONFIG"
 
 // shared is written by Main before any test starts.
-var shared struct {
+var shared struct { //nolint:gochecknoglobals // TestMain has no other way to pass state to tests
 	config *rest.Config
 	binary func() (string, error)
 }

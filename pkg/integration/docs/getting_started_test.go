@@ -69,7 +69,7 @@ func TestGettingStarted(t *testing.T) {
 func makeRunOutput(t *testing.T, root, dir, want string) string {
 	t.Helper()
 	dryRun := exec.CommandContext(t.Context(), "make", "--no-print-directory", "--dry-run", "-C", root, "run")
-	dryRun.Env = environWithout("MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "DATA_DIR", "RUN_FLAGS", "LDFLAGS")
+	dryRun.Env = environWithout("MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "DATA_DIR", "RUN_FLAGS", "LDFLAGS", "TAGS")
 	var problems bytes.Buffer
 	dryRun.Stderr = &problems
 	echo, err := dryRun.Output()

@@ -510,6 +510,12 @@ func TestLargeEventsAreNotKept(t *testing.T) {
 		large.Annotations = map[string]string{"a": strings.Repeat("x", maxLagBytes/32)}
 		server.upstream.Add(large)
 	}
+	// Sending more now could put the large events into a batch so long that it is not encoded in advance.
+	for full := false; !full; time.Sleep(time.Millisecond) {
+		server.group.lock.RLock()
+		full = server.group.first > 0 || server.group.bytes.Load() > maxLagBytes
+		server.group.lock.RUnlock()
+	}
 	// It's done when more comes after they have been encoded.
 	for version := 50; ; version++ {
 		server.send(watch.Added, version)
