@@ -22,6 +22,10 @@ done
 
 VERSION=$(hack/version.sh version)
 export VERSION
+if [[ $VERSION == devel && -e .git ]]; then
+  echo 'git cannot read this checkout, so the version is unknown: check "git status", or set VERSION' >&2
+  exit 1
+fi
 dist=${DIST_DIR:-dist}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
