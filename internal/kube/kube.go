@@ -262,9 +262,9 @@ func (p *process) await(ctx context.Context, ask func(context.Context) error) er
 		}
 		select {
 		case <-p.done:
-			return fmt.Errorf("%s has ended: %s", p.name, p.tail())
+			return fmt.Errorf("%s exited: %s", p.name, p.tail())
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for %s: %w, the last answer: %w; %s", p.name, context.Cause(ctx), err, p.tail())
+			return fmt.Errorf("waiting for %s: %w, last error: %w; %s", p.name, context.Cause(ctx), err, p.tail())
 		case <-time.After(50 * time.Millisecond):
 		}
 	}

@@ -141,7 +141,7 @@ func (c *Cluster) awaitHealthy(ctx context.Context, p *process, url string) erro
 		}
 		defer func() { _ = response.Body.Close() }()
 		if response.StatusCode != http.StatusOK {
-			return fmt.Errorf("%s answers %s", request.URL.Path, response.Status)
+			return fmt.Errorf("%s returned %s", request.URL.Path, response.Status)
 		}
 		return nil
 	})

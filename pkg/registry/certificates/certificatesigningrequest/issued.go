@@ -109,7 +109,7 @@ func (i issued) count(ctx context.Context, obj, old runtime.Object) {
 	i.requested.WithLabelValues(signer).Inc()
 	chain, err := cert.ParseCertsPEM(newCSR.Status.Certificate)
 	if err != nil {
-		utilruntime.HandleErrorWithContext(ctx, err, "Could not tell the duration of a certificate", "csr", oldCSR.Name)
+		utilruntime.HandleErrorWithContext(ctx, err, "Failed to determine the certificate's duration", "csr", oldCSR.Name)
 		return
 	}
 	asked := time.Duration(*oldCSR.Spec.ExpirationSeconds) * time.Second
