@@ -1,0 +1,73 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+	"k8s.io/client-go/tools/clientcmd"
+)
+
+func newKubeconfig() *cobra.Command {
+	command := &cobra.Command{
+		Use:                        "kubeconfig",
+		Short:                      "Print kubeconfigs",
+		SuggestionsMinimumDistance: 2,
+		Args:                       noArgs,
+		RunE:                       func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	command.AddCommand(newKubeconfigAdmin())
+	return command
+}
+
+func newKubeconfigAdmin() *cobra.Command {
+	var dataDir, server string
+	command := &cobra.Command{
+		Use:   "admin",
+		Short: "Print the admin kubeconfig of a standalone server",
+		Long: `Print the admin kubeconfig from the data directory of a standalone server.
+It contains a private key that grants full access. Do not share it.`,
+		Example: "  (umask 077; kubectl exec pinnace-0 -- /pinnace kubeconfig admin > admin.kubeconfig)",
+		Args:    noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if u, err := url.Parse(server); server != "" && (err != nil || u.Scheme != "https" || u.Hostname() == "") {
+				return usageError{fmt.Errorf("--server must have the form https://host[:port], not %q", server)}
+			}
+			content, err := readAdminKubeconfig(dataDir, server)
+			if err != nil {
+				return err
+			}
+			_, err = cmd.OutOrStdout().Write(content)
+			return err
+		},
+	}
+	localDataDirFlag(command.Flags(), &dataDir)
+	command.Flags().StringVar(&server, "server", "",
+		"URL to use instead of the server's own address. The serving certificate must cover its host; see --serving-names.")
+	return command
+}
+
+// readAdminKubeconfig returns the kubeconfig that the server maintains. A non-empty server replaces its URL.
+func readAdminKubeconfig(dataDir, server string) ([]byte, error) {
+	path := filepath.Join(dataDir, "admin.kubeconfig")
+	config, err := clientcmd.LoadFromFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s does not exist: set --data-dir to the directory of a standalone server that has started", path)
+	}
+	if err == nil {
+		err = clientcmd.ConfirmUsable(*config, "")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("reading %s: %w", path, err)
+	}
+	if server != "" {
+		config.Clusters[config.Contexts[config.CurrentContext].Cluster].Server = server
+	}
+	return clientcmd.Write(*config)
+}
