@@ -154,7 +154,7 @@ func TestFailedStart(t *testing.T) {
 	emptyTemporary(t)
 	cluster := &Cluster{Args: []string{"--no-such-flag"}}
 	err := cluster.Start(t.Context())
-	if err == nil || !strings.Contains(err.Error(), "kube-apiserver has ended: ") || !strings.Contains(err.Error(), "no-such-flag") {
+	if err == nil || !strings.Contains(err.Error(), "kube-apiserver exited: ") || !strings.Contains(err.Error(), "no-such-flag") {
 		t.Errorf("the error is %v", err)
 	}
 	if len(cluster.processes) != 0 {
