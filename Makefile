@@ -17,6 +17,9 @@ FAIL_ON_SKIP ?= false
 PARITY_FLAGS ?=
 # Server mode for "make parity": empty for standalone, or "takeover" or "renamed" for aggregated.
 MODE ?=
+# Scenario for "make e2e", and flags such as -keep; see docs/development/e2e.md.
+SCENARIO ?=
+E2E_FLAGS ?=
 # Flags for the benchmarks, such as --only=PATCH.
 BENCH_FLAGS ?=
 # Duration of "make parity-fuzz".
@@ -39,7 +42,7 @@ PLATFORMS ?=
 help: ## Print this help
 	@awk 'BEGIN {FS = ":.*## "} \
 	  /^##@/ {printf "\n%s\n", substr($$0, 5)} \
-	  /^[a-z][a-z-]*:.*## / {printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	  /^[a-z][a-z0-9-]*:.*## / {printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## Build bin/pinnace
@@ -104,6 +107,10 @@ test-examples: kube-binaries ## Test the example modules
 .PHONY: conformance
 conformance: kube-binaries ## Run the upstream CSR end-to-end tests in takeover mode
 	hack/conformance.sh
+
+.PHONY: e2e
+e2e: ## Test the installations in kind clusters; SCENARIO selects one
+	go -C hack/e2e test -v -count=1 -timeout=3h -scenario='$(SCENARIO)' $(E2E_FLAGS)
 
 .PHONY: cover
 cover: ## Report coverage of pkg/registry and pkg/apis; fail below 90%
