@@ -57,14 +57,14 @@ type redactingBackend struct {
 func (b redactingBackend) ProcessEvents(events ...*auditinternal.Event) bool {
 	kept := make([]*auditinternal.Event, 0, len(events))
 	for _, event := range events {
-		if b.grantedReads && isGrantedRead(event) {
+		if b.grantedReads && isGrantedRead(event) && !isClientSecretAccess(event) {
 			continue
 		}
 		if b.privateKeys {
 			// The request still uses the event, so modify a copy.
 			redacted := *event
 			redacted.RequestObject, redacted.ResponseObject = redactBody(event.RequestObject), redactBody(event.ResponseObject)
-			redacted.ResponseStatus = redactStatus(event.ResponseStatus)
+			redacted.ResponseStatus = redactStatus(withoutSecretError(event))
 			event = &redacted
 		}
 		kept = append(kept, event)
