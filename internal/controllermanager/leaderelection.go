@@ -4,6 +4,7 @@
 package controllermanager
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/x509"
@@ -25,6 +26,7 @@ import (
 )
 
 const (
+	// leaseName is the default Lease, that of the CSR controllers.
 	leaseName = "pinnace-certificates"
 
 	// Failover after a crash takes at most 13 s: candidates poll every one to two retry periods and wait for
@@ -46,7 +48,9 @@ type LeaderElectionConfig struct {
 	// outlives its deadline would keep a former leader running.
 	ClientConfig *rest.Config
 	Namespace    string
-	// CA is compared with the leader's, to detect misconfigured replicas.
+	// Name is the name of the Lease. It defaults to that of the CSR controllers.
+	Name string
+	// CA, if set, is compared with the leader's, to detect misconfigured replicas.
 	CA *x509.Certificate
 }
 
@@ -54,7 +58,8 @@ type LeaderElectionConfig struct {
 type candidate struct {
 	leases    coordinationclient.LeasesGetter
 	namespace string
-	// caFingerprint should be equal on all replicas.
+	name      string
+	// caFingerprint, if set, should be equal on all replicas.
 	caFingerprint string
 	// lead runs while this replica is the leader. It must return when its context is done.
 	lead func(context.Context)
@@ -67,7 +72,11 @@ func newCandidate(c LeaderElectionConfig, lead func(context.Context)) (*candidat
 	if err != nil {
 		return nil, err
 	}
-	return &candidate{leases: leases, namespace: c.Namespace, caFingerprint: fingerprint(c.CA), lead: lead}, nil
+	out := &candidate{leases: leases, namespace: c.Namespace, name: cmp.Or(c.Name, leaseName), lead: lead}
+	if c.CA != nil {
+		out.caFingerprint = fingerprint(c.CA)
+	}
+	return out, nil
 }
 
 // Run takes part in the election until ctx is done. It releases the Lease before it returns.
@@ -92,18 +101,21 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 	defer resign()
 	elected := make(chan context.Context, 1)
 	lock := &resourcelock.LeaseLock{
-		LeaseMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: leaseName}, Client: c.leases,
-		Labels: map[string]string{caLabel: c.caFingerprint}, LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
+		LeaseMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: c.name}, Client: c.leases,
+		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
+	}
+	if c.caFingerprint != "" {
+		lock.Labels = map[string]string{caLabel: c.caFingerprint}
 	}
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
-		Name: leaseName, Lock: lock,
+		Name: c.name, Lock: lock,
 		// ReleaseOnCancel would release the Lease, or block on an unresponsive server, before it stops lead.
 		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: retryPeriod,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(leading context.Context) { elected <- leading },
 			OnStoppedLeading: func() {},
 			OnNewLeader: func(leader string) {
-				if leader != "" && leader != identity {
+				if c.caFingerprint != "" && leader != "" && leader != identity {
 					c.checkLeaderCA(electionCtx)
 				}
 			},
@@ -136,7 +148,7 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 
 // checkLeaderCA logs an error if the leader has a different CA. The only other symptom is intermittent 401s.
 func (c *candidate) checkLeaderCA(ctx context.Context) {
-	lease, err := c.leases.Leases(c.namespace).Get(ctx, leaseName, metav1.GetOptions{})
+	lease, err := c.leases.Leases(c.namespace).Get(ctx, c.name, metav1.GetOptions{})
 	if err != nil {
 		return // best effort; checked again for the next leader
 	}

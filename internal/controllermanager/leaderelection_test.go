@@ -68,7 +68,7 @@ func TestLeaderElection(t *testing.T) {
 			return found.Spec
 		}
 		var started, ended []time.Time
-		leader := &candidate{leases: leases, namespace: metav1.NamespaceSystem, lead: func(ctx context.Context) {
+		leader := &candidate{leases: leases, namespace: metav1.NamespaceSystem, name: leaseName, lead: func(ctx context.Context) {
 			started = append(started, time.Now())
 			<-ctx.Done()
 			time.Sleep(time.Second) // finish in-flight work
@@ -123,7 +123,7 @@ func TestCAMismatchIsLogged(t *testing.T) {
 			var running sync.WaitGroup
 			for _, server := range []string{"a", caFingerprint} {
 				running.Go(func() {
-					(&candidate{leases: leases, namespace: metav1.NamespaceSystem, caFingerprint: server, lead: func(ctx context.Context) { <-ctx.Done() }}).Run(ctx)
+					(&candidate{leases: leases, namespace: metav1.NamespaceSystem, name: leaseName, caFingerprint: server, lead: func(ctx context.Context) { <-ctx.Done() }}).Run(ctx)
 				})
 			}
 			time.Sleep(10 * leaseDuration)

@@ -90,6 +90,27 @@ func New(ctx context.Context, c Config) (*Manager, error) {
 	return m, nil
 }
 
+// NewLeaderElected returns a Manager that calls run once per leadership term, or just once if election is nil.
+// run must return when its context is done.
+func NewLeaderElected(election *LeaderElectionConfig, run func(context.Context)) (*Manager, error) {
+	if election == nil {
+		return &Manager{started: make(chan struct{}), controllers: []runFunc{run}}, nil
+	}
+	candidate, err := newCandidate(*election, func(ctx context.Context) {
+		run(ctx)
+		<-ctx.Done() // an early return would end the term and start the next one at once
+	})
+	if err != nil {
+		return nil, err
+	}
+	released := make(chan struct{})
+	campaign := func(ctx context.Context) {
+		defer close(released)
+		candidate.Run(ctx)
+	}
+	return &Manager{started: make(chan struct{}), controllers: []runFunc{campaign}, leaseReleased: released}, nil
+}
+
 // clientConfigFor gives each controller its own user agent, which identifies it in the audit log.
 func clientConfigFor(base *rest.Config, name string) *rest.Config {
 	return rest.AddUserAgent(rest.CopyConfig(base), name)

@@ -1,0 +1,88 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/controllermanager"
+)
+
+// addLeaderElected runs a controller on one replica at a time, once the server accepts requests. run is called for
+// each leadership term and must return when its context is done.
+//
+// Each name has its own Lease, so that during a rollout a replica that lacks the controller cannot block it.
+func (c *Config) addLeaderElected(name string, run func(context.Context)) error {
+	election, err := c.leaderElection(name)
+	if err != nil {
+		return err
+	}
+	manager, err := controllermanager.NewLeaderElected(election, run)
+	if err != nil {
+		return err
+	}
+	return c.addManager(name, manager)
+}
+
+// leaderElection locates the Lease for name. It returns nil if there can be no other replica.
+func (c *Config) leaderElection(name string) (*controllermanager.LeaderElectionConfig, error) {
+	if cluster := c.options.Cluster; cluster != nil {
+		host, err := loadKubeconfig(cluster.Kubeconfig)
+		if err != nil {
+			return nil, err
+		}
+		namespace, service := cluster.ServiceName()
+		return &controllermanager.LeaderElectionConfig{ClientConfig: host, Namespace: namespace, Name: service + "-" + name}, nil
+	}
+	if c.options.Embedded() {
+		return nil, nil
+	}
+	return &controllermanager.LeaderElectionConfig{
+		ClientConfig: standaloneMode{c}.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name,
+	}, nil
+}
+
+// addManager ties a manager to the server's startup and shutdown.
+func (c *Config) addManager(name string, manager *controllermanager.Manager) error {
+	transport, err := rest.TransportFor(c.controllerClientConfig())
+	if err != nil {
+		return err
+	}
+	c.postStartHooks = append(c.postStartHooks, postStartHook{"start-" + name + "-leader-election", manager.PostStartHook})
+	c.preShutdownHooks = append(c.preShutdownHooks, preShutdownHook{"release-" + name + "-leader-lease", manager.PreShutdownHook})
+	c.serving.PreShutdownTimeout += controllermanager.LeaseReleaseTimeout
+	c.tasks = append(c.tasks, func(ctx context.Context) {
+		defer utilnet.CloseIdleConnectionsFor(transport) // unused connections delay shutdown
+		manager.Run(ctx)
+	})
+	return nil
+}
+
+// controllerClientConfig connects an in-process controller to this server.
+func (c *Config) controllerClientConfig() *rest.Config { return standaloneMode{c}.coreClientConfig() }
+
+// servedAs returns the name under which this server serves a group version.
+func (c *Config) servedAs(native schema.GroupVersion) (schema.GroupVersion, error) {
+	for _, group := range c.Served {
+		if group.GroupVersion() == native {
+			return group.As, nil
+		}
+	}
+	return schema.GroupVersion{}, fmt.Errorf("the cluster serves %s itself: set --api-group-suffix to serve it under a different group name", native)
+}
+
+// servedRESTClient connects an in-process controller to a group of this server, which may be renamed.
+func (c *Config) servedRESTClient(native schema.GroupVersion, userAgent string) (rest.Interface, error) {
+	served, err := c.servedAs(native)
+	if err != nil {
+		return nil, err
+	}
+	return controllermanager.RenamedRESTClient(rest.AddUserAgent(c.controllerClientConfig(), userAgent), c.Scheme.Codecs, native, served)
+}
