@@ -1,0 +1,106 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/request"
+)
+
+// permissionCheck admits a write to a source only if the user could make it to the copy. As validating admission, it
+// sees the object after all mutation, and each object of a deletecollection.
+type permissionCheck struct {
+	*Projector
+	authorizer authorizer.UnconditionalAuthorizer
+}
+
+var _ admission.ValidationInterface = permissionCheck{}
+
+// permission is a verb on native DaemonSets. name is empty for the collection.
+type permission struct{ verb, name string }
+
+// Handles implements admission.Interface.
+func (permissionCheck) Handles(admission.Operation) bool { return true }
+
+// Validate implements admission.ValidationInterface.
+func (c permissionCheck) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+	if a.GetResource().GroupResource() != c.sources.resource.GroupResource() || !c.namespaces.Has(a.GetNamespace()) {
+		return nil
+	}
+	required, err := c.requiredPermissions(ctx, a)
+	if err != nil {
+		return admission.NewForbidden(a, err)
+	}
+	for _, p := range required {
+		decision, _, err := c.authorizer.Authorize(ctx, authorizer.AttributesRecord{
+			User: a.GetUserInfo(), Verb: p.verb, ResourceRequest: true,
+			APIGroup: appsv1.GroupName, APIVersion: "v1", Resource: daemonSets, Namespace: a.GetNamespace(), Name: p.name,
+		})
+		if decision == authorizer.DecisionAllow {
+			continue
+		}
+		if err != nil {
+			return apierrors.NewServiceUnavailable(fmt.Sprintf("checking the permission to %s daemonsets.apps: %v", p.verb, err))
+		}
+		return admission.NewForbidden(a, fmt.Errorf("DaemonSets in namespace %q run as native DaemonSets, and user %q cannot %s daemonsets.apps there",
+			a.GetNamespace(), a.GetUserInfo().GetName(), p.verb))
+	}
+	return nil
+}
+
+func (c permissionCheck) requiredPermissions(ctx context.Context, a admission.Attributes) ([]permission, error) {
+	info, found := request.RequestInfoFrom(ctx)
+	if !found {
+		return nil, errors.New("the request has no verb")
+	}
+	required := []permission{{info.Verb, info.Name}}
+	source, found := a.GetObject().(*appsv1.DaemonSet)
+	if !found {
+		return required, nil // a deletion
+	}
+	old, _ := a.GetOldObject().(*appsv1.DaemonSet)
+	if old == nil && info.Verb != "create" {
+		required = append(required, permission{"create", info.Name}) // server-side apply
+	}
+	adopting := requestsAdoption(source, old)
+	if adopting {
+		if value := source.Annotations[adoptAnnotation]; value != "true" {
+			return nil, fmt.Errorf(`annotation %s must be "true", not %q`, adoptAnnotation, value)
+		}
+		required = append(required, permission{"create", ""}, permission{"update", source.Name})
+	}
+	// An owner reference makes the garbage collector delete the source with its own permissions.
+	if len(source.OwnerReferences) > 0 && (adopting || old != nil && !apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences)) {
+		required = append(required, permission{"delete", source.Name})
+	}
+	if a.GetSubresource() == "" || adopting {
+		return required, nil
+	}
+	// Status does not reach the copy, but a write to /status can also change metadata.
+	before, errBefore := c.key.digest(old)
+	after, errAfter := c.key.digest(source)
+	if err := errors.Join(errBefore, errAfter); err != nil || before == after {
+		return nil, err
+	}
+	return required, nil
+}
+
+// requestsAdoption reports whether this write adds the adopt annotation. One that is already stored was never
+// authorized, and must not take effect with the next writer's permissions. old is nil on creation.
+func requestsAdoption(source, old *appsv1.DaemonSet) bool {
+	return hasAdoptAnnotation(source) && (old == nil || !hasAdoptAnnotation(old))
+}
+
+func hasAdoptAnnotation(source *appsv1.DaemonSet) bool {
+	_, found := source.Annotations[adoptAnnotation]
+	return found
+}

@@ -1,0 +1,75 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// changeCauseAnnotation is the only annotation that is copied. "kubectl rollout history" shows it.
+const changeCauseAnnotation = "kubernetes.io/change-cause"
+
+// desiredCopy returns native with the content of source. native is nil if there is no copy yet. Otherwise its UID and
+// resourceVersion are kept, as the preconditions of the update.
+func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) *appsv1.DaemonSet {
+	desired := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: source.Name}, Spec: source.Spec}
+	if native != nil {
+		desired.ObjectMeta = *native.ObjectMeta.DeepCopy()
+	}
+	desired.Labels = projectedLabels(source)
+	desired.Labels[sourceUIDLabel] = string(source.UID)
+	metav1.SetMetaDataAnnotation(&desired.ObjectMeta, sourceAnnotation, sourceName)
+	desired.Annotations[sourceGenerationAnnotation] = strconv.FormatInt(source.Generation, 10)
+	desired.Annotations[revisionAnnotation] = revision
+	copyAnnotation(desired, source, changeCauseAnnotation)
+	// An adopted DaemonSet must not be pruned by the tool that created it.
+	maps.DeleteFunc(desired.Annotations, func(key, _ string) bool { return isTrackingKey(key) })
+	return desired
+}
+
+// detach turns a copy into an ordinary DaemonSet.
+func detach(native *appsv1.DaemonSet) {
+	delete(native.Labels, sourceUIDLabel)
+	maps.DeleteFunc(native.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
+}
+
+// projectedLabels returns the labels that the copy inherits, so that the host's policies can select it.
+func projectedLabels(source *appsv1.DaemonSet) map[string]string {
+	labels := make(map[string]string, len(source.Labels)+1)
+	for key, value := range source.Labels {
+		if !isTrackingKey(key) && !strings.HasPrefix(key, prefix) {
+			labels[key] = value
+		}
+	}
+	return labels
+}
+
+// isTrackingKey reports whether a deployment tool uses the label or annotation to find objects to prune.
+func isTrackingKey(key string) bool {
+	switch key {
+	case "app.kubernetes.io/instance", "app.kubernetes.io/managed-by", "kubernetes.io/cluster-service", corev1.LastAppliedConfigAnnotation:
+		return true
+	}
+	domain, _, qualified := strings.Cut(key, "/")
+	return qualified && slices.ContainsFunc([]string{
+		"addonmanager.kubernetes.io", "applyset.kubernetes.io", "argoproj.io", "configmanagement.gke.io", "fluxcd.io",
+		"helm.sh", "k14s.io", "kluctl.io", "objectset.rio.cattle.io", "skaffold.dev", "tanka.dev",
+	}, func(tool string) bool { return domain == tool || strings.HasSuffix(domain, "."+tool) })
+}
+
+// copyAnnotation sets or removes an annotation of to, so that it equals that of from.
+func copyAnnotation(to, from *appsv1.DaemonSet, key string) {
+	if value, found := from.Annotations[key]; found {
+		metav1.SetMetaDataAnnotation(&to.ObjectMeta, key, value)
+	} else {
+		delete(to.Annotations, key)
+	}
+}

@@ -1,0 +1,55 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
+)
+
+// cleanupDelay lets a replica that does project act first during a rolling update, and limits how often the two
+// overwrite each other's condition.
+const cleanupDelay = 5 * time.Second
+
+// NewCleanup returns the controller for a server without projection. It keeps formerly projected DaemonSets, and
+// thus their namespaces, deletable. It touches no other object, and needs no permissions in the host.
+func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context.Context), err error) {
+	sources, err := newSourceClient(loopback, gv)
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context) {
+		q := newQueue("")
+		q.watch(sources.metadata, sources.resource, metav1.NamespaceAll, func(source metav1.Object) {
+			if slices.Contains(source.GetFinalizers(), finalizer) {
+				q.AddAfter(cache.MetaObjectToName(source), cleanupDelay)
+			}
+		})
+		q.run(ctx, func(ctx context.Context, name cache.ObjectName) error {
+			source, err := sources.get(ctx, name)
+			if err != nil || source == nil || !slices.Contains(source.Finalizers, finalizer) {
+				return err
+			}
+			return syncDisabled(ctx, sources, source)
+		})
+	}, nil
+}
+
+// syncDisabled handles a source outside the enabled namespaces. Its copy, if any, keeps running.
+func syncDisabled(ctx context.Context, sources *sourceClient, source *appsv1.DaemonSet) error {
+	if source.DeletionTimestamp != nil {
+		return sources.release(ctx, source)
+	}
+	desired := source.DeepCopy()
+	setCondition(&desired.Status, outcome{reasonNamespaceNotEnabled,
+		"This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces."})
+	return sources.update(ctx, source, desired)
+}

@@ -1,0 +1,67 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/cache"
+)
+
+// finalize passes the deletion of source on to its copy, and then removes the finalizer.
+func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) error {
+	if !slices.Contains(source.Finalizers, finalizer) {
+		return nil
+	}
+	done, err := c.deleteCopy(ctx, source)
+	// The namespace controller deletes the copy itself, and may already have deleted Pinnace's RoleBinding.
+	if done || c.isTerminating(ctx, source.Namespace) {
+		return c.sources.release(ctx, source)
+	}
+	if err != nil {
+		return c.reportFailure(ctx, source, source.DeepCopy(), err)
+	}
+	c.queue.AddAfter(cache.MetaObjectToName(source), maxRetryDelay) // the watch may lose its permission
+	return nil
+}
+
+// deleteCopy reports whether source has no copy left to wait for. It leaves the copy alone unless the deletion was
+// authorized and source owns the copy.
+func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (done bool, err error) {
+	r, valid := c.key.verify(source)
+	if !valid || r.Applied == "" && r.Pending == "" {
+		return true, nil
+	}
+	native, err := c.getNative(ctx, source.Namespace, source.Name)
+	switch {
+	case err != nil:
+		return false, err
+	case native == nil || !r.owns(source, native):
+		return true, nil
+	case r.Deletion == metav1.DeletePropagationOrphan:
+		detach(native)
+		_, err := c.writeNative(ctx, native)
+		return err == nil, err
+	case native.DeletionTimestamp != nil:
+		return false, nil
+	}
+	err = c.host.AppsV1().DaemonSets(native.Namespace).Delete(ctx, native.Name, metav1.DeleteOptions{
+		PropagationPolicy: &r.Deletion,
+		Preconditions:     &metav1.Preconditions{UID: &native.UID, ResourceVersion: &native.ResourceVersion},
+	})
+	if apierrors.IsNotFound(err) {
+		return true, nil
+	}
+	return false, err
+}
+
+// isTerminating reports whether a namespace is known to be terminating or gone.
+func (c *controller) isTerminating(ctx context.Context, name string) bool {
+	namespace, err := c.host.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
+	return apierrors.IsNotFound(err) || err == nil && namespace.DeletionTimestamp != nil
+}

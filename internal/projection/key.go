@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+)
+
+const (
+	keyField = "key"
+	keySize  = 32
+)
+
+// signingKey is the HMAC key that the replicas share. The host stores it, so it is independent of Pinnace's etcd.
+type signingKey []byte
+
+// loadKey reads the key from its Secret, which it creates if necessary.
+func loadKey(ctx context.Context, client corev1client.SecretsGetter, namespace string) (signingKey, error) {
+	secrets := client.Secrets(namespace)
+	secret, err := secrets.Get(ctx, Name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		key := make([]byte, keySize)
+		_, _ = rand.Read(key) // never fails
+		// RBAC can limit an apply to one name. The Secret is immutable, so the first of several replicas wins.
+		desired := applycorev1.Secret(Name, namespace).WithImmutable(true).WithData(map[string][]byte{keyField: key})
+		secret, err = secrets.Apply(ctx, desired, metav1.ApplyOptions{FieldManager: Name})
+		if apierrors.IsInvalid(err) || apierrors.IsConflict(err) {
+			secret, err = secrets.Get(ctx, Name, metav1.GetOptions{})
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("loading the signing key from Secret %s/%s: %w", namespace, Name, err)
+	}
+	if size := len(secret.Data[keyField]); size < keySize {
+		return nil, fmt.Errorf("data.%s of Secret %s/%s has %d bytes, but needs at least %d", keyField, namespace, Name, size, keySize)
+	}
+	return secret.Data[keyField], nil
+}
+
+// mac authenticates a sequence of strings.
+func (k signingKey) mac(parts ...string) string {
+	hash := hmac.New(sha256.New, k)
+	for _, part := range parts {
+		fmt.Fprintf(hash, "%d:%s", len(part), part)
+	}
+	return base64.RawURLEncoding.EncodeToString(hash.Sum(nil))
+}

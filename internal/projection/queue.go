@@ -1,0 +1,111 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/metadata/metadatainformer"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/util/workqueue"
+	"k8s.io/klog/v2"
+)
+
+const (
+	workers       = 4
+	minRetryDelay = 20 * time.Millisecond
+	maxRetryDelay = 30 * time.Second
+	// resyncPeriod repeats SourceMissing Events before they expire.
+	resyncPeriod = 30 * time.Minute
+)
+
+// queue is a work queue with the informers that feed it. The informers only trigger syncs, which read the live
+// objects: a stale source would be indistinguishable from a restored one.
+type queue struct {
+	workqueue.TypedRateLimitingInterface[cache.ObjectName]
+	informers []cache.SharedIndexInformer
+}
+
+// newQueue returns a queue. It exports the workqueue metrics unless name is empty.
+func newQueue(name string) *queue {
+	return &queue{TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(
+		workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetryDelay, maxRetryDelay),
+		workqueue.TypedRateLimitingQueueConfig[cache.ObjectName]{Name: name})}
+}
+
+// watch adds an informer that calls changed for each added, updated or deleted object.
+func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionResource, namespace string, changed func(metav1.Object)) {
+	informer := metadatainformer.NewFilteredMetadataInformer(client, resource, namespace, resyncPeriod, nil, nil).Informer()
+	handle := func(obj any) {
+		if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
+			obj = tombstone.Obj
+		}
+		if object, ok := obj.(metav1.Object); ok {
+			changed(object)
+		}
+	}
+	// These two calls fail only on an informer that has been started.
+	_ = informer.SetTransform(trimMetadata)
+	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
+		AddFunc: handle, UpdateFunc: func(_, obj any) { handle(obj) }, DeleteFunc: handle,
+	})
+	q.informers = append(q.informers, informer)
+}
+
+func trimMetadata(obj any) (any, error) {
+	if object, ok := obj.(*metav1.PartialObjectMetadata); ok {
+		object.Labels, object.Annotations, object.ManagedFields = nil, nil, nil
+	}
+	return obj, nil
+}
+
+// run processes the queue until ctx is done. It does not wait for the informers, so a namespace without a
+// RoleBinding does not block the others.
+func (q *queue) run(ctx context.Context, syncOne func(context.Context, cache.ObjectName) error) {
+	var wg sync.WaitGroup
+	for _, informer := range q.informers {
+		wg.Go(func() { informer.RunWithContext(ctx) })
+	}
+	for range workers {
+		wg.Go(func() {
+			for q.processNext(ctx, syncOne) {
+			}
+		})
+	}
+	<-ctx.Done()
+	q.ShutDown()
+	wg.Wait()
+}
+
+func (q *queue) processNext(ctx context.Context, syncOne func(context.Context, cache.ObjectName) error) bool {
+	name, shutdown := q.Get()
+	if shutdown {
+		return false
+	}
+	defer q.Done(name)
+	syncCtx, cancel := context.WithTimeout(ctx, syncTimeout)
+	defer cancel()
+	err := syncOne(syncCtx, name)
+	if ctx.Err() != nil {
+		return false
+	}
+	if err == nil {
+		q.Forget(name)
+		return true
+	}
+	if !isRace(err) {
+		klog.FromContext(ctx).Error(err, "Failed to project DaemonSet; will retry", "daemonSet", name)
+	}
+	q.AddRateLimited(name)
+	return true
+}
+
+// isRace reports whether another client wrote first, which a retry resolves.
+func isRace(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }

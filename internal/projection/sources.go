@@ -1,0 +1,90 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
+)
+
+// sourceClient reads and writes the DaemonSets of the renamed group.
+type sourceClient struct {
+	resource schema.GroupVersionResource
+	client   rest.Interface
+	metadata metadata.Interface
+}
+
+func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClient, error) {
+	scheme := runtime.NewScheme()
+	scheme.AddKnownTypes(gv, &appsv1.DaemonSet{})
+	metav1.AddToGroupVersion(scheme, gv)
+	config := rest.AddUserAgent(rest.CopyConfig(loopback), Name)
+	config.APIPath, config.GroupVersion = "/apis", &gv
+	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
+	client, err := rest.RESTClientFor(config)
+	if err != nil {
+		return nil, err
+	}
+	metadataClient, err := metadata.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	return &sourceClient{resource: gv.WithResource(daemonSets), client: client, metadata: metadataClient}, nil
+}
+
+// qualifiedName returns the name by which kubectl finds a source.
+func (c *sourceClient) qualifiedName(name string) string {
+	return c.resource.GroupResource().String() + "/" + name
+}
+
+// get returns a source, or nil if it does not exist.
+func (c *sourceClient) get(ctx context.Context, name cache.ObjectName) (*appsv1.DaemonSet, error) {
+	source := &appsv1.DaemonSet{}
+	err := c.client.Get().Namespace(name.Namespace).Resource(daemonSets).Name(name.Name).Do(ctx).Into(source)
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	return source, err
+}
+
+// update stores desired if it differs from source, and replaces source with the result. It writes to /status, which
+// accepts metadata but never changes the spec.
+func (c *sourceClient) update(ctx context.Context, source, desired *appsv1.DaemonSet) error {
+	if apiequality.Semantic.DeepEqual(source, desired) {
+		return nil
+	}
+	var stored appsv1.DaemonSet
+	err := c.client.Put().Namespace(source.Namespace).Resource(daemonSets).Name(source.Name).SubResource("status").
+		Param("fieldManager", Name).Body(desired).Do(ctx).Into(&stored)
+	if err == nil {
+		*source = stored
+	}
+	return err
+}
+
+// release lets the deletion of source complete.
+func (c *sourceClient) release(ctx context.Context, source *appsv1.DaemonSet) error {
+	desired := source.DeepCopy()
+	removeFinalizer(desired)
+	delete(desired.Annotations, recordAnnotation)
+	if err := c.update(ctx, source, desired); !apierrors.IsNotFound(err) {
+		return err
+	}
+	return nil
+}
+
+func removeFinalizer(source *appsv1.DaemonSet) {
+	source.Finalizers = slices.DeleteFunc(source.Finalizers, func(f string) bool { return f == finalizer })
+}

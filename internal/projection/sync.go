@@ -1,0 +1,182 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/cache"
+)
+
+// sync reconciles the source and the native DaemonSet of one name.
+func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
+	source, err := c.sources.get(ctx, name)
+	switch {
+	case err != nil:
+		return err
+	case source == nil:
+		c.confirmed.Delete(name)
+		return c.reportMissingSource(ctx, name)
+	case !c.namespaces.Has(name.Namespace):
+		return syncDisabled(ctx, c.sources, source)
+	case source.DeletionTimestamp != nil:
+		c.confirmed.Delete(name)
+		return c.finalize(ctx, source)
+	}
+
+	r, valid := c.key.verify(source)
+	if !valid {
+		c.confirmed.Delete(name)
+		return c.report(ctx, source, source.DeepCopy(), c.notAuthorized(source))
+	}
+	native, err := c.getNative(ctx, name.Namespace, name.Name)
+	if err != nil {
+		return c.reportFailure(ctx, source, source.DeepCopy(), err)
+	}
+	if o, blocked := c.checkOwnership(source, native, r); blocked {
+		c.confirmed.Delete(name)
+		return c.report(ctx, source, source.DeepCopy(), o)
+	}
+	if native != nil && r.owns(source, native) {
+		c.confirmed.Store(name, r.CopyUID)
+	}
+	if native != nil && native.DeletionTimestamp != nil {
+		return c.report(ctx, source, source.DeepCopy(), outcome{reasonCopyFailed, "The native DaemonSet is being deleted."})
+	}
+	return c.project(ctx, source, native, r)
+}
+
+// checkOwnership decides whether source may overwrite native, or create it if it is nil.
+func (c *controller) checkOwnership(source, native *appsv1.DaemonSet, r record) (o outcome, blocked bool) {
+	switch {
+	case native == nil:
+		if uid, _ := c.confirmed.Load(cache.MetaObjectToName(source)); r.CopyUID == "" || uid == r.CopyUID {
+			return outcome{}, false
+		}
+		return c.needsAdoption(source, reasonCopyMissing,
+			"The native DaemonSet was deleted while Pinnace was not managing it, or this DaemonSet was restored from a backup. To recreate it, run"), true
+	case r.owns(source, native), r.Adopting && r.describes(native):
+		return outcome{}, false
+	case native.Labels[sourceUIDLabel] == string(source.UID) && native.Annotations[revisionAnnotation] != "":
+		return c.needsAdoption(source, reasonSourceOutdated,
+			"The native DaemonSet was written from another version of this DaemonSet, as after a restore from a backup. Bring this one up to date, then run"), true
+	default:
+		return c.needsAdoption(source, reasonNameConflict,
+			"A native DaemonSet of this name exists and does not belong to this DaemonSet. To overwrite it, run"), true
+	}
+}
+
+// project brings the copy up to date and mirrors its status. native is nil if there is no copy.
+func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonSet, r record) error {
+	revision, err := c.key.revision(source)
+	if err != nil {
+		return err
+	}
+	owned := native != nil && r.owns(source, native)
+	applied := r.Applied == revision && r.Pending == ""
+	// Specs are never compared: the host's defaults and webhooks can make them differ permanently.
+	if !owned || !applied || !r.describes(native) {
+		// Reverting needs no pending revision, because the copy keeps the one that is recorded.
+		if !applied {
+			if owned {
+				r.Applied = native.Annotations[revisionAnnotation]
+			}
+			r.Pending = revision
+			if err := c.storeRecord(ctx, source, r); err != nil {
+				return err
+			}
+		}
+		written, err := c.writeNative(ctx, desiredCopy(source, native, c.sources.qualifiedName(source.Name), revision))
+		if err != nil {
+			desired := source.DeepCopy()
+			if owned {
+				mirrorStatus(desired, native, false)
+			}
+			return c.reportFailure(ctx, source, desired, err)
+		}
+		if applied && (native == nil || written.Generation != native.Generation) {
+			c.warn(appsv1.SchemeGroupVersion, written, reasonReverted,
+				fmt.Sprintf("Reverted a direct change to this DaemonSet. Change or delete %s instead.", c.sources.qualifiedName(source.Name)))
+		}
+		native = written
+	}
+
+	desired := source.DeepCopy()
+	mirrorStatus(desired, native, true)
+	if err := c.key.sign(desired, record{Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation}); err != nil {
+		return err
+	}
+	if err := c.report(ctx, source, desired, outcome{reasonSynced, "The native DaemonSet of the same name is up to date."}); err != nil {
+		return err
+	}
+	c.confirmed.Store(cache.MetaObjectToName(source), native.UID)
+	return nil
+}
+
+func (c *controller) storeRecord(ctx context.Context, source *appsv1.DaemonSet, r record) error {
+	desired := source.DeepCopy()
+	if err := c.key.sign(desired, r); err != nil {
+		return err
+	}
+	return c.sources.update(ctx, source, desired)
+}
+
+// getNative returns a native DaemonSet, or nil if it does not exist.
+func (p *Projector) getNative(ctx context.Context, namespace, name string) (*appsv1.DaemonSet, error) {
+	native, err := p.host.AppsV1().DaemonSets(namespace).Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	return native, err
+}
+
+// writeNative creates or updates a native DaemonSet. An older host rejects fields that it does not know.
+func (p *Projector) writeNative(ctx context.Context, native *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
+	client := p.host.AppsV1().DaemonSets(native.Namespace)
+	if native.UID == "" {
+		return client.Create(ctx, native, metav1.CreateOptions{FieldManager: Name, FieldValidation: metav1.FieldValidationStrict})
+	}
+	return client.Update(ctx, native, metav1.UpdateOptions{FieldManager: Name, FieldValidation: metav1.FieldValidationStrict})
+}
+
+// report stores desired with o as its condition, and emits an Event for a new problem.
+func (c *controller) report(ctx context.Context, source, desired *appsv1.DaemonSet, o outcome) error {
+	changed := setCondition(&desired.Status, o)
+	if err := c.sources.update(ctx, source, desired); err != nil {
+		return err
+	}
+	if changed && o.reason != reasonSynced {
+		c.warn(c.sources.resource.GroupVersion(), source, o.reason, o.message)
+	}
+	return nil
+}
+
+// reportFailure reports an error of the host, and returns it so that the sync is retried.
+func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.DaemonSet, err error) error {
+	if isRace(err) {
+		return err
+	}
+	return errors.Join(err, c.report(ctx, source, desired, copyFailed(err)))
+}
+
+// reportMissingSource reports a copy without a source. It is never deleted: Pinnace's etcd may be empty or restored.
+func (c *controller) reportMissingSource(ctx context.Context, name cache.ObjectName) error {
+	if !c.namespaces.Has(name.Namespace) {
+		return nil
+	}
+	native, err := c.getNative(ctx, name.Namespace, name.Name)
+	if apierrors.IsForbidden(err) {
+		return nil // the RoleBinding was deleted, usually with its namespace
+	}
+	if err == nil && native != nil && native.DeletionTimestamp == nil && native.Labels[sourceUIDLabel] != "" {
+		c.warn(appsv1.SchemeGroupVersion, native, reasonSourceMissing,
+			fmt.Sprintf("%s does not exist. This DaemonSet keeps running until it is deleted or adopted.", c.sources.qualifiedName(name.Name)))
+	}
+	return err
+}
