@@ -76,7 +76,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	// cobra's own flag would take -v, which is the log verbosity in the server commands.
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newStandalone(others), newAggregated(others), newAuditPolicy(), newDoctor(), newRenumber(), newVersion())
+	root.AddCommand(newStandalone(others), newAggregated(others), newAuditPolicy(), newDoctor(), newKubeconfig(), newRenumber(), newVersion())
 	return root
 }
 

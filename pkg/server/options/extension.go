@@ -1,0 +1,114 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package options
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/client-go/rest"
+
+	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// Extension describes an API server that is built on Pinnace. The zero value is Pinnace itself. See
+// docs/development/custom-server.md.
+type Extension struct {
+	// Name is the name of the command, a DNS label such as "fleet". It determines the default data directory, and the
+	// default Service and serving Secret in aggregated mode.
+	Name string
+	// Version is the version of the server. The command defaults it to that of the main module.
+	Version string
+	// Description is the first line of the command's help.
+	Description string
+
+	// Groups are the out-of-tree API groups to serve.
+	Groups []registry.Group
+	// OmitBuiltinAPIs leaves out the certificates.k8s.io and apps groups and their controllers. The groups that standalone
+	// mode needs, such as the core group and RBAC, remain.
+	OmitBuiltinAPIs bool
+	// AdmissionPlugins are enabled by default. They run in order, after the built-in plugins and before the cluster's
+	// admission policies and webhooks.
+	AdmissionPlugins []AdmissionPlugin
+	// Controllers run in the server process, on one replica at a time.
+	Controllers []Controller
+}
+
+// AdmissionPlugin is an out-of-tree admission plugin. It receives objects in the hub version.
+type AdmissionPlugin struct {
+	// Name identifies the plugin in --disable-admission-plugins and in metrics.
+	Name string
+	// New creates the plugin. To receive dependencies, the plugin can implement WantsLoopbackClientConfig and the
+	// interfaces in k8s.io/apiserver/pkg/admission/initializer.
+	New admission.Factory
+}
+
+// WantsLoopbackClientConfig is implemented by admission plugins that read the server's own API.
+type WantsLoopbackClientConfig interface {
+	// SetLoopbackClientConfig is called once, before the server accepts requests.
+	SetLoopbackClientConfig(*rest.Config)
+}
+
+// Controller is an out-of-tree controller.
+type Controller struct {
+	// Name is a DNS label that identifies the controller in --controllers, in logs and in its user agent.
+	Name string
+	// Run runs the controller until ctx is done. config has full access to this server. Run is called again after it
+	// returns an error and in each leadership term, so it must create its own informers and queues.
+	Run func(ctx context.Context, config *rest.Config) error
+}
+
+// AllGroups returns the built-in groups that are not omitted, followed by Groups.
+func (e Extension) AllGroups() []registry.Group {
+	builtin := slices.DeleteFunc(registry.Groups(), func(group registry.Group) bool { return e.OmitBuiltinAPIs && !group.StandaloneOnly })
+	return append(builtin, e.Groups...)
+}
+
+// maxNameLength keeps the default namespace, <name>-system, a DNS label.
+const maxNameLength = validation.DNS1035LabelMaxLength - len("-system")
+
+func (e Extension) validate() error {
+	var errs []error
+	if e.Name != "" && (len(e.Name) > maxNameLength || len(validation.IsDNS1035Label(e.Name)) > 0) {
+		errs = append(errs, fmt.Errorf("server name %q must be a lowercase DNS label of at most %d characters, such as fleet", e.Name, maxNameLength))
+	}
+	if e.OmitBuiltinAPIs && len(e.Groups) == 0 {
+		errs = append(errs, errors.New("OmitBuiltinAPIs requires at least one group in Groups"))
+	}
+	for _, group := range e.Groups {
+		if group.Install == nil || group.Storage == nil {
+			errs = append(errs, fmt.Errorf("group %q must have an Install and a Storage function", group.Name))
+		}
+	}
+	plugins := sets.New(pinnaceadmission.ClusterOrder()...)
+	for _, plugin := range e.AdmissionPlugins {
+		switch {
+		case plugin.Name == "" || plugin.New == nil:
+			errs = append(errs, fmt.Errorf("admission plugin %q must have a Name and a New function", plugin.Name))
+		case plugins.Has(plugin.Name):
+			errs = append(errs, fmt.Errorf("admission plugin name %q is already in use", plugin.Name))
+		}
+		plugins.Insert(plugin.Name)
+	}
+	controllers := sets.New(knownControllers()...)
+	for _, controller := range e.Controllers {
+		switch invalid := validation.IsDNS1123Label(controller.Name); {
+		case len(invalid) > 0:
+			errs = append(errs, fmt.Errorf("controller name %q: %s", controller.Name, strings.Join(invalid, "; ")))
+		case controller.Run == nil:
+			errs = append(errs, fmt.Errorf("controller %q must have a Run function", controller.Name))
+		case controllers.Has(fullName(controller.Name)):
+			errs = append(errs, fmt.Errorf("controller name %q is already in use", controller.Name))
+		}
+		controllers.Insert(controller.Name)
+	}
+	return errors.Join(errs...)
+}
