@@ -81,7 +81,7 @@ func discoveryGroups(served []scheme.Served) []metav1.APIGroup {
 	var out []metav1.APIGroup
 	for _, s := range served {
 		if s.As.Group != "" {
-			out = append(out, discoveryGroup(s.As))
+			out = append(out, discoveryGroup(s))
 		}
 	}
 	slices.SortFunc(out, func(a, b metav1.APIGroup) int {

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
@@ -77,9 +78,12 @@ type installer struct {
 
 func (i installer) install(apis []API) error {
 	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), listcache.DefaultSize)
+	if warnings := newDeprecations(i.scheme, apis); len(warnings) > 0 {
+		i.server.Handler.GoRestfulContainer.Filter(warnings.filter)
+	}
 	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
 	i.costs = patchcost.NewEstimator(patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions))
-	i.server.Handler.GoRestfulContainer.Filter(patch.NewLimiter(i.scheme.Codecs, i.costs).Filter)
+	i.server.Handler.GoRestfulContainer.Filter(patch.NewLimiter(i.scheme, i.costs).Filter)
 	// As in kube-apiserver, the core group and the named groups have separate type converters. Clients can observe this: writing an
 	// Event through one group drops the managedFields entries of the other.
 	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {
@@ -94,7 +98,7 @@ func (i installer) install(apis []API) error {
 		}
 		for _, a := range groups {
 			if err := i.installGroup(a, converter); err != nil {
-				return fmt.Errorf("could not install %s: %w", a.As, err)
+				return err
 			}
 		}
 	}
@@ -133,47 +137,82 @@ func withoutProtobuf(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSeri
 }
 
 func (i installer) installGroup(a API, converter managedfields.TypeConverter) error {
-	// Media types are configured per group version, not per resource.
-	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool { return !r.Protobuf() }) {
-		i.codecs.NegotiatedSerializer = withoutProtobuf(i.codecs.NegotiatedSerializer)
-	}
-	group := i.groupVersion(a, converter)
-	resources, _, err := group.InstallREST(i.server.Handler.GoRestfulContainer)
-	if err != nil {
-		return err
-	}
-	codecs := watchhandler.Codecs(i.codecs)
-	for _, name := range slices.Sorted(maps.Keys(a.Storage)) {
-		if err := i.watches.Add(group, name, a.Storage[name], codecs); err != nil {
-			return err
+	var versions []apidiscoveryv2.APIVersionDiscovery
+	for _, gv := range a.GroupVersions() {
+		resources, err := i.installVersion(a, gv, converter)
+		if err != nil {
+			return fmt.Errorf("could not install %s: %w", gv, err)
 		}
-		if storage, ok := a.Storage[name].(rest.StorageWithReadiness); ok {
-			gvr := metav1.GroupVersionResource{Group: a.As.Group, Version: a.As.Version, Resource: name}
-			i.server.StorageReadinessHook.RegisterStorage(gvr, storage)
-		}
-	}
-	version := apidiscoveryv2.APIVersionDiscovery{
-		Freshness: apidiscoveryv2.DiscoveryFreshnessCurrent,
-		Version:   a.As.Version,
-		Resources: resources,
+		versions = append(versions, apidiscoveryv2.APIVersionDiscovery{
+			Freshness: apidiscoveryv2.DiscoveryFreshnessCurrent,
+			Version:   gv.Version,
+			Resources: resources,
+		})
 	}
 	if a.As.Group == "" {
-		i.discoverCore(version)
+		i.discoverCore(versions[0])
 	} else {
-		i.discoverGroup(a.As, version)
+		i.discoverGroup(a.Served, versions)
 	}
 	return nil
 }
 
-func (i installer) groupVersion(a API, converter managedfields.TypeConverter) *genericapi.APIGroupVersion {
+// installVersion adjusts the codecs in its own copy of the installer.
+func (i installer) installVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) ([]apidiscoveryv2.APIResourceDiscovery, error) {
+	// The cache holds one encoding per hub object, so only the hub version can use it.
+	if gv != a.As {
+		i.codecs = listcache.New(i.scheme.Requests, nil, 0)
+	}
+	// Media types are configured per group version, not per resource.
+	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
+		kind := gv.WithKind(r.Kind)
+		return i.scheme.Recognizes(kind) && !i.scheme.SupportsProtobuf(kind)
+	}) {
+		i.codecs.NegotiatedSerializer = withoutProtobuf(i.codecs.NegotiatedSerializer)
+	}
+	group := i.groupVersion(a, gv, converter)
+	resources, _, err := group.InstallREST(i.server.Handler.GoRestfulContainer)
+	if err != nil {
+		return nil, err
+	}
+	codecs := watchhandler.Codecs(i.codecs)
+	// The optimized watch routes add no deprecation warnings.
+	optimizeWatches := !hasDeprecations(i.scheme, a, gv)
+	for _, name := range slices.Sorted(maps.Keys(group.Storage)) {
+		if optimizeWatches {
+			if err := i.watches.Add(group, name, group.Storage[name], codecs); err != nil {
+				return nil, err
+			}
+		}
+		if storage, ok := group.Storage[name].(rest.StorageWithReadiness); ok {
+			i.server.StorageReadinessHook.RegisterStorage(metav1.GroupVersionResource(gv.WithResource(name)), storage)
+		}
+	}
+	return resources, nil
+}
+
+// storageFor returns the endpoints of the kinds that gv has. All versions share the stores, and so the watch caches.
+func (i installer) storageFor(a API, gv schema.GroupVersion) map[string]rest.Storage {
+	storage := maps.Clone(a.Storage)
+	for _, r := range a.Resources {
+		if !i.scheme.Recognizes(gv.WithKind(r.Kind)) {
+			maps.DeleteFunc(storage, func(path string, _ rest.Storage) bool { return strings.HasPrefix(path+"/", r.Plural+"/") })
+		}
+	}
+	return storage
+}
+
+func (i installer) groupVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) *genericapi.APIGroupVersion {
 	served := make(map[string][]string, len(a.Storage))
-	for name := range a.Storage {
-		served[name] = []string{a.As.String()}
+	for _, version := range a.GroupVersions() {
+		for name := range i.storageFor(a, version) {
+			served[name] = append(served[name], version.String())
+		}
 	}
 	return &genericapi.APIGroupVersion{
 		Root:                        a.root(),
-		GroupVersion:                a.As,
-		Storage:                     a.Storage,
+		GroupVersion:                gv,
+		Storage:                     i.storageFor(a, gv),
 		AllServedVersionsByResource: served,
 		// Meta types such as DeleteOptions are v1 in every group.
 		OptionsExternalVersion: &schema.GroupVersion{Version: "v1"},
@@ -207,17 +246,15 @@ func (i installer) discoverCore(version apidiscoveryv2.APIVersionDiscovery) {
 }
 
 // discoverGroup lists a named group, at /apis and at /apis/<group>.
-func (i installer) discoverGroup(gv schema.GroupVersion, version apidiscoveryv2.APIVersionDiscovery) {
-	manager := i.server.AggregatedDiscoveryGroupManager
-	manager.AddGroupVersion(gv.Group, version)
-	manager.SetGroupVersionPriority(metav1.GroupVersion(gv), groupPriority(gv.Group), versionPriority)
-	group := discoveryGroup(gv)
+func (i installer) discoverGroup(served scheme.Served, versions []apidiscoveryv2.APIVersionDiscovery) {
+	manager, group := i.server.AggregatedDiscoveryGroupManager, discoveryGroup(served)
+	for rank, version := range versions {
+		manager.AddGroupVersion(group.Name, version)
+		manager.SetGroupVersionPriority(metav1.GroupVersion{Group: group.Name, Version: version.Version}, groupPriority(group.Name), len(versions)-rank)
+	}
 	i.server.DiscoveryGroupManager.AddGroup(group)
 	i.server.Handler.GoRestfulContainer.Add(discovery.NewAPIGroupHandler(i.server.Serializer, group).WebService())
 }
-
-// versionPriority orders the versions of a group. Each group has only one.
-const versionPriority = 15
 
 // groupPriority orders groups in discovery: kube-apiserver's groups in its order, then all others. Clients resolve an
 // unqualified resource name to the first group that has it.
@@ -229,9 +266,12 @@ func groupPriority(group string) int {
 	return 0
 }
 
-func discoveryGroup(gv schema.GroupVersion) metav1.APIGroup {
-	preferred := metav1.GroupVersionForDiscovery{GroupVersion: gv.String(), Version: gv.Version}
-	return metav1.APIGroup{Name: gv.Group, Versions: []metav1.GroupVersionForDiscovery{preferred}, PreferredVersion: preferred}
+func discoveryGroup(served scheme.Served) metav1.APIGroup {
+	var versions []metav1.GroupVersionForDiscovery
+	for _, gv := range served.GroupVersions() {
+		versions = append(versions, metav1.GroupVersionForDiscovery{GroupVersion: gv.String(), Version: gv.Version})
+	}
+	return metav1.APIGroup{Name: served.As.Group, Versions: versions, PreferredVersion: versions[0]}
 }
 
 // minRequestTimeout returns the minimum duration of a watch without timeoutSeconds.

@@ -110,7 +110,7 @@ func newServerPair(t *testing.T) *serverPair {
 	must(t, Install(server, Config{Generic: config, Scheme: s, Watches: routes}, []API{api}))
 	pair.optimized = serve(watchhandler.WithRoutes(server.Handler.Director, routes))
 
-	group := installer{server: server, config: config, scheme: s}.groupVersion(api, applyconfigurations.NewTypeConverter(s.Scheme))
+	group := installer{server: server, config: config, scheme: s}.groupVersion(api, api.As, applyconfigurations.NewTypeConverter(s.Scheme))
 	group.Serializer, group.UnsafeConvertor = s.Requests, s.UnsafeConvertor
 	container := restful.NewContainer()
 	_, _, err = group.InstallREST(container)

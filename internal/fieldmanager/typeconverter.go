@@ -7,6 +7,7 @@ package fieldmanager
 import (
 	"fmt"
 
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -25,8 +26,7 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 	var names []string
 	objects := map[schema.GroupVersionKind]runtime.Object{}
 	for _, a := range groups {
-		for _, resource := range a.Resources {
-			kind := a.As.WithKind(resource.Kind)
+		for _, kind := range trackedKinds(s, a) {
 			served, err := s.New(kind) // the hub may have another type
 			if err != nil {
 				return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
@@ -54,4 +54,26 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 		}
 	}
 	return sizeLimitedConverter{fast, costs}, nil
+}
+
+// trackedKinds returns the kinds that managedFields can refer to. They include unserved versions, because the field manager
+// drops the entries of a version that it has no schema for.
+func trackedKinds(s *scheme.Scheme, group scheme.Served) []schema.GroupVersionKind {
+	var kinds []schema.GroupVersionKind
+	scale := autoscalingv1.SchemeGroupVersion.WithKind("Scale")
+	for _, resource := range group.Resources {
+		kinds = append(kinds, group.As.WithKind(resource.Kind))
+		for _, version := range group.Versions {
+			if kind := group.WithVersion(version.Name).WithKind(resource.Kind); version.Name != group.Version && s.Recognizes(kind) {
+				kinds = append(kinds, kind)
+			}
+		}
+		for _, subresource := range resource.Subresources {
+			// A subresource of this name can also serve the whole object.
+			if subresource.Name == "scale" && s.Recognizes(scale) {
+				kinds = append(kinds, scale)
+			}
+		}
+	}
+	return kinds
 }

@@ -11,10 +11,12 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"reflect"
 	"strings"
 
 	"github.com/emicklei/go-restful/v3"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -24,6 +26,7 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/storage"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
@@ -33,12 +36,21 @@ type patch struct {
 	body bytes.Buffer
 	// checked is true once the patch has been checked against an object.
 	checked bool
-	costs   *patchcost.Estimator
+	// target is the kind that the endpoint serves.
+	target schema.GroupVersionKind
+	Limiter
 }
 
 // check returns an API error for a patch that would cost too much.
 func (p *patch) check(object runtime.Object) error {
 	p.checked = true
+	// The patch applies to the requested version, whose fields can differ from the hub's.
+	if p.scheme.AllKnownTypes()[p.target] != reflect.TypeOf(object).Elem() {
+		// There is no conversion to a Scale, which is smaller than its parent. The handler reports other failures.
+		if converted, err := p.scheme.Convertor.ConvertToVersion(object, p.target.GroupVersion()); err == nil {
+			object = converted
+		}
+	}
 	return p.costs.Check(p.kind, p.body.Bytes(), object)
 }
 
@@ -47,20 +59,21 @@ type patchKey struct{}
 
 // Limiter records patches for WithCostLimit.
 type Limiter struct {
-	serializer runtime.NegotiatedSerializer
-	costs      *patchcost.Estimator
+	scheme *scheme.Scheme
+	costs  *patchcost.Estimator
 }
 
-// NewLimiter returns a Limiter that writes errors with serializer.
-func NewLimiter(serializer runtime.NegotiatedSerializer, costs *patchcost.Estimator) Limiter {
-	return Limiter{serializer: serializer, costs: costs}
+// NewLimiter returns a Limiter for the kinds in s.
+func NewLimiter(s *scheme.Scheme, costs *patchcost.Estimator) Limiter {
+	return Limiter{scheme: s, costs: costs}
 }
 
 // Filter is a go-restful filter that records the body of each PATCH request.
 func (l Limiter) Filter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
 	if route := r.SelectedRoute(); route != nil && route.Metadata()[genericapi.RouteMetaAction] == "patch" && r.Request.Body != nil {
 		kind, _, _ := strings.Cut(r.Request.Header.Get("Content-Type"), ";")
-		p := &patch{kind: types.PatchType(kind), costs: l.costs}
+		target, _ := route.Metadata()[genericapi.RouteMetaGVK].(metav1.GroupVersionKind)
+		p := &patch{kind: types.PatchType(kind), target: schema.GroupVersionKind(target), Limiter: l}
 		if p.kind == types.StrategicMergePatchType {
 			defer l.recoverInvalidMergeKey(r, w)
 		}
@@ -96,7 +109,7 @@ func (l Limiter) recoverInvalidMergeKey(r *restful.Request, w *restful.Response)
 		panic(reason)
 	}
 	err := apierrors.NewBadRequest("invalid strategic merge patch: a merge key must not be a list or a map")
-	responsewriters.ErrorNegotiated(err, l.serializer, schema.GroupVersion{Version: "v1"}, w, r.Request)
+	responsewriters.ErrorNegotiated(err, l.scheme.Codecs, schema.GroupVersion{Version: "v1"}, w, r.Request)
 }
 
 // limitedStorage rejects patches that are too expensive.

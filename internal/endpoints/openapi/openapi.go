@@ -36,8 +36,8 @@ const (
 // versions that are only decoded.
 type definitionNamer struct {
 	*openapinamer.DefinitionNamer
-	// served maps each group to its served version.
-	served map[string]string
+	// served maps each group to its declared versions. The field manager also needs those that have no endpoints.
+	served map[string][]string
 	// renamed maps native definition name prefixes to those of renamed groups. The names must differ from the host cluster's,
 	// because kube-aggregator merges definitions by name.
 	renamed map[string]string
@@ -76,8 +76,9 @@ func (n definitionNamer) isServed(kind any) bool {
 		return true
 	}
 	group, _ := gvk["group"].(string)
-	version, served := n.served[group]
-	return gvk["version"] != runtime.APIVersionInternal && (!served || gvk["version"] == version)
+	version, _ := gvk["version"].(string)
+	versions, served := n.served[group]
+	return version != runtime.APIVersionInternal && (!served || slices.Contains(versions, version))
 }
 
 // reverseDomain turns apps.pinnace.dev into dev.pinnace.apps.
@@ -100,7 +101,7 @@ func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
 				for i, other := range definition.Dependencies {
 					definition.Dependencies[i] = definitionName(other)
 				}
-				all[name] = definition
+				all[definitionName(name)] = definition
 			}
 		}
 		maps.Copy(all, openapi.GetOpenAPIDefinitions(ref))
@@ -119,9 +120,11 @@ func definitionName(name string) string {
 // Apply sets the OpenAPI v2 and v3 configuration. Field management depends on the latter.
 func Apply(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Served, all common.GetOpenAPIDefinitions) {
 	upstream := openapinamer.NewDefinitionNamer(s.Scheme)
-	namer := definitionNamer{DefinitionNamer: upstream, served: map[string]string{}, renamed: map[string]string{}}
+	namer := definitionNamer{DefinitionNamer: upstream, served: map[string][]string{}, renamed: map[string]string{}}
 	for _, group := range groups {
-		namer.served[group.As.Group] = group.As.Version
+		for _, version := range group.AllVersions() {
+			namer.served[group.As.Group] = append(namer.served[group.As.Group], version.Name)
+		}
 		if group.As.Group != group.Name {
 			first, _, _ := strings.Cut(group.Name, ".")
 			namer.renamed["io.k8s.api."+first+"."+group.Version+"."] = reverseDomain(group.As.Group) + "." + group.As.Version + "."

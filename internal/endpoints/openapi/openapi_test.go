@@ -146,7 +146,7 @@ func TestDefinitionNamerOfARenamedGroup(t *testing.T) {
 // Entries in an unexpected format are kept.
 func TestIsServed(t *testing.T) {
 	t.Parallel()
-	n := definitionNamer{served: map[string]string{"apps": "v1"}}
+	n := definitionNamer{served: map[string][]string{"apps": {"v1"}}}
 	for name, test := range map[string]struct {
 		kind any
 		want bool

@@ -10,15 +10,19 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Group is one API group in the one version it is served in.
+// Group is an API group.
 type Group struct {
 	// Name is the native name of the group, "" for the core group. A server may serve the group under
 	// another name; whatever depends on the name takes it from the GroupVersion it is given.
 	Name string
-	// Version is the served version, which is the hub version as well.
+	// Version is the hub version. It has every kind, and strategies, admission plugins and caches see only its Go types.
 	Version string
+	// Versions are all versions, including the hub, with the preferred one first. Nil means only the hub.
+	Versions []Version
+	// StorageVersion is the version that is written to etcd. The hub is used if it is empty, and for kinds that it lacks.
+	StorageVersion string
 	// Install registers the group's types, defaults, validations and field labels under gv and under
-	// the internal version of gv's group.
+	// the internal version of gv's group. It also registers the other Versions, and their conversions to and from the hub.
 	Install func(scheme *runtime.Scheme, gv schema.GroupVersion) error
 	// StandaloneOnly tells that the group isn't served behind a kube-apiserver: there it is the cluster's.
 	StandaloneOnly bool
@@ -26,7 +30,7 @@ type Group struct {
 	Resources []Resource
 }
 
-// GroupVersion returns the native group and version.
+// GroupVersion returns the native group and the hub version.
 func (g Group) GroupVersion() schema.GroupVersion {
 	return schema.GroupVersion{Group: g.Name, Version: g.Version}
 }
@@ -59,7 +63,7 @@ type Resource struct {
 	Normalize func(obj runtime.Object) error
 }
 
-// Subresource is an endpoint below an object that reads and writes the whole object.
+// Subresource is an endpoint below an object.
 type Subresource struct {
 	// Name is the last segment of the URL.
 	Name string

@@ -43,7 +43,7 @@ type Options struct {
 // Served is a group with the name that it is served under.
 type Served struct {
 	resource.Group
-	// As is the served group and version, Group.GroupVersion() for the native name.
+	// As is the served group with the hub version, Group.GroupVersion() for the native name.
 	As schema.GroupVersion
 }
 
@@ -73,7 +73,10 @@ func New(served []Served, options Options) (*Scheme, error) {
 		if err := group.Install(scheme, group.As); err != nil {
 			return nil, fmt.Errorf("installing group %q: %w", group.As.Group, err)
 		}
-		if err := scheme.SetVersionPriority(group.As); err != nil {
+		if err := validateVersions(scheme, group); err != nil {
+			return nil, fmt.Errorf("group %q: %w", group.As.Group, err)
+		}
+		if err := scheme.SetVersionPriority(group.GroupVersions()...); err != nil {
 			return nil, fmt.Errorf("setting the version priority of group %q: %w", group.As.Group, err)
 		}
 		for _, r := range group.Resources {

@@ -37,7 +37,8 @@ type Codecs struct {
 }
 
 // New returns codecs that cache up to size bytes each of JSON and protobuf for the types of objects. The kind of each must be
-// the name of its Go type. Objects of these types must be served as stored, and never modified in place.
+// the name of its Go type. Objects of these types must be served as stored, and never modified in place. Watches
+// must encode each type in only one version.
 func New(codecs runtime.NegotiatedSerializer, objects []runtime.Object, size int) Codecs {
 	kinds := map[reflect.Type]bool{}
 	for _, object := range objects {

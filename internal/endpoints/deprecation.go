@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package endpoints
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/emicklei/go-restful/v3"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/version"
+	"k8s.io/apiserver/pkg/audit"
+	"k8s.io/apiserver/pkg/endpoints/deprecation"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/warning"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+)
+
+// deprecations holds the warning for each resource of a deprecated version. The upstream mechanism names Kubernetes
+// releases, which do not apply to an out-of-tree API, so this follows CustomResourceDefinitions instead.
+type deprecations map[schema.GroupVersionResource]string
+
+func newDeprecations(s *scheme.Scheme, apis []API) deprecations {
+	warnings := deprecations{}
+	for _, a := range apis {
+		for _, v := range a.ServedVersions() {
+			if !v.Deprecated {
+				continue
+			}
+			gv := a.WithVersion(v.Name)
+			for _, r := range a.Resources {
+				if kind := gv.WithKind(r.Kind); s.Recognizes(kind) {
+					warnings[gv.WithResource(r.Plural)] = cmp.Or(v.DeprecationWarning, defaultWarning(s, a, kind))
+				}
+			}
+		}
+	}
+	return warnings
+}
+
+// defaultWarning recommends a version only if it is newer or more stable, and is not deprecated itself.
+func defaultWarning(s *scheme.Scheme, a API, kind schema.GroupVersionKind) string {
+	text := fmt.Sprintf("%s %s is deprecated", kind.GroupVersion(), kind.Kind)
+	for _, v := range a.ServedVersions() {
+		gv := a.WithVersion(v.Name)
+		if !v.Deprecated && s.Recognizes(gv.WithKind(kind.Kind)) && version.CompareKubeAwareVersionStrings(v.Name, kind.Version) > 0 {
+			return fmt.Sprintf("%s; use %s %s", text, gv, kind.Kind)
+		}
+	}
+	return text
+}
+
+func (d deprecations) filter(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
+	ctx := r.Request.Context()
+	if info, ok := request.RequestInfoFrom(ctx); ok {
+		if text, found := d[schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}]; found {
+			warning.AddWarning(ctx, "", text)
+			audit.AddAuditAnnotation(ctx, "k8s.io/deprecated", "true")
+		}
+	}
+	chain.ProcessFilter(r, w)
+}
+
+// hasDeprecations reports whether gv is deprecated, or has a kind that prerelease-lifecycle-gen marks as deprecated.
+func hasDeprecations(s *scheme.Scheme, a API, gv schema.GroupVersion) bool {
+	if slices.ContainsFunc(a.Versions, func(v resource.Version) bool { return v.Name == gv.Version && v.Deprecated }) {
+		return true
+	}
+	return slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
+		object, err := s.New(gv.WithKind(r.Kind))
+		return err == nil && deprecation.IsDeprecated(object, 0, 0)
+	})
+}
