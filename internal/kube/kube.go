@@ -72,6 +72,8 @@ func moduleRoot() (string, error) {
 type Cluster struct {
 	// Assets is the directory of the binaries; that of Assets() when empty.
 	Assets string
+	// APIServer is the path of a kube-apiserver binary to use instead of the one in Assets.
+	APIServer string
 	// Dir holds data, certificates and logs. Empty means a temporary one, which Stop removes.
 	Dir string
 	// Args are further flags of kube-apiserver, "--name=value". One that is set here replaces the Cluster's own of that name.
@@ -228,7 +230,11 @@ func (c *Cluster) end(ctx context.Context, p *process) error {
 
 // run starts a program that dies with this process.
 func (c *Cluster) run(name string, args ...string) (*process, error) {
-	p := &process{name: name, cmd: exec.Command(filepath.Join(c.Assets, name), args...), log: filepath.Join(c.Dir, name+".log"), done: make(chan struct{})} //nolint:gosec,noctx // Stop ends it
+	program := filepath.Join(c.Assets, name)
+	if name == "kube-apiserver" && c.APIServer != "" {
+		program = c.APIServer
+	}
+	p := &process{name: name, cmd: exec.Command(program, args...), log: filepath.Join(c.Dir, name+".log"), done: make(chan struct{})} //nolint:gosec,noctx // Stop ends it
 	// A program that is started again goes on with its log.
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {

@@ -37,6 +37,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/filters"
+	"github.com/pinnace-io/pinnace/internal/hostapi"
 	"github.com/pinnace-io/pinnace/internal/localpki"
 	"github.com/pinnace-io/pinnace/internal/serving"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
@@ -230,6 +231,7 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	if err := mode.configure(ctx, client); err != nil {
 		return err
 	}
+	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
 	err = o.Admission.ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion)
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)

@@ -57,7 +57,7 @@ func TestAggregatedFlags(t *testing.T) {
 	}
 	standalone.VisitAll(func(flag *pflag.Flag) {
 		// The cluster says whom to believe, but for a proxy that it doesn't name, and what they may do. It has the controllers.
-		ofCluster := slices.Contains([]string{"authorization-config", "controllers", "event-ttl", "signers-config"}, flag.Name) ||
+		ofCluster := slices.Contains([]string{"authorization-config", "controllers", "event-ttl"}, flag.Name) ||
 			alone.FlagSet("Authentication").Lookup(flag.Name) != nil && flag.Name != "allow-any-proxy-name"
 		if missing := all.Lookup(flag.Name) == nil; missing != ofCluster {
 			t.Errorf("--%s is missing: %t", flag.Name, missing)

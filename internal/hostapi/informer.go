@@ -1,0 +1,96 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package hostapi lets an aggregated server run behind a kube-apiserver that lacks some of the APIs it reads.
+package hostapi
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/klog/v2"
+)
+
+// optionalResource lists and watches a resource that the host may not serve. While it does not, the list is empty, so
+// the informer syncs. After a host upgrade the informer fills without a restart.
+//
+// Only a discovery document that omits the resource counts as absence. Every error is returned, which leaves the
+// informer unsynced or keeps its contents.
+type optionalResource struct {
+	client   rest.Interface
+	resource schema.GroupVersionResource
+	// effect tells the operator what the absence means.
+	effect string
+	// recheck is how long an absence is trusted.
+	recheck time.Duration
+
+	// served never reverts: during an upgrade, an older kube-apiserver replica must not empty the informer.
+	served atomic.Bool
+	warn   sync.Once
+}
+
+func (r *optionalResource) newInformer(object runtime.Object, resync time.Duration) cache.SharedIndexInformer {
+	source := &cache.ListWatch{ListWithContextFunc: r.list, WatchFuncWithContext: r.watch}
+	return cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(source, r), object, resync,
+		cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc})
+}
+
+// IsWatchListSemanticsUnSupported makes the reflector call list before watch.
+func (*optionalResource) IsWatchListSemanticsUnSupported() bool { return true }
+
+func (r *optionalResource) request(options metav1.ListOptions) *rest.Request {
+	return r.client.Get().Resource(r.resource.Resource).VersionedParams(&options, scheme.ParameterCodec)
+}
+
+func (r *optionalResource) list(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+	if !r.served.Load() {
+		served, err := r.discover(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("checking whether the host serves %s: %w", r.resource.GroupResource(), err)
+		}
+		if !served {
+			r.warn.Do(func() {
+				klog.Warningf("The host does not serve %s in %s: %s", r.resource.Resource, r.resource.GroupVersion(), r.effect)
+			})
+			return &metav1.List{}, nil
+		}
+		r.served.Store(true)
+	}
+	return r.request(options).Do(ctx).Get()
+}
+
+func (r *optionalResource) discover(ctx context.Context) (bool, error) {
+	var document metav1.APIResourceList
+	if err := r.client.Get().Do(ctx).Into(&document); err != nil {
+		return false, err
+	}
+	if len(document.APIResources) == 0 {
+		return false, fmt.Errorf("the discovery document of %s is empty", r.resource.GroupVersion())
+	}
+	return slices.ContainsFunc(document.APIResources, func(found metav1.APIResource) bool { return found.Name == r.resource.Resource }), nil
+}
+
+func (r *optionalResource) watch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+	if r.served.Load() {
+		options.Watch = true
+		return r.request(options).Watch(ctx)
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(r.recheck):
+	}
+	// The reflector responds to this error by listing again, and does not log it.
+	return nil, apierrors.NewResourceExpired("the host may have been upgraded")
+}
