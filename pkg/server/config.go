@@ -15,7 +15,6 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
@@ -144,7 +143,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, others ...regist
 	if err != nil {
 		return nil, err
 	}
-	if err := mode.selectGroups(ctx, append(registry.Groups(), others...)); err != nil {
+	if err := mode.selectGroups(ctx, append(o.Extension().AllGroups(), others...)); err != nil {
 		return nil, err
 	}
 	cbor := utilfeature.DefaultFeatureGate.Enabled(features.CBORServingAndStorage)
@@ -202,7 +201,6 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 		return nil, err
 	}
 	config.PublicAddress = serving.PublicAddress(secureServing.BindAddress)
-	config.LoopbackClientConfig.ContentType = runtime.ContentTypeProtobuf
 	config.LoopbackClientConfig.DisableCompression = true
 
 	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
@@ -232,7 +230,7 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
-	err = o.Admission.ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion)
+	err = o.Admission.ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate, config.EffectiveVersion, loopbackInitializer{c})
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)
 	}

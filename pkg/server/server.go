@@ -36,7 +36,9 @@ func New(ctx context.Context, c CompletedConfig) (*Server, error) {
 	}
 	s := &Server{Generic: generic, loopback: c.Generic.LoopbackClientConfig, components: c.components, resources: c.resources}
 	for _, group := range c.Served {
-		s.groupVersions = append(s.groupVersions, group.As.String())
+		for _, gv := range group.GroupVersions() {
+			s.groupVersions = append(s.groupVersions, gv.String())
+		}
 	}
 	if err := c.installAPIs(generic); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))

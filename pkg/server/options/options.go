@@ -80,6 +80,8 @@ type Options struct {
 	Features      *genericoptions.FeatureOptions
 	Tracing       *genericoptions.TracingOptions
 	Logs          *logsapi.LoggingConfiguration
+
+	extension Extension
 }
 
 // NewStandalone returns the preset of the standalone mode: loopback only, certificates of its own, etcd inside,
@@ -89,7 +91,7 @@ func NewStandalone() (*Options, error) {
 		return nil, err
 	}
 	o := &Options{
-		DataDir:        defaultDataDir(),
+		DataDir:        defaultDataDir("pinnace"),
 		QuotaBytes:     DefaultQuota,
 		Controllers:    []string{allControllers},
 		EventTTL:       time.Hour,
@@ -153,14 +155,14 @@ func setGates() error {
 }
 
 // defaultDataDir follows the XDG base directory specification; without a home it is a folder below the working one.
-func defaultDataDir() string {
+func defaultDataDir(name string) string {
 	if dir := os.Getenv("XDG_DATA_HOME"); filepath.IsAbs(dir) {
-		return filepath.Join(dir, "pinnace")
+		return filepath.Join(dir, name)
 	}
 	if home, err := os.UserHomeDir(); err == nil {
-		return filepath.Join(home, ".local", "share", "pinnace")
+		return filepath.Join(home, ".local", "share", name)
 	}
-	return "pinnace-data"
+	return name + "-data"
 }
 
 // CompletedOptions are options that nothing is missing from. Only Complete makes them.
@@ -198,6 +200,9 @@ func (o *Options) Complete() (CompletedOptions, error) {
 	}
 	return CompletedOptions{&completedOptions{Options: completed}}, nil
 }
+
+// Extension returns the argument of Extend, or the zero value.
+func (o *Options) Extension() Extension { return o.extension }
 
 // Embedded tells whether the server runs its own etcd.
 func (o *Options) Embedded() bool {
