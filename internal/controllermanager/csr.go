@@ -5,16 +5,23 @@ package controllermanager
 
 import (
 	"context"
+	"fmt"
 	"sync"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/kubernetes"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
+	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
+	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/record"
 
+	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -38,27 +45,61 @@ type csrControllers struct {
 	leaseReleased chan struct{}
 }
 
-func newCSRControllers(ctx context.Context, config Config) (_ *csrControllers, err error) {
-	c := &csrControllers{informer: config.Informers.Certificates().V1().CertificateSigningRequests().Informer()}
+// csrConfig is what the CSR controllers need in either mode.
+type csrConfig struct {
+	signers  *signerLoader
+	informer cache.SharedIndexInformer
+	// groupVersion is the name under which CSRs are served.
+	groupVersion schema.GroupVersion
+	// csrClient returns a REST client for groupVersion.
+	csrClient func(controller string) (rest.Interface, error)
+	// core connects to the server that stores Events and answers SubjectAccessReviews.
+	core     *rest.Config
+	enabled  func(controller string) bool
+	election *LeaderElectionConfig
+}
+
+func (c Config) csrConfig() csrConfig {
+	native := certificatesv1.SchemeGroupVersion
+	return csrConfig{
+		signers:      &signerLoader{file: c.SignersFile, options: c.Signing, validateMode: validateStandalone},
+		informer:     c.Informers.Certificates().V1().CertificateSigningRequests().Informer(),
+		groupVersion: native,
+		csrClient: func(controller string) (rest.Interface, error) {
+			return RenamedRESTClient(clientConfigFor(c.ClientConfig, controller), clientscheme.Codecs, native, native)
+		},
+		core: c.ClientConfig, enabled: c.Enabled, election: c.LeaderElection,
+	}
+}
+
+func validateStandalone(config *apissigners.Configuration) field.ErrorList {
+	if len(config.PodSigners) > 0 {
+		return field.ErrorList{field.Forbidden(field.NewPath("podSigners"), `a standalone server has no pods; use "pinnace aggregated"`)}
+	}
+	return nil
+}
+
+func newCSRControllers(ctx context.Context, config csrConfig) (_ *csrControllers, err error) {
+	c := &csrControllers{informer: config.informer, signers: config.signers}
 	if err := c.informer.SetTransform(certificaterequests.WithoutManagers); err != nil {
 		return nil, err
 	}
-	if c.signers, err = newSignerLoader(ctx, config.SignersFile, config.Signing); err != nil {
-		return nil, err
+	if err := c.signers.load(ctx); err != nil {
+		return nil, fmt.Errorf("--signers-config: %w", err)
 	}
-	if c.events, err = corev1client.NewForConfig(config.ClientConfig); err != nil {
+	if c.events, err = corev1client.NewForConfig(config.core); err != nil {
 		return nil, err
 	}
 	for _, name := range csrControllerNames() {
-		if !config.Enabled(name) {
+		if !config.enabled(name) {
 			continue
 		}
-		if err := c.add(name, clientConfigFor(config.ClientConfig, name)); err != nil {
+		if err := c.add(name, config); err != nil {
 			return nil, err
 		}
 	}
-	if config.LeaderElection != nil {
-		if c.candidate, err = newCandidate(*config.LeaderElection, c.lead); err != nil {
+	if config.election != nil {
+		if c.candidate, err = newCandidate(*config.election, c.lead); err != nil {
 			return nil, err
 		}
 		c.leaseReleased = make(chan struct{})
@@ -66,37 +107,40 @@ func newCSRControllers(ctx context.Context, config Config) (_ *csrControllers, e
 	return c, nil
 }
 
-func (c *csrControllers) add(name string, clientConfig *rest.Config) error {
-	clientConfig.QPS = -1 // the controllers have their own rate limits
-	client, err := kubernetes.NewForConfig(clientConfig)
+func (c *csrControllers) add(name string, config csrConfig) error {
+	csrClient, err := config.csrClient(name)
 	if err != nil {
 		return err
 	}
+	core := clientConfigFor(config.core, name)
+	core.QPS = -1 // the controllers have their own rate limits
+	authorization, err := authorizationclient.NewForConfig(core)
+	if err != nil {
+		return err
+	}
+	// Events must refer to the served group.
+	eventScheme := runtime.NewScheme()
+	eventScheme.AddKnownTypes(config.groupVersion, &certificatesv1.CertificateSigningRequest{})
 	changed := c.signers.subscribe()
 	c.controllers = append(c.controllers, func(ctx context.Context, events record.EventBroadcaster) {
-		recorder := events.NewRecorder(clientscheme.Scheme, corev1.EventSource{Component: name})
-		config := certificaterequests.Config{
-			Requests: client.CertificatesV1().CertificateSigningRequests(),
+		shared := certificaterequests.Config{
+			Requests: certificatesclient.New(csrClient).CertificateSigningRequests(),
 			Informer: c.informer,
 			Signers:  c.signers.current.Load,
 			Changed:  changed,
 			Metrics:  certificaterequests.Shown(),
-			Events:   certificaterequests.NewEvents(recorder),
+			Events:   certificaterequests.NewEvents(events.NewRecorder(eventScheme, corev1.EventSource{Component: name})),
 		}
-		newCSRController(name, config, client).Run(ctx)
+		switch name {
+		case certificateapproval.Name:
+			certificateapproval.New(certificateapproval.Config{Config: shared, Reviews: authorization.SubjectAccessReviews(), Group: config.groupVersion.Group}).Run(ctx)
+		case certificatesigning.Name:
+			certificatesigning.New(shared).Run(ctx)
+		case certificatecleaning.Name:
+			certificatecleaning.New(certificatecleaning.Config{Config: shared}).Run(ctx)
+		}
 	})
 	return nil
-}
-
-func newCSRController(name string, config certificaterequests.Config, client kubernetes.Interface) interface{ Run(ctx context.Context) } {
-	switch name {
-	case certificateapproval.Name:
-		return certificateapproval.New(certificateapproval.Config{Config: config, Reviews: client.AuthorizationV1().SubjectAccessReviews()})
-	case certificatesigning.Name:
-		return certificatesigning.New(config)
-	default:
-		return certificatecleaning.New(certificatecleaning.Config{Config: config})
-	}
 }
 
 // Run runs the controllers whenever this replica is the leader, until ctx is done.

@@ -81,7 +81,7 @@ func New(ctx context.Context, c Config) (*Manager, error) {
 		m.controllers = append(m.controllers, controller.build(client, metadataClient))
 	}
 	if slices.ContainsFunc(csrControllerNames(), c.Enabled) {
-		csr, err := newCSRControllers(ctx, c)
+		csr, err := newCSRControllers(ctx, c.csrConfig())
 		if err != nil {
 			return nil, err
 		}

@@ -12,6 +12,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/casecrets"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -22,25 +27,24 @@ import (
 // expiryCheckPeriod is the interval between checks for expiring CAs.
 const expiryCheckPeriod = 12 * time.Hour
 
+// secretPollPeriod is the interval between reads of the Secrets of generated CAs.
+const secretPollPeriod = 10 * time.Second
+
 // signerLoader loads the --signers-config file and the CA files that it names, and reloads them when they change.
 type signerLoader struct {
 	// file is empty for the built-in configuration.
-	file        string
-	options     signing.Options
+	file    string
+	options signing.Options
+	// validateMode rejects what the server's mode does not support.
+	validateMode func(*apissigners.Configuration) field.ErrorList
+	// secrets is options.Store. It is nil in standalone mode, and guarded by mu.
+	secrets     *casecrets.Store
 	subscribers []chan struct{}
 
 	current atomic.Pointer[signing.Signers]
 	// mu serializes load and guards files, the contents from which current was built.
 	mu    sync.Mutex
 	files map[string][]byte
-}
-
-func newSignerLoader(ctx context.Context, file string, options signing.Options) (*signerLoader, error) {
-	s := &signerLoader{file: file, options: options}
-	if err := s.load(ctx); err != nil {
-		return nil, fmt.Errorf("--signers-config: %w", err)
-	}
-	return s, nil
 }
 
 // subscribe returns a channel that is signaled after each reload. Call it before Run.
@@ -67,11 +71,18 @@ func (s *signerLoader) load(ctx context.Context) error {
 		if config, warnings, err = apissigners.ReadWithWarnings(content); err != nil {
 			return invalidConfigError{err}
 		}
+		if errs := s.validateMode(config); len(errs) > 0 {
+			return invalidConfigError{errs.ToAggregate()}
+		}
 		warnings.Log(ctx, s.file)
 		files[s.file] = content
 	}
+	var generated []string
 	// Read the CA files before signing.New does, so that a change in between triggers a reload.
 	for _, authority := range config.Authorities {
+		if authority.CertificateFile == "" {
+			generated = append(generated, authority.Name)
+		}
 		for _, path := range []string{authority.CertificateFile, authority.KeyFile} {
 			// signing.New reports unreadable files, with the field path.
 			if content, err := userfile.Read(path); err == nil {
@@ -85,6 +96,9 @@ func (s *signerLoader) load(ctx context.Context) error {
 			return invalidConfigError{err}
 		}
 		return err
+	}
+	if s.secrets != nil {
+		s.secrets.Retain(generated)
 	}
 	s.current.Store(signers)
 	certificaterequests.Shown().Expect(signers)
@@ -106,6 +120,9 @@ func (s *signerLoader) Run(ctx context.Context) {
 			s.watchFiles(ctx)
 		}
 	})
+	if s.secrets != nil {
+		wg.Go(func() { s.pollSecrets(ctx) })
+	}
 	defer wg.Wait()
 	ticker := time.NewTicker(expiryCheckPeriod)
 	defer ticker.Stop()
@@ -117,6 +134,24 @@ func (s *signerLoader) Run(ctx context.Context) {
 			s.current.Load().TellExpiry(ctx)
 		}
 	}
+}
+
+// pollSecrets keeps all replicas on the CAs in the Secrets, for example after a restore, until ctx is done.
+func (s *signerLoader) pollSecrets(ctx context.Context) {
+	var stale bool
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		s.mu.Lock()
+		changed, err := s.secrets.Sync(ctx)
+		s.mu.Unlock()
+		if changed || stale {
+			err = s.load(ctx)
+			stale = err != nil
+			certificaterequests.Shown().Reloaded(err)
+		}
+		if err != nil && ctx.Err() == nil {
+			klog.FromContext(ctx).Error(err, "Failed to reload CA Secrets; keeping the previous CAs")
+		}
+	}, secretPollPeriod)
 }
 
 // watchFiles watches the loaded files. It returns when the set of files changes or ctx is done.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -23,12 +24,14 @@ import (
 	"k8s.io/component-base/tracing"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/delegatedauth"
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/localpki"
 	"github.com/pinnace-io/pinnace/internal/serving/goaway"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -147,6 +150,9 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	if err := auth.ApplyTo(ctx, config); err != nil {
 		return err
 	}
+	if err := m.addSigners(ctx, auth); err != nil {
+		return err
+	}
 
 	m.proxied = true
 	// A hanging request stalls cluster controllers that visit every resource, such as namespace deletion.
@@ -165,6 +171,36 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 		localpki.ExportServingExpiry(config.SecureServing.Cert)
 	}
 	return nil
+}
+
+// addSigners runs the CSR and pod certificate controllers if --signers-config is set.
+func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Config) (err error) {
+	if m.options.SignersConfigFile == "" {
+		return nil
+	}
+	const name = "certificates"
+	native := certificatesv1.SchemeGroupVersion
+	config := controllermanager.AggregatedConfig{
+		Host:        m.coreClientConfig(),
+		CSRClient:   func(userAgent string) (rest.Interface, error) { return m.servedRESTClient(native, userAgent) },
+		SignersFile: m.options.SignersConfigFile,
+		Signing:     signing.Options{Clock: m.Clock},
+	}
+	config.Namespace, config.Service = m.options.Cluster.ServiceName()
+	if config.GroupVersion, err = m.servedAs(native); err != nil {
+		return fmt.Errorf("--signers-config: %w", err)
+	}
+	if config.Signing.Believed, err = auth.TrustedCAs(ctx, m.Generic.SecureServing.ClientCA); err != nil {
+		return fmt.Errorf("--signers-config: %w", err)
+	}
+	if config.LeaderElection, err = m.leaderElection(name); err != nil {
+		return err
+	}
+	manager, err := controllermanager.NewAggregated(ctx, config)
+	if err != nil {
+		return err
+	}
+	return m.addManager(name, manager)
 }
 
 // loadKubeconfig loads the file at path, or the in-cluster configuration if path is empty.

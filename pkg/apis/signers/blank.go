@@ -41,13 +41,19 @@ func checkBlankFields(document []byte) (warnings []string, err error) {
 	for i, authority := range root.list("authorities") {
 		warn(authority, field.NewPath("authorities").Index(i), "a generated CA is used", "certificateFile")
 	}
-	for i, signer := range root.list("signers") {
-		path := field.NewPath("signers").Index(i)
+	warnLimits := func(signer rawFields, path *field.Path) {
 		warn(signer, path, "the default applies", "usages", "keys", "maxDuration")
 		warn(signer, path, "no rules apply", "rules")
 		for j, key := range signer.list("keys") {
 			warn(key, path.Child("keys").Index(j), "the default applies", "minSize", "maxSize")
 		}
+	}
+	for i, signer := range root.list("podSigners") {
+		warnLimits(signer, field.NewPath("podSigners").Index(i))
+	}
+	for i, signer := range root.list("signers") {
+		path := field.NewPath("signers").Index(i)
+		warnLimits(signer, path)
 		var signerName string
 		if json.Unmarshal(signer["signerName"], &signerName) != nil || signerName != certificatesv1.KubeAPIServerClientKubeletSignerName {
 			continue

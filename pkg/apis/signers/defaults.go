@@ -57,6 +57,10 @@ func WithDefaults(config *Configuration) *Configuration {
 	for i := range out.Signers {
 		out.Signers[i].setDefaults()
 	}
+	out.PodSigners = slices.Clone(config.PodSigners)
+	for i := range out.PodSigners {
+		out.PodSigners[i].setDefaults()
+	}
 	out.Retention = config.Retention.Or(Retention{
 		Pending: duration(24 * time.Hour), Unissued: duration(24 * time.Hour),
 		Denied: duration(time.Hour), Failed: duration(time.Hour), Issued: duration(time.Hour),

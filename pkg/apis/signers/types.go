@@ -25,11 +25,13 @@ type Configuration struct {
 	Authorities []Authority `json:"authorities,omitempty"`
 	// Signers are who signs here. A request for another signer is left to whoever signs it elsewhere.
 	Signers []Signer `json:"signers,omitempty"`
+	// PodSigners serve the host cluster's PodCertificateRequests, in aggregated mode.
+	PodSigners []PodSigner `json:"podSigners,omitempty"`
 	// Retention is how long requests are kept, whoever signs them. Default: as kube-controller-manager keeps them.
 	Retention Retention `json:"retention,omitzero"`
 }
 
-// Authority is a CA. One without files is made by the server, and kept in its data directory.
+// Authority is a CA. One without files is made by the server, and kept in its data directory or, in aggregated mode, in a Secret.
 type Authority struct {
 	// Name is what signers call it: a DNS label, not "pinnace". Required.
 	Name string `json:"name"`

@@ -46,14 +46,10 @@ func Validate(config *Configuration) field.ErrorList {
 		}
 		names.Insert(signer.SignerName)
 		errs = append(errs, validateSignerName(signer.SignerName, path.Child("signerName"))...)
-		switch {
-		case signer.Authority == "":
-			errs = append(errs, field.Required(path.Child("authority"), ""))
-		case !authorities.Has(signer.Authority):
-			errs = append(errs, field.NotSupported(path.Child("authority"), signer.Authority, sets.List(authorities)))
-		}
+		errs = append(errs, validateAuthorityRef(signer.Authority, authorities, path.Child("authority"))...)
 		errs = append(errs, signer.validate(path)...)
 	}
+	errs = append(errs, validatePodSigners(config.PodSigners, authorities.Delete(OwnAuthority), names)...)
 	return append(errs, config.Retention.validate(field.NewPath("retention"))...)
 }
 
@@ -129,7 +125,7 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 		errs = append(errs, field.Invalid(path.Child("maxDuration"), s.MaxDuration.String(), "must be at least minDuration, "+s.MinDuration.String()))
 	}
 	errs = append(errs, s.validateUsages(path.Child("usages"))...)
-	errs = append(errs, s.validateKeys(path.Child("keys"))...)
+	errs = append(errs, validateKeys(s.Keys, path.Child("keys"))...)
 	errs = append(errs, s.validateExtensions(path.Child("extensions"))...)
 	errs = append(errs, s.validateNameTypes(s.ExtraSubjectAttributes, x509name.AttributeType,
 		"an OID or one of "+strings.Join(x509name.AttributeNames(), ", "), path.Child("extraSubjectAttributes"))...)
@@ -143,14 +139,7 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "a subordinate of the server's own CA could authenticate as any user"))
 	}
 
-	rules := sets.New[string]()
-	for i, rule := range s.Rules {
-		path := path.Child("rules").Index(i)
-		errs = append(errs, validateName(rule.Name, rules, path.Child("name"))...)
-		if rule.Expression == "" {
-			errs = append(errs, field.Required(path.Child("expression"), ""))
-		}
-	}
+	errs = append(errs, validateRules(s.Rules, path.Child("rules"))...)
 	approvals := sets.New[string]()
 	for i, approval := range s.Approval {
 		path := path.Child("approval").Index(i)
@@ -158,6 +147,30 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 		errs = append(errs, approval.validate(s.SignerName, path)...)
 	}
 	return append(errs, s.Retention.validate(path.Child("retention"))...)
+}
+
+func validateAuthorityRef(name string, authorities sets.Set[string], path *field.Path) field.ErrorList {
+	switch {
+	case name == "":
+		return field.ErrorList{field.Required(path, "")}
+	case len(authorities) == 0:
+		return field.ErrorList{field.Invalid(path, name, "must name an entry of authorities")}
+	case !authorities.Has(name):
+		return field.ErrorList{field.NotSupported(path, name, sets.List(authorities))}
+	}
+	return nil
+}
+
+func validateRules(rules []Rule, path *field.Path) field.ErrorList {
+	var errs field.ErrorList
+	names := sets.New[string]()
+	for i, rule := range rules {
+		errs = append(errs, validateName(rule.Name, names, path.Index(i).Child("name"))...)
+		if rule.Expression == "" {
+			errs = append(errs, field.Required(path.Index(i).Child("expression"), ""))
+		}
+	}
+	return errs
 }
 
 func (s Signer) validateUsages(path *field.Path) field.ErrorList {
@@ -183,13 +196,13 @@ func (s Signer) validateUsages(path *field.Path) field.ErrorList {
 	return errs
 }
 
-func (s Signer) validateKeys(path *field.Path) field.ErrorList {
+func validateKeys(keys []Key, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	if s.Keys != nil && len(s.Keys) == 0 {
+	if keys != nil && len(keys) == 0 {
 		errs = append(errs, field.Required(path, "must have at least one item"))
 	}
 	seen := sets.New[KeyAlgorithm]()
-	for i, key := range s.Keys {
+	for i, key := range keys {
 		path := path.Index(i)
 		if seen.Has(key.Algorithm) {
 			errs = append(errs, field.Duplicate(path.Child("algorithm"), key.Algorithm))

@@ -6,6 +6,7 @@
 package certificateapproval
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -39,6 +40,8 @@ type Config struct {
 
 	// Reviews asks what a requestor may do.
 	Reviews authorizationclient.SubjectAccessReviewInterface
+	// Group is the API group in which CSRs are served. It is optional and defaults to certificates.k8s.io.
+	Group string
 }
 
 // Controller approves requests.
@@ -61,8 +64,14 @@ func undecided(csr *certificatesv1.CertificateSigningRequest) bool {
 // handle approves a request if a rule says so. If none does, an Event tells why: a person has to.
 func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) (time.Duration, error) {
 	csr := work.CSR
-	signer := c.config.Signers().Find(csr.Spec.SignerName)
+	signers := c.config.Signers()
+	signer := signers.Find(csr.Spec.SignerName)
 	if signer == nil {
+		// The signing controller reports this after approval, which never comes for a requestor who relies on a rule.
+		if hasApprovalRules(signers) {
+			c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForApproval",
+				"Signer %s is not configured; waiting for manual approval and an external signer", csr.Spec.SignerName)
+		}
 		return 0, nil
 	}
 	var missing error
@@ -96,6 +105,15 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 	return 0, missing
 }
 
+func hasApprovalRules(signers *signing.Signers) bool {
+	for signer := range signers.All() {
+		if len(signer.Approvals()) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // mayCreate asks for a right that stands for an approval.
 func (c *Controller) mayCreate(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, subresource apissigners.Subresource) (bool, error) {
 	extra := make(map[string]authorizationv1.ExtraValue, len(csr.Spec.Extra))
@@ -105,7 +123,7 @@ func (c *Controller) mayCreate(ctx context.Context, csr *certificatesv1.Certific
 	review, err := c.config.Reviews.Create(ctx, &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
 		User: csr.Spec.Username, UID: csr.Spec.UID, Groups: csr.Spec.Groups, Extra: extra,
 		ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Group: certificatesv1.GroupName, Version: "*", Resource: "certificatesigningrequests", Subresource: string(subresource), Verb: "create",
+			Group: cmp.Or(c.config.Group, certificatesv1.GroupName), Version: "*", Resource: "certificatesigningrequests", Subresource: string(subresource), Verb: "create",
 		},
 	}}, metav1.CreateOptions{})
 	if err != nil {

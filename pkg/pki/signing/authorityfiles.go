@@ -55,14 +55,21 @@ func readPEM[T any](ctx context.Context, file string, parse func([]byte) (T, use
 	return parsed, nil
 }
 
-// ensureAuthority loads a CA from the data directory, and generates it on first use.
+// ensureAuthority loads a CA from the store or the data directory, and generates it on first use.
 func ensureAuthority(ctx context.Context, config signers.Authority, o Options, path *field.Path) (*authority, field.ErrorList) {
-	if o.Dir == "" {
-		return nil, field.ErrorList{field.Required(path.Child("certificateFile"), "this server has no data directory for a generated CA")}
-	}
 	wanted := key{config.KeyAlgorithm, config.KeySize}
 	if wanted.algorithm == signers.Ed25519 {
 		wanted.size = 256
+	}
+	if o.Store != nil {
+		a, err := loadStoredAuthority(ctx, config.Name, wanted, o)
+		if err != nil {
+			return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
+		}
+		return a, nil
+	}
+	if o.Dir == "" {
+		return nil, field.ErrorList{field.Required(path.Child("certificateFile"), "this server has no data directory for a generated CA")}
 	}
 	pair, err := pki.EnsureAuthority(ctx, pki.AuthorityConfig{
 		Dir: filepath.Join(o.Dir, config.Name), Name: config.Name + "-ca", GenerateKey: wanted.generate, Clock: o.Clock,

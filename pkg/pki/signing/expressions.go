@@ -22,15 +22,13 @@ import (
 // compiler compiles expressions over a request, with the functions and the limits of cost that kube-apiserver has.
 type compiler struct{ env *cel.Env }
 
-func newCompiler() (compiler, error) {
-	requestType, spec, requestor := variableTypes()
-	set, err := environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()).Extend(environment.VersionedOptions{
-		IntroducedVersion: version.MajorMinor(1, 0), // whatever is emulated
-		EnvOptions: []cel.EnvOption{
-			cel.Variable("csr", requestType.CelType()), cel.Variable("spec", spec.CelType()), cel.Variable("request", requestor.CelType()),
-		},
-		DeclTypes: []*apiservercel.DeclType{requestType, spec, requestor},
-	})
+func newCompiler(variables map[string]*apiservercel.DeclType) (compiler, error) {
+	options := environment.VersionedOptions{IntroducedVersion: version.MajorMinor(1, 0)} // whatever is emulated
+	for name, declared := range variables {
+		options.EnvOptions = append(options.EnvOptions, cel.Variable(name, declared.CelType()))
+		options.DeclTypes = append(options.DeclTypes, declared)
+	}
+	set, err := environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()).Extend(options)
 	if err != nil {
 		return compiler{}, fmt.Errorf("creating the CEL environment: %w", err)
 	}

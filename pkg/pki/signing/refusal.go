@@ -9,12 +9,12 @@ import (
 	"unicode/utf8"
 )
 
-// RefusalReason is the reason of every Refusal, and the one that kube-controller-manager gives.
+// RefusalReason is the reason of every Refusal of a CSR, and the one that kube-controller-manager gives.
 const RefusalReason = "SignerValidationFailure"
 
 // Refusal is why a request will never be signed: what its condition Failed says.
 type Refusal struct {
-	// Reason is one word: RefusalReason.
+	// Reason is RefusalReason or, for a pod, one of the reasons that PodCertificateRequest defines.
 	Reason string
 	// Message names the rule and the value.
 	Message string

@@ -6,8 +6,11 @@ package signing
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
+	"github.com/google/cel-go/cel"
 	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -19,13 +22,25 @@ type rule struct {
 	program, message *compiled // message may be nil
 }
 
+func (c compiler) compileRules(configured []signers.Rule, path *field.Path) (rules []rule, errs field.ErrorList) {
+	for i, r := range configured {
+		program, programErrs := c.compile(r.Expression, cel.BoolType, path.Index(i).Child("expression"))
+		message, messageErrs := c.compile(r.MessageExpression, cel.StringType, path.Index(i).Child("messageExpression"))
+		rules, errs = append(rules, rule{Rule: r, program: program, message: message}), slices.Concat(errs, programErrs, messageErrs)
+	}
+	return rules, errs
+}
+
 // checkRules returns a *Refusal for the first rule that is false or cannot be evaluated.
 func (s *Signer) checkRules(csr *parsedCSR) error {
 	if len(s.rules) == 0 {
 		return nil
 	}
-	input := s.activation(csr)
-	for _, r := range s.rules {
+	return evaluateRules(s.rules, s.activation(csr))
+}
+
+func evaluateRules(rules []rule, input activation) error {
+	for _, r := range rules {
 		switch satisfied, err := input.satisfies(r.program); {
 		case err != nil:
 			return refuse("rule %q could not be evaluated: %v", r.Name, err)

@@ -34,14 +34,7 @@ func newSigner(config signers.Signer, compiler compiler, path *field.Path) (*Sig
 	s := &Signer{config: config, names: newNamePolicy(config)}
 	s.usages, _ = newUsages(config.Usages)
 	var errs, problems field.ErrorList
-	for i, configured := range config.Rules {
-		path, compiled := path.Child("rules").Index(i), rule{Rule: configured}
-		compiled.program, problems = compiler.compile(configured.Expression, cel.BoolType, path.Child("expression"))
-		errs = append(errs, problems...)
-		compiled.message, problems = compiler.compile(configured.MessageExpression, cel.StringType, path.Child("messageExpression"))
-		errs = append(errs, problems...)
-		s.rules = append(s.rules, compiled)
-	}
+	s.rules, errs = compiler.compileRules(config.Rules, path.Child("rules"))
 	for i, configured := range config.Approval {
 		approval := Approval{Name: configured.Name, Subresource: configured.Subresource, signer: s}
 		approval.program, problems = compiler.compile(configured.Expression, cel.BoolType, path.Child("approval").Index(i).Child("expression"))

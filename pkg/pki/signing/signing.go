@@ -4,11 +4,13 @@
 package signing
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"fmt"
 	"iter"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,6 +27,8 @@ type Options struct {
 	// Dir is where authorities without files are kept, a folder for each: "<data directory>/pki/authorities". It is made if one is needed.
 	// Default: none, and a configuration that needs it is refused.
 	Dir string
+	// Store, if set, keeps those authorities in place of Dir.
+	Store CAStore
 	// Own is the server's own CA, which signers call "pinnace". Default: none, and a configuration that names it is refused.
 	Own pki.KeyPair
 	// Believed returns the CAs by whose signature this server knows who somebody is, besides Own. Default: none.
@@ -36,6 +40,7 @@ type Options struct {
 // Signers are those of one configuration. They never change: a new configuration makes new ones. Safe for concurrent use.
 type Signers struct {
 	byName      map[string]*Signer
+	pods        []*PodSigner
 	authorities []*authority
 	retention   signers.Retention
 	clock       clock.PassiveClock
@@ -44,14 +49,16 @@ type Signers struct {
 // Validate returns all that is wrong with a configuration, but for the files that it names: no field is left out, and all expressions are compiled.
 // The configuration may lack defaults, and is not changed.
 func Validate(config *signers.Configuration) field.ErrorList {
-	_, errs := compile(signers.WithDefaults(config))
-	return errs
+	config = signers.WithDefaults(config)
+	_, errs := compile(config)
+	_, podErrs := compilePodSigners(config.PodSigners)
+	return append(errs, podErrs...)
 }
 
 // compile returns the signers of a configuration by the order in it, without authorities.
 func compile(config *signers.Configuration) ([]*Signer, field.ErrorList) {
 	errs := signers.Validate(config)
-	compiler, err := newCompiler()
+	compiler, err := newCSRCompiler()
 	if err != nil {
 		return nil, append(errs, field.InternalError(field.NewPath("signers"), err))
 	}
@@ -73,23 +80,34 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	}
 	config = signers.WithDefaults(config)
 	all, errs := compile(config)
+	pods, podErrs := compilePodSigners(config.PodSigners)
+	errs = append(errs, podErrs...)
 	authorities, problems := openAuthorities(ctx, config, o, len(errs) == 0)
 	errs = append(errs, problems...)
 
-	s := &Signers{byName: map[string]*Signer{}, retention: config.Retention, clock: o.Clock}
+	s := &Signers{byName: map[string]*Signer{}, pods: pods, retention: config.Retention, clock: o.Clock}
 	used := map[string]bool{}
 	for i, signer := range all {
 		path := field.NewPath("signers").Index(i)
 		signer.clock, signer.authority, signer.clientCAs = o.Clock, authorities[signer.config.Authority], o.Believed
 		switch a := signer.authority; {
 		case a == nil && signer.config.Authority == signers.OwnAuthority:
-			errs = append(errs, field.Invalid(path.Child("authority"), signers.OwnAuthority, "this server has no CA of its own"))
+			errs = append(errs, field.Invalid(path.Child("authority"), signers.OwnAuthority, "this server has no CA of its own; add one to authorities"))
 		case a != nil && a.room == 0 && a.name != signers.OwnAuthority && signer.config.CertificateAuthorities:
 			reason := fmt.Sprintf("the path length limit of CA %q allows no subordinate CAs", a.name)
 			errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), reason))
 		}
 		s.byName[signer.config.SignerName] = signer
 		used[signer.config.Authority] = true
+	}
+	for i, pod := range pods {
+		pod.clock, pod.authority, pod.clientCAs = o.Clock, authorities[pod.config.Authority], o.Believed
+		if pod.authority == nil {
+			continue // already reported
+		}
+		if err := cmp.Or(pod.checkGrantsNoLogin(), pod.checkNotShared(all)); err != nil {
+			errs = append(errs, field.Forbidden(field.NewPath("podSigners").Index(i).Child("authority"), err.Error()))
+		}
 	}
 	if len(errs) > 0 {
 		return nil, errs.ToAggregate()
@@ -138,6 +156,9 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 
 // All returns the signers, in no order.
 func (s *Signers) All() iter.Seq[*Signer] { return maps.Values(s.byName) }
+
+// PodSigners returns the signers of PodCertificateRequests.
+func (s *Signers) PodSigners() []*PodSigner { return slices.Clone(s.pods) }
 
 // Find returns who signs the requests for a spec.signerName: the entry of that name, else the one for its domain; nil if there is none, and
 // the requests are left to others.

@@ -84,13 +84,8 @@ func (s *Signer) customTemplate(csr *parsedCSR, requested usages) (*x509.Certifi
 	if template.KeyUsage, err = s.grantKeyUsages(requested, keyOf(csr.request.PublicKey).algorithm); err != nil {
 		return nil, err
 	}
-	if template.SubjectKeyId, err = keyIdentifier(csr.request.PublicKey); err != nil {
+	if err := s.authority.setKeyIdentifiers(template, csr.request.PublicKey); err != nil {
 		return nil, err
-	}
-	if ca := s.authority.certificates[0]; len(ca.SubjectKeyId) == 0 { // otherwise crypto/x509 copies it
-		if template.AuthorityKeyId, err = keyIdentifier(ca.PublicKey); err != nil {
-			return nil, err
-		}
 	}
 	if len(id.sans) > 0 {
 		extension, err := x509name.SANExtension(id.sans, len(id.subject) == 0) // RFC 5280, 4.2.1.6
@@ -107,6 +102,16 @@ func (s *Signer) customTemplate(csr *parsedCSR, requested usages) (*x509.Certifi
 		template.ExtraExtensions = append(template.ExtraExtensions, extension)
 	}
 	return template, nil
+}
+
+func (a *authority) setKeyIdentifiers(template *x509.Certificate, public crypto.PublicKey) (err error) {
+	if template.SubjectKeyId, err = keyIdentifier(public); err != nil {
+		return err
+	}
+	if ca := a.certificates[0]; len(ca.SubjectKeyId) == 0 { // otherwise crypto/x509 copies it
+		template.AuthorityKeyId, err = keyIdentifier(ca.PublicKey)
+	}
+	return err
 }
 
 // keyIdentifier uses method 1 of RFC 7093, section 2.

@@ -17,13 +17,6 @@ import (
 
 // variableTypes declares the variables of an activation, so that a typo in an expression is found when it is compiled.
 func variableTypes() (csr, spec, request *apiservercel.DeclType) {
-	object := func(name string, types map[string]*apiservercel.DeclType) *apiservercel.DeclType {
-		fields := map[string]*apiservercel.DeclField{}
-		for name, fieldType := range types {
-			fields[name] = apiservercel.NewDeclField(name, fieldType, true, nil, nil)
-		}
-		return apiservercel.NewObjectType(name, fields)
-	}
 	text, number, texts := apiservercel.StringType, apiservercel.IntType, apiservercel.NewListType(apiservercel.StringType, -1)
 	textsByName := apiservercel.NewMapType(text, texts, -1)
 	subject := object("pinnace.Subject", map[string]*apiservercel.DeclType{
@@ -40,6 +33,19 @@ func variableTypes() (csr, spec, request *apiservercel.DeclType) {
 		"username": text, "uid": text, "groups": texts, "extra": textsByName,
 	})
 	return csr, spec, request
+}
+
+func object(name string, types map[string]*apiservercel.DeclType) *apiservercel.DeclType {
+	fields := map[string]*apiservercel.DeclField{}
+	for name, fieldType := range types {
+		fields[name] = apiservercel.NewDeclField(name, fieldType, true, nil, nil)
+	}
+	return apiservercel.NewObjectType(name, fields)
+}
+
+func newCSRCompiler() (compiler, error) {
+	csr, spec, request := variableTypes()
+	return newCompiler(map[string]*apiservercel.DeclType{"csr": csr, "spec": spec, "request": request})
 }
 
 // activation is the input of expressions for one CSR.

@@ -1,0 +1,122 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package casecrets keeps the generated CAs of signers in Secrets of the host cluster, where replicas share them.
+// It only ever creates a Secret: replacing one would invalidate every certificate that its CA has issued.
+package casecrets
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// timeout bounds reading or creating one Secret.
+const timeout = time.Minute
+
+// Store implements signing.CAStore. It is not safe for concurrent use.
+type Store struct {
+	secrets            corev1client.SecretInterface
+	namespace, service string
+	// loaded holds the last valid content of each authority's Secret.
+	loaded map[string]signing.StoredCA
+}
+
+// New returns a Store that keeps each CA in the Secret <namespace>/<service>-ca-<authority>.
+func New(client corev1client.SecretsGetter, namespace, service string) *Store {
+	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, loaded: map[string]signing.StoredCA{}}
+}
+
+func (s *Store) secretName(authority string) string { return s.service + "-ca-" + authority }
+
+// Load implements signing.CAStore.
+func (s *Store) Load(ctx context.Context, authority string, generate func() (signing.StoredCA, error), use func(signing.StoredCA) error) error {
+	if _, inUse := s.loaded[authority]; inUse {
+		generate = s.restore(ctx, authority)
+	}
+	ca, err := s.getOrCreate(ctx, authority, generate)
+	if err != nil {
+		return err
+	}
+	if err := use(ca); err != nil {
+		return fmt.Errorf("cannot use Secret %s/%s: %w; restore its %s and %s, or rename the authority to generate a new CA",
+			s.namespace, s.secretName(authority), err, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
+	}
+	s.loaded[authority] = ca
+	return nil
+}
+
+// Retain forgets all other authorities, so that their Secrets can be deleted.
+func (s *Store) Retain(authorities []string) {
+	maps.DeleteFunc(s.loaded, func(name string, _ signing.StoredCA) bool { return !slices.Contains(authorities, name) })
+}
+
+// Sync recreates the deleted Secrets of loaded CAs, and reports whether any Secret differs from what was loaded.
+func (s *Store) Sync(ctx context.Context) (changed bool, _ error) {
+	var errs []error
+	for authority, loaded := range s.loaded {
+		ca, err := s.getOrCreate(ctx, authority, s.restore(ctx, authority))
+		if err != nil {
+			errs = append(errs, err)
+		} else if !bytes.Equal(ca.Certificate, loaded.Certificate) || !bytes.Equal(ca.Key, loaded.Key) {
+			changed = true
+		}
+	}
+	return changed, errors.Join(errs...)
+}
+
+func (s *Store) restore(ctx context.Context, authority string) func() (signing.StoredCA, error) {
+	return func() (signing.StoredCA, error) {
+		klog.FromContext(ctx).Error(nil, "Restoring the deleted Secret of a CA in use; to replace the CA, rename its authority",
+			"secret", klog.KRef(s.namespace, s.secretName(authority)))
+		return s.loaded[authority], nil
+	}
+}
+
+func (s *Store) getOrCreate(ctx context.Context, authority string, content func() (signing.StoredCA, error)) (signing.StoredCA, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	name := s.secretName(authority)
+	secret, err := s.secrets.Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		secret, err = s.create(ctx, name, content)
+	}
+	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) { // another replica was first
+		secret, err = s.secrets.Get(ctx, name, metav1.GetOptions{})
+	}
+	if apierrors.IsForbidden(err) {
+		err = fmt.Errorf("%w (the service account needs get, create and patch on it)", err)
+	}
+	if err != nil {
+		return signing.StoredCA{}, fmt.Errorf("reading or creating Secret %s/%s: %w", s.namespace, name, err)
+	}
+	return signing.StoredCA{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, nil
+}
+
+// create uses server-side apply because RBAC can limit that, unlike a POST, to one name. The field manager is unique
+// and does not force, so the request conflicts with whatever CA another writer has stored in the meantime.
+func (s *Store) create(ctx context.Context, name string, content func() (signing.StoredCA, error)) (*corev1.Secret, error) {
+	ca, err := content()
+	if err != nil {
+		return nil, err
+	}
+	secret := applycorev1.Secret(name, s.namespace).
+		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace"}).
+		WithType(corev1.SecretTypeTLS).
+		WithData(map[string][]byte{corev1.TLSCertKey: ca.Certificate, corev1.TLSPrivateKeyKey: ca.Key})
+	return s.secrets.Apply(ctx, secret, metav1.ApplyOptions{FieldManager: "pinnace-" + string(uuid.NewUUID())})
+}

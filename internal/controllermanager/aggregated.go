@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/client-go/kubernetes"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/tools/record"
+
+	"github.com/pinnace-io/pinnace/internal/casecrets"
+	"github.com/pinnace-io/pinnace/internal/podcertificates"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
+	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// AggregatedConfig configures the signers of an extension API server. All fields are required.
+type AggregatedConfig struct {
+	// Host connects to the cluster's kube-apiserver.
+	Host *rest.Config
+	// Namespace and Service locate the Secrets of generated CAs.
+	Namespace, Service string
+	// GroupVersion is the name under which this server serves CSRs, and CSRClient returns a loopback client for it.
+	GroupVersion schema.GroupVersion
+	CSRClient    func(userAgent string) (rest.Interface, error)
+
+	SignersFile    string
+	Signing        signing.Options
+	LeaderElection *LeaderElectionConfig
+}
+
+// NewAggregated creates the CSR controllers and the pod certificate controller, which share a Lease in the host.
+// It creates the Secrets of generated CAs that do not exist yet.
+func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
+	host := rest.CopyConfig(c.Host)
+	host.QPS = -1 // the number of workers and the Event limits bound the load
+	secretsClient, err := corev1client.NewForConfig(host)
+	if err != nil {
+		return nil, err
+	}
+	podClient, err := kubernetes.NewForConfig(clientConfigFor(host, podcertificates.Name))
+	if err != nil {
+		return nil, err
+	}
+	informer, err := c.newCSRInformer()
+	if err != nil {
+		return nil, err
+	}
+	secrets := casecrets.New(secretsClient, c.Namespace, c.Service)
+	c.Signing.Store = secrets
+	signers := &signerLoader{file: c.SignersFile, options: c.Signing, validateMode: c.validate, secrets: secrets}
+	csr, err := newCSRControllers(ctx, csrConfig{
+		signers: signers, informer: informer, groupVersion: c.GroupVersion, csrClient: c.CSRClient,
+		core: host, enabled: func(string) bool { return true }, election: c.LeaderElection,
+	})
+	if err != nil {
+		return nil, err
+	}
+	pods := podcertificates.Controller{Client: podClient, Signers: signers.current.Load, Changed: signers.subscribe()}
+	csr.controllers = append(csr.controllers, func(ctx context.Context, _ record.EventBroadcaster) { pods.Run(ctx) })
+	return &Manager{started: make(chan struct{}), controllers: []runFunc{informer.RunWithContext, csr.Run}, leaseReleased: csr.leaseReleased}, nil
+}
+
+// isTakeover reports whether kube-controller-manager sees the same CSRs.
+func (c AggregatedConfig) isTakeover() bool { return c.GroupVersion.Group == certificatesv1.GroupName }
+
+func (c AggregatedConfig) validate(config *apissigners.Configuration) field.ErrorList {
+	var errs field.ErrorList
+	for i, signer := range config.Signers {
+		if c.isTakeover() && apissigners.IsKubernetes(signer.SignerName) {
+			errs = append(errs, field.Invalid(field.NewPath("signers").Index(i).Child("signerName"), signer.SignerName,
+				"kube-controller-manager serves this signer in certificates.k8s.io; use a domain of your own"))
+		}
+	}
+	return errs
+}
+
+// newCSRInformer hides kube-controller-manager's CSRs, so that they are neither deleted nor reported as waiting.
+func (c AggregatedConfig) newCSRInformer() (cache.SharedIndexInformer, error) {
+	client, err := c.CSRClient("shared-informers")
+	if err != nil {
+		return nil, err
+	}
+	var terms []fields.Selector
+	if c.isTakeover() {
+		for _, name := range []string{
+			certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName,
+			certificatesv1.KubeletServingSignerName, certificates.LegacyUnknownSignerName,
+		} {
+			terms = append(terms, fields.OneTermNotEqualSelector("spec.signerName", name))
+		}
+	}
+	source := cache.NewListWatchFromClient(client, "certificatesigningrequests", metav1.NamespaceAll, fields.AndSelectors(terms...))
+	return cache.NewSharedIndexInformer(source, &certificatesv1.CertificateSigningRequest{}, 0, nil), nil
+}

@@ -1,0 +1,87 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signers
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
+)
+
+// kube-apiserver's limits and default for the lifetime of a pod certificate.
+const (
+	minPodDuration     = time.Hour
+	defaultPodDuration = 24 * time.Hour
+	maxPodDuration     = 91 * 24 * time.Hour
+)
+
+// PodSigner issues SPIFFE certificates for the PodCertificateRequests of one signer name.
+type PodSigner struct {
+	// SignerName is the name that pods use in a podCertificate volume. Required.
+	SignerName string `json:"signerName"`
+	// Authority is the name of the CA that signs. Required.
+	Authority string `json:"authority"`
+	// TrustDomain is the host part of spiffe://<trustDomain>/ns/<namespace>/sa/<service account>. Required.
+	TrustDomain string `json:"trustDomain"`
+	// MaxDuration limits spec.maxExpirationSeconds. Default: 24h.
+	MaxDuration *Duration `json:"maxDuration,omitempty"`
+	// Keys are the allowed keys. Default: all that a kubelet generates.
+	Keys []Key `json:"keys,omitempty"`
+	// Rules must all be true of the pod. The first false rule denies the request.
+	Rules []Rule `json:"rules,omitempty"`
+}
+
+func (s *PodSigner) setDefaults() {
+	if s.MaxDuration == nil {
+		s.MaxDuration = duration(defaultPodDuration)
+	}
+	if s.Keys == nil {
+		s.Keys = DefaultKeys()
+	}
+	s.Keys = slices.Clone(s.Keys)
+	for i := range s.Keys {
+		s.Keys[i].setDefaults()
+	}
+}
+
+// validatePodSigners adds the signer names to taken. A name has one trust bundle, so it cannot also serve CSRs.
+func validatePodSigners(podSigners []PodSigner, authorities, taken sets.Set[string]) field.ErrorList {
+	var errs field.ErrorList
+	for i, s := range podSigners {
+		path := field.NewPath("podSigners").Index(i)
+		errs = append(errs, validatePodSignerName(s.SignerName, taken, path.Child("signerName"))...)
+		taken.Insert(s.SignerName)
+		errs = append(errs, validateAuthorityRef(s.Authority, authorities, path.Child("authority"))...)
+		if s.TrustDomain == "" {
+			errs = append(errs, field.Required(path.Child("trustDomain"), `a domain such as "cluster.example.com"`))
+		} else if len(validation.IsDNS1123Subdomain(s.TrustDomain)) > 0 {
+			errs = append(errs, field.Invalid(path.Child("trustDomain"), s.TrustDomain, `must be a lowercase domain such as "cluster.example.com", without "spiffe://"`))
+		}
+		errs = append(errs, s.MaxDuration.validate(minPodDuration, path.Child("maxDuration"))...)
+		if s.MaxDuration.Duration > maxPodDuration {
+			errs = append(errs, field.Invalid(path.Child("maxDuration"), s.MaxDuration.String(), "must be at most "+maxPodDuration.String()))
+		}
+		errs = append(errs, validateKeys(s.Keys, path.Child("keys"))...)
+		errs = append(errs, validateRules(s.Rules, path.Child("rules"))...)
+	}
+	return errs
+}
+
+func validatePodSignerName(name string, taken sets.Set[string], path *field.Path) field.ErrorList {
+	switch domain, rest, _ := strings.Cut(name, "/"); {
+	case taken.Has(name):
+		return field.ErrorList{field.Duplicate(path, name)}
+	case strings.HasSuffix("."+domain, ".kubernetes.io"):
+		return field.ErrorList{field.Invalid(path, name, "kubernetes.io is reserved; use a domain of your own")}
+	case rest == "*":
+		return field.ErrorList{field.Invalid(path, name, "a pod signer cannot have a wildcard")}
+	}
+	return certificates.ValidateSignerName(name, path)
+}

@@ -1,0 +1,89 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+// generatedCALifetime matches that of pki.EnsureAuthority.
+const generatedCALifetime = 10 * 365 * 24 * time.Hour
+
+// StoredCA is the certificate chain and private key of a CA, as PEM.
+type StoredCA struct{ Certificate, Key []byte }
+
+// CAStore keeps generated CAs where all replicas find them.
+type CAStore interface {
+	// Load passes the named CA to use, which validates it. If there is none, Load first stores the result of
+	// generate. It never replaces a CA.
+	Load(ctx context.Context, name string, generate func() (StoredCA, error), use func(StoredCA) error) error
+}
+
+func loadStoredAuthority(ctx context.Context, name string, wanted key, o Options) (*authority, error) {
+	var a *authority
+	generate := func() (StoredCA, error) { return generateCA(name, wanted, o.Clock.Now()) }
+	err := o.Store.Load(ctx, name, generate, func(stored StoredCA) (err error) {
+		a, err = parseStoredCA(name, stored, wanted)
+		return err
+	})
+	return a, err
+}
+
+func parseStoredCA(name string, stored StoredCA, wanted key) (*authority, error) {
+	certificates, skipped, err := userfile.Certificates(stored.Certificate)
+	if err != nil {
+		return nil, fmt.Errorf("certificate: %w", err)
+	}
+	if len(skipped) > 0 {
+		return nil, fmt.Errorf("certificate: %s", skipped[0])
+	}
+	private, err := pki.DecodeKey(stored.Key)
+	if err != nil {
+		return nil, fmt.Errorf("private key: %w", err)
+	}
+	chain, others, err := userfile.OrderChain(certificates, private)
+	if err != nil {
+		return nil, err
+	}
+	if found := keyOf(private.Public()); found != wanted {
+		return nil, fmt.Errorf("the key is %s, but keyAlgorithm and keySize ask for %s", found, wanted)
+	}
+	return newAuthority(name, slices.Concat(chain, others), private)
+}
+
+// generateCA returns a root with the same profile as that of pki.EnsureAuthority.
+func generateCA(name string, kind key, now time.Time) (StoredCA, error) {
+	private, err := kind.generate()
+	if err != nil {
+		return StoredCA{}, err
+	}
+	template := &x509.Certificate{
+		Subject:   pkix.Name{CommonName: name + "-ca"},
+		NotBefore: now.Add(-backdate), NotAfter: now.Add(generatedCALifetime),
+		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
+		BasicConstraintsValid: true, IsCA: true, MaxPathLen: 1,
+	}
+	certificate, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
+	if err != nil {
+		return StoredCA{}, err
+	}
+	pkcs8, err := x509.MarshalPKCS8PrivateKey(private)
+	if err != nil {
+		return StoredCA{}, err
+	}
+	return StoredCA{
+		Certificate: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}),
+		Key:         pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8}),
+	}, nil
+}

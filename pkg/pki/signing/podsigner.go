@@ -1,0 +1,199 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package signing
+
+import (
+	"cmp"
+	"crypto"
+	"crypto/rand"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	apiservercel "k8s.io/apiserver/pkg/cel"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const (
+	// podBackdate allows for clock skew. kube-apiserver rejects a notBefore that is 5 minutes or more from its own time.
+	podBackdate = 2 * time.Minute
+	// minPodLifetime is the shortest that kube-apiserver accepts, including the backdating.
+	minPodLifetime = time.Hour
+)
+
+// PodSigner issues X.509 SPIFFE identities for the PodCertificateRequests of one signer name.
+type PodSigner struct {
+	config    signers.PodSigner
+	authority *authority
+	rules     []rule
+	clientCAs func() []*x509.Certificate // may be nil
+	clock     clock.PassiveClock
+}
+
+// PodCertificate is the outcome of PodSigner.Issue.
+type PodCertificate struct {
+	// Chain is the certificate followed by the intermediate CAs, as PEM.
+	Chain []byte
+	// ID is the SPIFFE ID, the certificate's only name.
+	ID string
+
+	NotBefore, BeginRefreshAt, NotAfter time.Time
+}
+
+// compilePodSigners returns signers that have no authority yet.
+func compilePodSigners(configured []signers.PodSigner) (all []*PodSigner, errs field.ErrorList) {
+	if len(configured) == 0 {
+		return nil, nil
+	}
+	path, text := field.NewPath("podSigners"), apiservercel.StringType
+	pod := object("pinnace.Pod", map[string]*apiservercel.DeclType{"namespace": text, "name": text, "serviceAccountName": text, "nodeName": text})
+	compiler, err := newCompiler(map[string]*apiservercel.DeclType{"pod": pod})
+	if err != nil {
+		return nil, field.ErrorList{field.InternalError(path, err)}
+	}
+	for i, config := range configured {
+		rules, problems := compiler.compileRules(config.Rules, path.Index(i).Child("rules"))
+		all, errs = append(all, &PodSigner{config: config, rules: rules}), append(errs, problems...)
+	}
+	return all, errs
+}
+
+func podActivation(request *certificatesv1.PodCertificateRequest) activation {
+	return activation{variables: map[string]any{"pod": map[string]string{
+		"namespace": request.Namespace, "name": request.Spec.PodName,
+		"serviceAccountName": request.Spec.ServiceAccountName, "nodeName": string(request.Spec.NodeName),
+	}}}
+}
+
+// Name returns the signer name.
+func (s *PodSigner) Name() string { return s.config.SignerName }
+
+// Authority returns the name of the CA that signs.
+func (s *PodSigner) Authority() string { return s.config.Authority }
+
+// TrustBundle returns the certificate that peers must trust, as PEM: the top of the CA's chain.
+func (s *PodSigner) TrustBundle() []byte { return userfile.EncodeCertificates(s.trustAnchor()) }
+
+func (s *PodSigner) trustAnchor() *x509.Certificate {
+	return s.authority.certificates[len(s.authority.certificates)-1]
+}
+
+// checkGrantsNoLogin rejects a CA that the cluster trusts for clients or front proxies: nobody approves pod certificates.
+func (s *PodSigner) checkGrantsNoLogin() error {
+	if s.clientCAs == nil {
+		return nil
+	}
+	switch roots := s.clientCAs(); {
+	case s.authority.chainsTo(roots, s.clock.Now()):
+		return fmt.Errorf("the cluster trusts CA %q for client authentication; give the pod signer its own CA", s.authority.name)
+	case s.authority.mayChainTo(roots):
+		return fmt.Errorf("the cluster might trust CA %q for client authentication; add the chain up to the root to certificateFile", s.authority.name)
+	}
+	return nil
+}
+
+// checkNotShared rejects a trust anchor that also vouches for CSRs, whose requestors choose their own URIs.
+func (s *PodSigner) checkNotShared(csrSigners []*Signer) error {
+	for _, other := range csrSigners {
+		if other.authority != nil && other.authority.chainsTo([]*x509.Certificate{s.trustAnchor()}, s.clock.Now()) {
+			return fmt.Errorf("signer %q has the same root CA, so a CSR could obtain a pod's identity; give the pod signer its own CA", other.Name())
+		}
+	}
+	return nil
+}
+
+// Issue signs a PodCertificateRequest that kube-apiserver has validated. A *Refusal denies it, which is final for the
+// pod. Every problem with the CA is therefore an ordinary error, to be retried.
+func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCertificate, error) {
+	public, err := s.admit(request)
+	if err != nil {
+		return PodCertificate{}, err
+	}
+	now := s.clock.Now()
+	if err := cmp.Or(s.authority.valid(now), s.checkGrantsNoLogin()); err != nil {
+		return PodCertificate{}, err
+	}
+	id := &url.URL{Scheme: "spiffe", Host: s.config.TrustDomain, Path: "/ns/" + request.Namespace + "/sa/" + request.Spec.ServiceAccountName}
+	template := &x509.Certificate{
+		URIs:                  []*url.URL{id},
+		KeyUsage:              x509.KeyUsageDigitalSignature,
+		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		BasicConstraintsValid: true,
+	}
+	if err := s.setValidity(template, request.Spec.MaxExpirationSeconds, now); err != nil {
+		return PodCertificate{}, err
+	}
+	if err := s.authority.setKeyIdentifiers(template, public); err != nil {
+		return PodCertificate{}, err
+	}
+	if template.SerialNumber, err = pki.SerialNumber(rand.Reader); err != nil {
+		return PodCertificate{}, err
+	}
+	chain, err := s.authority.issue(template, public, now, true)
+	if err != nil {
+		return PodCertificate{}, errors.New(err.Error()) // not a *Refusal: the cause is a constraint of the CA
+	}
+	return PodCertificate{
+		Chain: chain, ID: id.String(), NotBefore: template.NotBefore, NotAfter: template.NotAfter,
+		// Halfway leaves the other half for an outage of the signer.
+		BeginRefreshAt: template.NotBefore.Add(template.NotAfter.Sub(template.NotBefore) / 2),
+	}, nil
+}
+
+// admit applies the policy and returns the public key, which is all that is taken from the PKCS #10 request.
+func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto.PublicKey, error) {
+	spec := request.Spec
+	if spec.SignerName != s.config.SignerName {
+		return nil, fmt.Errorf("signer %q does not handle %q", s.config.SignerName, spec.SignerName)
+	}
+	if err := evaluateRules(s.rules, podActivation(request)); err != nil {
+		return nil, err
+	}
+	if len(spec.UnverifiedUserAnnotations) > 0 {
+		refusal := refuse("this signer supports no userAnnotations; remove %q from the volume", slices.Sorted(maps.Keys(spec.UnverifiedUserAnnotations)))
+		refusal.Reason = certificatesv1.PodCertificateRequestConditionInvalidUserConfig
+		return nil, refusal
+	}
+	if len(spec.StubPKCS10Request) == 0 {
+		return nil, refuse("spec.stubPKCS10Request is empty; upgrade the kubelet")
+	}
+	stub, err := x509.ParseCertificateRequest(spec.StubPKCS10Request)
+	if err == nil {
+		err = stub.CheckSignature()
+	}
+	if err != nil {
+		return nil, refuse("invalid spec.stubPKCS10Request: %v", err)
+	}
+	if key := keyOf(stub.PublicKey); !key.in(s.config.Keys) {
+		refusal := refuse("the volume's keyType is %s, but this signer allows only %s", key, describe(s.config.Keys))
+		refusal.Reason = certificatesv1.PodCertificateRequestConditionUnsupportedKeyType
+		return nil, refusal
+	}
+	return stub.PublicKey, nil
+}
+
+// setValidity uses whole seconds, because the times in the status must equal those in the certificate.
+func (s *PodSigner) setValidity(template *x509.Certificate, maxSeconds *int32, now time.Time) error {
+	template.NotBefore = now.Add(-podBackdate).Truncate(time.Second)
+	remaining := s.authority.notAfter().Sub(template.NotBefore)
+	if remaining < minPodLifetime {
+		return fmt.Errorf("CA %q cannot sign for %s: its chain expires at %s; renew it", s.authority.name, minPodLifetime, stamp(s.authority.notAfter()))
+	}
+	lifetime := min(s.config.MaxDuration.Truncate(time.Second), remaining)
+	if maxSeconds != nil {
+		lifetime = min(lifetime, time.Duration(*maxSeconds)*time.Second)
+	}
+	template.NotAfter = template.NotBefore.Add(lifetime)
+	return nil
+}
