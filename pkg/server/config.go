@@ -243,7 +243,10 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	if err := (audit.Config{Options: *o.Audit}).ApplyTo(ctx, config); err != nil {
 		return err
 	}
-	return c.applyStorage()
+	if err := c.applyStorage(); err != nil {
+		return err
+	}
+	return c.applyProjection(ctx, clientConfig, o.DaemonSetNamespaces)
 }
 
 // Close releases the resources of a Config that was not passed to New. It waits a bounded time for etcd to stop,

@@ -39,6 +39,7 @@ func (o *Options) flags() (cliflag.NamedFlagSets, *pflag.FlagSet) {
 func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	if o.Cluster != nil {
 		o.Cluster.addFlags(sets.FlagSet("Cluster"))
+		addProjectionFlags(sets.FlagSet("Cluster"), &o.DaemonSetNamespaces)
 	}
 	storage := sets.FlagSet("Storage")
 	storage.StringVar(&o.DataDir, "data-dir", o.DataDir,

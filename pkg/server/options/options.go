@@ -55,6 +55,9 @@ type Options struct {
 	// server reads it again when it changes. Empty means the one that is built in. Behind a kube-apiserver it is of no use.
 	SignersConfigFile string
 
+	// DaemonSetNamespaces are the namespaces in which renamed DaemonSets run pods. It requires Cluster.GroupSuffix.
+	DaemonSetNamespaces []string
+
 	// EventTTL is how long Events are kept after their last change, in whole seconds; 0 keeps them for ever. Behind a kube-apiserver it is
 	// of no use.
 	EventTTL time.Duration

@@ -36,6 +36,7 @@ func (o *Options) validate() []error {
 	}
 	errs = append(errs, o.Cluster.validate()...)
 	errs = append(errs, validateControllers(o)...)
+	errs = append(errs, validateProjection(o.Cluster, o.DaemonSetNamespaces)...)
 	errs = append(errs, validateSigners(o.SignersConfigFile)...)
 	errs = append(errs, validateEtcd(o)...)
 	errs = append(errs, o.ServerRun.Validate()...)
