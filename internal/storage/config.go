@@ -34,15 +34,16 @@ type Config struct {
 	Cached, Uncached generic.StorageDecorator
 }
 
-// ApplyTo configures each resource to be stored in its served version, under the same keys as in kube-apiserver.
+// ApplyTo configures each resource to be stored in its storage version, under the same keys as in kube-apiserver.
 func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	encoding := serverstorage.NewDefaultResourceEncodingConfig(c.Scheme.Scheme)
 	enabled := serverstorage.NewResourceConfig()
 	for _, group := range c.Served {
-		enabled.EnableVersions(group.As)
+		enabled.EnableVersions(group.GroupVersions()...)
 		hub := schema.GroupVersion{Group: group.As.Group, Version: runtime.APIVersionInternal}
 		for _, resource := range group.Resources {
-			encoding.SetResourceEncoding(schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}, group.As, hub)
+			stored := c.Scheme.StorageKind(group, resource).GroupVersion()
+			encoding.SetResourceEncoding(schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}, stored, hub)
 		}
 	}
 	config.MergedResourceConfig = enabled
@@ -116,7 +117,7 @@ func (c Config) shareStorage(factory *serverstorage.DefaultStorageFactory) {
 func (c Config) storeAsJSON(factory *serverstorage.DefaultStorageFactory) {
 	for _, group := range c.Served {
 		for _, resource := range group.Resources {
-			if !resource.Protobuf() {
+			if !c.Scheme.SupportsProtobuf(c.Scheme.StorageKind(group, resource)) {
 				factory.SetSerializer(schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}, runtime.ContentTypeJSON, nil)
 			}
 		}
