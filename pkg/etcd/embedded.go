@@ -197,6 +197,8 @@ type Embedded struct {
 	client    *clientv3.Client
 	compactor stoppableCompactor
 	interned  intern.Pool // shared by all watch caches
+	// snapshots makes defragmentation wait for open snapshots. etcd would block all requests during that wait.
+	snapshots sync.RWMutex
 
 	ready chan struct{} // closed before Start returns
 	// errc is written only by watchServer. shutdown closes it after that has returned.

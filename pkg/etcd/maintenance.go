@@ -157,6 +157,8 @@ func (e *Embedded) defragmentIfWorthwhile(ctx context.Context) error {
 
 // defragment rewrites the database if the file system can hold a copy.
 func (e *Embedded) defragment(status Status) error {
+	e.snapshots.Lock()
+	defer e.snapshots.Unlock()
 	free, err := e.config.free(e.config.DataDir)
 	if err != nil {
 		return err
@@ -202,6 +204,8 @@ func (e *Embedded) Defragment(ctx context.Context) error {
 
 // Snapshot writes a consistent copy of the database to w in the format of `etcdctl snapshot save`, without blocking
 // writes. Canceling ctx stops it at the next write to w. After an error, discard the output.
+//
+// If w has a method BeginSnapshot(size int64) error, it is called with the length of the output before the first write.
 func (e *Embedded) Snapshot(ctx context.Context, w io.Writer) (err error) {
 	if err := e.gate.Enter(); err != nil {
 		return fmt.Errorf("%s: %w", e, err)
@@ -212,8 +216,15 @@ func (e *Embedded) Snapshot(ctx context.Context, w io.Writer) (err error) {
 			err = fmt.Errorf("%s: snapshot: %w", e, err)
 		}
 	}()
+	e.snapshots.RLock()
+	defer e.snapshots.RUnlock()
 	copied := e.etcd.Server.Backend().Snapshot()
 	defer func() { err = errors.Join(err, copied.Close()) }()
+	if sized, ok := w.(interface{ BeginSnapshot(size int64) error }); ok {
+		if err := sized.BeginSnapshot(copied.Size() + sha256.Size); err != nil {
+			return err
+		}
+	}
 	sum := sha256.New()
 	if _, err := copied.WriteTo(&contextWriter{ctx: ctx, w: io.MultiWriter(w, sum)}); err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -26,5 +27,8 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
+	if err := backup.ApplyPending(ctx, dataDir); err != nil {
+		return 0, err
+	}
 	return etcd.Renumber(ctx, dir)
 }

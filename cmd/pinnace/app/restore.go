@@ -1,0 +1,119 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"errors"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/backup"
+)
+
+type restoreOptions struct {
+	backup.Restorer
+	dryRun, fromDB, cancel bool
+}
+
+func newRestore() *cobra.Command {
+	var o restoreOptions
+	command := &cobra.Command{
+		Use:   "restore FILE",
+		Short: "Restore a data directory from a backup",
+		Long: `Restore the database, certificates and keys from an archive that "pinnace
+backup" or --backup-dir wrote. Use - for standard input. Stop the server first,
+or pass --on-restart. External etcd is not restored.
+
+The archive is verified before any data is changed. The revision is bumped so
+that clients relist; the system clock must be correct.`,
+		Example: `  pinnace restore pinnace.tar.gz --data-dir=./data
+  pinnace restore pinnace.tar.gz --dry-run`,
+		Args: o.validate,
+		RunE: o.run,
+	}
+	flags := command.Flags()
+	localDataDirFlag(flags, &o.DataDir)
+	flags.BoolVar(&o.Overwrite, "overwrite", false, "Replace existing data, and keep it in <data-dir>/replaced-<time>.")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "Only verify the archive and print what it contains.")
+	flags.BoolVar(&o.OnRestart, "on-restart", false, "Prepare the restore while the server runs. Its next startup applies it.")
+	flags.BoolVar(&o.cancel, "cancel", false, "Discard the restore that --on-restart prepared. Takes no FILE.")
+	flags.BoolVar(&o.fromDB, "from-db", false, "FILE is an etcd snapshot or a member/snap/db file. Restores only the database.")
+	return command
+}
+
+func (o *restoreOptions) validate(cmd *cobra.Command, args []string) error {
+	switch {
+	case o.DataDir == "":
+		return usageError{errors.New("--data-dir must not be empty")}
+	case o.cancel && (len(args) > 0 || o.dryRun || o.fromDB || o.OnRestart || o.Overwrite):
+		return usageError{errors.New("--cancel can be combined only with --data-dir")}
+	case o.cancel:
+		return nil
+	case o.dryRun && o.fromDB:
+		return usageError{errors.New("--dry-run cannot be combined with --from-db: restore into a new --data-dir instead")}
+	}
+	return oneFileArg(cmd, args)
+}
+
+func (o *restoreOptions) run(cmd *cobra.Command, args []string) error {
+	ctx := cmd.Context()
+	o.Progress = progressOf(cmd)
+	if o.cancel {
+		if err := backup.CancelPending(ctx, o.DataDir); err != nil {
+			return err
+		}
+		cmd.PrintErrf("Canceled the pending restore of %s.\n", o.DataDir)
+		return nil
+	}
+	input, err := openInput(args[0])
+	if err != nil {
+		return err
+	}
+	defer func() { _ = input.Close() }() // read-only
+	var result backup.Result
+	switch {
+	case o.dryRun:
+		result.Contents, err = backup.Verify(ctx, input, o.Progress)
+	case o.fromDB:
+		result, err = o.FromDatabase(ctx, input)
+	default:
+		result, err = o.FromArchive(ctx, input)
+	}
+	if err != nil {
+		return err
+	}
+	o.printResult(cmd, result)
+	return nil
+}
+
+func openInput(name string) (*os.File, error) {
+	if name != stdioName {
+		return os.Open(name)
+	}
+	if isTerminal(os.Stdin) {
+		return nil, errors.New("standard input is a terminal: redirect it from a file, and run kubectl exec with -i but without -t")
+	}
+	return os.Stdin, nil
+}
+
+func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
+	switch {
+	case o.dryRun:
+		cmd.PrintErrln("The archive is intact.")
+	case o.OnRestart:
+		cmd.PrintErrf("Prepared the restore of %s. Restart the server now to apply it.\n", o.DataDir)
+	default:
+		cmd.PrintErrf("Restored %s. You can start the server.\n", o.DataDir)
+	}
+	if !o.fromDB {
+		printArchiveContents(cmd, result.Contents)
+	}
+	if result.Revision > 0 {
+		cmd.PrintErrf("  revision  %d\n", result.Revision)
+	}
+	if result.Replaced != "" {
+		cmd.PrintErrf("The previous data is in %s. Delete it when you no longer need it.\n", result.Replaced)
+	}
+}

@@ -1,0 +1,116 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"archive/tar"
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"fmt"
+	"hash"
+	"io"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+// An archive is a gzipped tar file with these entries, in order: the manifest, the files below pki/, the snapshot, and
+// their checksums in the format of sha256sum(1).
+const (
+	manifestName  = "backup.json"
+	snapshotName  = "snapshot.db"
+	checksumsName = "SHA256SUMS"
+
+	formatVersion = 1
+	// maxFileBytes limits every entry but the snapshot.
+	maxFileBytes = 16 << 20
+	bufferBytes  = 256 << 10
+)
+
+// Manifest describes an archive.
+type Manifest struct {
+	FormatVersion  int       `json:"formatVersion"`
+	PinnaceVersion string    `json:"pinnaceVersion"`
+	CreatedAt      time.Time `json:"createdAt"`
+	// ScheduleID identifies the schedule that wrote the archive and may delete it. It is empty in a manual backup.
+	ScheduleID string `json:"scheduleID,omitempty"`
+}
+
+// Contents is what a verified archive holds.
+type Contents struct {
+	Manifest
+	// DatabaseBytes is the size of the etcd snapshot, or 0 if there is none.
+	DatabaseBytes int64
+	// PKIFiles is the number of certificate and key files.
+	PKIFiles int
+}
+
+// checksums accumulates the content of SHA256SUMS.
+type checksums struct {
+	names  []string
+	hashes []hash.Hash
+}
+
+// add returns the writer for an entry's content.
+func (c *checksums) add(name string) io.Writer {
+	sum := sha256.New()
+	c.names, c.hashes = append(c.names, name), append(c.hashes, sum)
+	return sum
+}
+
+func (c *checksums) text() []byte {
+	var text bytes.Buffer
+	for i, name := range c.names {
+		fmt.Fprintf(&text, "%x  %s\n", c.hashes[i].Sum(nil), name)
+	}
+	return text.Bytes()
+}
+
+// archiveWriter writes an archive, which is invalid until finish has returned.
+type archiveWriter struct {
+	// Writer takes the content of the current entry.
+	io.Writer
+	buffer  *bufio.Writer
+	gzip    *gzip.Writer
+	tar     *tar.Writer
+	sums    checksums
+	modTime time.Time
+}
+
+func newArchiveWriter(w io.Writer, modTime time.Time) *archiveWriter {
+	buffer := bufio.NewWriterSize(w, bufferBytes)
+	compressor, _ := gzip.NewWriterLevel(buffer, gzip.BestSpeed) // fails only for an invalid level
+	return &archiveWriter{buffer: buffer, gzip: compressor, tar: tar.NewWriter(compressor), modTime: modTime}
+}
+
+func (a *archiveWriter) begin(name string, size int64) error {
+	a.Writer = io.MultiWriter(a.tar, a.sums.add(name))
+	return a.tar.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: name, Size: size, Mode: datadir.FileMode, ModTime: a.modTime})
+}
+
+func (a *archiveWriter) add(name string, content []byte) error {
+	if err := a.begin(name, int64(len(content))); err != nil {
+		return err
+	}
+	_, err := a.Write(content)
+	return err
+}
+
+// BeginSnapshot is called by etcd.Embedded.Snapshot before its first write.
+func (a *archiveWriter) BeginSnapshot(size int64) error { return a.begin(snapshotName, size) }
+
+func (a *archiveWriter) finish() error {
+	if err := a.add(checksumsName, a.sums.text()); err != nil {
+		return err
+	}
+	if err := a.tar.Close(); err != nil {
+		return err
+	}
+	if err := a.gzip.Close(); err != nil {
+		return err
+	}
+	return a.buffer.Flush()
+}

@@ -1,0 +1,49 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+)
+
+const progressPeriod = time.Second
+
+// Progress receives status lines for the user. It may be nil.
+type Progress func(line string)
+
+func (p Progress) printf(format string, args ...any) {
+	if p != nil {
+		p(fmt.Sprintf(format, args...))
+	}
+}
+
+// reader wraps r, which has size bytes, so that it reports its position periodically and fails once ctx is done.
+func (p Progress) reader(ctx context.Context, r io.Reader, size int64) io.Reader {
+	return &progressReader{ctx: ctx, r: r, progress: p, size: size, reported: time.Now()}
+}
+
+type progressReader struct {
+	ctx        context.Context
+	r          io.Reader
+	progress   Progress
+	read, size int64
+	reported   time.Time
+}
+
+// Read implements io.Reader.
+func (r *progressReader) Read(p []byte) (int, error) {
+	if err := context.Cause(r.ctx); err != nil {
+		return 0, err
+	}
+	n, err := r.r.Read(p)
+	r.read += int64(n)
+	if n > 0 && time.Since(r.reported) >= progressPeriod {
+		r.reported = time.Now()
+		r.progress.printf("  %d of %d MiB", r.read>>20, r.size>>20)
+	}
+	return n, err
+}

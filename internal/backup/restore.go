@@ -1,0 +1,176 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+)
+
+// Restorer restores a data directory. It changes no existing data until the new data is complete and etcd has opened it.
+type Restorer struct {
+	DataDir string
+	// Overwrite allows replacing existing data, which is moved aside and never deleted.
+	Overwrite bool
+	// OnRestart leaves the last step to the server's next startup, so the server may be running.
+	OnRestart bool
+	Progress  Progress
+}
+
+// Result describes a restore.
+type Result struct {
+	Contents
+	// Revision is the revision after the bump, or 0 if no database was restored.
+	Revision int64
+	// Replaced is the directory that holds the previous data, if any was moved aside.
+	Replaced string
+}
+
+// FromArchive restores the database and the PKI, as far as the archive contains them.
+func (r Restorer) FromArchive(ctx context.Context, archive io.Reader) (Result, error) {
+	return r.restore(ctx, func() (Contents, error) {
+		r.Progress.printf("Verifying the archive")
+		return readArchive(ctx, archive, r.Progress, r.stageFile)
+	})
+}
+
+// FromDatabase restores only the database, from an etcd snapshot or from member/snap/db without its write-ahead log.
+func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, error) {
+	info, err := file.Stat()
+	if err != nil {
+		return Result{}, err
+	}
+	if !info.Mode().IsRegular() {
+		return Result{}, fmt.Errorf("%s is not a regular file", file.Name())
+	}
+	return r.restore(ctx, func() (Contents, error) {
+		// bbolt locks a database that is open for writing, and a copy of that would be inconsistent.
+		if err := datadir.Flock(ctx, file, 0, nil); errors.Is(err, datadir.ErrLocked) {
+			return Contents{}, fmt.Errorf("%s is in use: stop its server first", file.Name())
+		}
+		r.Progress.printf("Copying the database")
+		content := r.Progress.reader(ctx, file, info.Size())
+		// A snapshot is a database, whose size is a multiple of the sector size, followed by its SHA-256.
+		if info.Size()%512 != sha256.Size {
+			sum := sha256.New()
+			if _, err := io.Copy(sum, io.NewSectionReader(file, 0, info.Size())); err != nil {
+				return Contents{}, err
+			}
+			content = io.MultiReader(content, bytes.NewReader(sum.Sum(nil)))
+		}
+		return Contents{DatabaseBytes: info.Size()}, r.stageFile(snapshotName, info.Size(), content)
+	})
+}
+
+// restore calls stage to fill the staging directory, and then commits it.
+func (r Restorer) restore(ctx context.Context, stage func() (Contents, error)) (result Result, err error) {
+	if !r.OnRestart {
+		lock, lockErr := etcd.LockDir(ctx, r.DataDir)
+		if errors.As(lockErr, new(*etcd.InUseError)) {
+			return Result{}, fmt.Errorf("%w; or pass --on-restart to restore at the server's next startup", lockErr)
+		}
+		if lockErr != nil {
+			return Result{}, lockErr
+		}
+		defer func() { err = errors.Join(err, lock.Release()) }()
+		if _, err := finishSwap(r.DataDir); err != nil {
+			return Result{}, err
+		}
+	}
+	lock, err := lockStaging(ctx, r.DataDir)
+	if err != nil {
+		return Result{}, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(r.staged(".")), lock.Release()) }()
+	if err := r.checkTarget(); err != nil {
+		return Result{}, err
+	}
+	if result.Contents, err = stage(); err != nil {
+		return Result{}, err
+	}
+	if datadir.Exists(r.staged(snapshotName)) {
+		if result.Revision, err = r.buildDatabase(ctx); err != nil {
+			return Result{}, err
+		}
+	}
+	if err := errors.Join(syncTree(r.staged(".")), context.Cause(ctx)); err != nil {
+		return Result{}, err
+	}
+	if err := rename(r.staged("."), filepath.Join(r.DataDir, pendingDir)); err != nil || r.OnRestart {
+		return result, err
+	}
+	result.Replaced, err = swap(r.DataDir)
+	return result, err
+}
+
+func (r Restorer) checkTarget() error {
+	if datadir.Exists(filepath.Join(r.DataDir, pendingDir)) {
+		return fmt.Errorf("a restore is already pending in %s: start the server to apply it, or run \"pinnace restore --cancel\"", r.DataDir)
+	}
+	for _, name := range dataDirs() {
+		if entries, _ := os.ReadDir(filepath.Join(r.DataDir, name)); len(entries) > 0 && !r.Overwrite {
+			return fmt.Errorf("%s already contains data: pass --overwrite to move it aside, or choose another --data-dir", r.DataDir)
+		}
+	}
+	return checkSwappable(r.DataDir)
+}
+
+func (r Restorer) staged(name string) string { return filepath.Join(r.DataDir, stagingDir, name) }
+
+// stageFile is an entryFunc that writes to the staging directory.
+func (r Restorer) stageFile(name string, size int64, content io.Reader) error {
+	if name == snapshotName {
+		// Each step of buildDatabase makes a copy and then removes its input.
+		if err := checkFreeSpace(r.DataDir, 2*uint64(size)+datadir.WALBytes+preflight.MinFreeBytes); err != nil {
+			return err
+		}
+	}
+	if err := os.MkdirAll(filepath.Dir(r.staged(name)), datadir.DirMode); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(r.staged(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, datadir.FileMode)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(file, content)
+	return errors.Join(err, file.Close())
+}
+
+// buildDatabase turns the staged snapshot into an etcd data directory, and returns its bumped revision.
+func (r Restorer) buildDatabase(ctx context.Context) (int64, error) {
+	snapshot, dir := r.staged(snapshotName), r.staged(datadir.EtcdDir)
+	r.Progress.printf("Restoring the database")
+	if err := preflight.CheckSnapshot(snapshot); err != nil {
+		return 0, fmt.Errorf("the database is damaged, or not an etcd database: %w", err)
+	}
+	if err := etcd.Restore(ctx, dir, snapshot); err != nil {
+		return 0, err
+	}
+	if err := os.Remove(snapshot); err != nil {
+		return 0, err
+	}
+	r.Progress.printf("Bumping the revision")
+	return etcd.Renumber(ctx, dir)
+}
+
+// syncTree flushes dir and everything below it to disk.
+func syncTree(dir string) error {
+	return filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		return datadir.Sync(path)
+	})
+}

@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+const (
+	timeLayout = "20060102T150405Z"
+	nameLayout = "pinnace-" + timeLayout + ".tar.gz"
+	// retryDelay follows a failed backup, unless the interval is shorter.
+	retryDelay = 5 * time.Minute
+)
+
+// Schedule writes archives periodically and deletes old ones.
+type Schedule struct {
+	Source   Source
+	Dir      string
+	Interval time.Duration
+	// Retention is the number of archives to keep, or 0 to keep all.
+	Retention int
+	Clock     clock.Clock
+}
+
+// Run takes a backup whenever the newest one is an interval old, until ctx is done. Restarts therefore neither postpone
+// backups nor add any that would displace older ones.
+func (s Schedule) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		wait, err := s.backUpIfDue(ctx)
+		if err != nil && ctx.Err() == nil {
+			wait = min(retryDelay, s.Interval)
+			klog.FromContext(ctx).Error(err, "Scheduled backup failed; will retry", "dir", s.Dir, "after", wait)
+		}
+		select {
+		case <-ctx.Done():
+		case <-s.Clock.After(wait):
+		}
+	}
+}
+
+// backUpIfDue returns the time until the next backup.
+func (s Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
+	if err := os.MkdirAll(s.Dir, datadir.DirMode); err != nil {
+		return 0, err
+	}
+	id, err := s.id()
+	if err != nil {
+		return 0, err
+	}
+	times, err := s.list(id)
+	if err != nil {
+		return 0, err
+	}
+	now := s.Clock.Now()
+	// An archive from the future, written while the clock was wrong, must not suspend the schedule.
+	times = slices.DeleteFunc(times, now.Before)
+	if len(times) > 0 {
+		if wait := times[len(times)-1].Add(s.Interval).Sub(now); wait > 0 {
+			return wait, nil
+		}
+	}
+
+	manifest := newManifest(now)
+	manifest.ScheduleID = id
+	file := File{Path: s.path(now), DataDir: s.Source.DataDir}
+	if err := file.Write(ctx, func(w io.Writer) error { return s.Source.writeArchive(ctx, w, manifest) }); err != nil {
+		return 0, err
+	}
+	klog.FromContext(ctx).Info("Wrote a scheduled backup", "file", file.Path)
+	errs := []error{RecordSuccess(s.Source.DataDir)}
+	for ; s.Retention > 0 && len(times) >= s.Retention; times = times[1:] {
+		errs = append(errs, os.Remove(s.path(times[0])))
+	}
+	return s.Interval - s.Clock.Since(now), errors.Join(errs...)
+}
+
+func (s Schedule) path(created time.Time) string {
+	return filepath.Join(s.Dir, created.UTC().Format(nameLayout))
+}
+
+// id returns a random identifier that is stored beside the database and lost with it. A server that has lost its data
+// thus never deletes the archives that could bring it back.
+func (s Schedule) id() (string, error) {
+	dir := runDir(s.Source.DataDir)
+	if s.Source.Etcd != nil {
+		dir = filepath.Join(s.Source.DataDir, datadir.EtcdDir)
+	}
+	path := filepath.Join(dir, "backup-schedule-id")
+	stored, err := os.ReadFile(path)
+	if len(stored) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return string(stored), err
+	}
+	id := rand.Text()
+	return id, errors.Join(os.MkdirAll(dir, datadir.DirMode), os.WriteFile(path, []byte(id), datadir.FileMode))
+}
+
+// list returns the creation times of this schedule's archives, oldest first.
+func (s Schedule) list(id string) ([]time.Time, error) {
+	entries, err := os.ReadDir(s.Dir)
+	var times []time.Time
+	for _, entry := range entries {
+		created, err := time.Parse(nameLayout, entry.Name())
+		if err == nil && entry.Type().IsRegular() && scheduleID(s.path(created)) == id {
+			times = append(times, created)
+		}
+	}
+	return times, err
+}
+
+// scheduleID returns the ScheduleID of an archive, or "" if it cannot be read.
+func scheduleID(path string) string {
+	file, err := os.Open(path)
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = file.Close() }() // read-only
+	archive, err := openArchive(file)
+	if err != nil {
+		return ""
+	}
+	return archive.manifest.ScheduleID
+}

@@ -1,0 +1,143 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"syscall"
+	"time"
+
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+const (
+	socketName  = "backup.sock"
+	archivePath = "/archive"
+	// errorTrailer reports a failure after the response has begun.
+	errorTrailer = "Backup-Error"
+	// stallTimeout disconnects a client that stops reading. etcd cannot reuse freed pages while a snapshot is open.
+	stallTimeout = time.Minute
+)
+
+// errNoServer means that nothing listens on the socket.
+var errNoServer = errors.New("no server is listening")
+
+// Serve offers archives on the data directory's socket until ctx is done. A failure is only logged: some file systems
+// do not support sockets, and the API works without this one.
+func (s Source) Serve(ctx context.Context) {
+	if err := s.serve(ctx, stallTimeout); !errors.Is(err, http.ErrServerClosed) {
+		klog.FromContext(ctx).Error(err, "Cannot listen on the backup socket; manual backups require stopping the server", "dataDir", s.DataDir)
+	}
+}
+
+func (s Source) serve(ctx context.Context, stallTimeout time.Duration) error {
+	// The mode of this directory is the access control.
+	if err := datadir.Prepare(klog.FromContext(ctx), runDir(s.DataDir)); err != nil {
+		return err
+	}
+	dir, err := os.Open(runDir(s.DataDir))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }() // after the listener, which unlinks the socket through it
+	address := socketAddress(dir)
+	_ = os.Remove(address) // left by a crash; Listen reports a failure
+	listener, err := net.Listen("unix", address)
+	if err != nil {
+		return err
+	}
+	if err := os.Chmod(address, datadir.FileMode); err != nil {
+		return errors.Join(err, listener.Close())
+	}
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET "+archivePath, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Trailer", errorTrailer)
+		w.WriteHeader(http.StatusOK)
+		if err := s.writeArchive(r.Context(), deadlineWriter{w, stallTimeout}, newManifest(time.Now())); err != nil {
+			klog.FromContext(ctx).Error(err, "Failed to send a backup")
+			w.Header().Set(errorTrailer, err.Error())
+		}
+	})
+	server := &http.Server{Handler: mux, ReadHeaderTimeout: stallTimeout}
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+	return server.Serve(listener)
+}
+
+func runDir(dataDir string) string { return filepath.Join(dataDir, datadir.RunDir) }
+
+// socketAddress returns an address that is valid while dir is open. Addresses are limited to about 100 bytes.
+func socketAddress(dir *os.File) string {
+	address := filepath.Join(dir.Name(), socketName)
+	if len(address) >= len(syscall.RawSockaddrUnix{}.Path) && runtime.GOOS == "linux" {
+		return fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), socketName)
+	}
+	return address
+}
+
+// deadlineWriter gives each write its own deadline.
+type deadlineWriter struct {
+	w       http.ResponseWriter
+	timeout time.Duration
+}
+
+// Write implements io.Writer.
+func (d deadlineWriter) Write(p []byte) (int, error) {
+	if err := http.NewResponseController(d.w).SetWriteDeadline(time.Now().Add(d.timeout)); err != nil {
+		return 0, err
+	}
+	return d.w.Write(p)
+}
+
+// dial connects to the server in dataDir, or returns errNoServer.
+func dial(ctx context.Context, dataDir string) (conn net.Conn, err error) {
+	dir, err := os.Open(runDir(dataDir))
+	if err == nil {
+		defer func() { _ = dir.Close() }() // read-only
+		conn, err = new(net.Dialer).DialContext(ctx, "unix", socketAddress(dir))
+	}
+	switch {
+	case errors.Is(err, os.ErrPermission):
+		return nil, fmt.Errorf("%w: run this command as the server's user", err)
+	case err != nil:
+		return nil, fmt.Errorf("%w: %w", errNoServer, err)
+	}
+	return conn, nil
+}
+
+// download copies an archive from the server at the other end of conn to w.
+func download(ctx context.Context, conn net.Conn, w io.Writer) error {
+	transport := &http.Transport{
+		DialContext:       func(context.Context, string, string) (net.Conn, error) { return conn, nil },
+		DisableKeepAlives: true,
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+archivePath, nil)
+	if err != nil {
+		return err
+	}
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return fmt.Errorf("requesting a backup from the server: %w", err)
+	}
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("the server responded with %s", response.Status)
+	}
+	if _, err := io.Copy(w, response.Body); err != nil {
+		return fmt.Errorf("the transfer from the server was interrupted: %w", err)
+	}
+	if message := response.Trailer.Get(errorTrailer); message != "" {
+		return fmt.Errorf("the server could not write the backup: %s", message)
+	}
+	return nil
+}

@@ -1,0 +1,124 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/pkg/version"
+)
+
+// Source is a data directory that this process has locked.
+type Source struct {
+	DataDir string
+	// Etcd is nil with external etcd.
+	Etcd *etcd.Embedded
+	// RequireCA fails a backup if the CA's files were removed while the server runs. Aggregated mode has none.
+	RequireCA bool
+}
+
+func newManifest(now time.Time) Manifest {
+	return Manifest{FormatVersion: formatVersion, PinnaceVersion: version.Get().Pinnace, CreatedAt: now.UTC().Truncate(time.Second)}
+}
+
+// writeArchive writes an archive with every write that etcd acknowledged before the call.
+func (s Source) writeArchive(ctx context.Context, w io.Writer, manifest Manifest) error {
+	if s.RequireCA && !datadir.HasCA(s.DataDir) {
+		return fmt.Errorf("the CA is missing from %s", filepath.Join(s.DataDir, datadir.PKIDir))
+	}
+	text, err := json.Marshal(manifest)
+	if err != nil {
+		return err
+	}
+	archive := newArchiveWriter(w, manifest.CreatedAt)
+	if err := archive.add(manifestName, append(text, '\n')); err != nil {
+		return err
+	}
+	if datadir.Exists(filepath.Join(s.DataDir, datadir.PKIDir)) {
+		if err := s.addPKI(ctx, archive, datadir.PKIDir); err != nil {
+			return err
+		}
+	}
+	if s.Etcd != nil {
+		if err := s.Etcd.Snapshot(ctx, archive); err != nil {
+			return err
+		}
+	}
+	return archive.finish()
+}
+
+// addPKI adds the files below dir, which is relative to the data directory.
+func (s Source) addPKI(ctx context.Context, archive *archiveWriter, dir string) error {
+	files, subdirs, err := readPKIDir(ctx, filepath.Join(s.DataDir, dir))
+	if err != nil {
+		return err
+	}
+	for _, file := range files {
+		if err := archive.add(path.Join(dir, file.name), file.content); err != nil {
+			return err
+		}
+	}
+	for _, subdir := range subdirs {
+		if err := s.addPKI(ctx, archive, path.Join(dir, subdir)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+type pkiFile struct {
+	name    string
+	content []byte
+}
+
+// readPKIDir reads one directory under the lock that pkg/pki holds during a renewal, so that each certificate matches
+// its key. It follows symlinks, because a link alone would restore nothing.
+func readPKIDir(ctx context.Context, dir string) (files []pkiFile, subdirs []string, err error) {
+	lock, err := os.Open(filepath.Join(dir, datadir.LockName))
+	if err == nil {
+		defer func() { _ = lock.Close() }() // read-only
+		err = datadir.Flock(ctx, lock, etcd.DefaultLockTimeout, nil)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, fmt.Errorf("locking %s: %w", dir, err)
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, entry := range entries {
+		name := entry.Name()
+		if name == datadir.LockName || name == "lost+found" || strings.HasPrefix(name, ".tmp-") {
+			continue
+		}
+		file := filepath.Join(dir, name)
+		switch info, err := os.Stat(file); {
+		case err != nil:
+			return nil, nil, err
+		case info.IsDir():
+			subdirs = append(subdirs, name)
+		case !info.Mode().IsRegular() || info.Size() > maxFileBytes:
+			return nil, nil, fmt.Errorf("%s is not a regular file of at most %d MiB: move it elsewhere", file, maxFileBytes>>20)
+		default:
+			content, err := os.ReadFile(file)
+			if err != nil {
+				return nil, nil, err
+			}
+			files = append(files, pkiFile{name, content})
+		}
+	}
+	return files, subdirs, nil
+}

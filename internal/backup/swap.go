@@ -1,0 +1,167 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+)
+
+// A restore replaces two directories, which one rename cannot do. The name of the directory that holds the new data
+// records how far it has come, so that after a crash the server sees all of the old data or all of the new.
+const (
+	// stagingDir is incomplete, and is discarded.
+	stagingDir = "restore.tmp"
+	// pendingDir is complete and verified. The old data is untouched, and may still be in use.
+	pendingDir = "restore.pending"
+	// swappingDir is partly moved into place. Whoever locks the data directory next finishes the swap.
+	swappingDir = "restore.swapping"
+)
+
+// dataDirs lists the subdirectories that a restore replaces.
+func dataDirs() []string { return []string{datadir.EtcdDir, datadir.PKIDir} }
+
+// ApplyPending completes a restore that was staged for the next startup or interrupted. The caller has locked dataDir
+// and not yet opened its contents.
+func ApplyPending(ctx context.Context, dataDir string) error {
+	if staging := filepath.Join(dataDir, stagingDir); datadir.Exists(staging) {
+		// If the lock is taken, a restore is still writing there.
+		if lock, err := datadir.Acquire(ctx, runDir(dataDir), 0); err == nil {
+			if err := errors.Join(os.RemoveAll(staging), lock.Release()); err != nil {
+				return fmt.Errorf("removing an incomplete restore: %w", err)
+			}
+		}
+	}
+	for datadir.Exists(filepath.Join(dataDir, swappingDir)) || datadir.Exists(filepath.Join(dataDir, pendingDir)) {
+		replaced, err := swap(dataDir)
+		if err != nil {
+			return err
+		}
+		klog.FromContext(ctx).Error(nil, "Applied a pending restore", "dataDir", dataDir, "previousData", replaced)
+	}
+	return nil
+}
+
+// CancelPending discards the restore that is staged for the next startup.
+func CancelPending(ctx context.Context, dataDir string) error {
+	if !datadir.Exists(filepath.Join(dataDir, pendingDir)) {
+		return fmt.Errorf("no restore is pending in %s", dataDir)
+	}
+	lock, err := lockStaging(ctx, dataDir)
+	if err != nil {
+		return err
+	}
+	// Rename first: a partly removed pendingDir would be applied.
+	staging := filepath.Join(dataDir, stagingDir)
+	if err := rename(filepath.Join(dataDir, pendingDir), staging); err != nil {
+		return errors.Join(err, lock.Release())
+	}
+	return errors.Join(os.RemoveAll(staging), lock.Release())
+}
+
+// lockStaging excludes other restores, but not the server, and removes what an interrupted one left in stagingDir.
+func lockStaging(ctx context.Context, dataDir string) (*datadir.Lock, error) {
+	logger := klog.FromContext(ctx)
+	if err := datadir.PrepareShared(logger, dataDir); err != nil {
+		return nil, err
+	}
+	if err := datadir.Prepare(logger, runDir(dataDir)); err != nil {
+		return nil, err
+	}
+	lock, err := datadir.Acquire(ctx, runDir(dataDir), etcd.DefaultLockTimeout)
+	if err != nil {
+		return nil, err
+	}
+	if err := os.RemoveAll(filepath.Join(dataDir, stagingDir)); err != nil {
+		return nil, errors.Join(err, lock.Release())
+	}
+	return lock, nil
+}
+
+// checkSwappable rejects a layout in which a swap would fail halfway.
+func checkSwappable(dataDir string) error {
+	for _, name := range dataDirs() {
+		// Device numbers do not reveal a bind mount. Linux compares the mounts before it looks for the file to rename.
+		dir, absent := filepath.Join(dataDir, name), ".mount-probe"
+		err := os.Rename(filepath.Join(dir, absent), filepath.Join(dataDir, absent))
+		if errors.Is(err, syscall.EXDEV) || datadir.Exists(dir) && !sameDevice(dir, dataDir) {
+			return fmt.Errorf("%s is on a separate mount and cannot be replaced atomically: restore into a new --data-dir, and move the files from there", dir)
+		}
+	}
+	return nil
+}
+
+// swap begins or continues moving restored data into place.
+func swap(dataDir string) (replaced string, err error) {
+	if swapping := filepath.Join(dataDir, swappingDir); !datadir.Exists(swapping) {
+		if err := rename(filepath.Join(dataDir, pendingDir), swapping); err != nil {
+			return "", fmt.Errorf("completing a restore: %w", err)
+		}
+	}
+	return finishSwap(dataDir)
+}
+
+// finishSwap finishes a swap, if one has begun. It returns the directory with the old data, or "" if there was none.
+func finishSwap(dataDir string) (replaced string, err error) {
+	base := filepath.Join(dataDir, "replaced-"+time.Now().UTC().Format(timeLayout))
+	replaced = base
+	for n := 2; isDir(replaced); n++ {
+		replaced = fmt.Sprintf("%s-%d", base, n)
+	}
+	for datadir.Exists(filepath.Join(dataDir, swappingDir)) {
+		if err := swapStep(dataDir, replaced); err != nil {
+			return "", fmt.Errorf("completing a restore: %w", err)
+		}
+	}
+	if !isDir(replaced) {
+		return "", nil
+	}
+	return replaced, nil
+}
+
+// swapStep makes the next atomic change. It depends only on what is on disk, so a crash may follow any step.
+func swapStep(dataDir, replaced string) error {
+	swapping := filepath.Join(dataDir, swappingDir)
+	old := filepath.Join(swapping, "replaced")
+	for _, name := range dataDirs() {
+		restored, current := filepath.Join(swapping, name), filepath.Join(dataDir, name)
+		switch {
+		case !datadir.Exists(restored):
+			continue
+		case !datadir.Exists(current):
+			return rename(restored, current)
+		case !datadir.Exists(old):
+			return errors.Join(os.Mkdir(old, datadir.DirMode), datadir.Sync(swapping))
+		default:
+			return rename(current, filepath.Join(old, name))
+		}
+	}
+	if datadir.Exists(old) {
+		return rename(old, replaced)
+	}
+	return os.Remove(swapping)
+}
+
+// rename renames durably.
+func rename(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+	return errors.Join(datadir.Sync(filepath.Dir(to)), datadir.Sync(filepath.Dir(from)))
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}

@@ -1,0 +1,155 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"archive/tar"
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+var errNotAnArchive = errors.New(`not an archive written by "pinnace backup" (for an etcd snapshot or database file, use --from-db; ` +
+	`for a tar of a data directory, unpack it and run "pinnace bump-revision")`)
+
+// Verify reads an archive to its end and checks its structure and checksums.
+func Verify(ctx context.Context, r io.Reader, progress Progress) (Contents, error) {
+	return readArchive(ctx, r, progress, func(_ string, _ int64, content io.Reader) error {
+		_, err := io.Copy(io.Discard, content)
+		return err
+	})
+}
+
+// entryFunc consumes one file of an archive. name is a clean relative path.
+type entryFunc func(name string, size int64, content io.Reader) error
+
+// readArchive passes the snapshot and the PKI files to consume. They are verified only once it returns nil.
+func readArchive(ctx context.Context, r io.Reader, progress Progress, consume entryFunc) (Contents, error) {
+	a, err := openArchive(r)
+	if err != nil {
+		return Contents{}, err
+	}
+	contents := Contents{Manifest: a.manifest}
+	seen := map[string]bool{}
+	for {
+		header, err := a.tar.Next()
+		if err != nil {
+			return Contents{}, damaged(err)
+		}
+		name := header.Name
+		switch {
+		case header.Typeflag != tar.TypeReg, seen[name], path.Clean(name) != name:
+			return Contents{}, damaged(fmt.Errorf("unexpected entry %q", name))
+		case name == checksumsName:
+			return contents, a.verifyEnd()
+		case name == snapshotName && header.Size > 0:
+			contents.DatabaseBytes = header.Size
+		case strings.HasPrefix(name, datadir.PKIDir+"/") && header.Size <= maxFileBytes:
+			contents.PKIFiles++
+		default:
+			return Contents{}, damaged(fmt.Errorf("unexpected entry %q", name))
+		}
+		seen[name] = true
+		content := io.TeeReader(a, a.sums.add(name))
+		if err := consume(name, header.Size, progress.reader(ctx, content, header.Size)); err != nil {
+			return Contents{}, err
+		}
+	}
+}
+
+type archiveReader struct {
+	gzip     *gzip.Reader
+	tar      *tar.Reader
+	sums     checksums
+	manifest Manifest
+}
+
+// openArchive reads an archive up to the end of its manifest.
+func openArchive(r io.Reader) (*archiveReader, error) {
+	decompressor, err := gzip.NewReader(bufio.NewReaderSize(r, bufferBytes))
+	switch {
+	case errors.Is(err, io.EOF):
+		return nil, errors.New("the archive is empty")
+	case errors.Is(err, gzip.ErrHeader):
+		return nil, errNotAnArchive
+	case err != nil:
+		return nil, damaged(err)
+	}
+	a := &archiveReader{gzip: decompressor, tar: tar.NewReader(decompressor)}
+	header, err := a.tar.Next()
+	if err != nil {
+		return nil, damaged(err)
+	}
+	if header.Name != manifestName || header.Size > maxFileBytes {
+		return nil, errNotAnArchive
+	}
+	text, err := io.ReadAll(io.TeeReader(a, a.sums.add(manifestName)))
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(text, &a.manifest); err != nil {
+		return nil, damaged(err)
+	}
+	if m := a.manifest; m.FormatVersion != formatVersion {
+		return nil, fmt.Errorf("the archive has the unsupported format %d: restore it with the version of Pinnace that wrote it, %q", m.FormatVersion, m.PinnaceVersion)
+	}
+	return a, nil
+}
+
+// Read reads the content of the current entry.
+func (a *archiveReader) Read(p []byte) (int, error) {
+	n, err := a.tar.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = damaged(err)
+	}
+	return n, err
+}
+
+// verifyEnd checks that the current entry has the checksums of all earlier ones, and that nothing follows it.
+func (a *archiveReader) verifyEnd() error {
+	recorded, err := io.ReadAll(io.LimitReader(a, maxFileBytes))
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(recorded, a.sums.text()) {
+		return damaged(errors.New("its files do not match " + checksumsName))
+	}
+	if _, err := a.tar.Next(); err == nil {
+		return damaged(errors.New("an entry follows " + checksumsName))
+	} else if !errors.Is(err, io.EOF) {
+		return damaged(err)
+	}
+	// Reaching the end verifies gzip's own checksum. A second archive appended with >> must not be ignored.
+	rest, err := io.ReadAll(io.LimitReader(a.gzip, maxFileBytes))
+	if err != nil {
+		return damaged(err)
+	}
+	if len(bytes.Trim(rest, "\x00")) > 0 {
+		return damaged(errors.New("more data follows its end"))
+	}
+	return nil
+}
+
+// damaged attributes err to the archive, unless it is an I/O error.
+func damaged(err error) error {
+	switch {
+	case errors.As(err, new(*fs.PathError)):
+		return err
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return errTruncated
+	}
+	return fmt.Errorf("the archive is damaged: %w", err)
+}
+
+var errTruncated = errors.New("the archive is damaged: it is truncated")

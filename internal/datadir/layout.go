@@ -1,0 +1,39 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+)
+
+// Subdirectories of a server's data directory.
+const (
+	EtcdDir = "etcd"
+	PKIDir  = "pki"
+	// RunDir holds the backup socket and other state that needs no backup.
+	RunDir = "run"
+)
+
+// Exists reports whether path exists. A path that cannot be examined counts as existing, so that the caller's next
+// operation reports the cause.
+func Exists(path string) bool {
+	_, err := os.Lstat(path)
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// HasDatabase reports whether embedded etcd has stored anything in a server's data directory.
+func HasDatabase(dataDir string) bool {
+	dir := filepath.Join(dataDir, EtcdDir)
+	return Exists(etcddatadir.ToMemberDir(dir)) || Exists(formerDir(dir))
+}
+
+// HasCA reports whether a server's data directory has the certificate or the key of the server's CA.
+func HasCA(dataDir string) bool {
+	return Exists(filepath.Join(dataDir, PKIDir, "ca.key")) || Exists(filepath.Join(dataDir, PKIDir, "ca.crt"))
+}

@@ -1,0 +1,66 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"k8s.io/klog/v2"
+)
+
+// WALBytes is the usual size of etcd's write-ahead log: two segments, and a preallocated third.
+const WALBytes = 3 * 64_000_000
+
+// wasUsed reports whether a server has run in dataDir. A CA alone is no evidence, because users may provide one.
+func wasUsed(dataDir string) bool {
+	return HasDatabase(dataDir) || Exists(filepath.Join(dataDir, PKIDir, "admin.crt")) || Exists(filepath.Join(dataDir, "admin.kubeconfig"))
+}
+
+// WarnIfCAMissing logs that a used data directory has lost its CA. That is not an error, because removing the files is
+// the way to replace the CA.
+func WarnIfCAMissing(logger klog.Logger, dataDir string) {
+	if wasUsed(dataDir) && !HasCA(dataDir) {
+		logger.Error(nil, "WARNING: The CA is missing from the data directory; generating a new one. Existing kubeconfigs and client certificates "+
+			"will stop working. If this is unintended, stop the server and restore a backup", "dir", filepath.Join(dataDir, PKIDir))
+	}
+}
+
+// WarnIfDatabaseMissing logs that a used data directory has lost its database.
+func WarnIfDatabaseMissing(logger klog.Logger, dataDir string) {
+	if wasUsed(dataDir) && !HasDatabase(dataDir) {
+		logger.Error(nil, "WARNING: The database is missing from the data directory; starting with an empty one. "+
+			"If this is unintended, stop the server, and check --etcd-servers or restore a backup", "dir", filepath.Join(dataDir, EtcdDir))
+	}
+}
+
+// WarnIfDiskTooSmall logs if the disk would fill before the database reaches its quota. At the quota etcd only rejects
+// writes, and an alert fires earlier; on a full disk it exits.
+func WarnIfDiskTooSmall(logger klog.Logger, dataDir string, quota int64, freeBytes func(dir string) (uint64, error)) {
+	dir := filepath.Join(dataDir, EtcdDir) // may be a volume of its own
+	free, err := freeBytes(dir)
+	if err != nil {
+		if free, err = freeBytes(dataDir); err != nil {
+			return // etcd's startup checks report it
+		}
+	}
+	if available, needed := int64(free)+usedBytes(dir), quota+WALBytes; available < needed {
+		logger.Error(nil, "WARNING: The disk is too small for the etcd quota, and the server exits if it fills up. Lower --etcd-quota-bytes or use a larger disk",
+			"dir", dir, "availableMiB", available>>20, "neededMiB", needed>>20, "quotaBytes", quota)
+	}
+}
+
+// usedBytes returns the total size of the readable files below dir.
+func usedBytes(dir string) (total int64) {
+	_ = fs.WalkDir(os.DirFS(dir), ".", func(_ string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() {
+			if info, err := entry.Info(); err == nil {
+				total += info.Size()
+			}
+		}
+		return nil
+	})
+	return total
+}

@@ -1,0 +1,54 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+
+	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+// openDataDir locks the data directory, applies a pending restore, and warns about missing data and disk space.
+func (c *Config) openDataDir(ctx context.Context) (err error) {
+	o, logger := c.options, klog.FromContext(ctx)
+	if c.dataDir, err = etcd.LockDir(ctx, o.DataDir); err != nil {
+		return err
+	}
+	if err := backup.ApplyPending(ctx, o.DataDir); err != nil {
+		return err
+	}
+	if o.Cluster == nil {
+		datadir.WarnIfCAMissing(logger, o.DataDir)
+	}
+	if o.Embedded() {
+		datadir.WarnIfDatabaseMissing(logger, o.DataDir)
+		datadir.WarnIfDiskTooSmall(logger, o.DataDir, o.QuotaBytes, datadir.FreeBytes)
+	}
+	return nil
+}
+
+// applyBackup adds the backup socket, the schedule and their metrics.
+func (c *Config) applyBackup(ctx context.Context, o options.Backup) {
+	if c.dataDir == nil {
+		return
+	}
+	embedded, _ := c.backend.(*etcd.Embedded)
+	source := backup.Source{DataDir: c.options.DataDir, Etcd: embedded, RequireCA: c.pki != nil}
+	c.tasks = append(c.tasks, source.Serve)
+	if o.Dir == "" {
+		backup.ExportMetrics(source.DataDir, 0)
+		return
+	}
+	if embedded == nil {
+		klog.FromContext(ctx).Error(nil, "Scheduled backups contain only certificates and keys; back up external etcd with etcdctl snapshot save")
+	}
+	backup.ExportMetrics(source.DataDir, o.Interval)
+	c.tasks = append(c.tasks, backup.Schedule{Source: source, Dir: o.Dir, Interval: o.Interval, Retention: o.Retention, Clock: clock.RealClock{}}.Run)
+}
