@@ -33,6 +33,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/audit"
 	"github.com/pinnace-io/pinnace/internal/configfiles"
+	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/filters"
@@ -41,7 +42,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/serving"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
@@ -51,8 +51,8 @@ const informerResync = 10 * time.Minute
 
 // Subdirectories of the data directory.
 const (
-	etcdDir = "etcd"
-	pkiDir  = "pki"
+	etcdDir = datadir.EtcdDir
+	pkiDir  = datadir.PKIDir
 	// signerCADir holds the CAs that are generated for signers.
 	signerCADir = pkiDir + "/authorities"
 )
@@ -153,7 +153,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, others ...regist
 
 	// The lock comes first: it protects both the database and the certificates from a second process.
 	if o.NeedsDataDir() {
-		if c.dataDir, err = etcd.LockDir(ctx, o.DataDir); err != nil {
+		if err := c.openDataDir(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -243,6 +243,7 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	if err := (audit.Config{Options: *o.Audit}).ApplyTo(ctx, config); err != nil {
 		return err
 	}
+	c.applyBackup(ctx, o.Backup)
 	if err := c.applyStorage(); err != nil {
 		return err
 	}

@@ -51,6 +51,7 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	pick(storage, o.Etcd.AddFlags,
 		"etcd-prefix", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-compaction-interval",
 		"encryption-provider-config", "encryption-provider-config-automatic-reload", "delete-collection-workers")
+	o.Backup.addFlags(storage)
 
 	apis := sets.FlagSet("APIs")
 	apis.BoolVar(&o.AllowPrivileged, "allow-privileged", o.AllowPrivileged,

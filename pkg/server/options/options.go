@@ -44,6 +44,8 @@ type Options struct {
 	DataDir string
 	// QuotaBytes is the size that the embedded etcd may grow to.
 	QuotaBytes int64
+	// Backup configures scheduled backups.
+	Backup Backup
 	// ServingNames are further DNS names and IP addresses for the serving certificate that the server makes.
 	ServingNames []string
 
@@ -96,6 +98,7 @@ func NewStandalone() (*Options, error) {
 	o := &Options{
 		DataDir:        defaultDataDir("pinnace"),
 		QuotaBytes:     DefaultQuota,
+		Backup:         newBackup(),
 		Controllers:    []string{allControllers},
 		EventTTL:       time.Hour,
 		ServerRun:      genericoptions.NewServerRunOptions(),

@@ -39,6 +39,7 @@ func (o *Options) validate() []error {
 	errs = append(errs, validateProjection(o.Cluster, o.DaemonSetNamespaces)...)
 	errs = append(errs, validateSigners(o.SignersConfigFile)...)
 	errs = append(errs, validateEtcd(o)...)
+	errs = append(errs, o.Backup.validate(o)...)
 	errs = append(errs, o.ServerRun.Validate()...)
 	if o.ServerRun.RequestTimeout == 0 {
 		errs = append(errs, errors.New("--request-timeout must be greater than 0"))
