@@ -40,6 +40,8 @@ LABEL org.opencontainers.image.title="Pinnace" \
 
 # A numeric ID lets the kubelet verify runAsNonRoot.
 USER 65532:65532
+# The default --data-dir of "pinnace kubeconfig" and "pinnace backup".
+ENV PINNACE_DATA_DIR=/data
 VOLUME /data
 EXPOSE 7443
 ENTRYPOINT ["/pinnace"]

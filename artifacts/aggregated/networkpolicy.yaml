@@ -1,9 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# kube-apiserver runs in the network of its node, so no selector can name it: its port is open to all, and whoever comes
-# without a certificate of the front proxy has to show who they are. What Pinnace itself connects to can't be told in
-# advance: admission webhooks are anywhere.
+# Ingress is allowed from any source, because kube-apiserver uses the host network and no pod selector matches it. Pinnace
+# authenticates and authorizes requests itself. Egress is unrestricted, because admission webhooks can have any address.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -45,6 +45,10 @@ spec:
         - --etcd-quota-bytes=3221225472
         - --bind-address=0.0.0.0
         - --serving-names=pinnace.pinnace-standalone.svc
+        env:
+        # The default --data-dir of commands that are run with "kubectl exec".
+        - name: PINNACE_DATA_DIR
+          value: /data/pinnace
         ports:
         - name: https
           containerPort: 7443

@@ -165,7 +165,6 @@ func TestCluster(t *testing.T) {
 	for _, dir := range append(overlays, filepath.Join(artifacts, "standalone")) {
 		t.Run("accepts "+filepath.Base(dir), func(t *testing.T) { accepts(t, k, dir) })
 	}
-	t.Run("lets Pinnace's data be read", func(t *testing.T) { letsRead(t, k) })
 	for overlay, apiServices := range apiServiceRights() {
 		t.Run("grants no more than is meant by "+overlay, func(t *testing.T) { grants(t, k, overlay, apiServices) })
 	}
@@ -200,19 +199,6 @@ func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
 	}
 	_, err = k.admin.CoreV1().Pods(pod.Namespace).Create(t.Context(), pod, metav1.CreateOptions{DryRun: dryRun})
 	return err
-}
-
-// letsRead adds the container to a pod by which docs/tutorials/kind.md gets the administrator's kubeconfig.
-func letsRead(t *testing.T, k tools) {
-	pod := containerOf(t, k.install(t, filepath.Join(artifacts, "standalone")), "pinnace").pod
-	pod.Name = "pinnace-0"
-	if err := k.create(t, pod); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := k.run(t, nil, "debug", "pinnace-0", "--namespace=pinnace-standalone", "--image=busybox", "--container=reader", "--profile=restricted",
-		"--custom="+filepath.Join(artifacts, "standalone", "reader.yaml"), "--warnings-as-errors", "--", "sleep", "600"); err != nil {
-		t.Error(err)
-	}
 }
 
 // TestServiceMonitor only renders it: the kind isn't Kubernetes's own.
