@@ -4,14 +4,14 @@
 
 # Prints two Secrets, for "kubectl apply": by their certificates the members of etcd know each other and Pinnace. They are valid
 # for ten years. The key of the authority that signs them isn't kept, so nobody gets in later; to replace the certificates, apply
-# new ones and restart etcd and Pinnace. Needs openssl.
+# new ones and restart etcd and Pinnace. Needs openssl. The optional argument is the namespace.
 
 set -euo pipefail
 umask 077
 
-namespace=pinnace-system
+namespace=${1:-pinnace-system}
 days=3650
-key=(-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc)
+key=(-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes)
 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
