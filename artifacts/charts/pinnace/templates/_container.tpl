@@ -1,0 +1,146 @@
+{{- /*
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+*/ -}}
+
+{{- define "pinnace.args" -}}
+{{- if eq .Values.mode "standalone" }}
+- standalone
+- --data-dir=/data/pinnace
+{{- if not .Values.etcd.external.servers }}
+- --etcd-quota-bytes={{ int64 .Values.standalone.etcdQuotaBytes }}
+{{- end }}
+- --bind-address=0.0.0.0
+- {{ printf "pinnace.%s.svc" .Release.Namespace | prepend (.Values.standalone.servingNames | default list) | join "," | print "--serving-names=" | quote }}
+{{- else }}
+- aggregated
+{{- if ne .Release.Namespace "pinnace-system" }}
+- --service={{ .Release.Namespace }}/pinnace
+{{- end }}
+{{- end }}
+{{- if eq .Values.mode "renamed" }}
+- --api-group-suffix={{ .Values.apiGroupSuffix }}
+{{- end }}
+{{- if include "pinnace.etcdClientSecret" . }}
+- --etcd-cafile=/etc/pinnace/etcd/ca.crt
+- --etcd-certfile=/etc/pinnace/etcd/tls.crt
+- --etcd-keyfile=/etc/pinnace/etcd/tls.key
+{{- end }}
+{{- if include "pinnace.bundledEtcd" . }}
+- --etcd-servers={{ range $i, $host := include "pinnace.etcdMembers" . | splitList " " }}{{ if $i }},{{ end }}https://{{ $host }}:2379{{ end }}
+{{- else if .Values.etcd.external.servers }}
+- {{ join "," .Values.etcd.external.servers | print "--etcd-servers=" | quote }}
+- {{ print "--etcd-prefix=" .Values.etcd.external.prefix | quote }}
+{{- end }}
+{{- if .Values.signersConfig }}
+- --signers-config=/etc/pinnace/signers/signers.yaml
+{{- end }}
+{{- with .Values.daemonSetNamespaces }}
+- --daemonset-namespaces={{ join "," . }}
+{{- end }}
+{{- range .Values.extraArgs }}
+- {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{- define "pinnace.env" -}}
+{{- if eq .Values.mode "standalone" }}
+- name: PINNACE_DATA_DIR
+  value: /data/pinnace
+{{- end }}
+{{- with .Values.extraEnv }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- define "pinnace.volumeMounts" -}}
+{{- if eq .Values.mode "standalone" }}
+- name: data
+  mountPath: /data
+{{- end }}
+{{- if include "pinnace.etcdClientSecret" . }}
+- name: etcd-client
+  mountPath: /etc/pinnace/etcd
+  readOnly: true
+{{- end }}
+{{- if .Values.signersConfig }}
+- name: signers
+  mountPath: /etc/pinnace/signers
+  readOnly: true
+{{- end }}
+{{- with .Values.extraVolumeMounts }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- define "pinnace.volumes" -}}
+{{- with include "pinnace.etcdClientSecret" . }}
+- name: etcd-client
+  secret:
+    secretName: {{ quote . }}
+{{- end }}
+{{- if .Values.signersConfig }}
+- name: signers
+  configMap:
+    name: pinnace-signers
+{{- end }}
+{{- with .Values.extraVolumes }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{/*
+The containers and volumes of a Pinnace pod. Liveness ignores an etcd that a restart cannot repair. In aggregated mode, readiness
+ignores it too, because the cluster's garbage collector needs Pinnace's discovery.
+*/}}
+{{- define "pinnace.containers" -}}
+{{- $standalone := eq .Values.mode "standalone" }}
+{{- $livez := and $standalone (not .Values.etcd.external.servers) | ternary "/livez" "/livez?exclude=etcd" -}}
+containers:
+- name: pinnace
+  image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ with .Values.image.digest }}@{{ . }}{{ end }}"
+  {{- with .Values.image.pullPolicy }}
+  imagePullPolicy: {{ . }}
+  {{- end }}
+  args: {{- include "pinnace.args" . | trim | nindent 2 }}
+  {{- with include "pinnace.env" . }}
+  env: {{- trim . | nindent 2 }}
+  {{- end }}
+  ports:
+  - name: https
+    containerPort: 7443
+  startupProbe:
+    httpGet:
+      scheme: HTTPS
+      port: https
+      path: {{ $livez }}
+    periodSeconds: {{ $standalone | ternary 1 2 }}
+    failureThreshold: {{ $standalone | ternary 300 150 }}
+  livenessProbe:
+    httpGet:
+      scheme: HTTPS
+      port: https
+      path: {{ $livez }}
+    timeoutSeconds: 15
+    failureThreshold: 8
+  readinessProbe:
+    httpGet:
+      scheme: HTTPS
+      port: https
+      path: /readyz{{ if not $standalone }}?exclude=etcd&exclude=etcd-readiness{{ end }}
+    periodSeconds: 2
+    timeoutSeconds: 15
+  resources: {{- toYaml .Values.resources | nindent 4 }}
+  securityContext:
+    allowPrivilegeEscalation: false
+    readOnlyRootFilesystem: true
+    capabilities:
+      drop:
+      - ALL
+  {{- with include "pinnace.volumeMounts" . }}
+  volumeMounts: {{- trim . | nindent 2 }}
+  {{- end }}
+{{- with include "pinnace.volumes" . }}
+volumes: {{- trim . | nindent 0 }}
+{{- end }}
+{{- end }}

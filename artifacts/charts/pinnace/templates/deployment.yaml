@@ -1,0 +1,47 @@
+{{- /*
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+*/ -}}
+
+{{- if ne .Values.mode "standalone" }}
+apiVersion: apps/v1
+kind: Deployment
+{{ include "pinnace.metadata" (list "pinnace" .Release.Namespace) }}
+spec:
+  replicas: {{ .Values.replicas }}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: pinnace
+  strategy:
+    rollingUpdate:
+      maxUnavailable: 0
+      maxSurge: 1
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: pinnace
+      annotations:
+        kubectl.kubernetes.io/default-container: pinnace
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      serviceAccountName: pinnace
+      automountServiceAccountToken: true
+      terminationGracePeriodSeconds: 80
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      topologySpreadConstraints:
+      - topologyKey: kubernetes.io/hostname
+        maxSkew: 1
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: pinnace
+      {{- include "pinnace.scheduling" . | trim | nindent 6 }}
+      {{- include "pinnace.containers" . | nindent 6 }}
+{{- end }}

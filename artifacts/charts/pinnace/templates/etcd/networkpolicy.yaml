@@ -1,0 +1,48 @@
+{{- /*
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+*/ -}}
+
+{{- if and (include "pinnace.bundledEtcd" .) .Values.networkPolicy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: pinnace-etcd
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    app.kubernetes.io/name: pinnace-etcd
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: pinnace-etcd
+  policyTypes:
+  - Ingress
+  - Egress
+  ingress:
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: pinnace
+    ports:
+    - port: client
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: pinnace-etcd
+    ports:
+    - port: peer
+  - ports:
+    - port: metrics
+  egress:
+  - to:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: pinnace-etcd
+    ports:
+    - port: 2380
+  - ports:
+    - port: 53
+      protocol: UDP
+    - port: 53
+      protocol: TCP
+{{- end }}

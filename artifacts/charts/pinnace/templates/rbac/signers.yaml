@@ -1,0 +1,43 @@
+{{- /*
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+*/ -}}
+
+{{- if and .Values.signersConfig (ne .Values.mode "standalone") }}
+{{- $secrets := list }}
+{{- range .Values.signersConfig.authorities }}
+{{- if not .certificateFile }}
+{{- $secrets = append $secrets (print "pinnace-ca-" .name) }}
+{{- end }}
+{{- end }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+{{ include "pinnace.metadata" (list "pinnace:signers" .Release.Namespace) }}
+rules:
+{{- /* An empty resourceNames would match every Secret. */}}
+{{- with $secrets }}
+- apiGroups: [""]
+  resources: [secrets]
+  resourceNames: {{ toJson . }}
+  verbs: [get, create, patch]
+{{- end }}
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [create]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [pinnace-certificates]
+  verbs: [get, update]
+---
+{{ include "pinnace.binding" (dict "release" .Release "kind" "Role" "name" "pinnace:signers" "namespace" .Release.Namespace) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+{{ include "pinnace.metadata" (list "pinnace:csr-events" "default") }}
+rules:
+- apiGroups: [""]
+  resources: [events]
+  verbs: [create, patch]
+---
+{{ include "pinnace.binding" (dict "release" .Release "kind" "Role" "name" "pinnace:csr-events" "namespace" "default") }}
+{{- end }}

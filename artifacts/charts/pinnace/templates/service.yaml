@@ -1,0 +1,26 @@
+{{- /*
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+*/ -}}
+
+apiVersion: v1
+kind: Service
+{{ include "pinnace.metadata" (list "pinnace" .Release.Namespace) }}
+  annotations:
+    pinnace.dev/storage: {{ include "pinnace.storage" . | quote }}
+    {{- with .Values.service.annotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  {{- if ne .Values.service.type "ClusterIP" }}
+  type: {{ .Values.service.type }}
+  {{- end }}
+  selector:
+    app.kubernetes.io/name: pinnace
+  ports:
+  - name: https
+    port: 443
+    targetPort: https
+    {{- with .Values.service.nodePort }}
+    nodePort: {{ . }}
+    {{- end }}

@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+# docs/operations/helm.md describes every value.
+
+# renamed or takeover (both are aggregated mode), or standalone.
+mode: renamed
+apiGroupSuffix: pinnace.dev
+# Standalone mode always has one replica.
+replicas: 2
+
+image:
+  repository: pinnace
+  # Defaults to the chart's appVersion.
+  tag: ""
+  digest: ""
+  pullPolicy: ""
+imagePullSecrets: []
+
+# The fields of a SignersConfiguration: authorities, signers, podSigners and retention.
+signersConfig: {}
+# Existing namespaces in which renamed DaemonSets run pods.
+daemonSetNamespaces: []
+
+etcd:
+  # Without servers, aggregated mode gets a three-member etcd, and standalone mode embeds one.
+  external:
+    servers: []
+    prefix: /pinnace
+    # A Secret with ca.crt, tls.crt and tls.key.
+    clientSecret: pinnace-etcd-client
+  # Set to false if you deploy the output of "helm template", which would have new certificates each time.
+  generateCertificates: true
+  image: quay.io/coreos/etcd:v3.7.3
+  resources:
+    requests:
+      cpu: 100m
+      memory: 128Mi
+
+# The volume of each etcd member, or of the standalone server.
+persistence:
+  size: 8Gi
+  storageClass: ""
+
+standalone:
+  servingNames: []
+  # Keep it under 40% of persistence.size: the volume also holds the WAL, and a second copy during defragmentation.
+  etcdQuotaBytes: 3221225472
+  # Required for webhooks and JWT issuers.
+  allowEgress: false
+
+service:
+  type: ClusterIP
+  nodePort: 0
+  annotations: {}
+networkPolicy:
+  enabled: true
+serviceMonitor:
+  enabled: false
+  labels: {}
+
+resources:
+  requests:
+    cpu: 100m
+    memory: 128Mi
+podAnnotations: {}
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# These also apply to the bundled etcd.
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}
