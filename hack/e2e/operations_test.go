@@ -1,0 +1,74 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import "strings"
+
+const (
+	serverPods      = " pods -l app.kubernetes.io/name=pinnace -n pinnace-system "
+	awaitStandalone = "kubectl rollout status statefulset/pinnace -n pinnace-standalone"
+	certificates    = ` -o 'jsonpath={..status.certificate}'`
+)
+
+func doctor(sh *shell) { sh.Log(sh.retry(`pinnace doctor`)) }
+
+func createOlderHost(sh *shell) {
+	sh.run(`kind create cluster --config=testdata/older-host.yaml; kind load docker-image pinnace:dev`)
+	sh.expectError(`kubectl get --raw /apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies`, "NotFound")
+}
+
+func backUpAndRestore(sh *shell) {
+	sh.preserves(`standalone get csr`+certificates, func() {
+		sh.run(sh.docs(kindPage, "Standalone", 4))
+		sh.run(`standalone delete csr --all`)
+		signStandalone(sh)
+		sh.run(sh.docs(kindPage, "Standalone", 5))
+	})
+}
+
+// restartNode restarts the node of a Pinnace pod, and waits until the namespace's pods are ready again.
+func restartNode(sh *shell, namespace string) {
+	pod := sh.run(`kubectl get pods -l app.kubernetes.io/name=pinnace -o 'jsonpath={.items[0].metadata.name}' -n ` + namespace)
+	get := `kubectl get --request-timeout=10s pod ` + pod + ` -n ` + namespace
+	getContainer := get + ` -o 'jsonpath={.status.containerStatuses[0].containerID}'`
+	before := sh.run(getContainer)
+	sh.run(`docker restart ` + sh.run(get+` -o 'jsonpath={.spec.nodeName}'`))
+	// Pods keep their earlier status until the kubelet is back.
+	sh.retry(getContainer + ` | grep -v ` + before)
+	sh.retry(`kubectl wait --for=condition=Ready pods --all -n ` + namespace)
+}
+
+func restartStandalone(sh *shell) {
+	sh.preserves(`standalone get csr`+certificates, func() { restartNode(sh, "pinnace-standalone") })
+	signStandalone(sh)
+}
+
+func restartTakeover(sh *shell) {
+	sh.preserves(`kubectl get csr --field-selector=spec.signerName=`+clientSigner+certificates, func() { restartNode(sh, "pinnace-system") })
+	signTakeover(sh)
+}
+
+func restartRenamed(sh *shell) {
+	sh.preserves(`kubectl get `+renamedCSRs+certificates, func() { restartNode(sh, "pinnace-system") })
+	signRenamed(sh)
+	sh.retry(`kubectl wait --for=condition=Ready pods --all -n demo`)
+	callGreeters(sh)
+}
+
+func uninstallStandalone(sh *shell) {
+	sh.run(`kubectl delete -k artifacts/overlays/standalone-nodeport`)
+}
+
+func uninstallOverlay(overlay string) func(*shell) {
+	return func(sh *shell) {
+		sh.run(strings.ReplaceAll(sh.docs(aggregatedPage, "Uninstall", 1), "overlays/renamed", "overlays/"+overlay))
+		checkUninstalled(sh)
+	}
+}
+
+// checkUninstalled deletes namespaces, which a leftover APIService or finalizer would block.
+func checkUninstalled(sh *shell) {
+	sh.expect(`kubectl get apiservices,clusterroles,clusterrolebindings,roles,rolebindings -A -l app.kubernetes.io/name=pinnace -o name`, "")
+	sh.run(`kubectl create namespace empty; kubectl delete namespace empty demo --ignore-not-found`)
+}

@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+const (
+	kindPage       = "tutorials/kind.md"
+	mtlsPage       = "tutorials/mtls.md"
+	helmPage       = "operations/helm.md"
+	aggregatedPage = "operations/aggregated.md"
+)
+
+func scenarios() []scenario {
+	return []scenario{
+		{"standalone", []step{
+			{"cluster", documented(kindPage, "Standalone", 1)},
+			{"install", documented(kindPage, "Standalone", 2)},
+			{"kubeconfig", func(sh *shell) { sh.retry(sh.docs(kindPage, "Standalone", 3)) }},
+			{"sign", signStandalone},
+			{"backup", backUpAndRestore},
+			{"node-restart", restartStandalone},
+			{"uninstall", uninstallStandalone},
+			{"upgrade", upgradeStandalone},
+			{"helm", installStandaloneChart},
+		}},
+		{"takeover", []step{
+			{"cluster", documented(kindPage, "Takeover", 1)},
+			{"install", documented(kindPage, "Takeover", 2)},
+			{"sign", signTakeover},
+			{"doctor", doctor},
+			{"node-restart", restartTakeover},
+			{"uninstall", uninstallOverlay("takeover")},
+			{"helm", installTakeoverChart},
+		}},
+		{"renamed", []step{
+			{"cluster", documented(kindPage, "Renamed groups", 1)},
+			{"previous-release", installPreviousRenamed},
+			{"upgrade", upgradeRenamed},
+			{"enable-features", enableFeatures},
+			{"sign", signRenamed},
+			{"mtls", runGreeter},
+			{"node-restart", restartRenamed},
+			{"uninstall", uninstallOverlay("renamed-demo")},
+			{"install", documented(kindPage, "Renamed groups", 2)},
+			{"doctor", doctor},
+		}},
+		{"helm", []step{
+			{"cluster", documented(mtlsPage, "Create a cluster", 1)},
+			{"install", documented(mtlsPage, "Install Pinnace", 1)},
+			{"doctor", doctor},
+			{"sign", signRenamed},
+			{"mtls", runGreeter},
+			{"denied-pod", denyPod},
+			{"daemonset", createAgent},
+			{"max-unavailable", updateWithMaxUnavailable},
+			{"max-surge", updateWithMaxSurge},
+			{"on-delete", updateOnDelete},
+			{"drain", drainNode},
+			{"authorization", requireNativePermission},
+			{"delete-background", deleteInBackground},
+			{"delete-foreground", deleteInForeground},
+			{"delete-orphan", deleteAndOrphan},
+			{"upgrade", upgradeChart},
+			{"retention", cleanUpCSRs},
+			{"reinstall", reinstallChart},
+			{"restored-etcd", restoreEtcd},
+			{"empty-etcd", emptyEtcd},
+			{"uninstall", uninstallChart},
+		}},
+		{"older-host", []step{
+			{"cluster", createOlderHost},
+			{"install", documented(helmPage, "Renamed groups", 1)},
+			{"doctor", doctor},
+			{"external-etcd", installWithExternalEtcd},
+		}},
+	}
+}

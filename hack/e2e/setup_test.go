@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"os/exec"
+	"time"
+)
+
+const (
+	// previousRelease is the commit that the upgrade steps start from.
+	previousRelease = "ca6d837"
+	helmPackage     = "helm.sh/helm/v4/cmd/helm@v4.2.0"
+	buildTimeout    = time.Hour
+)
+
+func installTools(sh *shell) {
+	for _, program := range []string{"docker", "kind"} {
+		if _, err := exec.LookPath(program); err != nil {
+			sh.Fatalf("the end-to-end tests need Docker and kind: %v", err)
+		}
+	}
+	sh.timeout = buildTimeout
+	sh.run(`docker version`)
+	sh.run(`command -v kubectl || KUBEBUILDER_ASSETS= ONLY=kubectl "$ROOT/hack/kube/build.sh" "$TOOLS"`)
+	sh.run(`command -v helm || GOBIN=$TOOLS go install ` + helmPackage)
+}
+
+func buildImages(sh *shell) {
+	if _, err := sh.try(`git cat-file -e ` + previousRelease); err != nil {
+		sh.Fatalf(`the upgrade steps need commit %s; run "git fetch --unshallow": %v`, previousRelease, err)
+	}
+	// The manifests name pinnace:dev, so an IMAGE from the caller must not apply.
+	sh.run(`cd "$ROOT"; unset IMAGE MAKEFLAGS; ` + sh.docs(mtlsPage, "Build the images", 1))
+	sh.run(`git -C "$ROOT" archive ` + previousRelease + ` | docker build --tag=pinnace:previous -`)
+}

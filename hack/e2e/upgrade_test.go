@@ -1,0 +1,107 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// installPrevious installs the previous release from its own manifests.
+func installPrevious(sh *shell, overlay string) {
+	sh.run(`kind load docker-image pinnace:previous
+		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease + ` artifacts | tar -xf -
+		kubectl kustomize previous/artifacts/overlays/` + overlay + ` | sed s/pinnace:dev/pinnace:previous/ | kubectl apply -f -`)
+}
+
+// underWrites creates objects throughout an action, and fails if an acknowledged write is lost. It returns the length of the
+// longest run of failed writes.
+func underWrites(sh *shell, kubectl, group string, action func()) (longestOutage int) {
+	create := kubectl + ` create --request-timeout=30s -o name --validate=false -f - <<<'{"apiVersion": "` + group + `/v1",
+		"kind": "ControllerRevision", "metadata": {"generateName": "write-"}, "revision": 1, "data": {}}'`
+	acknowledged := []string{sh.retry(create)}
+	failed := 0
+	func() {
+		var stop atomic.Bool
+		var writer sync.WaitGroup
+		defer writer.Wait()
+		defer stop.Store(true)
+		writer.Go(func() {
+			for outage := 0; !stop.Load(); time.Sleep(200 * time.Millisecond) {
+				if name, err := sh.try(create); err == nil {
+					acknowledged, outage = append(acknowledged, name), 0
+				} else {
+					failed++
+					outage++
+					longestOutage = max(longestOutage, outage)
+				}
+			}
+		})
+		action()
+	}()
+	acknowledged = append(acknowledged, sh.retry(create))
+	sh.Logf("%d writes were acknowledged and %d failed", len(acknowledged), failed)
+	stored := strings.Fields(sh.run(kubectl + ` get -o name controllerrevisions.` + group))
+	for _, name := range acknowledged {
+		if !slices.Contains(stored, name) {
+			sh.Errorf("%s was acknowledged but is not stored", name)
+		}
+	}
+	return longestOutage
+}
+
+// rollOut runs a script that replaces the aggregated replicas. As documented, a write may need one retry.
+func rollOut(sh *shell, script string) {
+	old := strings.Join(strings.Fields(sh.run(`kubectl get -o name`+serverPods)), " ")
+	outage := underWrites(sh, "kubectl", "apps.pinnace.dev", func() {
+		sh.run(script)
+		sh.eventually(`kubectl get -n pinnace-system --ignore-not-found `+old, "")
+	})
+	if outage > 1 {
+		sh.Errorf("%d consecutive writes failed during the rollout", outage)
+	}
+}
+
+// secretChecksum returns a script whose output changes when a Secret's data does. It keeps the keys out of the logs.
+func secretChecksum(names string) string {
+	return fmt.Sprintf(`kubectl get secrets -n pinnace-system %s -o 'jsonpath={..data}' | cksum`, names)
+}
+
+func installPreviousRenamed(sh *shell) {
+	sh.run(`kubectl apply -f artifacts/aggregated/namespace.yaml; artifacts/components/etcd/certificates.sh | kubectl apply -f -`)
+	installPrevious(sh, "renamed")
+	sh.run(`kubectl rollout status deployment/pinnace -n pinnace-system; kubectl create namespace demo`)
+	sh.retry(`kubectl apply -n demo -f testdata/agent.yaml`)
+}
+
+func upgradeRenamed(sh *shell) {
+	sh.preserves(secretChecksum("pinnace-serving")+`; kubectl get -o yaml`+agent, func() {
+		rollOut(sh, `kubectl apply -k artifacts/overlays/renamed`)
+	})
+	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
+}
+
+// enableFeatures checks that a DaemonSet that was only stored does not start until someone asks for it.
+func enableFeatures(sh *shell) {
+	sh.run(`kind load docker-image pinnace-mtls:dev`)
+	rollOut(sh, sh.docs(kindPage, "Signers and DaemonSets", 1))
+	sh.eventually(`kubectl get`+agent+projectedReason, "NotAuthorized")
+	sh.expect(`kubectl get daemonsets.apps,pods -n demo -o name`, "")
+	adoptAgent(sh)
+	awaitAgent(sh, "v1 v1 v1", 3, 3)
+}
+
+func upgradeStandalone(sh *shell) {
+	installPrevious(sh, "standalone-nodeport")
+	// That release has no command that prints the kubeconfig.
+	sh.run(awaitStandalone + `; in_volume pinnace-standalone data-pinnace-0 'cat pinnace/admin.kubeconfig' > standalone.kubeconfig`)
+	underWrites(sh, "standalone", "apps", func() { sh.run(sh.docs(kindPage, "Standalone", 2)) })
+	sh.expect(`kubectl get pod pinnace-0 -n pinnace-standalone -o 'jsonpath={.spec.containers[0].image}'`, "pinnace:dev")
+	signStandalone(sh)
+	uninstallStandalone(sh)
+}
