@@ -6,72 +6,91 @@ package storage
 import (
 	"context"
 	"errors"
-	"net/http"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage"
 )
 
-// probeInterval is the time after which a pending request checks whether etcd is reachable, and between further checks.
-const probeInterval = 2 * time.Second
+const (
+	readUnavailable  = "etcd can't be reached"
+	writeUnavailable = readUnavailable + "; the write may still have been committed"
+)
 
-// failFastStorage returns 503 when etcd is unreachable. Otherwise requests would hang until their timeout, and block clients
-// that visit every resource of a cluster, such as the namespace controller.
+var errOutage = errors.New("etcd is down")
+
+// failFastStorage returns 503 when etcd is down. Otherwise requests would hang until their timeout, delay shutdown, and block
+// clients that visit every resource of a cluster, such as the namespace controller.
 type failFastStorage struct {
 	storage.Interface
-	checks []healthz.HealthChecker
+	detector *outageDetector
 }
 
-// WithFailFast makes requests fail with 503 while the backend's health checks find etcd unreachable.
+// WithFailFast makes requests fail with 503 while the backend's health checks find etcd unreachable, unresponsive or
+// without a quorum.
 func WithFailFast(decorate generic.StorageDecorator, checks []healthz.HealthChecker) generic.StorageDecorator {
-	return Wrap(decorate, func(s storage.Interface) storage.Interface { return failFastStorage{Interface: s, checks: checks} })
+	detector := &outageDetector{checks: checks}
+	return Wrap(decorate, func(s storage.Interface) storage.Interface { return failFastStorage{Interface: s, detector: detector} })
 }
 
-// write returns 503 if etcd is unreachable. The write may still commit.
 func (s failFastStorage) write(ctx context.Context, request func(context.Context) error) error {
-	return s.do(ctx, "etcd can't be reached; the write may still have been committed", request)
+	return s.do(ctx, writeUnavailable, request)
 }
 
-// read returns 503 if etcd is unreachable.
 func (s failFastStorage) read(ctx context.Context, request func(context.Context) error) error {
-	return s.do(ctx, "etcd can't be reached", request)
+	return s.do(ctx, readUnavailable, request)
 }
 
 func (s failFastStorage) do(ctx context.Context, message string, request func(context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	unavailable := apierrors.NewServiceUnavailable(message)
-	defer time.AfterFunc(probeInterval, func() {
-		for !s.unreachable(ctx) {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(probeInterval):
-			}
-		}
-		cancel(unavailable)
-	}).Stop()
+	defer s.cancelOnOutage(ctx, cancel).Stop()
 	err := request(ctx)
-	if err != nil && errors.Is(context.Cause(ctx), unavailable) {
-		return unavailable
+	// A member without a quorum may time out first, which would otherwise be a 500.
+	if err != nil && (errors.Is(context.Cause(ctx), errOutage) || isUnavailable(err) && s.detector.probe(ctx)) {
+		return apierrors.NewServiceUnavailable(message)
 	}
 	return err
 }
 
-// unreachable reports whether connecting to etcd fails. A slow etcd counts as reachable.
-func (s failFastStorage) unreachable(ctx context.Context) bool {
-	for _, check := range s.checks {
-		if status.Code(check.Check(new(http.Request).WithContext(ctx))) == codes.Unavailable {
-			return true
+// cancelOnOutage calls cancel if etcd is found to be down before pending is done. The caller stops the timer.
+func (s failFastStorage) cancelOnOutage(pending context.Context, cancel context.CancelCauseFunc) *time.Timer {
+	return time.AfterFunc(probeInterval, func() {
+		if s.detector.waitForOutage(pending) {
+			cancel(errOutage)
 		}
+	})
+}
+
+// isUnavailable reports whether err is a lost connection, or etcd's own report of a timeout or a missing leader.
+func isUnavailable(err error) bool {
+	if etcdErr, ok := errors.AsType[rpctypes.EtcdError](err); ok {
+		return etcdErr.Code() == codes.Unavailable
 	}
-	return false
+	return status.Code(err) == codes.Unavailable
+}
+
+// Watch implements storage.Interface. Starting a watch may read etcd's revision. An established watch survives an outage.
+func (s failFastStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
+	ctx, cancel := context.WithCancelCause(ctx) // outlives this call, and ends with its parent
+	pending, established := context.WithCancel(ctx)
+	defer established()
+	defer s.cancelOnOutage(pending, cancel).Stop()
+	w, err := s.Interface.Watch(ctx, key, opts)
+	if !errors.Is(context.Cause(ctx), errOutage) {
+		return w, err
+	}
+	if err == nil { // the watch cache reports errors as events
+		w.Stop()
+	}
+	return nil, apierrors.NewServiceUnavailable(readUnavailable)
 }
 
 // Create implements storage.Interface.

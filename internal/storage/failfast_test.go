@@ -5,16 +5,19 @@ package storage
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage"
 )
@@ -31,33 +34,108 @@ func (slowStorage) Get(ctx context.Context, _ string, _ storage.GetOptions, _ ru
 	}
 }
 
+// Watch reports a cancellation through the watch, as the watch cache does.
+func (s slowStorage) Watch(ctx context.Context, key string, _ storage.ListOptions) (watch.Interface, error) {
+	_ = s.Get(ctx, key, storage.GetOptions{}, nil)
+	w := watch.NewFake()
+	context.AfterFunc(ctx, w.Stop)
+	return w, nil
+}
+
+// newFailFast returns a slow storage whose health check gets the time since this call.
+func newFailFast(check func(elapsed time.Duration) error) failFastStorage {
+	began := time.Now()
+	named := healthz.NamedCheck("etcd", func(*http.Request) error { return check(time.Since(began)) })
+	return failFastStorage{Interface: slowStorage{}, detector: &outageDetector{checks: []healthz.HealthChecker{named}}}
+}
+
+func healthy(time.Duration) error { return nil }
+
+func refused(time.Duration) error {
+	return fmt.Errorf("etcd at a: %w", status.Error(codes.Unavailable, "refused"))
+}
+
+// timesOutIf is a health check that fails after its timeout if down is true.
+func timesOutIf(down bool) error {
+	if !down {
+		return nil
+	}
+	time.Sleep(2 * time.Second)
+	return status.FromContextError(context.DeadlineExceeded).Err()
+}
+
 func TestFailFast(t *testing.T) {
 	t.Parallel()
+	const s = time.Second
 	for name, test := range map[string]struct {
-		check   error
-		took    time.Duration
-		wantErr func(error) bool
+		check func(time.Duration) error
+		// took has the durations of consecutive requests.
+		took        []time.Duration
+		unavailable bool
 	}{
-		"etcd is unreachable": {status.Error(codes.Unavailable, "refused"), probeInterval, apierrors.IsServiceUnavailable},
-		"etcd is slow": {status.FromContextError(context.DeadlineExceeded).Err(), 30 * time.Second,
-			func(err error) bool { return err == nil }},
-		"etcd is healthy": {nil, 30 * time.Second, func(err error) bool { return err == nil }},
+		"etcd is unreachable":  {refused, []time.Duration{probeInterval}, true},
+		"etcd has no quorum":   {func(time.Duration) error { return timesOutIf(true) }, []time.Duration{7 * s, 4 * s}, true},
+		"etcd elects a leader": {func(at time.Duration) error { return timesOutIf(at < 4*s) }, []time.Duration{30 * s}, false},
+		"etcd is slow":         {func(at time.Duration) error { return timesOutIf(at%(4*s) == 2*s) }, []time.Duration{30 * s}, false},
+		"etcd is healthy":      {healthy, []time.Duration{30 * s}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				check := healthz.NamedCheck("etcd", func(*http.Request) error {
-					if test.check == nil {
-						return nil
+				store := newFailFast(test.check)
+				for _, want := range test.took {
+					began := time.Now()
+					err := store.Get(t.Context(), "", storage.GetOptions{}, nil)
+					if took := time.Since(began); took != want || (err != nil) != test.unavailable || err != nil && !apierrors.IsServiceUnavailable(err) {
+						t.Errorf("after %s, want %s: %v", took, want, err)
 					}
-					return fmt.Errorf("etcd at a: %w", test.check)
-				})
-				began := time.Now()
-				err := failFastStorage{Interface: slowStorage{}, checks: []healthz.HealthChecker{check}}.Get(t.Context(), "", storage.GetOptions{}, nil)
-				if took := time.Since(began); !test.wantErr(err) || took != test.took {
-					t.Errorf("after %s: %v", took, err)
 				}
+				time.Sleep(time.Minute) // let the last check finish
 			})
 		})
 	}
+}
+
+func TestSeparateElectionsAreNoOutage(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		detector := newFailFast(func(time.Duration) error { return timesOutIf(true) }).detector
+		for i := range 2 {
+			if detector.probe(t.Context()) {
+				t.Errorf("failure %d counts as an outage", i)
+			}
+			time.Sleep(time.Hour)
+		}
+	})
+}
+
+func TestEtcdTimeoutIs503OnlyDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	timeout := func(context.Context) error { return rpctypes.ErrTimeout }
+	if err := newFailFast(refused).write(t.Context(), timeout); !apierrors.IsServiceUnavailable(err) {
+		t.Errorf("during an outage: %v", err)
+	}
+	if err := newFailFast(healthy).write(t.Context(), timeout); !errors.Is(err, rpctypes.ErrTimeout) {
+		t.Errorf("with a healthy etcd: %v", err)
+	}
+}
+
+func TestFailFastWatch(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		store := newFailFast(func(at time.Duration) error { return timesOutIf(at > time.Minute) })
+		established, err := store.Watch(t.Context(), "", storage.ListOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Hour)
+		if _, err := store.Watch(t.Context(), "", storage.ListOptions{}); !apierrors.IsServiceUnavailable(err) {
+			t.Errorf("a new watch got %v, want 503", err)
+		}
+		select {
+		case <-established.ResultChan():
+			t.Error("the outage ended an established watch")
+		default:
+		}
+	})
 }

@@ -1,0 +1,69 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package storage
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"k8s.io/apiserver/pkg/server/healthz"
+)
+
+const (
+	// probeInterval is how long a request is pending before it checks etcd's health.
+	probeInterval = 2 * time.Second
+	// retryInterval is the pause between further checks. The backend caches a result for as long.
+	retryInterval = time.Second
+	// electionGrace is how long health checks may fail before etcd counts as down. An election takes 1 to 2 s by default.
+	electionGrace = 4 * time.Second
+)
+
+// outageDetector tells an etcd outage from a leader election. Requests share it, so only the first ones of an outage wait
+// for electionGrace.
+type outageDetector struct {
+	checks []healthz.HealthChecker
+
+	mu sync.Mutex
+	// firstFailure and lastFailure span the current series of failed checks. A success resets lastFailure.
+	firstFailure, lastFailure time.Time
+}
+
+// waitForOutage returns true once etcd is down, or false when ctx is done.
+func (d *outageDetector) waitForOutage(ctx context.Context) bool {
+	for !d.probe(ctx) {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(retryInterval):
+		}
+	}
+	return ctx.Err() == nil
+}
+
+// probe reports whether etcd refuses connections, or has failed all checks for electionGrace.
+func (d *outageDetector) probe(ctx context.Context) bool {
+	started := time.Now()
+	var err error
+	for _, check := range d.checks {
+		if err = check.Check(new(http.Request).WithContext(ctx)); err != nil {
+			break
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if err == nil {
+		d.lastFailure = time.Time{}
+		return false
+	}
+	// Checks run only while requests are pending, so etcd may have recovered during a gap.
+	if started.Sub(d.lastFailure) > electionGrace {
+		d.firstFailure = started
+	}
+	d.lastFailure = time.Now()
+	return status.Code(err) == codes.Unavailable || d.lastFailure.Sub(d.firstFailure) >= electionGrace
+}
