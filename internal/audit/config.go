@@ -11,6 +11,7 @@ import (
 	"k8s.io/apiserver/pkg/audit/policy"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/configfiles"
 )
@@ -42,5 +43,6 @@ func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) er
 		return fmt.Errorf("configuring audit logging (check --audit-log-path and --audit-webhook-config-file): %w", err)
 	}
 	config.AuditPolicyRuleEvaluator = policy.NewPolicyRuleEvaluator(p)
+	config.AuditBackend = boundedShutdownBackend{Backend: config.AuditBackend, logger: klog.FromContext(ctx)}
 	return applyRedaction(config, p)
 }
