@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package gctuner adjusts GOGC so that a server with a small heap collects less often, and returns memory to the
-// operating system when the server is idle. It affects the whole process. Setting GOGC turns it off; GOMEMLIMIT always applies.
+// operating system when the server is idle. It affects the whole process. Setting GOGC turns it off; the memory limit,
+// which FollowCgroup derives from the container's, always applies.
 package gctuner
 
 import (

@@ -1,0 +1,20 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/pinnace-io/pinnace/internal/gctuner"
+)
+
+// configureProcess applies the process-wide settings of a server. It must run before the database is loaded.
+func configureProcess(ctx context.Context) {
+	// Keep serving if the reader of standard output or error exits. Unlike Ignore, Notify does not affect child processes.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+	gctuner.FollowCgroup(ctx)
+}

@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package gctuner
+
+import (
+	"context"
+	"errors"
+	"math"
+	"runtime/debug"
+	"time"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+	"k8s.io/klog/v2"
+)
+
+const (
+	// cgroupShare leaves room for what the runtime does not count: socket buffers, the executable and etcd's mapped database.
+	cgroupShare = 0.85
+	// cgroupPeriod is how often the limit is read again, because a Pod can be resized in place.
+	cgroupPeriod = 30 * time.Second
+)
+
+// FollowCgroup derives the Go memory limit from the cgroup's, now and until ctx is done, unless GOMEMLIMIT is set.
+func FollowCgroup(ctx context.Context) { follow(ctx, memlimit.FromCgroup) }
+
+func follow(ctx context.Context, provider memlimit.Provider) {
+	if HasMemoryLimit() { // from GOMEMLIMIT, or from a program that embeds the server
+		return
+	}
+	limit, err := memlimit.Set(memlimit.WithProvider(provider), memlimit.WithRatio(cgroupShare), memlimit.WithRefreshInterval(ctx, cgroupPeriod))
+	switch logger := klog.FromContext(ctx); {
+	case errors.Is(err, memlimit.ErrNoCgroup), errors.Is(err, memlimit.ErrCgroupsNotSupported):
+	case err != nil:
+		logger.Error(err, "Failed to follow the cgroup's memory limit; set GOMEMLIMIT instead")
+	case HasMemoryLimit():
+		logger.V(1).Info("Set the Go memory limit from the cgroup", "bytes", limit)
+	}
+}
+
+// HasMemoryLimit reports whether the Go runtime has a memory limit.
+func HasMemoryLimit() bool { return debug.SetMemoryLimit(-1) != math.MaxInt64 }

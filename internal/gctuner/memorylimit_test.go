@@ -1,0 +1,48 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package gctuner
+
+import (
+	"math"
+	"runtime/debug"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+)
+
+func TestFollow(t *testing.T) {
+	const none = math.MaxInt64
+	for name, test := range map[string]struct {
+		env string
+		err error
+		// The Go memory limit at first, with a cgroup limit of 1000 MiB, and after a resize to 2000 MiB.
+		initial, want, resized int64
+	}{
+		"cgroup limit":       {"", nil, none, 850 << 20, 1700 << 20},
+		"no cgroup limit":    {"", memlimit.ErrNoLimit, none, none, none},
+		"no cgroup":          {"", memlimit.ErrNoCgroup, none, none, none},
+		"GOMEMLIMIT":         {"4GiB", nil, 4 << 30, 4 << 30, 4 << 30},
+		"GOMEMLIMIT=off":     {"off", nil, none, none, none},
+		"set by the program": {"", nil, 4 << 30, 4 << 30, 4 << 30},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("GOMEMLIMIT", test.env)
+			defer debug.SetMemoryLimit(debug.SetMemoryLimit(test.initial))
+			synctest.Test(t, func(t *testing.T) {
+				var limit atomic.Uint64
+				follow(t.Context(), func() (uint64, error) { return limit.Add(1000 << 20), test.err })
+				for _, want := range []int64{test.want, test.resized} {
+					if got := debug.SetMemoryLimit(-1); got != want || HasMemoryLimit() != (want != none) {
+						t.Errorf("the limit is %d, want %d; HasMemoryLimit is %t", got, want, HasMemoryLimit())
+					}
+					time.Sleep(cgroupPeriod)
+					synctest.Wait()
+				}
+			})
+		})
+	}
+}
