@@ -115,10 +115,14 @@ type trackedAddr struct {
 }
 
 // WithConnectionTracking exempts a connection from the limit on silent connections once it has carried a request.
+// A connection that was accepted near the open file limit is closed after its response, whatever the status.
 func WithConnectionTracking(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if address, ok := r.Context().Value(http.LocalAddrContextKey).(trackedAddr); ok {
 			address.conn.used.Store(true)
+		}
+		if usesReservedConn(r) {
+			w.Header().Set("Connection", "close")
 		}
 		next.ServeHTTP(w, r)
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/serving/bufferedconn"
 	"github.com/pinnace-io/pinnace/internal/serving/goaway"
@@ -29,7 +30,7 @@ type Config struct {
 // Run serves until ctx is done and all connections have been drained or closed. If the listener fails, Run calls
 // cancel, which must cancel ctx. The server's handler chain must include WithConnectionTracking.
 func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapiserver.GenericAPIServer, c Config) error {
-	buffered := bufferedconn.NewListener(server.SecureServingInfo.Listener)
+	buffered := bufferedconn.NewListener(&fileLimitListener{Listener: server.SecureServingInfo.Listener, logger: klog.FromContext(ctx)})
 	listener := newTrackingListener(buffered)
 	server.SecureServingInfo.Listener = listener
 
