@@ -11,6 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/endpoints"
 	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/filters"
+	"github.com/pinnace-io/pinnace/internal/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/serving"
 )
 
@@ -25,6 +26,8 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
+	handler = flowcontrol.WithWatchSeatTimeout(handler)
+	handler = serving.WithConnectionLimit(handler, config.Serializer)
 	if c.proxied {
 		handler = filters.WithoutDuplicateCacheControl(handler)
 	}

@@ -234,10 +234,12 @@ func hasMethod(of reflect.Type, name string) bool {
 	return ok
 }
 
-// The in-flight limit applies to anonymous users, but not to system:masters.
+// Without API Priority and Fairness, the in-flight limit applies to anonymous users, but not to system:masters.
 func TestMaxInFlight(t *testing.T) {
 	t.Parallel()
-	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) { o.ServerRun.MaxRequestsInFlight = 1 })), nil)
+	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) {
+		o.Features.EnablePriorityAndFairness, o.ServerRun.MaxRequestsInFlight = false, 1
+	})), nil)
 	var armed atomic.Bool
 	entered, leave := make(chan struct{}), make(chan struct{})
 	if err := s.Generic.AddReadyzChecks(healthz.NamedCheck("custom", func(*http.Request) error {

@@ -22,6 +22,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/configfiles"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/flowcontrol"
+	"github.com/pinnace-io/pinnace/internal/gctuner"
 	"github.com/pinnace-io/pinnace/internal/localpki"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/authn"
@@ -94,6 +96,8 @@ func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interfa
 		return nil
 	}})
 
+	m.failFast = !m.options.Embedded()
+	m.applyFlowControl()
 	if err := m.applyAuthentication(ctx); err != nil {
 		return err
 	}
@@ -104,6 +108,16 @@ func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interfa
 		return err
 	}
 	return m.addControllers(ctx, closeIdle)
+}
+
+// applyFlowControl enables API Priority and Fairness with the built-in configuration.
+func (m standaloneMode) applyFlowControl() {
+	if !m.options.Features.EnablePriorityAndFairness {
+		return
+	}
+	hook := flowcontrol.Config{LimitAdminLists: gctuner.HasMemoryLimit()}.ApplyTo(m.Generic)
+	// Upstream registers a health check of this name only without API Priority and Fairness, and probes may refer to it.
+	m.postStartHooks = append(m.postStartHooks, postStartHook{"max-in-flight-filter", hook})
 }
 
 // applyAuthentication accepts client certificates from the local CA, and the credentials that the options enable.

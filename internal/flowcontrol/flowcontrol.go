@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package flowcontrol runs the API Priority and Fairness of k8s.io/apiserver with a built-in configuration, for a server
+// that does not serve FlowSchemas and PriorityLevelConfigurations. policy.go holds that configuration.
+package flowcontrol
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	flowcontrolv1 "k8s.io/api/flowcontrol/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/storage"
+	utilflowcontrol "k8s.io/apiserver/pkg/util/flowcontrol"
+	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
+	"k8s.io/client-go/informers"
+)
+
+// Config configures API Priority and Fairness.
+type Config struct {
+	// LimitAdminLists queues the LISTs of system:masters, which is otherwise exempt, in a priority level of their own.
+	LimitAdminLists bool
+}
+
+// ApplyTo sets config.FlowControl, with seats derived from the in-flight limits of config. The server must run the
+// returned hook, which completes once the configuration is in effect.
+func (c Config) ApplyTo(config *genericapiserver.Config) genericapiserver.PostStartHookFunc {
+	p := newPolicy(config.MaxRequestsInFlight, config.MaxMutatingRequestsInFlight, c.LimitAdminLists)
+	factory := informers.NewSharedInformerFactory(nil, 0)
+	addStaticInformer(factory, &flowcontrolv1.FlowSchema{}, &p.schemas)
+	addStaticInformer(factory, &flowcontrolv1.PriorityLevelConfiguration{}, &p.levels)
+	flowControl := controller{Interface: utilflowcontrol.New(factory, statusDiscardingClient{}, p.seats), informers: factory}
+	config.FlowControl = flowControl
+	config.StorageObjectCountTracker = conservativeTracker{config.StorageObjectCountTracker}
+	return flowControl.waitForPolicy
+}
+
+// controller is the upstream controller with its own informers.
+type controller struct {
+	utilflowcontrol.Interface
+	informers informers.SharedInformerFactory
+}
+
+// Run implements utilflowcontrol.Interface.
+func (c controller) Run(stop <-chan struct{}) error {
+	c.informers.Start(stop)
+	c.informers.WaitForCacheSync(stop) // upstream polls for this, which would add 100 ms to startup
+	return c.Interface.Run(stop)
+}
+
+func (c controller) waitForPolicy(ctx genericapiserver.PostStartHookContext) error {
+	// The only error is a shutdown during startup, and a hook that fails would crash the process.
+	_ = wait.PollUntilContextCancel(ctx, 5*time.Millisecond, true, func(context.Context) (bool, error) {
+		// Only levels with queues have this limit, and the controller's initial catch-all level has none.
+		return c.GetMaxSeats(flowcontrolv1.PriorityLevelConfigurationNameCatchAll) > 0, nil
+	})
+	return nil
+}
+
+// conservativeTracker makes a collection count as large until its size is known. Upstream counts it as empty, which
+// would admit too many LISTs just after a restart, when all clients relist.
+type conservativeTracker struct {
+	flowcontrolrequest.StorageObjectCountTracker
+}
+
+// Get implements StorageObjectCountTracker.
+func (t conservativeTracker) Get(resource string) (storage.Stats, error) {
+	stats, err := t.StorageObjectCountTracker.Get(resource)
+	if errors.Is(err, flowcontrolrequest.ObjectCountNotFoundErr) {
+		err = flowcontrolrequest.ObjectCountStaleErr
+	}
+	return stats, err
+}
