@@ -150,6 +150,14 @@ bench-replicas: bench-tool kube-binaries ## Measure two replicas with a three-me
 bench-soak: bench-tool kube-binaries ## Look for leaks under sustained load and after a burst (26 minutes)
 	bin/bench soak $(BENCH_FLAGS)
 
+.PHONY: bench-flowcontrol
+bench-flowcontrol: bench-tool kube-binaries ## Measure the cost of API Priority and Fairness (5 minutes)
+	bin/bench flowcontrol $(BENCH_FLAGS)
+
+.PHONY: bench-memory
+bench-memory: bench-tool ## Serve up to 100,000 CSRs under a cgroup memory limit (10 minutes)
+	bin/bench memory $(BENCH_FLAGS)
+
 .PHONY: bench-growth
 bench-growth: bench-tool kube-binaries ## Measure scaling with objects and watches (up to 15 minutes)
 	bin/bench growth $(BENCH_FLAGS)

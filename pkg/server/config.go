@@ -234,7 +234,11 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)
 	}
-	if err := o.Features.ApplyTo(config, client, c.Informers); err != nil {
+	featureOptions := *o.Features
+	if config.FlowControl != nil { // the mode has its own, which ApplyTo would replace
+		featureOptions.EnablePriorityAndFairness = false
+	}
+	if err := featureOptions.ApplyTo(config, client, c.Informers); err != nil {
 		return err
 	}
 	if err := o.Tracing.ApplyTo(nil, config); err != nil {

@@ -89,6 +89,7 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 		"max-requests-inflight", "min-request-timeout", "request-timeout", "shutdown-delay-duration",
 		"shutdown-send-retry-after", "shutdown-watch-termination-grace-period", "storage-initialization-timeout",
 		"strict-transport-security-directives")
+	pick(serving, o.Features.AddFlags, "enable-priority-and-fairness")
 
 	if o.Authentication != nil {
 		o.Authentication.addFlags(sets.FlagSet("Authentication"))
@@ -108,10 +109,11 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 
 // overrideUsage replaces upstream help texts that are incomplete or wrong for Pinnace.
 func overrideUsage(sets *cliflag.NamedFlagSets) {
-	const inflight = " With API Priority and Fairness (aggregated mode), the sum of both in-flight limits is the total concurrency limit."
+	const inflight = " In aggregated mode, the sum of both in-flight limits is the total concurrency limit."
 	for name, usage := range map[string]string{
 		"audit-log-path":                 "File to write the audit log to, or - for standard output.",
 		"audit-policy-file":              "File with an audit Policy. Defaults to the output of \"pinnace audit-policy\".",
+		"enable-priority-and-fairness":   "If true, requests over the in-flight limits wait in per-user queues. If false, they get 429 immediately.",
 		"encryption-provider-config":     "File with an EncryptionConfiguration for encrypting resources in etcd.",
 		"max-mutating-requests-inflight": "Maximum number of mutating requests in flight, or 0 for no limit." + inflight,
 		"max-requests-inflight":          "Maximum number of non-mutating requests in flight, or 0 for no limit." + inflight,

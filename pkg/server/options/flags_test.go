@@ -35,7 +35,7 @@ func pinned() map[string][]string {
 		"APIs":      {"allow-privileged=false", "controllers=[*]", "event-ttl=1h0m0s", "feature-gates=", "signers-config="},
 		"Admission": {"disable-admission-plugins=[]", "enable-admission-plugins=[]"},
 		"Serving": {
-			"bind-address=127.0.0.1", "cors-allowed-origins=[]", "external-hostname=",
+			"bind-address=127.0.0.1", "cors-allowed-origins=[]", "enable-priority-and-fairness=true", "external-hostname=",
 			"goaway-chance=0", "http2-max-streams-per-connection=0", "livez-grace-period=0s",
 			"max-mutating-requests-inflight=200", "max-requests-inflight=400", "min-request-timeout=1800",
 			"request-timeout=1m0s", "secure-port=7443", "serving-names=[]", "shutdown-delay-duration=0s",
@@ -131,8 +131,6 @@ func leftOut() map[string]string {
 		"emulation-forward-compatible":                emulated,
 		"min-compatibility-version":                   emulated,
 		"runtime-config-emulation-forward-compatible": emulated,
-
-		"enable-priority-and-fairness": "it needs FlowSchemas, which are not served",
 	}
 }
 

@@ -118,8 +118,6 @@ func NewStandalone() (*Options, error) {
 	o.Etcd.DefaultStorageMediaType = runtime.ContentTypeProtobuf
 	o.Etcd.StorageConfig.CompactionInterval = 5 * time.Minute
 	o.Features.EnableProfiling = false
-	// Priority and fairness needs FlowSchemas, which are not served; the in-flight limits of ServerRun hold instead.
-	o.Features.EnablePriorityAndFairness = false
 	o.ServerRun.ShutdownWatchTerminationGracePeriod = 5 * time.Second
 	return o, nil
 }

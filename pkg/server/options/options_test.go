@@ -68,7 +68,7 @@ func TestStandalonePreset(t *testing.T) {
 		"compaction":                  "5m0s",
 		"quota":                       int64(8 << 30),
 		"profiling":                   false,
-		"priority and fairness":       false,
+		"priority and fairness":       true,
 		"admission plugins":           "NamespaceLifecycle NodeRestriction PodSecurity CertificateApproval CertificateSigning CertificateSubjectRestriction",
 		"plugins that are off":        1,
 		"request timeout":             "1m0s",
