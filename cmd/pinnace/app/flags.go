@@ -74,8 +74,13 @@ func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (value
 			return nil
 		}
 		// Set reports a bad value with the name of the flag; parsing goes on behind it.
+		previous := flag.Value.String()
 		if err := flags.Set(flag.Name, value); err != nil {
 			values = append(values, err)
+			// pflag overwrites a number that fails to parse, and validation would report the result as a second error.
+			if flag.Value.String() != previous {
+				_ = flag.Value.Set(previous) // the command fails in any case
+			}
 		}
 		return nil
 	})

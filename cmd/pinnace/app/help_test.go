@@ -30,7 +30,7 @@ func TestCobraConventions(t *testing.T) {
 	for line, want := range map[string]string{
 		"--version":                               `^pinnace version ` + regexp.QuoteMeta(version.Get().Pinnace) + `\n$`,
 		"--help":                                  `\n  completion `,
-		"bump-revision --help":                    `renumber, bump-revision`,
+		"bump-revision --help":                    `bump-revision, renumber`,
 		"standlone":                               `^error: unknown command .*; did you mean standalone\?\n`,
 		"standlone --data-dir=d":                  `^error: unknown command .*; did you mean standalone\?\n`,
 		"serve":                                   `did you mean (aggregated or standalone|standalone or aggregated)\?`,

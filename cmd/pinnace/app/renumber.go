@@ -7,17 +7,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/pkg/server"
-	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 func newRenumber() *cobra.Command {
 	var dataDir string
 	command := &cobra.Command{
-		Use:     "renumber",
-		Aliases: []string{"bump-revision"},
-		Short:   "Bump the etcd revision after restoring a backup",
-		Long: `Bump the etcd revision of a data directory that was restored from a backup.
-Run it after every restore, before you start the server.
+		Use:     "bump-revision",
+		Aliases: []string{"renumber"},
+		Short:   "Bump the etcd revision of a restored data directory",
+		Long: `Bump the etcd revision of a data directory that was restored from a file copy or
+a volume snapshot. Run it before you start the server.
 
 Clients that watch remember the last resourceVersion they saw. Restored data has
 older versions, so these clients would miss changes. After the bump they receive
@@ -34,10 +33,6 @@ system clock must be correct.`,
 			return nil
 		},
 	}
-	// Where there is no preset, "pinnace standalone" tells why.
-	if preset, err := options.NewStandalone(); err == nil {
-		dataDir = preset.DataDir
-	}
-	command.Flags().StringVar(&dataDir, "data-dir", dataDir, "Data directory. The server must be stopped.")
+	localDataDirFlag(command.Flags(), &dataDir)
 	return command
 }

@@ -39,7 +39,11 @@ func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, other
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	command, err := root.ExecuteContextC(ctx)
+	addStandardCommands(root)
+	command, err := findCommand(root, args)
+	if err == nil {
+		command, err = root.ExecuteContextC(ctx)
+	}
 	if err == nil {
 		return 0
 	}
@@ -83,7 +87,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 // flagError turns an error from cobra's flag parsing into a usageError with a suggestion.
 func flagError(cmd *cobra.Command, err error) error {
 	// After a misspelled command, the flags are not at fault.
-	if argsErr := noArgs(cmd, cmd.Flags().Args()); argsErr != nil && !cmd.HasParent() {
+	if argsErr := noArgs(cmd, cmd.Flags().Args()); argsErr != nil && cmd.HasSubCommands() {
 		return argsErr
 	}
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {

@@ -16,6 +16,9 @@ const maxSuggestions = 3
 
 // suggestFlag returns a suffix for the error about an unknown flag, or "" if no flag has a similar name.
 func suggestFlag(flags *pflag.FlagSet, typed string) string {
+	if hint := configFileHint(flags, typed); hint != "" {
+		return hint
+	}
 	// cobra exposes its matching only for commands.
 	names := &cobra.Command{SuggestionsMinimumDistance: min(len(typed)/3, 2)}
 	flags.VisitAll(func(flag *pflag.Flag) {
@@ -29,6 +32,28 @@ func suggestFlag(flags *pflag.FlagSet, typed string) string {
 		}
 	})
 	return didYouMean(names.SuggestionsFor("--" + typed))
+}
+
+// configFileHint covers the kube-apiserver flags that a configuration file replaces.
+func configFileHint(flags *pflag.FlagSet, typed string) string {
+	var replacement, hint string
+	switch {
+	case strings.HasPrefix(typed, "oidc-"):
+		replacement, hint = "authentication-config", "configure OIDC issuers in the file for --"
+	case typed == "authorization-mode", typed == "authorization-webhook-config-file", typed == "authorization-webhook-version":
+		replacement, hint = "authorization-config", "RBAC is enabled by default; configure webhooks in the file for --"
+	default:
+		return ""
+	}
+	// parse defines unknown flags as hidden ones.
+	has := func(name string) bool { return flags.Lookup(name) != nil && !flags.Lookup(name).Hidden }
+	switch {
+	case has(replacement):
+		return "; " + hint + replacement
+	case has("authorization-always-allow-paths"):
+		return "; in aggregated mode the cluster authenticates and authorizes requests"
+	}
+	return ""
 }
 
 func didYouMean(names []string) string {

@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// addStandardCommands adds cobra's help and completion commands, and makes them reject unknown arguments.
+func addStandardCommands(root *cobra.Command) {
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	// Without the flag, cobra takes the word after --help for its value.
+	visitCommands(root, func(cmd *cobra.Command) {
+		if cmd.HasSubCommands() {
+			cmd.InitDefaultHelpFlag()
+		}
+	})
+	for _, cmd := range root.Commands() {
+		switch cmd.Name() {
+		case "help":
+			cmd.Args = func(_ *cobra.Command, args []string) error {
+				topic, rest, err := root.Find(args)
+				if err != nil {
+					return usageError{err}
+				}
+				return noArgs(topic, rest)
+			}
+		case "completion":
+			cmd.SuggestionsMinimumDistance = 1
+			visitCommands(cmd, func(cmd *cobra.Command) { cmd.Args = noArgs })
+		}
+	}
+}
+
+// findCommand fails for an unknown subcommand. cobra does not if --help or --version is set, or the parent is not runnable.
+func findCommand(root *cobra.Command, args []string) (*cobra.Command, error) {
+	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		return root, nil // cobra adds this command when it executes
+	}
+	cmd, rest, err := root.Find(args)
+	if err != nil {
+		return root, usageError{err}
+	}
+	if !cmd.HasSubCommands() {
+		return cmd, nil
+	}
+	if err := cmd.ParseFlags(rest); err != nil {
+		return cmd, flagError(cmd, err)
+	}
+	return cmd, noArgs(cmd, cmd.Flags().Args())
+}
+
+func visitCommands(cmd *cobra.Command, visit func(*cobra.Command)) {
+	visit(cmd)
+	for _, child := range cmd.Commands() {
+		visitCommands(child, visit)
+	}
+}
