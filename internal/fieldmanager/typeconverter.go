@@ -23,18 +23,25 @@ import (
 // NewTypeConverter builds the field manager's type converter for groups from their OpenAPI schemas, and registers the schemas
 // with costs.
 func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, costs *patchcost.Estimator) (managedfields.TypeConverter, error) {
+	var kinds []schema.GroupVersionKind
+	for _, group := range groups {
+		kinds = append(kinds, trackedKinds(s, group)...)
+	}
+	// A subresource named scale can also serve the whole object, in which case there is no definition of Scale.
+	scale := autoscalingv1.SchemeGroupVersion.WithKind("Scale")
+	if _, defined := config.Definitions[autoscalingv1.Scale{}.OpenAPIModelName()]; defined && s.Recognizes(scale) {
+		kinds = append(kinds, scale)
+	}
 	var names []string
 	objects := map[schema.GroupVersionKind]runtime.Object{}
-	for _, a := range groups {
-		for _, kind := range trackedKinds(s, a) {
-			served, err := s.New(kind) // the hub may have another type
-			if err != nil {
-				return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
-			}
-			names = append(names, openapiutil.GetCanonicalTypeName(served))
-			served.GetObjectKind().SetGroupVersionKind(kind)
-			objects[kind] = served
+	for _, kind := range kinds {
+		served, err := s.New(kind) // the hub may have another type
+		if err != nil {
+			return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
 		}
+		names = append(names, openapiutil.GetCanonicalTypeName(served))
+		served.GetObjectKind().SetGroupVersionKind(kind)
+		objects[kind] = served
 	}
 	models, err := openapibuilder3.BuildOpenAPIDefinitionsForResources(config, names...)
 	if err != nil {
@@ -60,18 +67,11 @@ func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups [
 // drops the entries of a version that it has no schema for.
 func trackedKinds(s *scheme.Scheme, group scheme.Served) []schema.GroupVersionKind {
 	var kinds []schema.GroupVersionKind
-	scale := autoscalingv1.SchemeGroupVersion.WithKind("Scale")
 	for _, resource := range group.Resources {
 		kinds = append(kinds, group.As.WithKind(resource.Kind))
 		for _, version := range group.Versions {
 			if kind := group.WithVersion(version.Name).WithKind(resource.Kind); version.Name != group.Version && s.Recognizes(kind) {
 				kinds = append(kinds, kind)
-			}
-		}
-		for _, subresource := range resource.Subresources {
-			// A subresource of this name can also serve the whole object.
-			if subresource.Name == "scale" && s.Recognizes(scale) {
-				kinds = append(kinds, scale)
 			}
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -115,7 +116,7 @@ func (b *behind) register(ctx context.Context, server serving) error {
 	if err != nil {
 		return fmt.Errorf("reading the serving certificate Secret: %w", err)
 	}
-	for _, served := range server.groupVersions {
+	for i, served := range server.groupVersions {
 		gv, err := schema.ParseGroupVersion(served)
 		if err != nil {
 			return err
@@ -124,9 +125,10 @@ func (b *behind) register(ctx context.Context, server serving) error {
 			"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService",
 			"metadata": map[string]any{"name": gv.Version + "." + gv.Group},
 			"spec": map[string]any{
-				"group": gv.Group, "version": gv.Version, "groupPriorityMinimum": groupPriority(gv.Group), "versionPriority": int64(15),
-				"caBundle": secret.Data["ca.crt"],
-				"service":  map[string]any{"namespace": namespace, "name": name, "port": port},
+				"group": gv.Group, "version": gv.Version, "groupPriorityMinimum": groupPriority(gv.Group),
+				"versionPriority": versionPriority(gv.Group, server.groupVersions[i+1:]),
+				"caBundle":        secret.Data["ca.crt"],
+				"service":         map[string]any{"namespace": namespace, "name": name, "port": port},
 			},
 		}}
 		b.registered = append(b.registered, service.GetName())
@@ -144,6 +146,17 @@ func groupPriority(group string) int64 {
 		return 17300
 	}
 	return 1000
+}
+
+// versionPriority ranks a version above the versions of its group that the server lists later.
+func versionPriority(group string, later []string) int64 {
+	priority := int64(15)
+	for _, gv := range later {
+		if strings.HasPrefix(gv, group+"/") {
+			priority++
+		}
+	}
+	return priority
 }
 
 func portOf(address string) (int64, error) {

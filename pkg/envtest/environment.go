@@ -63,6 +63,9 @@ type Environment struct {
 	Options func(*options.Options)
 	// Groups are out-of-tree API groups to serve in addition to the built-in ones. They cannot be used with Program.
 	Groups []registry.Group
+	// Extension describes a custom server. Pass the same value as to app.Run. With Program it only provides the defaults of
+	// --service and --serving-secret.
+	Extension options.Extension
 	// StartTimeout and StopTimeout limit how long Start and Stop wait. Zero selects the default.
 	StartTimeout, StopTimeout time.Duration
 
@@ -206,6 +209,9 @@ func (e *Environment) plan() (start func(context.Context) (*instance, error), cl
 	o, err := preset()
 	if err != nil {
 		return nil, nil, err
+	}
+	if err := o.Extend(e.Extension); err != nil {
+		return nil, nil, fmt.Errorf("invalid Extension: %w", err)
 	}
 	if err := e.parse(o, args); err != nil {
 		return nil, nil, fmt.Errorf("parsing Args %q: %w", e.Args, err)

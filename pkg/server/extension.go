@@ -4,17 +4,36 @@
 package server
 
 import (
+	"context"
+
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
+	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// extensionClientConfig returns a loopback configuration for out-of-tree code, whose kinds may have no protobuf encoding.
-func (c *Config) extensionClientConfig() *rest.Config {
-	config := rest.CopyConfig(c.Generic.LoopbackClientConfig)
-	config.ContentType, config.AcceptContentTypes = "", ""
-	return config
+// applyExtension publishes a custom server's name and version, and adds its controllers.
+func (c *Config) applyExtension() error {
+	extension := c.options.Extension()
+	if extension.Name != "" {
+		c.Generic.OpenAPIConfig.Info.Title, c.Generic.OpenAPIV3Config.Info.Title = extension.Name, extension.Name
+		c.Generic.EffectiveVersion = version.WithServer(c.Generic.EffectiveVersion, extension.Name, extension.Version)
+	}
+	controllers := map[string]func(context.Context) error{}
+	for _, controller := range extension.Controllers {
+		// Aggregated mode has no --controllers flag.
+		if c.options.Cluster != nil || c.options.RunsController(controller.Name) {
+			controllers[controller.Name] = func(ctx context.Context) error {
+				return controller.Run(ctx, rest.AddUserAgent(c.controllerClientConfig(), controller.Name))
+			}
+		}
+	}
+	if len(controllers) == 0 {
+		return nil
+	}
+	return c.addLeaderElected("controllers", func(ctx context.Context) { controllermanager.RunWithRestarts(ctx, controllers) })
 }
 
 // loopbackInitializer gives admission plugins access to this server's API.
@@ -23,6 +42,6 @@ type loopbackInitializer struct{ config *Config }
 // Initialize implements admission.PluginInitializer.
 func (i loopbackInitializer) Initialize(plugin admission.Interface) {
 	if wants, ok := plugin.(options.WantsLoopbackClientConfig); ok {
-		wants.SetLoopbackClientConfig(i.config.extensionClientConfig())
+		wants.SetLoopbackClientConfig(i.config.controllerClientConfig())
 	}
 }

@@ -6,6 +6,7 @@ package app
 import (
 	"cmp"
 	"os"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -24,4 +25,21 @@ func localDataDirFlag(flags *pflag.FlagSet, dir *string) {
 	}
 	flags.StringVar(dir, "data-dir", cmp.Or(os.Getenv(dataDirEnv), serverDefault),
 		"The server's data directory. $"+dataDirEnv+" overrides the default.")
+	flags.Lookup("data-dir").Annotations = map[string][]string{localDataDirAnnotation: {"true"}}
+}
+
+// localDataDirAnnotation marks the flags that localDataDirFlag adds.
+const localDataDirAnnotation = "pinnace.dev/local-data-dir"
+
+// dataDirEnvOf is dataDirEnv for a custom server.
+func dataDirEnvOf(name string) string {
+	return strings.ToUpper(strings.ReplaceAll(name, "-", "_")) + "_DATA_DIR"
+}
+
+// setLocalDataDir gives a flag from localDataDirFlag, if there is one, the default of a custom server.
+func setLocalDataDir(flags *pflag.FlagSet, name, serverDefault string) {
+	if flag := flags.Lookup("data-dir"); flag != nil && flag.Annotations[localDataDirAnnotation] != nil {
+		flag.DefValue = cmp.Or(os.Getenv(dataDirEnvOf(name)), serverDefault)
+		_ = flag.Value.Set(flag.DefValue) // a string flag accepts any value
+	}
 }

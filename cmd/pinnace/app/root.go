@@ -33,9 +33,13 @@ func (e usageError) Error() string { return e.err.Error() }
 func (e usageError) Unwrap() error { return e.err }
 
 // Execute runs the command in args until it finishes or ctx is done, and returns the exit code. It prints each error as
-// one line on stderr. others are out-of-tree API groups to serve in addition to the built-in ones.
+// one line on stderr. others are out-of-tree API groups to serve in addition to the built-in ones. Use Run to give
+// such a server its own name and data directory.
 func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, others ...registry.Group) int {
-	root := newRoot(others)
+	return execute(ctx, newRoot(others), args, stdout, stderr)
+}
+
+func execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
@@ -47,9 +51,7 @@ func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, other
 	if err == nil {
 		return 0
 	}
-	for line := range strings.SplitSeq(err.Error(), "\n") {
-		_, _ = fmt.Fprintf(stderr, "error: %s\n", line)
-	}
+	printError(stderr, err)
 	if isUsage(err) {
 		_, _ = fmt.Fprintf(stderr, "see: %s --help\n", command.CommandPath())
 		return exitUsage
@@ -57,7 +59,16 @@ func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, other
 	return exitFailure
 }
 
-func newRoot(others []registry.Group) *cobra.Command {
+func printError(stderr io.Writer, err error) {
+	for line := range strings.SplitSeq(err.Error(), "\n") {
+		_, _ = fmt.Fprintf(stderr, "error: %s\n", line)
+	}
+}
+
+func newRoot(others []registry.Group) *cobra.Command { return newCommands(Options{Groups: others}) }
+
+// newCommands returns the command tree with Pinnace's help texts.
+func newCommands(o Options) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "pinnace",
 		Short: "An API server for CertificateSigningRequests and DaemonSets",
@@ -80,7 +91,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	// cobra's own flag would take -v, which is the log verbosity in the server commands.
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newStandalone(others), newAggregated(others), newAuditPolicy(), newDoctor(), newKubeconfig(), newRenumber(), newVersion())
+	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newDoctor(), newKubeconfig(), newRenumber(), newVersion(o))
 	return root
 }
 

@@ -176,7 +176,7 @@ func TestPrintVersion(t *testing.T) {
 			var out bytes.Buffer
 			cmd := &cobra.Command{}
 			cmd.SetOut(&out)
-			if err := printVersion(cmd, info, test.output); err != nil {
+			if err := printVersion(cmd, versions{Info: info}, test.output); err != nil {
 				t.Fatal(err)
 			}
 			if out.String() != test.want {

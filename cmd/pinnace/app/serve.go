@@ -4,6 +4,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +22,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/gctuner"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -35,11 +35,11 @@ type mode struct {
 	// common are the flags that --help shows.
 	common []string
 	// preset returns the default options.
-	preset func() (*options.Options, error)
-	others []registry.Group
+	preset    func() (*options.Options, error)
+	extension Options
 }
 
-func newStandalone(others []registry.Group) *cobra.Command {
+func newStandalone(o Options) *cobra.Command {
 	return mode{
 		use:   "standalone",
 		short: "Run a standalone API server with embedded etcd and its own CA",
@@ -59,11 +59,11 @@ access. All other users are authorized with RBAC.`,
 			"data-dir", "bind-address", "secure-port", "serving-names", "signers-config", "token-auth-file", "client-ca-file",
 			"authentication-config", "tls-cert-file", "tls-private-key-file", "etcd-servers", "audit-log-path", "v",
 		},
-		preset: options.NewStandalone, others: others,
+		preset: options.NewStandalone, extension: o,
 	}.command()
 }
 
-func newAggregated(others []registry.Group) *cobra.Command {
+func newAggregated(o Options) *cobra.Command {
 	return mode{
 		use:   "aggregated",
 		short: "Run as an extension API server behind kube-apiserver",
@@ -82,7 +82,7 @@ Pinnace serves only the API groups that the cluster does not serve itself.`,
 			"kubeconfig", "api-group-suffix", "service", "serving-secret", "data-dir", "etcd-servers", "bind-address", "secure-port",
 			"tls-cert-file", "tls-private-key-file", "audit-log-path", "v",
 		},
-		preset: options.NewAggregated, others: others,
+		preset: options.NewAggregated, extension: o,
 	}.command()
 }
 
@@ -93,7 +93,7 @@ func (m mode) command() *cobra.Command {
 		// parse reports every invalid flag; cobra stops at the first.
 		DisableFlagParsing: true,
 	}
-	o, err := m.preset()
+	o, err := extended(m.preset, m.extension)
 	if err != nil {
 		command.RunE = func(*cobra.Command, []string) error { return err }
 		return command
@@ -106,6 +106,9 @@ func (m mode) command() *cobra.Command {
 			_ = flags.SetAnnotation(flag.Name, sectionAnnotation, []string{section}) // fails only for an unknown flag
 		})
 		command.Flags().AddFlagSet(flags)
+	}
+	if m.extension.OmitBuiltinAPIs {
+		hideBuiltinAPIFlags(command)
 	}
 	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) { printServerHelp(cmd, sets, m.common) })
 	command.RunE = func(cmd *cobra.Command, args []string) error {
@@ -144,7 +147,7 @@ func validate(ctx context.Context, o options.CompletedOptions) error {
 }
 
 func (m mode) build(ctx context.Context, o options.CompletedOptions) (*server.Server, error) {
-	config, err := server.NewConfig(ctx, o, m.others...)
+	config, err := server.NewConfig(ctx, o)
 	if err != nil {
 		return nil, err
 	}
@@ -186,7 +189,7 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 			stop(err)
 		default:
 			gctuner.Start()
-			printReady(out, s, kubeconfig, time.Since(started))
+			m.printReady(out, s, kubeconfig, time.Since(started))
 			gctuner.ReleaseWhenIdle(ctx)
 			if left := s.Generic.ShutdownDelayDuration; left > 0 && asked.Err() != nil {
 				_, _ = fmt.Fprintf(out, "\nShutting down. Serving for another %v so that clients can switch to other replicas.\n", left)
@@ -221,12 +224,13 @@ func awaitReady(ctx context.Context, s starting) error {
 	}
 }
 
-func printReady(out io.Writer, s *server.Server, kubeconfig string, took time.Duration) {
+func (m mode) printReady(out io.Writer, s *server.Server, kubeconfig string, took time.Duration) {
+	name := cmp.Or(m.extension.Name, "Pinnace")
 	if kubeconfig == "" {
-		_, _ = fmt.Fprintf(out, "Pinnace is ready after %.2f s, with %s.\n\n  address  %s\n  serves   %s\n", took.Seconds(), s.StorageName(), s.URL(), strings.Join(s.GroupVersions(), ", "))
+		_, _ = fmt.Fprintf(out, "%s is ready after %.2f s, with %s.\n\n  address  %s\n  serves   %s\n", name, took.Seconds(), s.StorageName(), s.URL(), strings.Join(s.GroupVersions(), ", "))
 		return
 	}
-	_, _ = fmt.Fprintf(out, `Pinnace is ready after %.2f s, with %s.
+	_, _ = fmt.Fprintf(out, `%s is ready after %.2f s, with %s.
 
   address     %s
   kubeconfig  %s
@@ -235,6 +239,21 @@ Try it, in another terminal:
 
   export KUBECONFIG=%s
   kubectl api-resources
-  kubectl get csr,daemonsets --all-namespaces
-`, took.Seconds(), s.StorageName(), s.URL(), kubeconfig, kubeconfig)
+  kubectl get %s --all-namespaces
+`, name, took.Seconds(), s.StorageName(), s.URL(), kubeconfig, kubeconfig, m.exampleResource())
+}
+
+// exampleResource returns an argument for "kubectl get".
+func (m mode) exampleResource() string {
+	for _, group := range m.extension.Groups {
+		for _, resource := range group.Resources {
+			if resource.Stored() {
+				return resource.Plural
+			}
+		}
+	}
+	if m.extension.OmitBuiltinAPIs {
+		return "namespaces"
+	}
+	return "csr,daemonsets"
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-func newVersion() *cobra.Command {
+func newVersion(o Options) *cobra.Command {
 	var output string
 	command := &cobra.Command{
 		Use:     "version",
@@ -21,16 +21,26 @@ func newVersion() *cobra.Command {
 		Example: "  pinnace version --output=json",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return printVersion(cmd, version.Get(), output)
+			return printVersion(cmd, versions{Name: o.Name, Version: o.Version, Info: version.Get()}, output)
 		},
 	}
 	command.Flags().StringVarP(&output, "output", "o", "", "Output format: json. Defaults to text.")
 	return command
 }
 
-func printVersion(cmd *cobra.Command, info version.Info, output string) error {
+// versions has Name and Version only for a custom server.
+type versions struct {
+	Name    string `json:"name,omitempty"`
+	Version string `json:"version,omitempty"`
+	version.Info
+}
+
+func printVersion(cmd *cobra.Command, info versions, output string) error {
 	switch output {
 	case "":
+		if info.Name != "" {
+			cmd.Printf("%-11s %s\n", info.Name, info.Version)
+		}
 		cmd.Printf("pinnace     %s\n", info.Pinnace)
 		cmd.Printf("kubernetes  %s\n", info.Kubernetes)
 		cmd.Printf("etcd        %s\n", info.Etcd)

@@ -80,6 +80,7 @@ func New(served []Served, options Options) (*Scheme, error) {
 			return nil, fmt.Errorf("setting the version priority of group %q: %w", group.As.Group, err)
 		}
 		for _, r := range group.Resources {
+			registerScale(scheme, r)
 			if r.Normalize != nil {
 				hooks[reflect.TypeOf(r.New())] = r.Normalize
 			}

@@ -16,6 +16,9 @@ import (
 	"k8s.io/client-go/rest"
 
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -72,6 +75,25 @@ func (e Extension) AllGroups() []registry.Group {
 	return append(builtin, e.Groups...)
 }
 
+// Extend applies e to options from NewStandalone or NewAggregated. Call it once, before AddFlags or Parse.
+func (o *Options) Extend(e Extension) error {
+	if err := e.validate(); err != nil {
+		return err
+	}
+	o.extension = e
+	if e.Name != "" {
+		o.DataDir = defaultDataDir(e.Name)
+		if o.Cluster != nil {
+			o.Cluster.Service, o.Cluster.ServingSecret = e.Name+"-system/"+e.Name, e.Name+"-serving"
+		}
+	}
+	for i, plugin := range e.AdmissionPlugins {
+		o.Admission.Plugins.Register(plugin.Name, plugin.New)
+		o.Admission.RecommendedPluginOrder = slices.Insert(o.Admission.RecommendedPluginOrder, len(pinnaceadmission.Order())+i, plugin.Name)
+	}
+	return nil
+}
+
 // maxNameLength keeps the default namespace, <name>-system, a DNS label.
 const maxNameLength = validation.DNS1035LabelMaxLength - len("-system")
 
@@ -111,4 +133,18 @@ func (e Extension) validate() error {
 		controllers.Insert(controller.Name)
 	}
 	return errors.Join(errs...)
+}
+
+// omitsController reports whether a built-in controller needs a group that is omitted.
+func (e Extension) omitsController(name string) bool {
+	return e.OmitBuiltinAPIs && (name == certificateapproval.Name || name == certificatecleaning.Name || name == certificatesigning.Name)
+}
+
+// controllerNames returns the valid names for --controllers.
+func (e Extension) controllerNames() []string {
+	names := slices.DeleteFunc(knownControllers(), e.omitsController)
+	for _, controller := range e.Controllers {
+		names = append(names, controller.Name)
+	}
+	return names
 }

@@ -1,0 +1,92 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+type (
+	// Options describes a custom server. envtest.Environment accepts the same value.
+	Options = options.Extension
+	// AdmissionPlugin is an admission plugin of a custom server.
+	AdmissionPlugin = options.AdmissionPlugin
+	// Controller is a controller of a custom server.
+	Controller = options.Controller
+)
+
+// Run is Execute for a custom server, which has its own name, version and default data directory. o.Name is required.
+func Run(ctx context.Context, args []string, stdout, stderr io.Writer, o Options) int {
+	root, err := newCustomRoot(o)
+	if err != nil {
+		printError(stderr, fmt.Errorf("invalid app.Options: %w", err))
+		return exitFailure
+	}
+	return execute(ctx, root, args, stdout, stderr)
+}
+
+func newCustomRoot(o Options) (*cobra.Command, error) {
+	if o.Name == "" {
+		return nil, errors.New("the server needs a Name, which keeps its data apart from that of other servers")
+	}
+	o.Version = cmp.Or(o.Version, mainModuleVersion())
+	defaults, err := extended(options.NewAggregated, o)
+	if err != nil {
+		return nil, err
+	}
+	root := newCommands(o)
+	// "pinnace" as a command or in a path or pod name, but not in pinnace.dev.
+	word := regexp.MustCompile(`\bpinnace([^.\w]|$)`)
+	names := strings.NewReplacer("Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name))
+	rename := func(text string) string { return names.Replace(word.ReplaceAllString(text, o.Name+"${1}")) }
+	visitCommands(root, func(cmd *cobra.Command) {
+		cmd.Short, cmd.Long, cmd.Example = rename(cmd.Short), rename(cmd.Long), rename(cmd.Example)
+		cmd.Flags().VisitAll(func(flag *pflag.Flag) { flag.Usage = rename(flag.Usage) })
+		setLocalDataDir(cmd.Flags(), o.Name, defaults.DataDir)
+	})
+	root.Use, root.Version = o.Name, o.Version
+	root.Short, root.Long = cmp.Or(o.Description, "A Kubernetes API server"), ""
+	return root, nil
+}
+
+// extended returns the default options of a mode for the server that o describes.
+func extended(preset func() (*options.Options, error), o Options) (*options.Options, error) {
+	defaults, err := preset()
+	if err != nil {
+		return nil, err
+	}
+	return defaults, defaults.Extend(o)
+}
+
+func mainModuleVersion() string {
+	if build, ok := debug.ReadBuildInfo(); ok && build.Main.Version != "" {
+		return strings.Trim(build.Main.Version, "()")
+	}
+	return "devel"
+}
+
+// hideBuiltinAPIFlags hides the server flags that apply only to CSRs and DaemonSets, and the examples that use them.
+func hideBuiltinAPIFlags(cmd *cobra.Command) {
+	examples := strings.Split(cmd.Example, "\n\n")
+	for _, name := range []string{"allow-privileged", "api-group-suffix", "signers-config"} {
+		if flag := cmd.Flags().Lookup(name); flag != nil {
+			flag.Hidden = true
+			examples = slices.DeleteFunc(examples, func(example string) bool { return strings.Contains(example, "--"+name) })
+		}
+	}
+	cmd.Example = cmp.Or(strings.Join(examples, "\n\n"), "  pinnace "+cmd.Name()+" --data-dir=/var/lib/pinnace")
+}
