@@ -16,7 +16,8 @@ func newRenumber() *cobra.Command {
 		Aliases: []string{"renumber"},
 		Short:   "Bump the etcd revision of a restored data directory",
 		Long: `Bump the etcd revision of a data directory that was restored from a file copy or
-a volume snapshot. Run it before you start the server.
+a volume snapshot. Run it before you start the server. "pinnace restore" bumps
+the revision itself.
 
 Clients that watch remember the last resourceVersion they saw. Restored data has
 older versions, so these clients would miss changes. After the bump they receive
