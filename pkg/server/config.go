@@ -247,6 +247,9 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	if err := (audit.Config{Options: *o.Audit}).ApplyTo(ctx, config); err != nil {
 		return err
 	}
+	if err := c.applyExtension(); err != nil {
+		return err
+	}
 	c.applyBackup(ctx, o.Backup)
 	if err := c.applyStorage(); err != nil {
 		return err

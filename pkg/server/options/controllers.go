@@ -38,14 +38,17 @@ func fullName(name string) string {
 	return name
 }
 
-func controllersUsage() string {
+func controllersUsage(names []string) string {
 	return "Comma-separated list of controllers to run. '*' enables all, 'foo' enables the controller named foo, and '-foo' disables " +
 		"it. Use an empty list if kube-controller-manager manages the same data. " +
-		"All controllers: " + strings.Join(knownControllers(), ", ") + "."
+		"All controllers: " + strings.Join(names, ", ") + "."
 }
 
 // RunsController tells whether a controller runs. What the list says of its name first, holds; "*" is for those that it doesn't name.
 func (o *Options) RunsController(name string) bool {
+	if o.extension.omitsController(name) {
+		return false
+	}
 	for _, entry := range o.Controllers {
 		if entry, without := strings.CutPrefix(entry, "-"); fullName(entry) == name {
 			return !without
@@ -63,9 +66,10 @@ func validateControllers(o *Options) []error {
 		!o.RunsController(certificateapproval.Name) && !o.RunsController(certificatesigning.Name) && !o.RunsController(certificatecleaning.Name) {
 		errs = append(errs, errors.New("--signers-config has no effect because --controllers disables all CSR controllers"))
 	}
+	known := o.extension.controllerNames()
 	for _, entry := range o.Controllers {
-		if entry != allControllers && !slices.Contains(knownControllers(), fullName(strings.TrimPrefix(entry, "-"))) {
-			errs = append(errs, fmt.Errorf("--controllers: %q is not a known controller; valid names are %s", entry, strings.Join(knownControllers(), ", ")))
+		if entry != allControllers && !slices.Contains(known, fullName(strings.TrimPrefix(entry, "-"))) {
+			errs = append(errs, fmt.Errorf("--controllers: %q is not a known controller; valid names are %s", entry, strings.Join(known, ", ")))
 		}
 	}
 	return errs

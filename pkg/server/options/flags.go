@@ -58,7 +58,7 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 		"If true, allow privileged containers in pod templates.")
 	if o.Cluster == nil {
 		apis.DurationVar(&o.EventTTL, "event-ttl", o.EventTTL, "Amount of time to retain Events after their last change. 0 retains them indefinitely.")
-		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage())
+		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage(o.extension.controllerNames()))
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+
 				"reloaded when it changes. By default the server's CA signs for the kubernetes.io signers, and approval is manual.")
