@@ -157,6 +157,7 @@ func (m mode) build(ctx context.Context, o options.CompletedOptions) (*server.Se
 // serve serves until ctx ends and tells, on out, how to use what it serves as soon as it is ready.
 func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writer) error {
 	started := time.Now()
+	configureProcess(ctx)
 	utilfeature.DefaultMutableFeatureGate.AddMetrics()
 	metricsfeatures.ApplyFeatureGates(utilfeature.DefaultFeatureGate)
 	// The server is its own client; warnings that it would send itself help nobody.
