@@ -149,6 +149,21 @@ func (l *lab) start(t *testing.T, args ...string) {
 	must(t, err)
 }
 
+// addReadyPod makes the server appear to run in the cluster until the test ends.
+func (l *lab) addReadyPod(t *testing.T) {
+	t.Helper()
+	pods := l.client.CoreV1().Pods("pinnace-system")
+	pod, err := pods.Create(t.Context(), &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Name: "pinnace", Labels: map[string]string{"app.kubernetes.io/name": "pinnace"}},
+		Spec:       corev1.PodSpec{ServiceAccountName: "pinnace", Containers: []corev1.Container{{Name: "pinnace", Image: "pinnace"}}},
+	}, metav1.CreateOptions{})
+	must(t, err)
+	t.Cleanup(func() { must(t, pods.Delete(context.WithoutCancel(t.Context()), pod.Name, metav1.DeleteOptions{})) })
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+	_, err = pods.UpdateStatus(t.Context(), pod, metav1.UpdateOptions{})
+	must(t, err)
+}
+
 func (l *lab) testRenamed(t *testing.T) {
 	l.start(t)
 	healthy := func(permissions ...string) string {
@@ -157,6 +172,7 @@ func (l *lab) testRenamed(t *testing.T) {
 			`ok       host          kube-apiserver is ready`,
 			`ok       registration  Service pinnace-system/pinnace is registered for v1\.apps\.pinnace\.dev and v1\.certificates\.pinnace\.dev`,
 			`ok       availability  kube-apiserver reaches Pinnace`,
+			`ok       readiness     (Pinnace is|1 of 1 pods are) ready`,
 			`ok       certificate   trusted for pinnace\.pinnace-system\.svc, expires in \d\d days`,
 			`ok       front-proxy   Pinnace trusts front-proxy-client as the front proxy`},
 			permissions...),
@@ -167,6 +183,8 @@ func (l *lab) testRenamed(t *testing.T) {
 			`ok       kinds         no native API group is taken over`,
 		)...)
 	}
+	l.expect(t, question{}, healthy(`skipped  permissions   Service pinnace-system/pinnace selects no pods, .*`))
+	l.addReadyPod(t)
 	// envtest has the server ask as an administrator.
 	report := l.expect(t, question{}, healthy(
 		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it cannot delegate .* → .*: kubectl create clusterrolebinding .*`,
@@ -204,6 +222,7 @@ func (l *lab) testRenamed(t *testing.T) {
 			`skipped  takeover      you cannot list resource "apiservices" .*`,
 			`skipped  registration  you cannot list resource "apiservices" in API group "apiregistration\.k8s\.io" at the cluster scope`,
 			`skipped  availability  you cannot list resource "apiservices" .*`,
+			`skipped  readiness     you cannot list resource "apiservices" .*`,
 			`skipped  certificate   you cannot list resource "apiservices" .*`,
 			`skipped  front-proxy   you cannot get resource "configmaps" .*`,
 			`skipped  permissions   you cannot get resource "services" .*`,

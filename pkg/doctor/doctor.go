@@ -98,6 +98,7 @@ func checks() []check {
 		{"takeover", takeover},
 		{"registration", registration},
 		{"availability", availability},
+		{"readiness", readiness},
 		{"certificate", certificate},
 		{"front-proxy", frontProxy},
 		{"permissions", permissions},

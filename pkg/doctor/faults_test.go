@@ -140,7 +140,7 @@ func (l *lab) testFaults(t *testing.T) {
 		// mended is found in it when the commands of the report have been run. Empty means that they are not.
 		mended string
 	}{
-		"none": {want: `\nok       registration  .*\nok       availability  .*\nok       certificate   .*\n`},
+		"none": {want: `\nok       registration  .*\nok       availability  .*\nok       readiness .*\nok       certificate   .*\n`},
 
 		"no service": {
 			later: func(t *testing.T, p *patient) {
@@ -179,7 +179,7 @@ func (l *lab) testFaults(t *testing.T) {
 			fault: func(_ *testing.T, p *patient) {
 				p.spec = func(spec map[string]any) { delete(spec, "caBundle"); spec["insecureSkipTLSVerify"] = true }
 			},
-			want:   `\nok       availability  .*\nproblem  certificate   insecureSkipTLSVerify is set in v1\.apps\.NAME\.example and .* → .*: kubectl patch .*\n`,
+			want:   `\nok       availability  .*\nskipped  readiness .*\nproblem  certificate   insecureSkipTLSVerify is set in v1\.apps\.NAME\.example and .* → .*: kubectl patch .*\n`,
 			mended: `\nproblem  certificate   there is no caBundle in v1\.apps\.NAME\.example and `,
 		},
 		"name of others": {

@@ -33,10 +33,7 @@ func hostReadiness(ctx context.Context, v *visit) ([]Finding, error) {
 		Status: Problem, Message: "kube-apiserver is not ready",
 		Remedy: "check its log and its readiness checks", Command: "kubectl get --raw '/readyz?verbose'",
 	}
-	var failed []string
-	for _, match := range regexp.MustCompile(`\[-\]([\w/.-]+) failed`).FindAllSubmatch(response.Body, -1) {
-		failed = append(failed, string(match[1]))
-	}
+	failed := failedChecks(response.Body)
 	if len(failed) > 0 {
 		finding.Message += ": " + some(failed) + " failed"
 	}

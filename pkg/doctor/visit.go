@@ -197,6 +197,10 @@ func (v *visit) behind(ctx context.Context) ([]corev1.Pod, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A Service that was patched to an external name keeps its selector.
+	if len(pods.Items) == 0 && service.Spec.Type == corev1.ServiceTypeExternalName {
+		return nil, errOutside
+	}
 	return pods.Items, nil
 }
 

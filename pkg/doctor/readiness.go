@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+)
+
+// readiness checks the server's /readyz, which kube-apiserver does not proxy. An APIService can be available while the
+// server is unready and refuses every write.
+func readiness(ctx context.Context, v *visit) ([]Finding, error) {
+	services, err := v.ours(ctx)
+	if err != nil || len(services) == 0 {
+		return nil, err
+	}
+	pods, err := v.behind(ctx)
+	switch {
+	case errors.Is(err, errOutside) && services[0].works():
+		return v.externalReadiness(ctx, &services[0])
+	case errors.Is(err, errOutside), apierrors.IsNotFound(err):
+		return nil, nil // the availability check reports it
+	case err != nil:
+		return nil, err
+	}
+	return podReadiness(pods), nil
+}
+
+// podReadiness reports what the kubelets' readiness probes found.
+func podReadiness(pods []corev1.Pod) []Finding {
+	pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool {
+		return pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+	})
+	if len(pods) == 0 {
+		return nil // the availability check reports it
+	}
+	var unready []string
+	for _, pod := range pods {
+		if !slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+		}) {
+			unready = append(unready, pod.Name)
+		}
+	}
+	finding := Finding{Status: OK, Message: fmt.Sprintf("%d of %d pods are ready", len(pods)-len(unready), len(pods))}
+	if len(unready) > 0 {
+		finding.Status, finding.Remedy = Warning, "check the Events and the log of "+some(unready)
+		finding.Command = fmt.Sprintf("kubectl --namespace %s logs %s", pods[0].Namespace, unready[0])
+	}
+	if len(unready) == len(pods) {
+		finding.Status = Problem
+	}
+	return []Finding{finding}
+}
+
+// externalReadiness queries a server outside the cluster directly. It verifies the server and sends no credentials.
+func (v *visit) externalReadiness(ctx context.Context, s *apiService) ([]Finding, error) {
+	service, err := v.service(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if service.Spec.Type != corev1.ServiceTypeExternalName {
+		return []Finding{{Status: Skipped, Message: fmt.Sprintf("Service %s has neither pods nor an external name to query", v.Service)}}, nil
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(s.Spec.CABundle)
+	server := paths{
+		address: "https://" + net.JoinHostPort(service.Spec.ExternalName, strconv.Itoa(int(s.Spec.Service.Port))),
+		client: &http.Client{
+			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+			Transport: &http.Transport{
+				DialContext:       (&net.Dialer{Timeout: dialTimeout}).DialContext,
+				TLSClientConfig:   &tls.Config{RootCAs: roots, ServerName: v.serverName(), MinVersion: tls.VersionTLS12},
+				DisableKeepAlives: true,
+			},
+		},
+	}
+	response, err := server.Get(ctx, "/readyz")
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("querying the server from this machine: %w", err)
+	case response.Code == http.StatusOK:
+		return []Finding{{Status: OK, Message: "Pinnace is ready"}}, nil
+	case response.Code < http.StatusInternalServerError:
+		return nil, response.err()
+	}
+	finding := Finding{Status: Problem, Message: "Pinnace is not ready", Remedy: "check its log"}
+	if failed := failedChecks(response.Body); len(failed) > 0 {
+		finding.Message += ": " + some(failed) + " failed"
+	}
+	return []Finding{finding}, nil
+}
+
+// failedChecks returns the names of the failed checks in a /readyz response.
+func failedChecks(body []byte) []string {
+	var names []string
+	for _, match := range regexp.MustCompile(`\[-\]([\w/.-]+) failed`).FindAllSubmatch(body, -1) {
+		names = append(names, string(match[1]))
+	}
+	return names
+}
