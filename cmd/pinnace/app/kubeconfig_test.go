@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/tools/clientcmd"
+)
+
+func TestKubeconfigAdmin(t *testing.T) {
+	dataDir := filepath.Join(t.TempDir(), "data")
+	address := startStandalone(t, "--data-dir="+dataDir).Host
+	t.Setenv("PINNACE_DATA_DIR", dataDir)
+
+	byName := strings.Replace(address, "127.0.0.1", "localhost", 1)
+	for server, want := range map[string]string{"": address, byName: byName} {
+		var stdout, stderr bytes.Buffer
+		if code := Execute(t.Context(), []string{"kubeconfig", "admin", "--server=" + server}, &stdout, &stderr); code != 0 {
+			t.Fatalf("exit code %d: %s", code, &stderr)
+		}
+		config, err := clientcmd.RESTConfigFromKubeConfig(stdout.Bytes())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if config.Host != want {
+			t.Errorf("server = %q, want %q", config.Host, want)
+		}
+		checkUser(t, config, "kubernetes-admin")
+	}
+
+	truncated := t.TempDir()
+	if err := os.WriteFile(filepath.Join(truncated, "admin.kubeconfig"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for flag, want := range map[string]string{
+		"--data-dir=" + t.TempDir(): "admin.kubeconfig does not exist: set --data-dir",
+		"--data-dir=" + truncated:   "admin.kubeconfig: ",
+		"--server=localhost:7443":   "--server must have the form https://host[:port]",
+	} {
+		var stdout, stderr bytes.Buffer
+		code := Execute(t.Context(), []string{"kubeconfig", "admin", flag}, &stdout, &stderr)
+		if code == 0 || stdout.Len() > 0 || !strings.Contains(stderr.String(), want) {
+			t.Errorf("%s: exit code %d, stdout %q, stderr %q; want only an error with %q", flag, code, &stdout, &stderr, want)
+		}
+	}
+}
