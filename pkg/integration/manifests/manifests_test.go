@@ -162,13 +162,22 @@ func TestCluster(t *testing.T) {
 	if err != nil || len(overlays) == 0 {
 		t.Fatalf("there are no overlays: %v", err)
 	}
+	// The permissions of renamed-demo would remain, so it is applied after the checks of the other overlays' permissions.
+	demo := filepath.Join(artifacts, "overlays", "renamed-demo")
 	for _, dir := range append(overlays, filepath.Join(artifacts, "standalone")) {
+		if dir == demo {
+			continue
+		}
 		t.Run("accepts "+filepath.Base(dir), func(t *testing.T) { accepts(t, k, dir) })
 	}
 	for overlay, apiServices := range apiServiceRights() {
 		t.Run("grants no more than is meant by "+overlay, func(t *testing.T) { grants(t, k, overlay, apiServices) })
 	}
 	t.Run("refuses the programs nothing", func(t *testing.T) { refusesNothing(t, k) })
+	t.Run("accepts renamed-demo", func(t *testing.T) {
+		k.apply(t, []byte(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "demo"}}`))
+		accepts(t, k, demo)
+	})
 }
 
 // accepts applies a kustomization, and makes a pod of every workload: pod security judges only those.
