@@ -1,0 +1,60 @@
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        fetch-depth: 0
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        cache-dependency-path: "**/go.sum"
+    - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+    - run: .ci/run
+
+  e2e:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        scenario: [standalone, takeover, renamed, helm, older-host]
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        # The upgrade steps build the previous release.
+        fetch-depth: 0
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        cache: false
+    - run: go install sigs.k8s.io/kind@v0.33.0
+    - run: make e2e SCENARIO=${{ matrix.scenario }}
+    - if: failure()
+      uses: actions/upload-artifact@v6
+      with:
+        name: e2e-${{ matrix.scenario }}
+        path: |
+          bin/e2e/setup/logs
+          bin/e2e/${{ matrix.scenario }}/logs
