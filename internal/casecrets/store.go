@@ -114,6 +114,7 @@ func (s *Store) create(ctx context.Context, name string, content func() (signing
 	if err != nil {
 		return nil, err
 	}
+	klog.FromContext(ctx).Info("Creating the Secret of a CA", "secret", klog.KRef(s.namespace, name))
 	secret := applycorev1.Secret(name, s.namespace).
 		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace"}).
 		WithType(corev1.SecretTypeTLS).

@@ -1,0 +1,171 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/klog/v2"
+	"k8s.io/klog/v2/ktesting"
+
+	"github.com/pinnace-io/pinnace/internal/casecrets"
+	"github.com/pinnace-io/pinnace/internal/podcertificates"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// loadPodSigner (re)loads a configuration with one pod signer and its generated CA.
+func loadPodSigner(t *testing.T, loader *signerLoader, authority string) error {
+	t.Helper()
+	loader.file = filepath.Join(t.TempDir(), "signers.yaml")
+	must(t, os.WriteFile(loader.file, []byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: "+authority+"}]\n"+
+		"podSigners: [{signerName: example.com/pods, trustDomain: example.com, authority: "+authority+"}]\n"), 0o600))
+	return loader.load(t.Context())
+}
+
+func newAggregatedLoader(t *testing.T, host *fake.Clientset) *signerLoader {
+	t.Helper()
+	secrets := casecrets.New(host.CoreV1(), "system", "pinnace")
+	loader := &signerLoader{options: signing.Options{Store: secrets}, secrets: secrets, validateMode: AggregatedConfig{}.validate}
+	must(t, loadPodSigner(t, loader, "first"))
+	return loader
+}
+
+func currentCA(loader *signerLoader) string {
+	return string(loader.current.Load().PodSigners()[0].TrustBundle())
+}
+
+// settle advances the fake clock past every poll and retry.
+func settle() {
+	time.Sleep(3 * time.Minute)
+	synctest.Wait()
+}
+
+func capturingLogs(t *testing.T) (context.Context, ktesting.Buffer) {
+	t.Helper()
+	logger := ktesting.NewLogger(ktesting.NopTL{}, ktesting.NewConfig(ktesting.BufferLogs(true)))
+	return klog.NewContext(t.Context(), logger), logger.GetSink().(ktesting.Underlier).GetBuffer()
+}
+
+func TestStandaloneRejectsPodSigners(t *testing.T) {
+	if err := loadPodSigner(t, &signerLoader{validateMode: validateStandalone}, "first"); err == nil || !strings.Contains(err.Error(), "podSigners: Forbidden") {
+		t.Errorf("got %v, want podSigners to be forbidden", err)
+	}
+}
+
+func TestCASecretChangesWhileRunning(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const name = "pinnace-ca-first"
+		ctx, logs := capturingLogs(t)
+		host, otherHost := fake.NewClientset(), fake.NewClientset()
+		loader, secrets := newAggregatedLoader(t, host), host.CoreV1().Secrets("system")
+		original, replacement := currentCA(loader), currentCA(newAggregatedLoader(t, otherHost))
+		go loader.pollSecrets(ctx)
+		check := func(step, wantStored, wantUsed string) *corev1.Secret {
+			t.Helper()
+			settle()
+			secret, err := secrets.Get(ctx, name, metav1.GetOptions{})
+			must(t, err)
+			if stored := string(secret.Data[corev1.TLSCertKey]); stored != wantStored || currentCA(loader) != wantUsed {
+				t.Fatalf("%s: stored %q and using %q, want %q and %q", step, stored, currentCA(loader), wantStored, wantUsed)
+			}
+			return secret
+		}
+
+		secret := check("generated", original, original)
+		secret.Data[corev1.TLSCertKey] = []byte("damaged")
+		_, err := secrets.Update(ctx, secret, metav1.UpdateOptions{})
+		must(t, err)
+		check("damaged", "damaged", original)
+		if !strings.Contains(logs.String(), "cannot use Secret system/"+name) {
+			t.Errorf("the log does not name the damaged Secret:\n%s", logs)
+		}
+
+		must(t, secrets.Delete(ctx, name, metav1.DeleteOptions{}))
+		secret = check("deleted", original, original)
+
+		backup, err := otherHost.CoreV1().Secrets("system").Get(ctx, name, metav1.GetOptions{})
+		must(t, err)
+		secret.Data = backup.Data
+		_, err = secrets.Update(ctx, secret, metav1.UpdateOptions{})
+		must(t, err)
+		check("replaced", replacement, replacement)
+
+		must(t, loadPodSigner(t, loader, "second"))
+		must(t, secrets.Delete(ctx, name, metav1.DeleteOptions{}))
+		settle()
+		if _, err := secrets.Get(ctx, name, metav1.GetOptions{}); err == nil {
+			t.Error("the Secret of a removed authority was restored")
+		}
+	})
+}
+
+func TestPodSignerRecoversFromHostProblems(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, logs := capturingLogs(t)
+		host := fake.NewClientset(&certificatesv1.PodCertificateRequest{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
+		})
+		host.Resources = []*metav1.APIResourceList{{GroupVersion: "certificates.k8s.io/v1"}}
+		var failing atomic.Value
+		failing.Store("APIs")
+		host.PrependReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
+			if failing.Load() != "APIs" && action.GetResource().Resource == "resource" { // discovery
+				host.Resources[0].APIResources = []metav1.APIResource{{Name: "podcertificaterequests"}, {Name: "clustertrustbundles"}}
+			}
+			return failing.Load() == action.GetVerb(), nil, errors.New("unavailable")
+		})
+		loader := newAggregatedLoader(t, host)
+		go podcertificates.Controller{Client: host, Signers: loader.current.Load, Changed: loader.subscribe()}.Run(ctx)
+
+		for _, step := range []struct{ failing, log string }{
+			{"APIs", "podSigners need Kubernetes 1.37"},
+			{"patch", "publishing ClusterTrustBundle example.com:pods:first: unavailable"},
+			{"update", "condition: unavailable"},
+			{"nothing", "Completed PodCertificateRequest"},
+		} {
+			failing.Store(step.failing)
+			settle()
+			request, err := host.CertificatesV1().PodCertificateRequests("shop").Get(ctx, "web", metav1.GetOptions{})
+			must(t, err)
+			if completed := len(request.Status.Conditions) > 0; completed != (step.failing == "nothing") || !strings.Contains(logs.String(), step.log) {
+				t.Fatalf("%s failing: conditions are %v, and the log should have %q:\n%s", step.failing, request.Status.Conditions, step.log, logs)
+			}
+		}
+
+		// A deleted bundle returns, and stays when the signer gets another CA.
+		bundles, first := host.CertificatesV1().ClusterTrustBundles(), currentCA(loader)
+		must(t, bundles.Delete(ctx, "example.com:pods:first", metav1.DeleteOptions{}))
+		settle()
+		must(t, loadPodSigner(t, loader, "second"))
+		settle()
+		for name, want := range map[string]string{"example.com:pods:first": first, "example.com:pods:second": currentCA(loader)} {
+			bundle, err := bundles.Get(ctx, name, metav1.GetOptions{})
+			must(t, err)
+			if bundle.Spec.TrustBundle != want {
+				t.Errorf("%s has %q, want %q", name, bundle.Spec.TrustBundle, want)
+			}
+		}
+	})
+}

@@ -1,0 +1,64 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+)
+
+const (
+	// signingGrace is how long an approved CSR may wait before it is reported. It covers a leader election.
+	signingGrace = 15 * time.Second
+	// csrSample bounds the cost of the check.
+	csrSample = 500
+)
+
+// signing reports approved CSRs that no signer serves. Without --signers-config, Pinnace records no Event for them.
+func signing(ctx context.Context, v *visit) ([]Finding, error) {
+	// Earlier checks report these errors.
+	groups, _ := v.reachable(ctx)
+	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
+	if i < 0 {
+		return nil, nil
+	}
+	var csrs certificatesv1.CertificateSigningRequestList
+	_, _ = v.read(ctx, fmt.Sprintf("/apis/%s/certificatesigningrequests?limit=%d", groups[i].as, csrSample), &csrs)
+	signers := sets.New[string]()
+	for _, csr := range csrs.Items {
+		if awaitsSigner(csr.Status, time.Now().Add(v.ahead-signingGrace)) {
+			signers.Insert(strconv.Quote(csr.Spec.SignerName))
+		}
+	}
+	if len(signers) == 0 {
+		return nil, nil
+	}
+	remedy := "kube-controller-manager ignores renamed groups"
+	if groups[i].native() {
+		remedy = "kube-controller-manager serves only the kubernetes.io signers"
+	}
+	return []Finding{{
+		Status: Warning, Message: "approved CSRs for " + some(sets.List(signers)) + " have no certificate",
+		Remedy: remedy + ": add the signer to Pinnace's --signers-config, or run your own. If it is configured, check the CSR's Events and the signer's log",
+	}}, nil
+}
+
+func awaitsSigner(status certificatesv1.CertificateSigningRequestStatus, approvedBefore time.Time) bool {
+	approved := false
+	for _, c := range status.Conditions {
+		switch c.Type {
+		case certificatesv1.CertificateDenied, certificatesv1.CertificateFailed:
+			return false
+		case certificatesv1.CertificateApproved:
+			approved = c.LastUpdateTime.Time.Before(approvedBefore)
+		}
+	}
+	return approved && len(status.Certificate) == 0
+}
