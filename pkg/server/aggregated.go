@@ -117,7 +117,9 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	name := service + "." + namespace
 	var apiServices []string
 	for _, group := range m.Served {
-		apiServices = append(apiServices, apiServiceName(group.As))
+		for _, gv := range group.GroupVersions() {
+			apiServices = append(apiServices, apiServiceName(gv))
+		}
 	}
 	return servingcertificate.New(ctx, servingcertificate.Config{
 		Secrets:      client,

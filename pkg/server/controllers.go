@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
@@ -66,7 +67,11 @@ func (c *Config) addManager(name string, manager *controllermanager.Manager) err
 }
 
 // controllerClientConfig connects an in-process controller to this server.
-func (c *Config) controllerClientConfig() *rest.Config { return standaloneMode{c}.coreClientConfig() }
+func (c *Config) controllerClientConfig() *rest.Config {
+	config := standaloneMode{c}.coreClientConfig()
+	config.ContentType = "" // out-of-tree types may lack protobuf
+	return config
+}
 
 // servedAs returns the name under which this server serves a group version.
 func (c *Config) servedAs(native schema.GroupVersion) (schema.GroupVersion, error) {
@@ -75,14 +80,19 @@ func (c *Config) servedAs(native schema.GroupVersion) (schema.GroupVersion, erro
 			return group.As, nil
 		}
 	}
+	if c.options.Extension().OmitBuiltinAPIs {
+		return schema.GroupVersion{}, fmt.Errorf("this server does not include %s", native)
+	}
 	return schema.GroupVersion{}, fmt.Errorf("the cluster serves %s itself: set --api-group-suffix to serve it under a different group name", native)
 }
 
-// servedRESTClient connects an in-process controller to a group of this server, which may be renamed.
+// servedRESTClient connects an in-process controller to a built-in group of this server, which may be renamed.
 func (c *Config) servedRESTClient(native schema.GroupVersion, userAgent string) (rest.Interface, error) {
 	served, err := c.servedAs(native)
 	if err != nil {
 		return nil, err
 	}
-	return controllermanager.RenamedRESTClient(rest.AddUserAgent(c.controllerClientConfig(), userAgent), c.Scheme.Codecs, native, served)
+	config := rest.AddUserAgent(c.controllerClientConfig(), userAgent)
+	config.ContentType = runtime.ContentTypeProtobuf
+	return controllermanager.RenamedRESTClient(config, c.Scheme.Codecs, native, served)
 }

@@ -25,7 +25,9 @@ func page(t *testing.T) (text string, examples []string) {
 	content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", "signers.md"))
 	must(t, err)
 	for _, match := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(content), -1) {
-		examples = append(examples, match[1])
+		if !strings.HasPrefix(match[1], "volumes:") { // part of a pod
+			examples = append(examples, match[1])
+		}
 	}
 	if len(examples) < 4 {
 		t.Fatalf("the page has %d examples", len(examples))
