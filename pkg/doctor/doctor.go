@@ -104,6 +104,7 @@ func checks() []check {
 		{"permissions", permissions},
 		{"discovery", discovery},
 		{"storage", storage},
+		{"signing", signing},
 		{"clock", clocks},
 		{"namespaces", namespaces},
 		{"kinds", kinds},
