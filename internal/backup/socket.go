@@ -41,7 +41,7 @@ func (s Source) Serve(ctx context.Context) {
 	}
 }
 
-func (s Source) serve(ctx context.Context, stallTimeout time.Duration) error {
+func (s Source) serve(ctx context.Context, writeTimeout time.Duration) error {
 	// The mode of this directory is the access control.
 	if err := datadir.Prepare(klog.FromContext(ctx), runDir(s.DataDir)); err != nil {
 		return err
@@ -64,7 +64,7 @@ func (s Source) serve(ctx context.Context, stallTimeout time.Duration) error {
 	mux.HandleFunc("GET "+archivePath, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Trailer", errorTrailer)
 		w.WriteHeader(http.StatusOK)
-		if err := s.writeArchive(r.Context(), deadlineWriter{w, stallTimeout}, newManifest(time.Now())); err != nil {
+		if err := s.writeArchive(r.Context(), deadlineWriter{w, writeTimeout}, newManifest(time.Now())); err != nil {
 			klog.FromContext(ctx).Error(err, "Failed to send a backup")
 			w.Header().Set(errorTrailer, err.Error())
 		}
@@ -101,6 +101,10 @@ func (d deadlineWriter) Write(p []byte) (int, error) {
 
 // dial connects to the server in dataDir, or returns errNoServer.
 func dial(ctx context.Context, dataDir string) (conn net.Conn, err error) {
+	// A relative address that begins with @ would name an abstract socket.
+	if dataDir, err = filepath.Abs(dataDir); err != nil {
+		return nil, err
+	}
 	dir, err := os.Open(runDir(dataDir))
 	if err == nil {
 		defer func() { _ = dir.Close() }() // read-only

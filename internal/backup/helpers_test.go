@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// tree maps relative paths to file contents.
+type tree map[string]string
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantError(t *testing.T, err error, part string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), part) {
+		t.Errorf("got error %v, want one with %q", err, part)
+	}
+}
+
+func (files tree) writeTo(t *testing.T, dir string) string {
+	t.Helper()
+	for name, content := range files {
+		path := filepath.Join(dir, name)
+		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		must(t, os.WriteFile(path, []byte(content), 0o600))
+	}
+	return dir
+}
+
+// wantTree compares the files below dir, apart from lock files. It shortens replaced-<time> to replaced.
+func wantTree(t *testing.T, dir string, want tree) {
+	t.Helper()
+	got := tree{}
+	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || entry.Name() == "LOCK" {
+			return err
+		}
+		content, err := os.ReadFile(filepath.Join(dir, name))
+		if first, rest, _ := strings.Cut(name, "/"); strings.HasPrefix(first, "replaced-") {
+			name = "replaced/" + rest
+		}
+		got[name] = string(content)
+		return err
+	}))
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Fatalf("files (-want +got):\n%s", diff)
+	}
+}
+
+func archiveOf(t *testing.T, files tree) []byte {
+	t.Helper()
+	var archive bytes.Buffer
+	must(t, Source{DataDir: files.writeTo(t, t.TempDir())}.writeArchive(t.Context(), &archive, newManifest(time.Unix(1e9, 0))))
+	return archive.Bytes()
+}
+
+func eventually(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}

@@ -1,0 +1,133 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"archive/tar"
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+func TestVerifyDetectsAnyTruncationOrChangedByte(t *testing.T) {
+	archive := archiveOf(t, tree{"pki/ca.key": "key"})
+	_, err := Verify(t.Context(), bytes.NewReader(archive), nil)
+	must(t, err)
+	for n := range archive {
+		if _, err := Verify(t.Context(), bytes.NewReader(archive[:n]), nil); err == nil {
+			t.Errorf("accepted the first %d of %d bytes", n, len(archive))
+		}
+		changed := bytes.Clone(archive)
+		changed[n] ^= 0xff
+		if _, err := Verify(t.Context(), bytes.NewReader(changed), nil); err == nil {
+			// Some bytes, such as gzip's timestamp, do not affect the content.
+			dir := t.TempDir()
+			_, err := Restorer{DataDir: dir}.FromArchive(t.Context(), bytes.NewReader(changed))
+			must(t, err)
+			wantTree(t, dir, tree{"pki/ca.key": "key"})
+		}
+	}
+}
+
+func TestInvalidArchiveChangesNothing(t *testing.T) {
+	build := func(manifest string, add func(*archiveWriter) error) []byte {
+		var archive bytes.Buffer
+		a := newArchiveWriter(&archive, time.Unix(0, 0))
+		if manifest != "" {
+			must(t, a.add(manifestName, []byte(manifest)))
+		}
+		must(t, a.add("pki/ca.key", []byte("new")))
+		must(t, add(a))
+		must(t, a.finish())
+		return archive.Bytes()
+	}
+	file := func(name string) func(*archiveWriter) error {
+		return func(a *archiveWriter) error { return a.add(name, make([]byte, 32<<10)) }
+	}
+	header := func(h tar.Header) func(*archiveWriter) error {
+		return func(a *archiveWriter) error { return a.tar.WriteHeader(&h) }
+	}
+	const v1 = `{"formatVersion":1}`
+	valid := build(v1, file("pki/ca.crt"))
+	for want, archive := range map[string][]byte{
+		"is empty":                         nil,
+		"use --from-db":                    make([]byte, 4096),
+		"for a tar of a data directory":    build("", file("pki/ca.crt")),
+		"unsupported format 2":             build(`{"formatVersion":2}`, file("pki/ca.crt")),
+		"it is truncated":                  valid[:len(valid)-1],
+		"more data follows":                slices.Concat(valid, valid),
+		"do not match SHA256SUMS":          build(v1, header(tar.Header{Name: "pki/unlisted"})),
+		`unexpected entry "pki/link"`:      build(v1, header(tar.Header{Name: "pki/link", Typeflag: tar.TypeSymlink, Linkname: "ca.key"})),
+		`unexpected entry "pki/../../x"`:   build(v1, file("pki/../../x")),
+		`unexpected entry "etcd/member"`:   build(v1, file("etcd/member")),
+		`unexpected entry "pki/ca.key"`:    build(v1, file("pki/ca.key")),
+		"damaged, or not an etcd database": build(v1, file(snapshotName)),
+	} {
+		old := tree{"pki/ca.key": "old", "etcd/member/db": "old"}
+		dir := old.writeTo(t, t.TempDir())
+		_, err := Restorer{DataDir: dir, Overwrite: true}.FromArchive(t.Context(), bytes.NewReader(archive))
+		wantError(t, err, want)
+		wantTree(t, dir, old)
+	}
+}
+
+func TestRestoreReplacesOnlyOnRequest(t *testing.T) {
+	archive := archiveOf(t, tree{"pki/ca.key": "new", "pki/authorities/web/ca.key": "web", "pki/.tmp-ca.key-1": "partial"})
+	old := tree{"pki/ca.key": "old", "etcd/member/db": "old", "tokens.csv": "unrelated"}
+	dir := old.writeTo(t, t.TempDir())
+	restore := func(r Restorer) error {
+		r.DataDir = dir
+		_, err := r.FromArchive(t.Context(), bytes.NewReader(archive))
+		return err
+	}
+	wantError(t, restore(Restorer{}), "pass --overwrite")
+	wantError(t, restore(Restorer{OnRestart: true}), "pass --overwrite")
+	must(t, restore(Restorer{OnRestart: true, Overwrite: true}))
+	wantError(t, restore(Restorer{Overwrite: true}), "already pending")
+	must(t, CancelPending(t.Context(), dir))
+	wantError(t, CancelPending(t.Context(), dir), "no restore is pending")
+	must(t, ApplyPending(t.Context(), dir))
+	wantTree(t, dir, old)
+
+	must(t, restore(Restorer{Overwrite: true}))
+	wantTree(t, dir, tree{
+		"pki/ca.key": "new", "pki/authorities/web/ca.key": "web", "replaced/pki/ca.key": "old", "etcd/member/db": "old", "tokens.csv": "unrelated",
+	})
+}
+
+func TestCrashBeforeCommitKeepsOldData(t *testing.T) {
+	dir := tree{"pki/ca.key": "old", "run/LOCK": "", stagingDir + "/pki/ca.key": "new"}.writeTo(t, t.TempDir())
+	must(t, ApplyPending(t.Context(), dir))
+	wantTree(t, dir, tree{"pki/ca.key": "old"})
+}
+
+func TestCrashAfterAnySwapStepIsCompleted(t *testing.T) {
+	for steps, interrupted := 0, true; interrupted; steps++ {
+		dir := tree{"pki/ca.key": "old", "etcd/db": "old"}.writeTo(t, t.TempDir())
+		swapping := tree{"pki/ca.key": "new", "etcd/db": "new"}.writeTo(t, filepath.Join(dir, swappingDir))
+		for range steps {
+			must(t, swapStep(dir, filepath.Join(dir, "replaced-1")))
+		}
+		interrupted = datadir.Exists(swapping)
+		must(t, ApplyPending(t.Context(), dir))
+		wantTree(t, dir, tree{"pki/ca.key": "new", "etcd/db": "new", "replaced/pki/ca.key": "old", "replaced/etcd/db": "old"})
+	}
+}
+
+func TestSymlinkedKeysAreRestoredAsFiles(t *testing.T) {
+	dir := tree{"pki/ca.key": "key", "elsewhere/ca.key": "web"}.writeTo(t, t.TempDir())
+	must(t, os.Symlink("../elsewhere", filepath.Join(dir, "pki", "web")))
+	var archive bytes.Buffer
+	_, err := Create(t.Context(), dir, &archive, nil)
+	must(t, err)
+	restored := t.TempDir()
+	_, err = Restorer{DataDir: restored}.FromArchive(t.Context(), &archive)
+	must(t, err)
+	wantTree(t, restored, tree{"pki/ca.key": "key", "pki/web/ca.key": "web"})
+}
