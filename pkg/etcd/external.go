@@ -225,6 +225,7 @@ func (x *External) awaitCluster(ctx context.Context) {
 		if err == nil {
 			close(x.ready)
 			x.logger.V(verbosityStart).Info("etcd is ready", "endpoints", x.config.Endpoints, "version", x.Version())
+			x.warnAboutOldMembers(ctx)
 			return
 		}
 		if time.Since(logged) >= probeLogInterval {

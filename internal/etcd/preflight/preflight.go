@@ -13,6 +13,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"runtime/debug"
 	"time"
 
 	"github.com/coreos/go-semver/semver"
@@ -60,7 +62,7 @@ type database struct {
 // before any write was acknowledged: etcd would wait forever for quorum there (etcd issue 16596).
 func (c *Checker) Run() error {
 	if err := datadir.RecoverMember(c.Dir); err != nil {
-		return fmt.Errorf("data directory %s: recovering from an interrupted renumber: %w", c.Dir, err)
+		return fmt.Errorf("data directory %s: recovering from an interrupted bump-revision: %w", c.Dir, err)
 	}
 	db, err := c.readDatabase()
 	if err != nil {
@@ -75,8 +77,7 @@ func (c *Checker) Run() error {
 	}
 	if len(names) == 0 {
 		if db.applied > 0 {
-			return fmt.Errorf("data directory %s is damaged: its write-ahead log %s is missing, so the most recent writes are lost: "+
-				"restore the directory from a snapshot", c.Dir, etcddatadir.ToWALDir(c.Dir))
+			return damagedWAL(c.Dir, "its write-ahead log %s is missing, so the most recent writes are lost", etcddatadir.ToWALDir(c.Dir))
 		}
 		return errors.Join(c.discardUnfinished(), c.checkFreeSpace(minFreeBytesFirstStart))
 	}
@@ -96,9 +97,15 @@ func (c *Checker) Run() error {
 	switch {
 	case log.unfinished() && db.applied == 0:
 		return errors.Join(c.discardUnfinished(), c.checkFreeSpace(minFreeBytesFirstStart))
+	case log.emptySegment != "":
+		return damagedWAL(c.Dir, "write-ahead log %s is empty", log.emptySegment)
+	case db.applied > log.last:
+		// etcd would skip each new entry up to db.applied as already applied.
+		return damagedWAL(c.Dir, "the database %s (entry %d) is newer than its write-ahead log (entry %d), as happens if the directory was "+
+			"copied while the server was running", etcddatadir.ToBackendFileName(c.Dir), db.applied, log.last)
 	case log.snapshot > db.applied:
-		return fmt.Errorf("data directory %s is damaged: the database %s is missing or older than its log (it ends at entry %d, the log begins after %d): "+
-			"restore the directory from a snapshot", c.Dir, etcddatadir.ToBackendFileName(c.Dir), db.applied, log.snapshot)
+		return damaged(c.Dir, "the database %s is missing or older than its log (it ends at entry %d, the log begins after %d)",
+			etcddatadir.ToBackendFileName(c.Dir), db.applied, log.snapshot)
 	case !db.initialized:
 		if err := os.Remove(etcddatadir.ToBackendFileName(c.Dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("data directory %s is damaged: %s is truncated: remove it so that it is rebuilt from the write-ahead log: %w", c.Dir, etcddatadir.ToBackendFileName(c.Dir), datadir.StripPath(err))
@@ -106,6 +113,17 @@ func (c *Checker) Run() error {
 		c.Logger.Error(nil, "Database file is missing or truncated; rebuilding it from the write-ahead log", "database", etcddatadir.ToBackendFileName(c.Dir))
 	}
 	return c.checkFreeSpace(MinFreeBytes)
+}
+
+// damaged returns the error for damage that only a backup repairs.
+func damaged(dir, format string, args ...any) error {
+	return fmt.Errorf(`data directory %s is damaged: %w: restore the directory from a snapshot or backup with "pinnace restore"`, dir, fmt.Errorf(format, args...))
+}
+
+// damagedWAL returns the error for damage that leaves the database file usable.
+func damagedWAL(dir, format string, args ...any) error {
+	return fmt.Errorf("%w, or recover from the database file, which can lack the last writes: pinnace restore --from-db --overwrite --data-dir=%q %q",
+		damaged(dir, format, args...), filepath.Dir(dir), etcddatadir.ToBackendFileName(dir))
 }
 
 func (c *Checker) checkFreeSpace(need uint64) error {
@@ -152,23 +170,27 @@ func (c *Checker) readDatabase() (database, error) {
 	case errors.As(err, new(*fs.PathError)):
 		return database{}, fmt.Errorf("data directory %s cannot be read: %s: %w", c.Dir, path, datadir.StripPath(err))
 	case err != nil:
-		return database{}, fmt.Errorf("data directory %s is damaged: %s: %w: restore the directory from a snapshot", c.Dir, path, datadir.StripPath(err))
+		return database{}, damaged(c.Dir, "%s: %w", path, datadir.StripPath(err))
 	}
 	defer func() { _ = bolt.Close() }() // read-only
 	db, err := readMeta(bolt, info.Size())
 	if err != nil {
-		return database{}, fmt.Errorf("data directory %s is damaged: %s: %w: restore the directory from a snapshot", c.Dir, path, err)
+		return database{}, damaged(c.Dir, "%s: %w", path, err)
 	}
 	current := semver.New(version.Version)
 	if v := db.version; v != nil && (v.Major > current.Major || v.Major == current.Major && v.Minor > current.Minor) {
 		return database{}, fmt.Errorf("data directory %s was written by etcd %d.%d, this is etcd %s: use a newer Pinnace, or downgrade the data with that version's \"etcdutl migrate\"",
 			c.Dir, v.Major, v.Minor, version.Version)
 	}
+	if err := checkPages(bolt); err != nil {
+		return database{}, damaged(c.Dir, "%s: %w", path, err)
+	}
 	return db, nil
 }
 
 // readMeta reads etcd's meta bucket. bbolt panics on a corrupt file; that becomes an error.
 func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if recovered := recover(); recovered != nil {
 			err = fmt.Errorf("%v", recovered)
@@ -199,12 +221,11 @@ func readMeta(bolt *bbolt.DB, size int64) (db database, err error) {
 func (c *Checker) checkWALDamage(log *walState, db database) error {
 	damage := log.damage
 	if !damage.torn {
-		return fmt.Errorf("data directory %s is damaged: write-ahead log %s, record at offset %d: %w: restore the directory from a snapshot",
-			c.Dir, damage.file, damage.offset, damage.err)
+		return damagedWAL(c.Dir, "write-ahead log %s, record at offset %d: %w", damage.file, damage.offset, damage.err)
 	}
 	if committed := max(db.applied, damage.committed); committed > log.last {
-		return fmt.Errorf("data directory %s is damaged: write-ahead log %s ends at offset %d with entry %d, but entries up to %d were acknowledged: %w: "+
-			"restore the directory from a snapshot", c.Dir, damage.file, damage.offset, log.last, committed, checksumError(damage.err))
+		return damagedWAL(c.Dir, "write-ahead log %s ends at offset %d with entry %d, but entries up to %d were acknowledged: %w",
+			damage.file, damage.offset, log.last, committed, checksumError(damage.err))
 	}
 	backup := damage.file + brokenSuffix
 	if err := copyFile(backup, damage.file); err != nil {

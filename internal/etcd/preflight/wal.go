@@ -39,6 +39,8 @@ type walState struct {
 	legacyEntry  uint64
 	detectLegacy bool
 
+	// emptySegment is a segment without records. No crash leaves one: etcd syncs the header before it names the file.
+	emptySegment string
 	// damage is nil if the WAL is intact.
 	damage *walDamage
 }
@@ -108,6 +110,9 @@ func (s *walState) readSegment(path string, crc uint32, last bool) (uint32, erro
 		case err == nil:
 			continue
 		case errors.Is(err, io.EOF):
+			if decoder.LastOffset() == 0 {
+				s.emptySegment = path
+			}
 			err = s.checkEnd(file, decoder.LastOffset(), last)
 		case errors.Is(err, io.ErrUnexpectedEOF) && last:
 			err = s.setDamage(file, decoder.LastOffset(), fmt.Errorf("%w: %w", errTorn, err))
@@ -300,8 +305,7 @@ func walNames(dir string) ([]string, error) {
 		}
 		if n > 0 {
 			if before, _ := walSequence(names[n-1]); sequence != before+1 {
-				return nil, fmt.Errorf("data directory %s is damaged: write-ahead log %s: segment %d is missing: restore the directory from a snapshot",
-					dir, etcddatadir.ToWALDir(dir), before+1)
+				return nil, damagedWAL(dir, "write-ahead log %s: segment %d is missing", etcddatadir.ToWALDir(dir), before+1)
 			}
 		}
 	}
