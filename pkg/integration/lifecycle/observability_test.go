@@ -51,18 +51,21 @@ func observed(t *testing.T) *rest.Config {
 var checks = map[string][]string{
 	"livez": {
 		"ping", "log", "loopback-serving-certificate", "etcd", "poststarthook/start-apiserver-admission-initializer",
-		"poststarthook/generic-apiserver-start-informers", "poststarthook/max-in-flight-filter", "poststarthook/storage-object-count-tracker-hook",
-		"poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
+		"poststarthook/generic-apiserver-start-informers", "poststarthook/priority-and-fairness-config-consumer",
+		"poststarthook/priority-and-fairness-filter", "poststarthook/storage-object-count-tracker-hook",
+		"poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
 	},
 	"healthz": {
 		"ping", "log", "loopback-serving-certificate", "etcd", "poststarthook/start-apiserver-admission-initializer",
-		"poststarthook/generic-apiserver-start-informers", "poststarthook/max-in-flight-filter", "poststarthook/storage-object-count-tracker-hook",
-		"poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
+		"poststarthook/generic-apiserver-start-informers", "poststarthook/priority-and-fairness-config-consumer",
+		"poststarthook/priority-and-fairness-filter", "poststarthook/storage-object-count-tracker-hook",
+		"poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
 	},
 	"readyz": {
 		"ping", "log", "serving-certificate", "etcd", "etcd-readiness", "poststarthook/start-apiserver-admission-initializer",
-		"poststarthook/generic-apiserver-start-informers", "informer-sync", "poststarthook/max-in-flight-filter",
-		"poststarthook/storage-object-count-tracker-hook", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness", "shutdown",
+		"poststarthook/generic-apiserver-start-informers", "informer-sync", "poststarthook/priority-and-fairness-config-consumer",
+		"poststarthook/priority-and-fairness-filter",
+		"poststarthook/storage-object-count-tracker-hook", "poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness", "shutdown",
 	},
 }
 
