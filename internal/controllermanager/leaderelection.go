@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/uuid"
+	"k8s.io/apiserver/pkg/server/healthz"
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
@@ -52,6 +53,8 @@ type LeaderElectionConfig struct {
 	Name string
 	// CA, if set, is compared with the leader's, to detect misconfigured replicas.
 	CA *x509.Certificate
+	// StorageChecks make a leader step down while they fail. They are needed if the Lease is not in that storage.
+	StorageChecks []healthz.HealthChecker
 }
 
 // candidate runs a function on one replica at a time.
@@ -61,6 +64,7 @@ type candidate struct {
 	name      string
 	// caFingerprint, if set, should be equal on all replicas.
 	caFingerprint string
+	storageChecks []healthz.HealthChecker
 	// lead runs while this replica is the leader. It must return when its context is done.
 	lead func(context.Context)
 }
@@ -72,7 +76,7 @@ func newCandidate(c LeaderElectionConfig, lead func(context.Context)) (*candidat
 	if err != nil {
 		return nil, err
 	}
-	out := &candidate{leases: leases, namespace: c.Namespace, name: cmp.Or(c.Name, leaseName), lead: lead}
+	out := &candidate{leases: leases, namespace: c.Namespace, name: cmp.Or(c.Name, leaseName), storageChecks: c.StorageChecks, lead: lead}
 	if c.CA != nil {
 		out.caFingerprint = fingerprint(c.CA)
 	}
@@ -129,12 +133,13 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 		defer close(done)
 		elector.Run(electionCtx)
 	}()
+	steppedDown := false
 	select {
 	case <-ctx.Done():
 	case leading := <-elected:
 		leadCtx, cancel := context.WithCancel(leading)
 		stop := context.AfterFunc(ctx, cancel)
-		c.lead(leadCtx)
+		steppedDown = c.leadWhileHealthy(leadCtx)
 		stop()
 		cancel()
 	}
@@ -142,6 +147,12 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 	<-done
 	if err := release(context.WithoutCancel(ctx), lock); err != nil && !apierrors.IsNotFound(err) {
 		klog.FromContext(ctx).Error(err, "Failed to release the leader Lease; it will expire")
+	}
+	if steppedDown {
+		select {
+		case <-ctx.Done():
+		case <-time.After(stepDownPause):
+		}
 	}
 	return nil
 }

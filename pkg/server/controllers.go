@@ -40,7 +40,9 @@ func (c *Config) leaderElection(name string) (*controllermanager.LeaderElectionC
 			return nil, err
 		}
 		namespace, service := cluster.ServiceName()
-		return &controllermanager.LeaderElectionConfig{ClientConfig: host, Namespace: namespace, Name: service + "-" + name}, nil
+		return &controllermanager.LeaderElectionConfig{
+			ClientConfig: host, Namespace: namespace, Name: service + "-" + name, StorageChecks: c.backend.HealthChecks(),
+		}, nil
 	}
 	if c.options.Embedded() {
 		return nil, nil

@@ -1,0 +1,60 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"k8s.io/klog/v2"
+)
+
+const (
+	// storageGrace is how long a leader's storage checks may fail before it steps down.
+	storageGrace = 5 * time.Second
+	// stepDownPause exceeds the other candidates' polling interval. If none takes over, the replica leads again,
+	// because pod certificates need no storage.
+	stepDownPause = 3 * retryPeriod
+)
+
+// leadWhileHealthy runs lead, and reports whether it stopped it because this replica cannot reach its storage.
+func (c *candidate) leadWhileHealthy(ctx context.Context) (steppedDown bool) {
+	ctx, cancel := context.WithCancel(ctx)
+	outage := make(chan bool)
+	go func() {
+		found := c.waitForStorageOutage(ctx)
+		cancel()
+		outage <- found
+	}()
+	c.lead(ctx)
+	cancel()
+	return <-outage
+}
+
+// waitForStorageOutage returns false if ctx is done first.
+func (c *candidate) waitForStorageOutage(ctx context.Context) bool {
+	for lastHealthy := time.Now(); ; {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(retryPeriod):
+		}
+		if err := c.checkStorage(ctx); err == nil {
+			lastHealthy = time.Now()
+		} else if ctx.Err() == nil && time.Since(lastHealthy) >= storageGrace {
+			klog.FromContext(ctx).Error(err, "Cannot reach etcd; offering the leader Lease to the other replicas", "lease", c.name)
+			return true
+		}
+	}
+}
+
+func (c *candidate) checkStorage(ctx context.Context) error {
+	for _, check := range c.storageChecks {
+		if err := check.Check(new(http.Request).WithContext(ctx)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
