@@ -151,7 +151,7 @@ func (r *report) summarize(elapsed time.Duration, failOnSkip bool) error {
 		}
 	}
 	if missing > 0 {
-		fmt.Fprintln(r.out, "\nTo run the skipped tests, install openssl and curl, then run \"make kube-binaries test\".")
+		fmt.Fprintln(r.out, "\nTo run the skipped tests, install openssl, curl and helm, then run \"make kube-binaries test\".")
 	}
 	fmt.Fprintf(r.out, "\n%d passed, %d skipped in %s\n", r.passed, skipped, elapsed.Round(time.Second))
 	if len(r.failed) > 0 {
