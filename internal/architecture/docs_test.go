@@ -183,7 +183,7 @@ func TestDocsIndexIsComplete(t *testing.T) {
 func TestDocsMakeTargets(t *testing.T) {
 	t.Parallel()
 	makefile := readFiles(t, `^Makefile$`)["Makefile"]
-	command := regexp.MustCompile("(?m)(?:^|`|\\$ )make ([a-z][a-z-]*)")
+	command := regexp.MustCompile("(?m)(?:^|`|\\$ )make ([a-z][a-z0-9-]*)")
 	for file, text := range readFiles(t, `\.md$`) {
 		for _, match := range command.FindAllStringSubmatch(text, -1) {
 			if !strings.Contains(makefile, "\n"+match[1]+":") {
