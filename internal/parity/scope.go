@@ -55,6 +55,7 @@ func newScope(files fs.FS, s *Scenario) *scope {
 		"rbac": rbacPath, "roles": rolesIn + "/roles", "rolebindings": rolesIn + "/rolebindings",
 		"clusterroles": rbacPath + "/clusterroles", "clusterrolebindings": rbacPath + "/clusterrolebindings",
 		"events": corePath + inside + "/events", "new-events": eventsPath + inside + "/events", "leases": leasesPath + inside + "/leases",
+		"configmaps": corePath + inside + "/configmaps", "secrets": corePath + inside + "/secrets",
 		"all-events": corePath + "/events", "all-new-events": eventsPath + "/events", "all-leases": leasesPath + "/leases",
 	} {
 		out.values[name] = Text(value)

@@ -82,6 +82,16 @@
     lease.watch: watch, by parameter and by the legacy paths
     lease.rules: validation of spec
     lease.columns: columns
+- section: ConfigMap and Secret
+  rows:
+    data.create: create, with validation
+    data.read: read, list and columns
+    data.update: replace and patch
+    data.delete: delete and delete collection
+    data.watch: watch
+    data.immutable: immutable objects
+    secret.types: Secret types
+    secret.stringdata: stringData
 - section: Identity and permissions
   rows:
     authentication.selfsubjectreview: SelfSubjectReview

@@ -20,6 +20,20 @@ func SetDefaults_NamespaceStatus(status *corev1.NamespaceStatus) {
 	}
 }
 
+// SetDefaults_ConfigMap makes absent and empty data equal, which matters when updating an immutable ConfigMap.
+func SetDefaults_ConfigMap(configMap *corev1.ConfigMap) {
+	if configMap.Data == nil {
+		configMap.Data = map[string]string{}
+	}
+}
+
+// SetDefaults_Secret defaults the type to Opaque.
+func SetDefaults_Secret(secret *corev1.Secret) {
+	if secret.Type == "" {
+		secret.Type = corev1.SecretTypeOpaque
+	}
+}
+
 // LabelWithName sets the label kubernetes.io/metadata.name, whatever value it had.
 func LabelWithName(ns *corev1.Namespace) {
 	if ns.Labels == nil {

@@ -51,3 +51,20 @@ type Namespace = corev1.Namespace
 // +pinnace:selectableField=type
 // +pinnace:columns
 type Event = corev1.Event
+
+// ConfigMap holds configuration data.
+//
+// +pinnace:resource=configmaps
+// +pinnace:scope=Namespaced
+// +pinnace:shortName=cm
+// +pinnace:columns
+type ConfigMap = corev1.ConfigMap
+
+// Secret holds confidential data, such as a private key or a Helm release.
+//
+// +pinnace:resource=secrets
+// +pinnace:scope=Namespaced
+// +pinnace:selectableField=type
+// +pinnace:normalize=NormalizeSecret
+// +pinnace:columns
+type Secret = corev1.Secret

@@ -26,6 +26,10 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 			&corev1.NamespaceList{},
 			&corev1.Event{},
 			&corev1.EventList{},
+			&corev1.ConfigMap{},
+			&corev1.ConfigMapList{},
+			&corev1.Secret{},
+			&corev1.SecretList{},
 		)
 	}
 	metav1.AddToGroupVersion(scheme, gv)
@@ -34,6 +38,9 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	}
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Event"), eventLabel); err != nil {
 		return fmt.Errorf("registering field labels for Event: %w", err)
+	}
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Secret"), secretLabel); err != nil {
+		return fmt.Errorf("registering field labels for Secret: %w", err)
 	}
 	if err := RegisterDefaults(scheme); err != nil {
 		return fmt.Errorf("registering defaults: %w", err)
@@ -54,6 +61,8 @@ func Group() resource.Group {
 		Resources: []resource.Resource{
 			namespaceResource(),
 			eventResource(),
+			configMapResource(),
+			secretResource(),
 		},
 	}
 }
@@ -107,6 +116,47 @@ func eventResource() resource.Resource {
 func eventLabel(label, value string) (string, string, error) {
 	switch label {
 	case "metadata.name", "metadata.namespace", "involvedObject.kind", "involvedObject.namespace", "involvedObject.name", "involvedObject.uid", "involvedObject.apiVersion", "involvedObject.resourceVersion", "involvedObject.fieldPath", "reason", "reportingComponent", "source", "type":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
+	}
+}
+
+// configMapResource describes configmaps.
+func configMapResource() resource.Resource {
+	return resource.Resource{
+		Kind:       "ConfigMap",
+		Plural:     "configmaps",
+		Singular:   "configmap",
+		Namespaced: true,
+		ShortNames: []string{"cm"},
+		Verbs:      []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
+		New:        func() runtime.Object { return &corev1.ConfigMap{} },
+		NewList:    func() runtime.Object { return &corev1.ConfigMapList{} },
+	}
+}
+
+// secretResource describes secrets.
+func secretResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "Secret",
+		Plural:           "secrets",
+		Singular:         "secret",
+		Namespaced:       true,
+		Verbs:            []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
+		SelectableFields: []string{"type"},
+		New:              func() runtime.Object { return &corev1.Secret{} },
+		NewList:          func() runtime.Object { return &corev1.SecretList{} },
+		Normalize: func(obj runtime.Object) error {
+			return NormalizeSecret(obj.(*corev1.Secret))
+		},
+	}
+}
+
+// secretLabel accepts the field selector labels that secrets support.
+func secretLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "metadata.namespace", "type":
 		return label, value, nil
 	default:
 		return "", "", fmt.Errorf("field label not supported: %s", label)

@@ -44,6 +44,10 @@ func NewInternal(hub runtime.Object) runtime.Object {
 		return &core.Namespace{}
 	case *corev1.Event:
 		return &core.Event{}
+	case *corev1.ConfigMap:
+		return &core.ConfigMap{}
+	case *corev1.Secret:
+		return &core.Secret{}
 	case *coordinationv1.Lease:
 		return &coordination.Lease{}
 	case *rbacv1.Role:
@@ -83,6 +87,10 @@ func FromInternal(internal, hub runtime.Object) error {
 		return upstreamcore.Convert_core_Namespace_To_v1_Namespace(in, hub.(*corev1.Namespace), nil)
 	case *core.Event:
 		return upstreamcore.Convert_core_Event_To_v1_Event(in, hub.(*corev1.Event), nil)
+	case *core.ConfigMap:
+		return upstreamcore.Convert_core_ConfigMap_To_v1_ConfigMap(in, hub.(*corev1.ConfigMap), nil)
+	case *core.Secret:
+		return upstreamcore.Convert_core_Secret_To_v1_Secret(in, hub.(*corev1.Secret), nil)
 	case *coordination.Lease:
 		return upstreamcoordination.Convert_coordination_Lease_To_v1_Lease(in, hub.(*coordinationv1.Lease), nil)
 	case *rbac.Role:

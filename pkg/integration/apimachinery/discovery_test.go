@@ -118,12 +118,15 @@ func TestDiscoveryResources(t *testing.T) {
 				"verbs": allVerbs, "shortNames": []any{"ev"}, "storageVersionHash": "r2yiGXH7wu8="},
 		}},
 		"/api/v1": {"v1", []map[string]any{
+			{"name": "configmaps", "singularName": "configmap", "namespaced": true, "kind": "ConfigMap",
+				"verbs": allVerbs, "shortNames": []any{"cm"}, "storageVersionHash": "qFsyl6wFWjQ="},
 			{"name": "events", "singularName": "event", "namespaced": true, "kind": "Event",
 				"verbs": allVerbs, "shortNames": []any{"ev"}, "storageVersionHash": "r2yiGXH7wu8="},
 			{"name": "namespaces", "singularName": "namespace", "namespaced": false, "kind": "Namespace",
 				"verbs": []any{"create", "delete", "get", "list", "patch", "update", "watch"}, "shortNames": []any{"ns"}, "storageVersionHash": "Q3oi5N2YM8M="},
 			subresource("namespaces/finalize", "Namespace", false, "update"),
 			subresource("namespaces/status", "Namespace", false, "get", "patch", "update"),
+			{"name": "secrets", "singularName": "secret", "namespaced": true, "kind": "Secret", "verbs": allVerbs, "storageVersionHash": "S6u1pOWzb84="},
 		}},
 	}
 	for path, tc := range cases {
@@ -344,7 +347,7 @@ func TestDiscoveryClient(t *testing.T) {
 		}
 		for resource, shortNames := range map[string][]string{
 			"apps/v1 daemonsets": {"ds"}, "apps/v1 daemonsets/status": nil, "apps/v1 controllerrevisions": nil, "v1 namespaces": {"ns"},
-			"v1 events": {"ev"}, "events.k8s.io/v1 events": {"ev"}, "coordination.k8s.io/v1 leases": nil,
+			"v1 events": {"ev"}, "events.k8s.io/v1 events": {"ev"}, "coordination.k8s.io/v1 leases": nil, "v1 configmaps": {"cm"}, "v1 secrets": nil,
 			"certificates.k8s.io/v1 certificatesigningrequests": {"csr"}, "certificates.k8s.io/v1 certificatesigningrequests/approval": nil,
 			"rbac.authorization.k8s.io/v1 roles": nil, "rbac.authorization.k8s.io/v1 clusterrolebindings": nil,
 		} {

@@ -71,7 +71,19 @@ func examples() map[string]example {
 			key: key,
 		}
 	}
+	data := func(key string) example {
+		return example{
+			stub: map[string]any{"data": map[string]any{"a": "b25l"}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"data":     map[string]any{"a": "dHdv"},
+			},
+			key: key,
+		}
+	}
 	return map[string]example{
+		"configmaps": data("/registry/configmaps/default/x"),
+		"secrets":    data("/registry/secrets/default/x"),
 		"daemonsets.apps": {
 			stub: map[string]any{"spec": map[string]any{
 				"selector": map[string]any{"matchLabels": map[string]any{"app": "x"}},

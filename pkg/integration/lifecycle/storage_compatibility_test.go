@@ -103,6 +103,16 @@ func interchangeKinds(t *testing.T) map[string]interchangeKind {
 				rules: [{verbs: [get], apiGroups: [''], resources: [pods], resourceNames: [x]}, {verbs: [get], nonResourceURLs: [/healthz]}]}`,
 			message: func() storedMessage { return &rbacv1.ClusterRole{} },
 		},
+		"ConfigMap": {
+			resource: corev1.SchemeGroupVersion.WithResource("configmaps"), namespaced: true,
+			object:  `{apiVersion: v1, kind: ConfigMap, immutable: true, data: {b: text, a: ''}, binaryData: {c: AP8=}}`,
+			message: func() storedMessage { return &corev1.ConfigMap{} },
+		},
+		"Secret": {
+			resource: corev1.SchemeGroupVersion.WithResource("secrets"), namespaced: true,
+			object:  `{apiVersion: v1, kind: Secret, data: {b: AP8=, a: '', c: AP8=}, stringData: {c: text}}`,
+			message: func() storedMessage { return &corev1.Secret{} },
+		},
 		"Namespace": {
 			resource: corev1.SchemeGroupVersion.WithResource("namespaces"),
 			object:   `{apiVersion: v1, kind: Namespace, spec: {finalizers: [kubernetes]}}`, subresource: "status",

@@ -61,6 +61,7 @@ func TestReleasedDataDir(t *testing.T) {
 			checkSigner(t, env.Config, devicesCA)
 			checkObjects(t, env.Config, readFile(t, dir, "objects.json"))
 			checkBindings(t, env)
+			checkBootstrapRoles(t, env.Config)
 		})
 	}
 }

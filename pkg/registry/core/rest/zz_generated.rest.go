@@ -18,10 +18,14 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/pkg/registry/core/configmap"
+	configmapstorage "github.com/pinnace-io/pinnace/pkg/registry/core/configmap/storage"
 	"github.com/pinnace-io/pinnace/pkg/registry/core/event"
 	eventstorage "github.com/pinnace-io/pinnace/pkg/registry/core/event/storage"
 	"github.com/pinnace-io/pinnace/pkg/registry/core/namespace"
 	namespacestorage "github.com/pinnace-io/pinnace/pkg/registry/core/namespace/storage"
+	"github.com/pinnace-io/pinnace/pkg/registry/core/secret"
+	secretstorage "github.com/pinnace-io/pinnace/pkg/registry/core/secret/storage"
 )
 
 // Provider builds the group's REST storage from the server's dependencies.
@@ -46,6 +50,8 @@ func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Sto
 	for _, resource := range []func(generic.RESTOptionsGetter) (map[string]rest.Storage, error){
 		p.namespaceStorage,
 		p.eventStorage,
+		p.configMapStorage,
+		p.secretStorage,
 	} {
 		added, err := resource(getter)
 		if err != nil {
@@ -95,5 +101,37 @@ func (p Provider) eventStorage(getter generic.RESTOptionsGetter) (map[string]res
 	}
 	return map[string]rest.Storage{
 		"events": storage.Event,
+	}, nil
+}
+
+// configMapStorage returns the endpoints of configmaps.
+func (p Provider) configMapStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := configmapstorage.NewStorage(getter, configmapstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     configmap.NewStrategy(),
+		Columns:      configmap.NewColumns(p.Clock),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"configmaps": storage.ConfigMap,
+	}, nil
+}
+
+// secretStorage returns the endpoints of secrets.
+func (p Provider) secretStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := secretstorage.NewStorage(getter, secretstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     secret.NewStrategy(),
+		Columns:      secret.NewColumns(p.Clock),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"secrets": storage.Secret,
 	}, nil
 }
