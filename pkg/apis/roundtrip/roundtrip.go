@@ -1,0 +1,110 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package roundtrip checks that conversion between the versions of an API group loses no data. registry-gen generates a fuzz test
+// that calls it.
+package roundtrip
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand"
+	"reflect"
+
+	"k8s.io/apimachinery/pkg/api/apitesting/fuzzer"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metafuzzer "k8s.io/apimachinery/pkg/apis/meta/fuzzer"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apimachinery/pkg/util/diff"
+	"sigs.k8s.io/randfill"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
+)
+
+// Check converts a random object of each kind from the hub version to every other version and back, and the other way around. It
+// reports the objects that change. funcs are custom functions for sigs.k8s.io/randfill, for types whose conversion is defined only
+// for valid values.
+func Check(group resource.Group, seed int64, funcs ...any) error {
+	scheme := runtime.NewScheme()
+	if err := group.Install(scheme, group.GroupVersion()); err != nil {
+		return err
+	}
+	filler := fuzzer.FuzzerFor(metafuzzer.Funcs, rand.NewSource(seed), serializer.NewCodecFactory(scheme)).NumElements(0, 2).MaxDepth(20).Funcs(
+		// These must contain valid JSON.
+		func(raw *runtime.RawExtension, c randfill.Continue) {
+			raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31())
+		},
+		func(*metav1.FieldsV1, randfill.Continue) {},
+	).Funcs(funcs...)
+
+	var errs []error
+	for _, r := range group.Resources {
+		hub := group.GroupVersion().WithKind(r.Kind)
+		for _, version := range group.Versions {
+			spoke := hub.GroupKind().WithVersion(version.Name)
+			if spoke == hub || !scheme.Recognizes(spoke) {
+				continue
+			}
+			for _, trip := range []struct{ from, via schema.GroupVersionKind }{{hub, spoke}, {spoke, hub}} {
+				if err := check(scheme, filler, trip.from, trip.via); err != nil {
+					errs = append(errs, fmt.Errorf("converting %s from %s to %s and back: %w", r.Kind, trip.from.Version, trip.via.Version, err))
+				}
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func check(scheme *runtime.Scheme, filler *randfill.Filler, from, via schema.GroupVersionKind) error {
+	random, err := scheme.New(from)
+	if err != nil {
+		return err
+	}
+	filler.Fill(random)
+	original, err := throughJSON(random)
+	if err != nil {
+		return err
+	}
+	converted, err := convert(scheme, original, via)
+	if err != nil {
+		return err
+	}
+	result, err := convert(scheme, converted, from)
+	if err != nil {
+		return err
+	}
+	if !equality.Semantic.DeepEqual(original, result) {
+		return fmt.Errorf("the object changed (-before +after):\n%s", diff.Diff(original, result))
+	}
+	return nil
+}
+
+func convert(scheme *runtime.Scheme, in runtime.Object, to schema.GroupVersionKind) (runtime.Object, error) {
+	out, err := scheme.New(to)
+	if err != nil {
+		return nil, err
+	}
+	before := in.DeepCopyObject()
+	if err := scheme.Convert(in, out, nil); err != nil {
+		return nil, err
+	}
+	// The server converts objects that the watch cache shares between requests.
+	if !equality.Semantic.DeepEqual(before, in) {
+		return nil, fmt.Errorf("the conversion to %s modified its input (-before +after):\n%s", to.Version, diff.Diff(before, in))
+	}
+	return throughJSON(out)
+}
+
+// throughJSON returns what remains of an object after it is stored or sent to a client.
+func throughJSON(obj runtime.Object) (runtime.Object, error) {
+	data, err := json.Marshal(obj)
+	if err != nil {
+		return nil, err
+	}
+	decoded := reflect.New(reflect.TypeOf(obj).Elem()).Interface().(runtime.Object)
+	return decoded, json.Unmarshal(data, decoded)
+}

@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package strategy
+
+import (
+	"context"
+	"reflect"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+)
+
+// WithoutStatus extends the main endpoint's strategy to ignore the status in requests. next runs afterwards, so it can set an
+// initial status. T must have a Status field.
+func WithoutStatus[T Object](next Interface[T]) Interface[T] { return withoutStatus[T]{next} }
+
+type withoutStatus[T Object] struct{ Interface[T] }
+
+func (s withoutStatus[T]) PrepareForCreate(ctx context.Context, obj T) {
+	structField(obj, "Status").SetZero()
+	s.Interface.PrepareForCreate(ctx, obj)
+}
+
+func (s withoutStatus[T]) PrepareForUpdate(ctx context.Context, obj, old T) {
+	// next may modify obj, so it must not share memory with old.
+	structField(obj, "Status").Set(structField(old.DeepCopyObject(), "Status"))
+	s.Interface.PrepareForUpdate(ctx, obj, old)
+}
+
+// OnlyStatus extends the strategy of /status to ignore every change outside the status. T must have a Status field.
+func OnlyStatus[T Object](next Interface[T]) Interface[T] { return onlyStatus[T]{next} }
+
+type onlyStatus[T Object] struct{ Interface[T] }
+
+func (s onlyStatus[T]) PrepareForUpdate(ctx context.Context, obj, old T) {
+	updated := old.DeepCopyObject().(T)
+	structField(updated, "Status").Set(structField(obj, "Status"))
+	// The store and the field manager have already set these for this request.
+	updated.SetResourceVersion(obj.GetResourceVersion())
+	updated.SetManagedFields(obj.GetManagedFields())
+	// Validation rejects a request that is meant for an earlier object of the same name.
+	updated.SetUID(obj.GetUID())
+	reflect.ValueOf(obj).Elem().Set(reflect.ValueOf(updated).Elem())
+	s.Interface.PrepareForUpdate(ctx, obj, old)
+}
+
+// WithConditions extends the strategy of /status to validate status.conditions when they change.
+func WithConditions[T Object](next Interface[T], conditions func(T) []metav1.Condition) Interface[T] {
+	return withConditions[T]{next, conditions}
+}
+
+type withConditions[T Object] struct {
+	Interface[T]
+	conditions func(T) []metav1.Condition
+}
+
+func (s withConditions[T]) ValidateUpdate(ctx context.Context, obj, old T) field.ErrorList {
+	errs := s.Interface.ValidateUpdate(ctx, obj, old)
+	if equality.Semantic.DeepEqual(s.conditions(obj), s.conditions(old)) {
+		return errs
+	}
+	for _, err := range metavalidation.ValidateConditions(s.conditions(obj), field.NewPath("status", "conditions")) {
+		// Declarative validation treats Condition as opaque, so it has no matching error.
+		err.CoveredByDeclarative = false
+		errs = append(errs, err)
+	}
+	return errs
+}
+
+func structField(obj runtime.Object, name string) reflect.Value {
+	return reflect.ValueOf(obj).Elem().FieldByName(name)
+}

@@ -1,0 +1,41 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package strategy
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/api/operation"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+)
+
+// VersionedValidation is DeclarativeValidation for a group with several versions. k8s.io/apiserver applies only the rules of the
+// request's version. This type also applies those of the hub version, so that they hold for every stored object.
+type VersionedValidation struct {
+	DeclarativeValidation
+	hub string
+}
+
+// NewVersionedValidation returns a VersionedValidation that runs the validation functions registered in scheme.
+func NewVersionedValidation(scheme *runtime.Scheme, hubVersion string) VersionedValidation {
+	return VersionedValidation{NewDeclarativeValidation(scheme), hubVersion}
+}
+
+// ValidateDeclaratively implements rest.DeclarativeValidationStrategy. The request's version goes first, because its errors name
+// the fields that the client sent.
+func (v VersionedValidation) ValidateDeclaratively(
+	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
+) field.ErrorList {
+	errs = v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, errs, kind, config)
+	info, ok := request.RequestInfoFrom(ctx)
+	if len(errs) > 0 || !ok || info.APIVersion == v.hub {
+		return errs
+	}
+	hubInfo := *info
+	hubInfo.APIVersion = v.hub
+	return v.DeclarativeValidation.ValidateDeclaratively(request.WithRequestInfo(ctx, &hubInfo), object, old, nil, kind, config)
+}
