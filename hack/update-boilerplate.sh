@@ -9,6 +9,8 @@ source "$(dirname "$0")/lib.sh"
 header=hack/boilerplate/boilerplate.go.txt
 lines=$(wc -l <"$header")
 while IFS= read -r -d '' file; do
+  # The examples show what an author gets, and registry-gen adds no header to an author's files.
+  [[ $file == ./examples/* ]] && grep -q '^// Code generated .* DO NOT EDIT\.$' "$file" && continue
   if ! cmp -s <(cat "$header" && echo) <(head -n "$((lines + 1))" "$file"); then
     echo "header added: $file" >&2
     { cat "$header" && echo && cat "$file"; } >"$file.headed"

@@ -7,5 +7,3 @@
 source "$(dirname "$0")/lib.sh"
 
 run go -C examples/fleet generate .
-# The generators of Kubernetes put the header below the build constraint.
-run hack/update-boilerplate.sh

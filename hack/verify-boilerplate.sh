@@ -10,6 +10,8 @@ header=hack/boilerplate/boilerplate.go.txt
 lines=$(wc -l <"$header")
 bad=0
 while IFS= read -r -d '' file; do
+  # The examples show what an author gets, and registry-gen adds no header to an author's files.
+  [[ $file == ./examples/* ]] && grep -q '^// Code generated .* DO NOT EDIT\.$' "$file" && continue
   if ! cmp -s <(cat "$header" && echo) <(head -n "$((lines + 1))" "$file"); then
     echo "missing header: $file" >&2
     bad=1

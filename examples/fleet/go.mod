@@ -3,7 +3,9 @@ module example.com/fleet
 go 1.26.0
 
 require (
+	github.com/google/go-cmp v0.7.0
 	github.com/pinnace-io/pinnace v0.0.0
+	k8s.io/api v0.37.2
 	k8s.io/apimachinery v0.37.2
 	k8s.io/apiserver v0.37.2
 	k8s.io/client-go v0.37.2
@@ -53,7 +55,6 @@ require (
 	github.com/golang/protobuf v1.5.4 // indirect
 	github.com/google/cel-go v0.29.2 // indirect
 	github.com/google/gnostic-models v0.7.0 // indirect
-	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/gorilla/websocket v1.5.4-0.20250319132907-e064f32e3674 // indirect
 	github.com/grpc-ecosystem/go-grpc-middleware/providers/prometheus v1.1.0 // indirect
@@ -124,7 +125,6 @@ require (
 	gopkg.in/go-jose/go-jose.v2 v2.6.3 // indirect
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	gopkg.in/natefinch/lumberjack.v2 v2.2.1 // indirect
-	k8s.io/api v0.37.2 // indirect
 	k8s.io/apiextensions-apiserver v0.37.2 // indirect
 	k8s.io/code-generator v0.37.2 // indirect
 	k8s.io/component-base v0.37.2 // indirect
@@ -147,6 +147,5 @@ replace github.com/pinnace-io/pinnace => ../..
 
 tool (
 	github.com/pinnace-io/pinnace/cmd/registry-gen
-	k8s.io/code-generator/cmd/deepcopy-gen
-	k8s.io/kube-openapi/cmd/openapi-gen
+	k8s.io/code-generator/cmd/validation-gen
 )

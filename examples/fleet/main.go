@@ -4,30 +4,31 @@
 // Command fleet is an API server for Ships.
 package main
 
-//go:generate go tool deepcopy-gen --output-file=zz_generated.deepcopy.go ./pkg/apis/fleet/v1
-//go:generate go tool openapi-gen --output-model-name-file=zz_generated.model_name.go --output-dir=pkg/openapi --output-pkg=openapi --output-file=zz_generated.openapi.go --report-filename=/dev/null ./pkg/apis/fleet/v1
-//go:generate go tool registry-gen ./pkg/apis/...
+//go:generate go tool registry-gen --all ./pkg/apis/...
 
 import (
 	"os"
 
-	"example.com/fleet/pkg/openapi"
+	"example.com/fleet/pkg/admission/closedports"
+	"example.com/fleet/pkg/controller"
 	"example.com/fleet/pkg/registry"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
-	pinnace "github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 func main() {
-	os.Exit(app.Execute(genericapiserver.SetupSignalContext(), os.Args[1:], os.Stdout, os.Stderr, groups()...))
+	os.Exit(app.Run(genericapiserver.SetupSignalContext(), os.Args[1:], os.Stdout, os.Stderr, serverOptions()))
 }
 
-// groups are those that are served beside Pinnace's own.
-func groups() []pinnace.Group {
-	all := registry.Groups()
-	for i := range all {
-		all[i].Definitions = openapi.GetOpenAPIDefinitions
+func serverOptions() app.Options {
+	return app.Options{
+		Name:             "fleet",
+		Version:          "v0.1.0",
+		Description:      "An API server for ships",
+		Groups:           registry.Groups(),
+		OmitBuiltinAPIs:  true,
+		AdmissionPlugins: []app.AdmissionPlugin{{Name: "ClosedPorts", New: closedports.New}},
+		Controllers:      []app.Controller{{Name: controller.Name, Run: controller.Run}},
 	}
-	return all
 }

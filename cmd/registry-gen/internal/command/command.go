@@ -7,7 +7,6 @@ package command
 
 import (
 	"bytes"
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -22,6 +21,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/codegen"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/render"
@@ -31,13 +31,9 @@ import (
 const (
 	defaultHeaderFile = "hack/boilerplate/boilerplate.go.txt"
 	// support is where generated code finds the hand-written packages that all resources share.
-	support = "github.com/pinnace-io/pinnace/pkg"
-	// updateCommand is the command that regenerates everything.
-	updateCommand = "make update"
+	support       = pinnaceModule + "/pkg"
+	pinnaceModule = "github.com/pinnace-io/pinnace"
 )
-
-//go:embed boilerplate.go.txt
-var defaultHeader string
 
 // What these errors are about has been written out already.
 var (
@@ -85,13 +81,17 @@ func (c command) run(args []string) error {
 	if err != nil {
 		return err
 	}
-	output, err := generate.Run(generate.Input{
+	input := generate.Input{
 		Tree:        source.NewTree(os.DirFS(module.Dir), module.Path),
 		Dirs:        dirs,
 		Renderer:    render.Renderer{Header: header, Module: module.Path, Support: support},
 		Types:       c.types,
 		InstallOnly: o.installOnly,
-	})
+	}
+	if o.all {
+		input.All = &codegen.Config{Root: module.Dir, Tree: input.Tree, Header: header, Progress: c.stderr}
+	}
+	output, err := generate.Run(input)
 	if err != nil {
 		return err
 	}
@@ -104,14 +104,14 @@ func (c command) run(args []string) error {
 		return err
 	}
 	if o.verify {
-		return verify(changes, c.stdout)
+		return verify(changes, module.updateCommand(), c.stdout)
 	}
 	return write(root, changes, c.stdout)
 }
 
 type options struct {
-	help, verify, installOnly bool
-	outputRoot, headerFile    string
+	help, all, verify, installOnly bool
+	outputRoot, headerFile         string
 }
 
 func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, error) {
@@ -119,10 +119,11 @@ func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, erro
 	flags.SetOutput(stderr)
 	flags.Usage = func() { fmt.Fprintln(stderr, "Run 'registry-gen --help' for usage.") }
 	flags.BoolVar(&o.help, "help", false, "print this help")
+	flags.BoolVar(&o.all, "all", false, "also run the Kubernetes generators: deep copy, defaults, conversion, validation, OpenAPI and clients")
 	flags.BoolVar(&o.verify, "verify", false, "list stale files instead of writing them, and exit with status 1 if there are any")
 	flags.BoolVar(&o.installOnly, "install-only", false, "generate only the install code, which does not require strategies")
 	flags.StringVar(&o.outputRoot, "output-root", "", "write to this `directory` instead of the module root")
-	flags.StringVar(&o.headerFile, "go-header-file", "", "`file` containing the header comment for generated files (default "+defaultHeaderFile+" in the module if it exists, otherwise a built-in header)")
+	flags.StringVar(&o.headerFile, "go-header-file", "", "`file` containing the header comment for generated files (default "+defaultHeaderFile+" in the module if it exists, otherwise none)")
 	if err := flags.Parse(args); err != nil {
 		return nil, errUsage
 	}
@@ -146,7 +147,7 @@ func (o *options) header(moduleDir string) (string, error) {
 	text, err := os.ReadFile(file)
 	switch {
 	case o.headerFile == "" && errors.Is(err, fs.ErrNotExist):
-		return strings.TrimSpace(defaultHeader), nil
+		return "", nil
 	case err != nil:
 		return "", fmt.Errorf("reading the header file: %w", err)
 	}
@@ -156,6 +157,14 @@ func (o *options) header(moduleDir string) (string, error) {
 // module is the module that packages are in.
 type module struct {
 	Path, Dir string
+}
+
+// updateCommand returns the command that regenerates everything.
+func (m module) updateCommand() string {
+	if m.Path == pinnaceModule {
+		return "make update"
+	}
+	return "go generate"
 }
 
 // findPackages asks the go command for the directories of packages, relative to the root of their module.
@@ -275,7 +284,7 @@ func removeEmpty(root, dir string) {
 }
 
 // verify lists the changes that would be made.
-func verify(changes []change, stdout io.Writer) error {
+func verify(changes []change, updateCommand string, stdout io.Writer) error {
 	if len(changes) == 0 {
 		return nil
 	}

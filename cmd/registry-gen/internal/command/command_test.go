@@ -193,10 +193,10 @@ func TestHeader(t *testing.T) {
 		t.Errorf("the file starts with %q, want %q", text[:len(want)], want)
 	}
 
-	// Without the flag: the file of the module, and where it has none, the one that this program has.
+	// A module without a header file does not get Pinnace's copyright notice.
 	header, err := (&options{}).header(dir)
-	if err != nil || header != strings.TrimSpace(defaultHeader) {
-		t.Errorf("got %q, %v, want %q", header, err, defaultHeader)
+	if err != nil || header != "" {
+		t.Errorf("got %q, %v, want no header", header, err)
 	}
 }
 
@@ -217,7 +217,7 @@ func TestOrphans(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := verify(changes, &out); !errors.Is(err, errStale) {
+	if err := verify(changes, "make update", &out); !errors.Is(err, errStale) {
 		t.Errorf("got %v, want %v", err, errStale)
 	}
 	if err := write(root, changes, &out); err != nil {

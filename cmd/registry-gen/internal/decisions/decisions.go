@@ -61,6 +61,8 @@ type Package struct {
 	Strategy     Constructor
 	Columns      Constructor
 	Subresources []Constructor
+	// DefaultStrategy and DefaultStatusStrategy are set if the package leaves that endpoint to strategy.Default.
+	DefaultStrategy, DefaultStatusStrategy bool
 }
 
 // Check reads the package of a resource in dir and reports what a declaration asks for and the package does not have.
@@ -69,8 +71,7 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	pkg, err := tree.Package(dir)
 	switch {
 	case errors.Is(err, source.ErrNoPackage):
-		problems.Add(m.Pos, m.String(), "no Go package found in %s; define Strategy and NewStrategy there, or use --install-only", dir)
-		return Package{}
+		pkg = &source.Package{Dir: dir, Path: tree.ImportPath(dir), Name: r.Package()}
 	case err != nil:
 		problems.Add(m.Pos, m.String(), "could not read %s: %s", dir, err)
 		return Package{}
@@ -93,8 +94,18 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 	if r.Review {
 		allowed = append(allowed, rulesType, requestType, audiencesType)
 	}
-	result.Strategy = c.constructor(m, "Strategy", allowed)
+	// Without +pinnace:status, only a hand-written strategy resets the declared fields.
+	resets := slices.ContainsFunc(r.ResetFields, func(p declaration.FieldPath) bool { return !r.Status || p.Elements[0] != "status" })
+	result.DefaultStrategy = !r.Review && !resets && !c.defines("Strategy")
+	if !result.DefaultStrategy {
+		result.Strategy = c.constructor(m, "Strategy", allowed)
+	}
 	for _, sub := range r.Subresources {
+		if sub.OnlyStatus && !c.defines("StatusStrategy") {
+			result.DefaultStatusStrategy = true
+			result.Subresources = append(result.Subresources, nil)
+			continue
+		}
 		result.Subresources = append(result.Subresources,
 			c.constructor(sub.Marker, sub.Title()+"Strategy", []string{clockType, authorizerType, strategyType}))
 	}
@@ -102,6 +113,12 @@ func Check(tree *source.Tree, dir string, r declaration.Resource, problems *prob
 		result.Columns = c.constructor(r.ColumnsMarker, "Columns", []string{clockType})
 	}
 	return result
+}
+
+// defines reports whether the package has a type, exported or not, or its constructor.
+func (c checker) defines(name string) bool {
+	_, ok := c.pkg.Func("New" + name)
+	return ok || c.pkg.Type(name) != nil || c.pkg.Type(strings.ToLower(name[:1])+name[1:]) != nil
 }
 
 // signature is what a function must look like.
@@ -201,6 +218,9 @@ func (c checker) registration(m marker.Marker, group *declaration.Group, r regis
 	if !r.declared {
 		c.neverCalled(r.function, r.key, declaration.OnPackage.String(), group.GroupMarker)
 		return
+	}
+	if c.pkg.HasFunc(source.GeneratedPrefix+"*.go", r.function) && r.key == "validations" {
+		return // written by validation-gen
 	}
 	f, ok := c.function(m, signature{r.function, len(r.params), 1, r.form})
 	if !ok {

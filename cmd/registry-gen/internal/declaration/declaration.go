@@ -12,15 +12,19 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// OneVersion is what messages say to somebody who declares a second version.
-const OneVersion = "a group has one served version, declared in one package (docs/adr/0001-hub-version-is-v1.md)"
+// OneHub is the advice for a second hub version or declarations package.
+const OneHub = "a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion"
 
 // Group is one package of declarations.
 type Group struct {
 	// Dir is the directory of the package, relative to the module's root; Path and Package are its import path and name.
 	Dir, Path, Package string
-	// Name is the native name of the API group, "" for the core group; Version is the served version.
+	// Name is the native name of the API group, "" for the core group; Version is the hub version.
 	Name, Version string
+	// Versions are the hub and the spokes, highest priority first.
+	Versions []Version
+	// StorageVersion is empty if it is not declared.
+	StorageVersion string
 	// Conversions, Defaults and Validations tell whether RegisterConversions, RegisterDefaults and RegisterValidations
 	// are called.
 	Conversions, Defaults, Validations bool
@@ -65,6 +69,12 @@ type Resource struct {
 	DecodedVersions []string
 	// Columns tells whether the resource has columns of its own.
 	Columns bool
+	// PrintColumns are in the order of their markers.
+	PrintColumns []PrintColumn
+	// Generation and Status are set by the markers of those names.
+	Generation, Status bool
+	// Scale is nil without a scale subresource.
+	Scale *Scale
 	// Hooks are the declared hooks by name.
 	Hooks map[string]marker.Marker
 	// Subresources are in the order of their markers.
@@ -100,6 +110,8 @@ type Subresource struct {
 	ResetFields []FieldPath
 	// Get and Table are false where the endpoint has no GET (and so no PATCH) or answers with no table.
 	Get, Table bool
+	// OnlyStatus marks the subresource of +pinnace:status, for which generated code resets the other fields.
+	OnlyStatus bool
 
 	Marker marker.Marker
 }

@@ -49,7 +49,7 @@ type Definition struct {
 
 // Grammar returns the definition of every marker in the order of help.
 func Grammar() []Definition {
-	return slices.Concat(packageGrammar(), typeGrammar())
+	return slices.Concat(packageGrammar(), versionGrammar(), typeGrammar(), behaviorGrammar())
 }
 
 func packageGrammar() []Definition {
@@ -60,7 +60,7 @@ func packageGrammar() []Definition {
 		},
 		{
 			Key: "version", Place: OnPackage, Form: "+pinnace:version=VERSION", takesValue: true,
-			Help: "Required. The served version, which is also the hub version.",
+			Help: "Required. The hub version. It is served, and strategies work on its Go types.",
 		},
 		{
 			Key: "conversions", Place: OnPackage, Form: "+pinnace:conversions",
@@ -153,7 +153,7 @@ func typeGrammar() []Definition {
 		},
 		{
 			Key: "subresource", Place: OnType, Form: "+pinnace:subresource=NAME[,resetFields=PATH;PATH][,get=false][,table=false]", takesValue: true, repeatable: true, read: (*resourceReader).subresource,
-			Help: "A subresource with its own strategy, NAMEStrategy. It reads and writes the whole object, so scale is not supported. get=false disables GET and PATCH; table=false disables table output.",
+			Help: "A subresource with its own strategy, NAMEStrategy. It reads and writes the whole object; for scale, use +pinnace:scale. get=false disables GET and PATCH; table=false disables table output.",
 		},
 		{
 			Key: "hook", Place: OnType, Form: "+pinnace:hook=Delete|ReturnDeletedObject|ShouldDeleteDuringUpdate", takesValue: true, repeatable: true, read: (*resourceReader).hook,

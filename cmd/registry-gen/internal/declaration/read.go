@@ -55,18 +55,18 @@ func (r *reader) group() *Group {
 
 	group := &Group{Dir: r.pkg.Dir, Path: r.pkg.Path, Package: r.pkg.Name, GroupMarker: markers[0]}
 	given := map[string]marker.Marker{}
+	byKey := map[string][]marker.Marker{}
 	for _, m := range markers {
 		if _, ok := checkMarker(m, OnPackage, given, r.problems); !ok {
 			continue
 		}
+		byKey[m.Key] = append(byKey[m.Key], m)
 		switch m.Key {
 		case "group":
 			group.Name, group.GroupMarker = m.Value, m
 		case "version":
-			group.Version = m.Value
-			if !source.IsVersion(m.Value) {
-				r.problems.Add(m.Pos, m.String(), "%q is not a valid version; examples: v1, v1beta1, v2alpha3", m.Value)
-			}
+			group.Version, group.Versions = m.Value, []Version{{Name: m.Value, Marker: m}}
+			valueChecker{r.problems}.checkVersion(m, m.Value)
 		case "conversions":
 			group.Conversions, group.ConversionsMarker = true, m
 		case "defaults":
@@ -77,6 +77,7 @@ func (r *reader) group() *Group {
 			group.StandaloneOnly = true
 		}
 	}
+	readVersions(group, byKey, r.problems)
 	for _, key := range []string{"group", "version"} {
 		if _, ok := given[key]; !ok {
 			form, _ := lookup(key, OnPackage)
@@ -107,7 +108,7 @@ func (r *reader) declarations(file *ast.File, group *Group) {
 				r.problems.Add(markers[0].Pos, markers[0].String(), "not a declarations package: %s is missing in %s", marker.Prefix+"group", OnPackage)
 				continue
 			}
-			if resource, ok := r.resource(file, typeSpec, markers); ok {
+			if resource, ok := r.resource(group, file, typeSpec, markers); ok {
 				group.Resources = append(group.Resources, resource)
 			}
 		}
@@ -115,7 +116,7 @@ func (r *reader) declarations(file *ast.File, group *Group) {
 }
 
 // resource reads the markers of one type. It is false where there is nothing further to check.
-func (r *reader) resource(file *ast.File, spec *ast.TypeSpec, markers []marker.Marker) (Resource, bool) {
+func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, markers []marker.Marker) (Resource, bool) {
 	pos := r.pkg.Position(spec.Name.Pos())
 	typePackage, name := r.aliased(file, spec)
 	if name == "" {
@@ -138,7 +139,7 @@ func (r *reader) resource(file *ast.File, spec *ast.TypeSpec, markers []marker.M
 		Hooks:          map[string]marker.Marker{},
 		ResourceMarker: markers[0],
 	}
-	rr := resourceReader{resource: &resource, problems: r.problems}
+	rr := resourceReader{valueChecker: valueChecker{r.problems}, group: group, resource: &resource}
 	given := map[string]marker.Marker{}
 	for _, m := range markers {
 		if definition, ok := checkMarker(m, OnType, given, r.problems); ok {
@@ -152,6 +153,7 @@ func (r *reader) resource(file *ast.File, spec *ast.TypeSpec, markers []marker.M
 		}
 	}
 	rr.checkHooks()
+	rr.checkColumns()
 	rr.checkReview(given)
 	return resource, true
 }
@@ -193,7 +195,7 @@ func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, p
 	if first, ok := given[m.Key]; ok && !definition.repeatable {
 		text := "is duplicated; first specified on line %d"
 		if m.Key == "version" {
-			text += "; " + OneVersion
+			text += "; " + OneHub
 		}
 		problems.Add(m.Pos, m.String(), text, first.Pos.Line)
 		return definition, false

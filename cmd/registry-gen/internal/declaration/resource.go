@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
-	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 )
 
 // The hooks.
@@ -27,8 +26,9 @@ func AllVerbs() []string {
 
 // resourceReader reads the values of the markers of one declaration.
 type resourceReader struct {
+	valueChecker
+	group    *Group
 	resource *Resource
-	problems *problem.List
 }
 
 func (r *resourceReader) plural(m marker.Marker) {
@@ -215,22 +215,18 @@ func (r *resourceReader) subresource(m marker.Marker) {
 		}
 	}
 	if name == "scale" {
-		r.problems.Add(m.Pos, m.String(), "clients expect an autoscaling/v1 Scale from /scale, but generated subresources return the whole object; rename the subresource")
-	}
-	var names []string
-	for _, other := range r.resource.Subresources {
-		names = append(names, other.Name)
+		r.problems.Add(m.Pos, m.String(), "clients expect an autoscaling/v1 Scale from /scale, but this subresource would return the whole object; use +pinnace:scale")
 	}
 	switch {
 	case strings.EqualFold(name, r.resource.Kind), slices.Contains([]string{"scheme", "strategy", "columns", "clock"}, name):
 		r.problems.Add(m.Pos, m.String(), "generated code reserves the name %q; rename the subresource", name)
-	case r.once(m, names, name):
+	case r.once(m, r.subresourceNames(), name):
 		r.resource.Subresources = append(r.resource.Subresources, sub)
 	}
 }
 
 // boolean reads an option whose default is true.
-func (r *resourceReader) boolean(m marker.Marker, key, value string) bool {
+func (r valueChecker) boolean(m marker.Marker, key, value string) bool {
 	r.oneOf(m, value, "value of "+key, []string{"true", "false"})
 	return value != "false"
 }
@@ -257,7 +253,7 @@ func (r *resourceReader) path(m marker.Marker, path string) ([]string, bool) {
 }
 
 // once reports a value that is in values already.
-func (r *resourceReader) once(m marker.Marker, values []string, value string) bool {
+func (r valueChecker) once(m marker.Marker, values []string, value string) bool {
 	if slices.Contains(values, value) {
 		r.problems.Add(m.Pos, m.String(), "%q is duplicated", value)
 		return false
@@ -266,7 +262,7 @@ func (r *resourceReader) once(m marker.Marker, values []string, value string) bo
 }
 
 // oneOf reports a value that is none of those allowed.
-func (r *resourceReader) oneOf(m marker.Marker, value, what string, allowed []string) bool {
+func (r valueChecker) oneOf(m marker.Marker, value, what string, allowed []string) bool {
 	if slices.Contains(allowed, value) {
 		return true
 	}

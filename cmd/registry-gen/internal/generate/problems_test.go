@@ -263,13 +263,13 @@ func TestPackageProblems(t *testing.T) {
 			},
 			dirs: []string{"pkg/apis/toys", "pkg/apis/dolls"},
 			want: []string{
-				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the group is already declared in pkg/apis/dolls; a group has one served version, declared in one package (docs/adr/0001-hub-version-is-v1.md)`,
+				`pkg/apis/toys/doc.go:3: +pinnace:group=toys.example.com: the group is already declared in pkg/apis/dolls; a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion`,
 			},
 		},
 		"a second version": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:version=v2")},
 			want: []string{
-				`pkg/apis/toys/doc.go:5: +pinnace:version=v2: is duplicated; first specified on line 4; a group has one served version, declared in one package (docs/adr/0001-hub-version-is-v1.md)`,
+				`pkg/apis/toys/doc.go:5: +pinnace:version=v2: is duplicated; first specified on line 4; a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion`,
 			},
 		},
 		"a group without a name is not the core group": {
@@ -413,7 +413,7 @@ func TestDeclarationProblems(t *testing.T) {
 				strategyFile: strategies(strategyType, newStrategy, "func NewScaleStrategy() ScaleStrategy"),
 			},
 			want: []string{
-				`pkg/apis/toys/resources.go:11: +pinnace:subresource=scale: clients expect an autoscaling/v1 Scale from /scale, but generated subresources return the whole object; rename the subresource`,
+				`pkg/apis/toys/resources.go:11: +pinnace:subresource=scale: clients expect an autoscaling/v1 Scale from /scale, but this subresource would return the whole object; use +pinnace:scale`,
 			},
 		},
 		"two resources share names": {
@@ -521,7 +521,7 @@ func TestTypeProblems(t *testing.T) {
 		"the type has no name for OpenAPI": {
 			files: declareKind("Nameless"),
 			want: []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: ` + testTypes + `.Nameless has no OpenAPIModelName(); ` +
-				`add +k8s:openapi-model-package=NAME to the package's doc.go and run openapi-gen, as examples/fleet/main.go does`},
+				`run registry-gen with --all, or add +k8s:openapi-model-package=NAME to the package's doc.go and run openapi-gen`},
 		},
 		"cannot find list type": {
 			files: declareKind("Lonely"),
@@ -576,10 +576,16 @@ func TestTypeProblems(t *testing.T) {
 func TestDecisionProblems(t *testing.T) {
 	t.Parallel()
 	checkProblems(t, map[string]problemCase{
-		"there are no strategies": {
-			files: map[string]string{strategyFile: ""},
+		"the strategy is in a misnamed directory": {
+			files: map[string]string{strategyFile: "", "pkg/registry/toys/widgets/strategy.go": strategies(strategyType, newStrategy)},
 			want: []string{
-				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: no Go package found in pkg/registry/toys/widget; define Strategy and NewStrategy there, or use --install-only`,
+				`pkg/registry/toys/widgets/strategy.go:7: NewStrategy: is never called; a strategy must be in pkg/registry/toys/<lowercase kind>`,
+			},
+		},
+		"no strategy resets the declared fields": {
+			files: map[string]string{strategyFile: "", resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:resetFields=status")},
+			want: []string{
+				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewStrategy; expected func NewStrategy() Strategy, with optional parameters clock.PassiveClock, authorizer.Authorizer`,
 			},
 		},
 		"the strategies are not Go": {

@@ -20,6 +20,10 @@ import (
 type Group struct {
 	*declaration.Group
 	Resources []Resource
+	// Registrations are the functions that --all generated in the packages of the group's types.
+	Registrations []Registration
+	// RoundTripFuncs is set if the package's tests define roundTripFuncs.
+	RoundTripFuncs bool
 }
 
 // Converts tells whether clients see other types than the hub's.
@@ -45,6 +49,12 @@ func (g Group) Extras() string {
 	if g.Validations {
 		extras = append(extras, "declarative validations")
 	}
+	if len(g.Spokes()) > 0 {
+		extras = append(extras, "the spoke versions")
+	}
+	if len(g.Registrations) > 0 {
+		extras = append(extras, "the functions generated for the types")
+	}
 	if len(extras) < 2 {
 		return strings.Join(extras, "")
 	}
@@ -58,6 +68,10 @@ type Resource struct {
 	Group *declaration.Group
 	// Fields are the selectable fields.
 	Fields []Field
+	// Behavior is set by SetBehavior.
+	Behavior hub.Behavior
+	// Declarative is set if the group has declarative validation, hand-written or generated.
+	Declarative bool
 	// Package is the resource's package, the zero Package for install code, which does not need it.
 	Package decisions.Package
 }

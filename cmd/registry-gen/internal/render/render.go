@@ -57,6 +57,9 @@ func (r Renderer) imports() imports {
 		"context":             "context",
 		"fmt":                 "fmt",
 		"maps":                "maps",
+		"strings":             "strings",
+		"ptr":                 "k8s.io/utils/ptr",
+		"genericscale":        path.Join(r.Support, "registry/scale"),
 		"time":                "time",
 		"apierrors":           "k8s.io/apimachinery/pkg/api/errors",
 		"operation":           "k8s.io/apimachinery/pkg/api/operation",
@@ -96,6 +99,12 @@ func (r Renderer) Install(g Group) ([]byte, error) {
 			if err := imports.add(typeAlias(pkg), pkg); err != nil {
 				return nil, err
 			}
+		}
+	}
+	for _, spoke := range g.Spokes() {
+		pkg := g.VersionPackage(spoke.Name)
+		if err := imports.add(typeAlias(pkg), pkg); err != nil {
+			return nil, err
 		}
 	}
 	return r.file("install.go.tmpl", g, imports)
@@ -147,10 +156,20 @@ func (g GroupRef) Name() string { return ImportName(g.Package) }
 // RESTName is what the provider's package is imported as.
 func (g GroupRef) RESTName() string { return g.Package + "rest" }
 
+// GroupList is the content of a registry package.
+type GroupList struct {
+	Groups []GroupRef
+	// OpenAPI is the import path of the groups' OpenAPI definitions, if --all generates them.
+	OpenAPI string
+	// DeclareTypes is set if the package does not declare Group and Deps by hand.
+	DeclareTypes bool
+}
+
 // Groups writes the list of groups.
-func (r Renderer) Groups(groups []GroupRef) ([]byte, error) {
+func (r Renderer) Groups(groups GroupList) ([]byte, error) {
 	imports := r.imports()
-	for _, g := range groups {
+	imports["pinnaceregistry"], imports["generatedopenapi"] = path.Join(r.Support, "registry"), groups.OpenAPI
+	for _, g := range groups.Groups {
 		if err := errors.Join(imports.add(g.Name(), g.Path), imports.add(g.RESTName(), g.RESTPath)); err != nil {
 			return nil, err
 		}
@@ -160,7 +179,7 @@ func (r Renderer) Groups(groups []GroupRef) ([]byte, error) {
 
 // ImportName is what a package of declarations or strategies is imported as: its name, unless generated code uses that; rename the subresource.
 func ImportName(name string) string {
-	if _, taken := (Renderer{}).imports()[name]; taken || slices.Contains(locals(), name) || types.Universe.Lookup(name) != nil {
+	if _, taken := (Renderer{}).imports()[name]; taken || token.IsKeyword(name) || slices.Contains(locals(), name) || types.Universe.Lookup(name) != nil {
 		return name + "pkg"
 	}
 	return name
@@ -244,7 +263,11 @@ func (r Renderer) importDecl(used imports) string {
 
 func functions() template.FuncMap {
 	return template.FuncMap{
-		"quote": strconv.Quote,
+		"quote":       strconv.Quote,
+		"quoted":      quoted,
+		"nilGuard":    nilGuard,
+		"fieldValue":  fieldValue,
+		"fieldOrZero": fieldOrZero,
 		"strings": func(values []string) string {
 			return "[]string{" + quoted(values) + "}"
 		},

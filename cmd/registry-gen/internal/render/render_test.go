@@ -81,7 +81,7 @@ func TestFile(t *testing.T) {
 	t.Parallel()
 	r := Renderer{Header: "// Header.", Module: "example.com/m", Support: "example.com/m/pkg"}
 	groups := []GroupRef{{Package: "toys", Path: "example.com/m/pkg/apis/toys", RESTPath: "example.com/m/pkg/registry/toys/rest"}}
-	text, err := r.Groups(groups)
+	text, err := r.Groups(GroupList{Groups: groups})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +103,7 @@ import (
 		t.Errorf("-want +got\n%s", cmp.Diff(want, got))
 	}
 	groups = append(groups, GroupRef{Package: "toys", Path: "example.com/m/pkg/apis/toys2", RESTPath: "example.com/m/pkg/registry/toys2/rest"})
-	if _, err := r.Groups(groups); err == nil || !strings.Contains(err.Error(), "would both be imported as toys;") {
+	if _, err := r.Groups(GroupList{Groups: groups}); err == nil || !strings.Contains(err.Error(), "would both be imported as toys;") {
 		t.Errorf("got %v, want an error that names the name", err)
 	}
 }

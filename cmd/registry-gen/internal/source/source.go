@@ -46,7 +46,8 @@ type Package struct {
 	// Files are in the order of their names.
 	Files []*ast.File
 
-	fset *token.FileSet
+	fset  *token.FileSet
+	files fs.FS
 }
 
 // ImportPath returns the import path of a directory of the module.
@@ -61,7 +62,7 @@ func (t *Tree) Package(dir string) (*Package, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	pkg := &Package{Dir: dir, Path: t.ImportPath(dir), fset: t.Fset}
+	pkg := &Package{Dir: dir, Path: t.ImportPath(dir), fset: t.Fset, files: t.FS}
 	for _, entry := range entries {
 		name := entry.Name()
 		if entry.IsDir() || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, GeneratedPrefix) {

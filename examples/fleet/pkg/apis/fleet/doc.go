@@ -5,4 +5,7 @@
 //
 // +pinnace:group=fleet.example.com
 // +pinnace:version=v1
+// +pinnace:spokeVersion=v1alpha1
+// +pinnace:deprecatedVersion=v1alpha1
+// +pinnace:storageVersion=v1
 package fleet

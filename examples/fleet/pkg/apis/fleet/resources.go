@@ -5,10 +5,15 @@ package fleet
 
 import fleetv1 "example.com/fleet/pkg/apis/fleet/v1"
 
-// Ship has a status, which only requests to /status change.
+// Ship needs no hand-written strategy: these markers and the tags on its fields define its behavior.
 //
 // +pinnace:resource=ships
 // +pinnace:scope=Namespaced
-// +pinnace:resetFields=status
-// +pinnace:subresource=status,resetFields=spec
+// +pinnace:generation
+// +pinnace:status
+// +pinnace:scale=spec.crew,status=status.crew
+// +pinnace:printColumn=Port,path=spec.port
+// +pinnace:printColumn=Crew,path=spec.crew
+// +pinnace:printColumn=Ready,path=status.conditions[type=Ready].status
+// +pinnace:printColumn=Position,path=status.position,priority=1
 type Ship = fleetv1.Ship

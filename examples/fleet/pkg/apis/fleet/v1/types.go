@@ -1,38 +1,56 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
+// Package v1 contains the types of fleet.example.com/v1.
 package v1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
-// Ship is under way to a port.
-//
-// +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
+// Ship carries cargo to a port.
 type Ship struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec is what the ship is to do.
+	// spec is the desired state of the ship.
 	Spec ShipSpec `json:"spec,omitempty"`
-	// status is how far it is. Its captain writes it.
+	// status is the observed state of the ship.
 	Status ShipStatus `json:"status,omitempty"`
 }
 
-// ShipSpec is what a Ship is to do.
+// ShipSpec is the desired state of a Ship.
 type ShipSpec struct {
-	// port is where it goes.
+	// port is where the ship is going.
+	// +required
+	// +k8s:required
 	Port string `json:"port,omitempty"`
+	// crew is the desired number of sailors.
+	// +default=1
+	// +k8s:minimum=0
+	// +k8s:maximum=100
+	Crew *int32 `json:"crew,omitempty"`
+	// cargo is the quantity of each commodity on board.
+	Cargo corev1.ResourceList `json:"cargo,omitempty"`
 }
 
-// ShipStatus is how far a Ship is.
+// ShipStatus is the observed state of a Ship.
 type ShipStatus struct {
-	// position is where it was seen last.
+	// observedGeneration is the metadata.generation that the controller last acted on.
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+	// position is where the ship was last seen.
 	Position string `json:"position,omitempty"`
+	// crew is the number of sailors on board.
+	// +k8s:minimum=0
+	Crew int32 `json:"crew,omitempty"`
+	// conditions report whether the ship is Ready to sail.
+	// +listType=map
+	// +listMapKey=type
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
 // ShipList is a list of Ships.
-//
-// +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 type ShipList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

@@ -1,0 +1,201 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"go/token"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"k8s.io/gengo/v2/types"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+)
+
+// reach adds a type and the types of its serialized fields to g.reachable.
+func (g *Generator) reach(t *types.Type) {
+	if t == nil || g.reachable[t] {
+		return
+	}
+	if named(t) {
+		g.reachable[t] = true
+	}
+	if definesSchema(t) {
+		return
+	}
+	for _, part := range []*types.Type{t.Key, t.Elem, t.Underlying} {
+		g.reach(part)
+	}
+	for _, member := range t.Members {
+		if jsonName(member) != "-" && (member.Embedded || token.IsExported(member.Name)) {
+			g.reach(member.Type)
+		}
+	}
+}
+
+func named(t *types.Type) bool {
+	return t.Name.Package != "" && (t.Kind == types.Struct || t.Kind == types.Alias)
+}
+
+// definesSchema reports whether a type's schema comes from its methods instead of its fields, as with metav1.Time.
+func definesSchema(t *types.Type) bool {
+	return t.Methods["OpenAPISchemaType"] != nil || t.Methods["OpenAPIDefinition"] != nil || t.Methods["OpenAPIV3Definition"] != nil
+}
+
+func jsonName(member types.Member) string {
+	name, _, _ := strings.Cut(reflect.StructTag(member.Tags).Get("json"), ",")
+	return name
+}
+
+func underlying(t *types.Type) *types.Type {
+	for t.Kind == types.Alias {
+		t = t.Underlying
+	}
+	return t
+}
+
+// check reports the fields that the server could not store, copy or describe.
+func (g *Generator) check(problems *problem.List) {
+	for _, v := range g.versions {
+		if v.isSpoke() && !slices.ContainsFunc(v.group.Resources, func(r declaration.Resource) bool { return g.lookup(v.path, r.Kind) != nil }) {
+			problems.Add(v.Marker.Pos, v.Marker.String(), "%s defines none of the declared kinds", g.local[v.path].Dir)
+		}
+	}
+	for t := range g.reachable {
+		if g.local[t.Name.Package] == nil || definesSchema(t) {
+			continue
+		}
+		if t.Kind == types.Alias {
+			if err := g.checkType(t.Underlying); err != nil {
+				problems.Add(g.position(t, -1), t.Name.Name, "%s", err)
+			}
+		}
+		for i, member := range t.Members {
+			if err := g.checkField(member, t.Members[:i]); err != nil {
+				problems.Add(g.position(t, i), t.Name.Name+"."+member.Name, "%s", err)
+			}
+		}
+	}
+}
+
+func (g *Generator) checkField(member types.Member, earlier []types.Member) error {
+	name := jsonName(member)
+	_, tagged := reflect.StructTag(member.Tags).Lookup("json")
+	switch {
+	case !token.IsExported(member.Name):
+		return errors.New("the fields of an API type must be exported")
+	case name == "-":
+		return nil
+	case member.Embedded && (member.Name == "ObjectMeta" || member.Name == "ListMeta") && name != "metadata":
+		return errors.New(`requires the tag json:"metadata,omitempty"`)
+	case member.Embedded && !tagged:
+		return errors.New(`requires a json tag, such as json:",inline"`)
+	case !member.Embedded && name == "":
+		return errors.New("requires a json tag with the field's name")
+	case name != "" && slices.ContainsFunc(earlier, func(other types.Member) bool { return jsonName(other) == name }):
+		return fmt.Errorf("another field already has the JSON name %q", name)
+	}
+	if err := g.checkType(member.Type); err != nil {
+		return err
+	}
+	return checkListKeys(member)
+}
+
+func (g *Generator) checkType(t *types.Type) error {
+	switch t.Kind {
+	case types.Builtin, types.Alias:
+		return nil
+	case types.Map:
+		if underlying(t.Key) != types.String {
+			return fmt.Errorf("the keys of %s must be strings", t)
+		}
+		return g.checkType(t.Elem)
+	case types.Pointer, types.Slice:
+		return g.checkType(t.Elem)
+	case types.Struct:
+		return g.checkStruct(t)
+	case types.Interface:
+		return errors.New("an interface has no schema; use runtime.RawExtension for arbitrary JSON objects")
+	}
+	if t.Name.Name == "invalid type" {
+		return errors.New("the type is undefined; check its name and the file's imports")
+	}
+	return fmt.Errorf("the type %s is not supported in an API", t)
+}
+
+func (g *Generator) checkStruct(t *types.Type) error {
+	switch {
+	case t.Name.String() == "time.Time":
+		return errors.New("time.Time has no schema; use metav1.Time")
+	case !named(t) || !token.IsExported(t.Name.Name):
+		return errors.New("a struct type needs an exported name to have a schema")
+	case g.local[t.Name.Package] != nil || t.IsAssignable() || strings.HasPrefix(t.Name.Package, "k8s.io/api/"):
+		return nil
+	}
+	// The method is usually generated, and therefore not loaded.
+	files, _ := filepath.Glob(filepath.Join(g.context.Universe.Package(t.Name.Package).Dir, "*.go"))
+	for _, file := range files {
+		if text, err := os.ReadFile(file); err == nil && bytes.Contains(text, []byte(t.Name.Name+") DeepCopyInto(")) {
+			return nil
+		}
+	}
+	return fmt.Errorf("%s is not an API type: it has no DeepCopyInto method", t)
+}
+
+// checkListKeys reports list tags that would make the server fail at startup, or on every apply.
+func checkListKeys(member types.Member) error {
+	keys := slices.Concat(tagValues(member.CommentLines, "listMapKey"), tagValues(member.CommentLines, "k8s:listMapKey"))
+	list := underlying(member.Type)
+	if list.Kind != types.Slice {
+		return nil
+	}
+	for _, listType := range tagValues(member.CommentLines, "listType") {
+		switch {
+		case !slices.Contains([]string{"atomic", "set", "map"}, listType):
+			return fmt.Errorf("unknown +listType %q; supported values: atomic, set, map", listType)
+		case listType == "map" && len(tagValues(member.CommentLines, "listMapKey")) == 0:
+			return errors.New("+listType=map requires +listMapKey")
+		}
+	}
+	for _, key := range keys {
+		if !hasField(list.Elem, key) {
+			return fmt.Errorf("the list key %q is not a field of %s", key, list.Elem.Name.Name)
+		}
+	}
+	return nil
+}
+
+func hasField(t *types.Type, name string) bool {
+	return slices.ContainsFunc(dereference(t).Members, func(m types.Member) bool {
+		return jsonName(m) == name || m.Embedded && jsonName(m) == "" && hasField(m.Type, name)
+	})
+}
+
+func dereference(t *types.Type) *types.Type {
+	if t.Kind == types.Pointer {
+		return t.Elem
+	}
+	return t
+}
+
+// position returns the position of a local type's field, or of the type itself if there is no field with that index.
+func (g *Generator) position(t *types.Type, field int) token.Position {
+	pkg := g.local[t.Name.Package]
+	spec := pkg.Type(t.Name.Name)
+	if spec == nil {
+		return pkg.Position(pkg.Files[0].Package)
+	}
+	if fields := source.Fields(spec); field >= 0 && field < len(fields) {
+		return pkg.Position(fields[field])
+	}
+	return pkg.Position(spec.Pos())
+}

@@ -1,0 +1,121 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/gengo/v2/types"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+)
+
+const (
+	scaleType       = "k8s.io/api/autoscaling/v1.Scale"
+	modelPackageTag = "k8s:openapi-model-package"
+)
+
+// addTags adds the generator tags that follow from the declarations. A tag in the source takes precedence.
+func (g *Generator) addTags() {
+	for _, v := range g.versions {
+		pkg := g.context.Universe.Package(v.path)
+		domain := strings.Split(v.group.Name, ".")
+		slices.Reverse(domain)
+		addMissing(&pkg.Comments,
+			"groupName="+v.group.Name,
+			"groupGoName="+path.Base(v.group.Dir),
+			"k8s:deepcopy-gen=package",
+			"k8s:defaulter-gen=TypeMeta",
+			modelPackageTag+"="+strings.Join(append(domain, v.Name), "."),
+		)
+		var peers []string
+		for _, r := range v.group.Resources {
+			if t := pkg.Types[r.Kind]; t != nil {
+				addMissingToType(t, clientTags(r)...)
+				peers = append(peers, "k8s:conversion-gen="+r.TypePackage)
+			}
+		}
+		if v.isSpoke() {
+			addMissing(&pkg.Comments, slices.Compact(peers)...)
+		}
+	}
+	for importPath := range g.local {
+		for _, t := range g.context.Universe.Package(importPath).Types {
+			// A package of shared types may also contain types that cannot be copied.
+			if g.reachable[t] && underlying(t).Kind != types.Builtin {
+				addMissingToType(t, "k8s:deepcopy-gen=true")
+			}
+			if slices.ContainsFunc(t.Members, func(m types.Member) bool { return m.Embedded && m.Name == "TypeMeta" }) {
+				addMissingToType(t, "k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object")
+			}
+		}
+	}
+}
+
+// clientTags give a client the methods that the server supports.
+func clientTags(r declaration.Resource) []string {
+	tags := []string{"genclient", "resourceName=" + r.Plural}
+	if !r.Namespaced {
+		tags = append(tags, "genclient:nonNamespaced")
+	}
+	verbs := strings.Replace(strings.Join(r.Verbs, ","), "deletecollection", "deleteCollection", 1)
+	if r.Has("patch") {
+		verbs += ",apply"
+	}
+	hasStatus := false
+	for _, sub := range r.Subresources {
+		if sub.Name == "status" {
+			hasStatus = true
+			continue
+		}
+		tags = append(tags, "genclient:method=Update"+sub.Title()+",verb=update,subresource="+sub.Name)
+	}
+	if hasStatus {
+		verbs += ",updateStatus,applyStatus"
+	} else {
+		tags = append(tags, "genclient:noStatus")
+	}
+	if len(r.Verbs) < len(declaration.AllVerbs()) {
+		tags = append(tags, "genclient:onlyVerbs="+verbs)
+	}
+	if r.Scale != nil {
+		tags = append(tags,
+			"genclient:method=GetScale,verb=get,subresource=scale,result="+scaleType,
+			"genclient:method=UpdateScale,verb=update,subresource=scale,input="+scaleType+",result="+scaleType,
+		)
+	}
+	return tags
+}
+
+func addMissing(comments *[]string, tags ...string) {
+	*comments = append(*comments, missing(*comments, tags)...)
+}
+
+func addMissingToType(t *types.Type, tags ...string) {
+	t.CommentLines = append(t.CommentLines, missing(slices.Concat(t.SecondClosestCommentLines, t.CommentLines), tags)...)
+}
+
+// missing returns comment lines for the tags whose keys are not in comments.
+func missing(comments, tags []string) []string {
+	var lines []string
+	for _, tag := range tags {
+		if key, _, _ := strings.Cut(tag, "="); len(tagValues(comments, key)) == 0 {
+			lines = append(lines, "+"+tag)
+		}
+	}
+	return lines
+}
+
+func tagValues(comments []string, key string) []string {
+	var values []string
+	for _, line := range comments {
+		if name, value, _ := strings.Cut(strings.TrimSpace(line), "="); name == "+"+key {
+			value, _, _ = strings.Cut(value, " ") // a comment may follow
+			values = append(values, strings.Trim(value, `"`))
+		}
+	}
+	return values
+}

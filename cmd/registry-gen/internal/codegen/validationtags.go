@@ -1,0 +1,78 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen
+
+import (
+	"encoding/json"
+	"fmt"
+	"go/token"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
+)
+
+var (
+	k8sTag = regexp.MustCompile(`^\s*\+(k8s:[\w-]+)`)
+	// otherTag matches the +k8s: tags that are not validation rules.
+	otherTag = regexp.MustCompile(`-|^k8s:(validation|supportsSubresource|isSubresource|deprecated)$`)
+)
+
+// validationTag returns the name of the validation rule in a comment line, or "".
+func validationTag(line string) string {
+	if match := k8sTag.FindStringSubmatch(line); match != nil && !otherTag.MatchString(match[1]) {
+		return match[1]
+	}
+	return ""
+}
+
+func hasValidationTag(comments []string) bool {
+	return slices.ContainsFunc(comments, func(line string) bool { return validationTag(line) != "" })
+}
+
+// checkValidationTags reports the rules that validation-gen would silently ignore.
+func (g *Generator) checkValidationTags() error {
+	out, err := g.goCommand("run", validationGen, "--docs")
+	if err != nil {
+		return fmt.Errorf("building validation-gen (go.mod should have \"tool %s\"): %w", validationGen, err)
+	}
+	var docs []struct{ Tag string }
+	if err := json.Unmarshal(out, &docs); err != nil {
+		return fmt.Errorf("reading the tags of validation-gen: %w", err)
+	}
+	var known []string
+	for _, doc := range docs {
+		known = append(known, doc.Tag)
+	}
+	var problems problem.List
+	for _, importPath := range g.localPackages() {
+		pkg := g.local[importPath]
+		for _, file := range pkg.Files {
+			for _, group := range file.Comments {
+				for _, line := range group.List {
+					g.checkValidationTag(pkg.Position(line.Pos()), strings.TrimLeft(line.Text, "/ "), known, &problems)
+				}
+			}
+		}
+	}
+	return problems.Err()
+}
+
+func (g *Generator) checkValidationTag(pos token.Position, line string, known []string, problems *problem.List) {
+	// Only a warning: the types may also be the source of a CustomResourceDefinition.
+	if strings.HasPrefix(line, "+kubebuilder:validation:") || strings.HasPrefix(line, "+kubebuilder:default") {
+		g.report("warning: %s:%d: +kubebuilder markers have no effect; use +k8s: validation tags and +default", pos.Filename, pos.Line)
+	}
+	tag := validationTag(line)
+	if tag == "" || slices.Contains(known, tag) {
+		return
+	}
+	hint := `"go tool validation-gen --docs" lists the supported ones`
+	if nearest := marker.Nearest(tag, known); nearest != "" {
+		hint = "did you mean +" + nearest + "?"
+	}
+	problems.Add(pos, line, "unknown validation tag; %s", hint)
+}

@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package generate
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/codegen"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/render"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+)
+
+// checkWithoutAll reports what depends on the Kubernetes generators.
+func (g *generator) checkWithoutAll() {
+	const text = "requires registry-gen --all"
+	for _, group := range g.groups {
+		// The new code would silently drop the generated defaults and validations.
+		if m := group.GroupMarker; codegen.IsOutput(g.Tree, path.Join(base(group.Dir), codegen.OpenAPIFile)) {
+			g.problems.Add(m.Pos, m.String(), "%s, which generated the existing code", text)
+			continue
+		}
+		for _, spoke := range group.Spokes() {
+			g.problems.Add(spoke.Marker.Pos, spoke.Marker.String(), text)
+		}
+		for _, r := range group.Resources {
+			if r.Scale != nil {
+				g.problems.Add(r.Scale.Marker.Pos, r.Scale.Marker.String(), text)
+			}
+		}
+	}
+}
+
+// generateAll checks the declarations and runs the Kubernetes generators.
+func (g *generator) generateAll() error {
+	if err := g.problems.Err(); err != nil {
+		return err
+	}
+	dir := base(g.groups[0].Dir)
+	_, declared, err := g.groupRefs(dir)
+	if err != nil {
+		return err
+	}
+	var groups []*declaration.Group
+	for _, group := range g.groups {
+		if !declared[group.Dir] || len(declared) != len(g.groups) {
+			return fmt.Errorf("--all generates one clientset for all groups in a directory; use the pattern ./%s", path.Join(dir, "apis/..."))
+		}
+		groups = append(groups, group.Group)
+	}
+	kubernetes, err := codegen.Load(*g.All, dir, groups, &g.problems)
+	if err != nil {
+		return err
+	}
+	if err := g.check(hub.WithoutGenerated(kubernetes.Universe())); err != nil {
+		return err
+	}
+	files, err := kubernetes.Run()
+	if err != nil {
+		return err
+	}
+	maps.Copy(g.output.Files, files)
+	g.output.Orphans = slices.DeleteFunc(kubernetes.Existing(), func(file string) bool { return files[file] != nil })
+	for i := range g.groups {
+		g.addRegistrations(&g.groups[i])
+	}
+	return g.problems.Err()
+}
+
+// addRegistrations makes a group's Install function call the generated registration functions.
+func (g *generator) addRegistrations(group *render.Group) {
+	for _, version := range group.Versions {
+		for _, generated := range []struct {
+			file, function string
+			// handWritten declares a function that would replace the generated one in the scheme.
+			handWritten marker.Marker
+		}{
+			{codegen.DefaultsFile, "RegisterDefaults", group.DefaultsMarker},
+			{codegen.ValidationsFile, "RegisterValidations", group.ValidationsMarker},
+			{codegen.ConversionFile, "RegisterConversions", marker.Marker{}},
+		} {
+			dir := path.Join(group.Dir, version.Name)
+			text := g.output.Files[path.Join(dir, generated.file)]
+			if !source.DeclaresFunc(text, generated.function) || generated.file == codegen.DefaultsFile && !bytes.Contains(text, []byte("AddTypeDefaultingFunc")) {
+				continue
+			}
+			if m := generated.handWritten; m.Key != "" {
+				g.problems.Add(m.Pos, m.String(), "would replace the %s generated for %s; remove the marker, and move its rules to that package or to a strategy", m.Key, dir)
+			}
+			group.Registrations = append(group.Registrations, render.Registration{Package: group.VersionPackage(version.Name), Function: generated.function})
+			if generated.file == codegen.ValidationsFile {
+				for i := range group.Resources {
+					group.Resources[i].Declarative = true
+				}
+			}
+		}
+	}
+}

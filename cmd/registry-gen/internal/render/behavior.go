@@ -1,0 +1,117 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
+)
+
+// SetBehavior stores the resolved markers, and adds the reset fields that +pinnace:status implies.
+func (r *Resource) SetBehavior(b hub.Behavior) {
+	r.Behavior = b
+	for i, sub := range r.Subresources {
+		if !sub.OnlyStatus {
+			continue
+		}
+		if !slices.ContainsFunc(r.ResetFields, func(p declaration.FieldPath) bool { return p.String() == "status" }) {
+			r.ResetFields = append(r.ResetFields, declaration.FieldPath{Elements: []string{"status"}})
+		}
+		for _, name := range b.NonStatusFields {
+			r.Subresources[i].ResetFields = append(r.Subresources[i].ResetFields, declaration.FieldPath{Elements: []string{name}})
+		}
+	}
+}
+
+// Decorated reports whether markers supply some or all of the main strategy.
+func (r Resource) Decorated() bool { return r.Generation || r.Status || r.Package.DefaultStrategy }
+
+// HandWritten reports whether the resource's package has a strategy for a subresource.
+func (r Resource) HandWritten(s declaration.Subresource) bool {
+	return !s.OnlyStatus || !r.Package.DefaultStatusStrategy
+}
+
+// MainStrategy is an expression for the main endpoint's strategy.
+func (r Resource) MainStrategy() string {
+	expr := "c.Strategy"
+	if r.Package.DefaultStrategy {
+		expr = r.defaultStrategy()
+	}
+	if r.Status {
+		expr = "strategy.WithoutStatus(" + expr + ")"
+	}
+	return r.withGeneration(expr)
+}
+
+// SubresourceStrategy is an expression for a subresource's strategy.
+func (r Resource) SubresourceStrategy(s declaration.Subresource) string {
+	expr := "c." + s.Title()
+	if !s.OnlyStatus {
+		return r.withGeneration(expr)
+	}
+	if !r.HandWritten(s) {
+		expr = r.defaultStrategy()
+	}
+	if r.Behavior.Conditions != nil {
+		expr = "strategy.WithConditions(" + expr + ", statusConditions)"
+	}
+	return "strategy.OnlyStatus(" + expr + ")"
+}
+
+func (r Resource) defaultStrategy() string { return "strategy.Default[*" + r.Type() + "]{}" }
+
+func (r Resource) withGeneration(expr string) string {
+	if !r.Generation {
+		return expr
+	}
+	return "strategy.WithGeneration(" + expr + ")"
+}
+
+// ValidationType is the type that runs declarative validation.
+func (r Resource) ValidationType() string {
+	if len(r.Behavior.Versions) > 1 {
+		return "strategy.VersionedValidation"
+	}
+	return "strategy.DeclarativeValidation"
+}
+
+// ValidationField initializes an embedded ValidationType in a struct literal.
+func (r Resource) ValidationField() string {
+	if len(r.Behavior.Versions) > 1 {
+		return "VersionedValidation: strategy.NewVersionedValidation(c.Scheme, c.GroupVersion.Version)"
+	}
+	return "DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme)"
+}
+
+// nilGuard is a statement that returns nil if a field is unreachable from a variable.
+func nilGuard(variable string, a *hub.Access) string {
+	if len(a.Pointers) == 0 {
+		return ""
+	}
+	var checks []string
+	for _, pointer := range a.Pointers {
+		checks = append(checks, variable+"."+pointer+" == nil")
+	}
+	return "if " + strings.Join(checks, " || ") + " {\nreturn nil\n}\n"
+}
+
+// fieldValue is an expression for a field that nilGuard has checked.
+func fieldValue(variable string, a *hub.Access) string {
+	if a.Pointer() {
+		return "*" + variable + "." + a.Selector
+	}
+	return variable + "." + a.Selector
+}
+
+// fieldOrZero is an expression for a field of obj, or for zero if the field is nil.
+func fieldOrZero(a *hub.Access, zero string) string {
+	if a.Pointer() {
+		return fmt.Sprintf("ptr.Deref(obj.%s, %s)", a.Selector, zero)
+	}
+	return "obj." + a.Selector
+}

@@ -1,0 +1,36 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package render
+
+import (
+	"slices"
+)
+
+// Registration is a generated function that adds defaults, validations or conversions to a scheme.
+type Registration struct{ Package, Function string }
+
+// String returns the qualified name of the function.
+func (r Registration) String() string { return typeAlias(r.Package) + "." + r.Function }
+
+// ListsVersions reports whether the hub version's name is not enough to describe the group's versions.
+func (g Group) ListsVersions() bool {
+	return len(g.Versions) > 1 || len(g.Versions) == 1 && g.Versions[0].Deprecated
+}
+
+// ResourcesIn returns the resources that a spoke version has, with that version's Go types.
+func (g Group) ResourcesIn(version string) []Resource {
+	var resources []Resource
+	for _, r := range g.Resources {
+		if slices.Contains(r.Behavior.Versions, version) {
+			r.TypePackage = g.VersionPackage(version)
+			resources = append(resources, r)
+		}
+	}
+	return resources
+}
+
+// RoundTripTest renders the fuzz test of a group's conversions.
+func (r Renderer) RoundTripTest(g Group) ([]byte, error) {
+	return r.file("roundtrip.go.tmpl", g, imports{"testing": "testing", "roundtrip": r.Support + "/apis/roundtrip"})
+}

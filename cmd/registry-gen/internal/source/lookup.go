@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package source
+
+import (
+	"bytes"
+	"go/ast"
+	"go/token"
+	"io/fs"
+	"iter"
+	"path"
+	"strings"
+)
+
+// Dir returns the directory of an import path, or false if the path is outside the module.
+func (t *Tree) Dir(importPath string) (string, bool) {
+	return strings.CutPrefix(importPath, t.Module+"/")
+}
+
+// HasFunc reports whether a file of the package that matches a pattern declares a function. It is for the generated files and
+// tests that Files leaves out.
+func (p *Package) HasFunc(pattern, name string) bool {
+	files, _ := fs.Glob(p.files, path.Join(p.Dir, pattern))
+	for _, file := range files {
+		if text, err := fs.ReadFile(p.files, file); err == nil && DeclaresFunc(text, name) {
+			return true
+		}
+	}
+	return false
+}
+
+// DeclaresFunc reports whether formatted Go source declares a function.
+func DeclaresFunc(text []byte, name string) bool {
+	return bytes.Contains(text, []byte("\nfunc "+name+"("))
+}
+
+// Types yields the type declarations of a file.
+func Types(file *ast.File) iter.Seq[*ast.TypeSpec] {
+	return func(yield func(*ast.TypeSpec) bool) {
+		for _, decl := range file.Decls {
+			general, ok := decl.(*ast.GenDecl)
+			if !ok || general.Tok != token.TYPE {
+				continue
+			}
+			for _, spec := range general.Specs {
+				if !yield(spec.(*ast.TypeSpec)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Type returns the declaration of a type, or nil.
+func (p *Package) Type(name string) *ast.TypeSpec {
+	for _, file := range p.Files {
+		for spec := range Types(file) {
+			if spec.Name.Name == name {
+				return spec
+			}
+		}
+	}
+	return nil
+}
+
+// Fields returns the position of each field of a struct type, in order.
+func Fields(spec *ast.TypeSpec) []token.Pos {
+	structType, ok := spec.Type.(*ast.StructType)
+	if !ok {
+		return nil
+	}
+	var positions []token.Pos
+	for _, field := range structType.Fields.List {
+		for range max(1, len(field.Names)) {
+			positions = append(positions, field.Pos())
+		}
+	}
+	return positions
+}

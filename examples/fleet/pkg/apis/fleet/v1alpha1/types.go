@@ -1,0 +1,56 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package v1alpha1 contains the types of fleet.example.com/v1alpha1.
+package v1alpha1
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// Ship carries cargo to a port.
+type Ship struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// spec is the desired state of the ship.
+	Spec ShipSpec `json:"spec,omitempty"`
+	// status is the observed state of the ship.
+	Status ShipStatus `json:"status,omitempty"`
+}
+
+// ShipSpec is the desired state of a Ship.
+type ShipSpec struct {
+	// destination is where the ship is going. It is named port in v1.
+	// +required
+	// +k8s:required
+	Destination string `json:"destination,omitempty"`
+	// crew is the desired number of sailors.
+	// +default=1
+	Crew *int32 `json:"crew,omitempty"`
+	// cargo is the quantity of each commodity on board.
+	Cargo corev1.ResourceList `json:"cargo,omitempty"`
+}
+
+// ShipStatus is the observed state of a Ship.
+type ShipStatus struct {
+	// observedGeneration is the metadata.generation that the controller last acted on.
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+	// position is where the ship was last seen.
+	Position string `json:"position,omitempty"`
+	// crew is the number of sailors on board.
+	Crew int32 `json:"crew,omitempty"`
+	// conditions report whether the ship is Ready to sail.
+	// +listType=map
+	// +listMapKey=type
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// ShipList is a list of Ships.
+type ShipList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+
+	Items []Ship `json:"items"`
+}
