@@ -4,11 +4,14 @@
 package scheme
 
 import (
+	"fmt"
 	"reflect"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
+
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
 )
 
 // kube-apiserver converts every object of a request from its v1 type to an internal type and back. Here one Go type
@@ -120,6 +123,9 @@ type storageDecoder struct {
 // Decode decodes, normalizes and removes the kind.
 func (d storageDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	obj, gvk, err := d.Decoder.Decode(data, defaults, into)
+	if runtime.IsNotRegisteredError(err) && gvk != nil && !kubegroups.Contains(gvk.Group) {
+		err = fmt.Errorf("an object is stored as %q, which this server cannot read; add the version back and migrate the stored objects: %w", gvk.GroupVersion(), err)
+	}
 	if err != nil {
 		return obj, gvk, err
 	}

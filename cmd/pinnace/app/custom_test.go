@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"io"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// A command that kept Pinnace's default could overwrite Pinnace's data.
+func TestCustomServerDataDir(t *testing.T) {
+	t.Setenv("XDG_DATA_HOME", "/data")
+	t.Setenv("PINNACE_DATA_DIR", "/pinnace")
+	for _, env := range []string{"", "/env"} {
+		t.Setenv("MY_API_DATA_DIR", env)
+		root, err := newCustomRoot(Options{Name: "my-api"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		visitCommands(root, func(cmd *cobra.Command) {
+			want := "/data/my-api"
+			if isServer := cmd.Flags().Lookup(helpAllFlag) != nil; env != "" && !isServer {
+				want = env
+			}
+			if flag := cmd.Flags().Lookup("data-dir"); flag != nil && (flag.Value.String() != want || flag.DefValue != want) {
+				t.Errorf("%s: --data-dir is %s with the default %s, want %s", cmd.CommandPath(), flag.Value, flag.DefValue, want)
+			}
+		})
+	}
+}
+
+func TestInvalidOptions(t *testing.T) {
+	t.Parallel()
+	run := func(context.Context, *rest.Config) error { return nil }
+	plugin := func(io.Reader) (admission.Interface, error) { return admission.NewHandler(), nil }
+	for want, o := range map[string]Options{
+		`the server needs a Name`:                   {},
+		`server name "../a" must be`:                {Name: "../a"},
+		`OmitBuiltinAPIs requires`:                  {Name: "a", OmitBuiltinAPIs: true},
+		`group "" must have`:                        {Name: "a", Groups: []registry.Group{{}}},
+		`admission plugin "P" must have`:            {Name: "a", AdmissionPlugins: []AdmissionPlugin{{Name: "P"}}},
+		`admission plugin name "PodSecurity" is`:    {Name: "a", AdmissionPlugins: []AdmissionPlugin{{Name: "PodSecurity", New: plugin}}},
+		`controller name "-c": `:                    {Name: "a", Controllers: []Controller{{Name: "-c", Run: run}}},
+		`controller "c" must have`:                  {Name: "a", Controllers: []Controller{{Name: "c"}}},
+		`controller name "c" is already in use`:     {Name: "a", Controllers: []Controller{{Name: "c", Run: run}, {Name: "c", Run: run}}},
+		`controller name "namespace" is already in`: {Name: "a", Controllers: []Controller{{Name: "namespace", Run: run}}},
+	} {
+		var out output
+		if code := Run(t.Context(), []string{"version"}, &out, &out, o); code != exitFailure {
+			t.Errorf("%s: exit code is %d, want %d", want, code, exitFailure)
+		}
+		checkOutput(t, "output", out.String(), `^error: invalid app.Options: `+want)
+	}
+}
