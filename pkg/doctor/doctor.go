@@ -76,6 +76,8 @@ type Config struct {
 	GroupSuffix string
 	// Timeout is how long a check may take.
 	Timeout time.Duration
+	// Server describes a custom server. Nil means Pinnace itself.
+	Server *Server
 }
 
 // Clients are the API clients that the checks use.
@@ -142,6 +144,7 @@ func (c check) do(ctx context.Context, v *visit) []Finding {
 	}
 	for i := range out {
 		out[i].Check = c.name
+		v.Server.rename(&out[i])
 	}
 	return out
 }

@@ -39,6 +39,7 @@ type scene struct {
 	refuse func(verb, resource string) error
 	// forbidden is a resource, or a verb and a resource, that service accounts may not use. They may do everything else.
 	forbidden string
+	server    *doctor.Server
 }
 
 // Get implements doctor.Getter.
@@ -78,6 +79,7 @@ func (s *scene) report(t *testing.T) string {
 		return true, review, nil
 	})
 	config := doctor.Config{Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: patience}
+	config.Server = s.server
 	var out strings.Builder
 	doctor.Examine(t.Context(), doctor.Clients{Kube: client, Paths: s}, config).Print(&out, 0)
 	return out.String()

@@ -151,7 +151,7 @@ func permissions(ctx context.Context, v *visit) ([]Finding, error) {
 	upkeep, unseen := v.upkeep(ctx, account, given)
 	var out []Finding
 	asked := 0
-	for _, d := range append(duties(account), upkeep...) {
+	for _, d := range slices.Concat(duties(account), v.leaderElection(account), upkeep) {
 		missing := refusals{}
 		for _, n := range d.needs {
 			asked += len(n.verbs)

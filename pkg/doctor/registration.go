@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
 )
 
 // registration looks whether each group has an APIService that leads to Pinnace, and whether others claim it.
@@ -33,17 +35,20 @@ func registration(ctx context.Context, v *visit) ([]Finding, error) {
 		case all[i].Spec.Service != nil:
 			out = append(out, Finding{
 				Status: Problem, Message: fmt.Sprintf("APIService %s points to Service %s, not to %s", name, all[i].destination(), v.Service),
-				Remedy: "set --service if that is Pinnace; otherwise choose another --api-group-suffix",
+				Remedy: "set --service if that is Pinnace; otherwise choose another " + g.nameSetting(),
 			})
 		case g.native():
 			taken = append(taken, g.as.String())
 		default:
 			out = append(out, Finding{
 				Status: Problem, Message: fmt.Sprintf("%s is the group of a CustomResourceDefinition, so kube-apiserver serves it itself", g.as),
-				Remedy: "choose another --api-group-suffix, or delete the CustomResourceDefinitions of that group",
+				Remedy: "choose another " + g.nameSetting() + ", or delete the CustomResourceDefinitions of that group",
 			})
 		}
-		out = append(out, shared(v, g, all)...)
+		if g.as.Version == g.ServedVersions()[0].Name { // once per group
+			out = append(out, shared(v, g, all)...)
+			out = append(out, retired(v, g, all)...)
+		}
 	}
 	out = append(out, registered(v, here, missing, taken)...)
 	return append(out, borrowed(v, all)...), nil
@@ -87,7 +92,11 @@ func registered(v *visit, here, missing, taken []string) []Finding {
 			Remedy: "apply it from artifacts/components/*/apiservices.yaml; Pinnace adds the caBundle",
 		}
 		if len(here) > 0 { // it may be meant
-			finding.Status, finding.Message = Warning, fmt.Sprintf("there is no APIService %s, so the group is not served", strings.Join(missing, " and no "))
+			unserved := "group"
+			if _, group, _ := strings.Cut(missing[0], "."); slices.ContainsFunc(here, func(name string) bool { return strings.HasSuffix(name, "."+group) }) {
+				unserved = "version"
+			}
+			finding.Status, finding.Message = Warning, fmt.Sprintf("there is no APIService %s, so the %s is not served", strings.Join(missing, " and no "), unserved)
 		}
 		out = append(out, finding)
 	}
@@ -98,7 +107,7 @@ func registered(v *visit, here, missing, taken []string) []Finding {
 func shared(v *visit, g group, all []apiService) []Finding {
 	var out []Finding
 	for _, s := range all {
-		if s.Spec.Group != g.as.Group || s.Spec.Version == g.as.Version || v.leadsHere(&s) || s.Spec.Service == nil && g.native() {
+		if s.Spec.Group != g.as.Group || g.serves(s.Spec.Version) || v.leadsHere(&s) || s.Spec.Service == nil && g.native() {
 			continue
 		}
 		owner := "kube-apiserver itself"
@@ -107,8 +116,22 @@ func shared(v *visit, g group, all []apiService) []Finding {
 		}
 		out = append(out, Finding{
 			Status: Warning, Message: fmt.Sprintf("%s is served by %s: clients see one group, and may prefer that version", s.groupVersion(), owner),
-			Remedy: "choose an unused --api-group-suffix",
+			Remedy: "choose an unused " + g.nameSetting(),
 		})
+	}
+	return out
+}
+
+// retired finds APIServices that remain for versions which an out-of-tree group no longer serves.
+func retired(v *visit, g group, all []apiService) []Finding {
+	var out []Finding
+	for _, s := range all {
+		if !kubegroups.Contains(g.Name) && s.Spec.Group == g.as.Group && v.leadsHere(&s) && !g.serves(s.Spec.Version) {
+			out = append(out, Finding{
+				Status: Warning, Message: fmt.Sprintf("this release of Pinnace does not serve %s, but the version has an APIService", s.groupVersion()),
+				Remedy: "delete it before you run this release, or it blocks namespace deletion", Command: "kubectl delete apiservice " + s.Name,
+			})
+		}
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -77,9 +78,15 @@ func storage(ctx context.Context, v *visit) ([]Finding, error) {
 	var slowest time.Duration
 	for _, g := range groups {
 		for _, r := range g.Resources {
+			if !slices.Contains(r.Verbs, "list") {
+				continue
+			}
 			answer, err := v.Paths.Get(ctx, fmt.Sprintf("/apis/%s/%s?limit=1", g.as, r.Plural))
 			if err == nil {
 				err = answer.err()
+			}
+			if apierrors.IsNotFound(err) && g.as.Version != g.Version {
+				continue // only the hub version must have every kind
 			}
 			if err != nil {
 				return silent(v, r.Plural+" cannot be listed", err)

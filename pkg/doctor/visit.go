@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -115,7 +116,7 @@ func (v *visit) ours(ctx context.Context) ([]apiService, error) {
 	return slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return !v.leadsHere(&s) }), err
 }
 
-// group is one that Pinnace serves, under the name that it has in this cluster.
+// group is a group version that Pinnace serves, under the name that it has in this cluster.
 type group struct {
 	resource.Group
 	as schema.GroupVersion
@@ -124,7 +125,20 @@ type group struct {
 // apiService is the name of the one that the group needs.
 func (g group) apiService() string { return g.as.Version + "." + g.as.Group }
 
-func (g group) native() bool { return g.as == g.GroupVersion() }
+// native reports whether the group has the name of a Kubernetes group.
+func (g group) native() bool { return kubegroups.Contains(g.as.Group) }
+
+func (g group) serves(version string) bool {
+	return slices.ContainsFunc(g.ServedVersions(), func(v resource.Version) bool { return v.Name == version })
+}
+
+// nameSetting is what a user changes to give the group another name.
+func (g group) nameSetting() string {
+	if kubegroups.Contains(g.Name) {
+		return "--api-group-suffix"
+	}
+	return "group name"
+}
 
 // groups returns what Pinnace can serve here: all but what is always the cluster's own.
 func (v *visit) groups(ctx context.Context) ([]group, error) {
@@ -132,23 +146,28 @@ func (v *visit) groups(ctx context.Context) ([]group, error) {
 	if err != nil {
 		return nil, err
 	}
-	suffix := v.GroupSuffix
+	suffix, available := v.GroupSuffix, v.Server.groups()
 	for _, s := range all {
-		if suffix == "" && v.leadsHere(&s) {
+		// An out-of-tree group such as apps.example.com only looks renamed.
+		declared := slices.ContainsFunc(available, func(g registry.Group) bool { return g.Name == s.Spec.Group })
+		if suffix == "" && v.leadsHere(&s) && !declared {
 			suffix = suffixOf(s.groupVersion())
 		}
 	}
 	var out []group
-	for _, g := range registry.Groups() {
+	for _, g := range available {
 		if g.StandaloneOnly {
 			continue
 		}
 		as := g.GroupVersion()
-		if suffix != "" {
+		if suffix != "" && kubegroups.Contains(g.Name) {
 			first, _, _ := strings.Cut(g.Name, ".")
 			as.Group = first + "." + suffix
 		}
-		out = append(out, group{Group: g.Group, as: as})
+		for _, version := range g.ServedVersions() {
+			as.Version = version.Name
+			out = append(out, group{Group: g.Group, as: as})
+		}
 	}
 	return out, nil
 }

@@ -54,6 +54,9 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 	names := strings.NewReplacer("Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name))
 	rename := func(text string) string { return names.Replace(word.ReplaceAllString(text, o.Name+"${1}")) }
 	visitCommands(root, func(cmd *cobra.Command) {
+		if o.OmitBuiltinAPIs {
+			hideBuiltinAPIFlags(cmd)
+		}
 		cmd.Short, cmd.Long, cmd.Example = rename(cmd.Short), rename(cmd.Long), rename(cmd.Example)
 		cmd.Flags().VisitAll(func(flag *pflag.Flag) { flag.Usage = rename(flag.Usage) })
 		setLocalDataDir(cmd.Flags(), o.Name, defaults.DataDir)
@@ -79,14 +82,17 @@ func mainModuleVersion() string {
 	return "devel"
 }
 
-// hideBuiltinAPIFlags hides the server flags that apply only to CSRs and DaemonSets, and the examples that use them.
+// hideBuiltinAPIFlags hides the flags that apply only to CSRs and DaemonSets, and the examples that use them.
 func hideBuiltinAPIFlags(cmd *cobra.Command) {
 	examples := strings.Split(cmd.Example, "\n\n")
-	for _, name := range []string{"allow-privileged", "api-group-suffix", "signers-config"} {
+	for _, name := range []string{"allow-privileged", "api-group-suffix", "daemonset-namespaces", "signers-config"} {
 		if flag := cmd.Flags().Lookup(name); flag != nil {
 			flag.Hidden = true
 			examples = slices.DeleteFunc(examples, func(example string) bool { return strings.Contains(example, "--"+name) })
 		}
 	}
-	cmd.Example = cmp.Or(strings.Join(examples, "\n\n"), "  pinnace "+cmd.Name()+" --data-dir=/var/lib/pinnace")
+	if len(examples) == 0 {
+		examples = []string{"  " + cmd.CommandPath() + " --data-dir=/var/lib/pinnace"}
+	}
+	cmd.Long, cmd.Example = strings.TrimSuffix(cmd.Long, groupSuffixHelp), strings.Join(examples, "\n\n")
 }

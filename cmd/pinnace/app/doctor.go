@@ -32,10 +32,15 @@ const narrow = 80
 type doctorFlags struct {
 	kubeconfig, service, secret, suffix, output string
 	timeout                                     time.Duration
+	server                                      *doctor.Server
 }
 
-func newDoctor() *cobra.Command {
-	var flags doctorFlags
+func newDoctor(o Options) *cobra.Command {
+	flags := doctorFlags{server: &doctor.Server{Name: o.Name, Groups: o.AllGroups(), HasControllers: len(o.Controllers) > 0}}
+	// The server commands report this error.
+	if defaults, err := extended(options.NewAggregated, o); err == nil {
+		flags.service, flags.secret = defaults.Cluster.Service, defaults.Cluster.ServingSecret
+	}
 	command := &cobra.Command{
 		Use:   "doctor",
 		Short: "Diagnose an aggregated installation",
@@ -58,9 +63,9 @@ invalid command line.`,
 	set := command.Flags()
 	set.StringVar(&flags.kubeconfig, "kubeconfig", "",
 		"Kubeconfig of the cluster. Defaults to $KUBECONFIG or ~/.kube/config.")
-	set.StringVar(&flags.service, "service", options.DefaultService,
+	set.StringVar(&flags.service, "service", flags.service,
 		"The server's --service, as namespace/name.")
-	set.StringVar(&flags.secret, "serving-secret", options.DefaultServingSecret,
+	set.StringVar(&flags.secret, "serving-secret", flags.secret,
 		"The server's --serving-secret.")
 	set.StringVar(&flags.suffix, "api-group-suffix", "",
 		"The server's --api-group-suffix. By default it is detected from the APIServices that reference the Service.")
@@ -124,6 +129,7 @@ func (f doctorFlags) config() (doctor.Config, error) {
 	}
 	return doctor.Config{
 		Service: types.NamespacedName{Namespace: namespace, Name: name}, ServingSecret: f.secret, GroupSuffix: f.suffix, Timeout: f.timeout,
+		Server: f.server,
 	}, errors.Join(errs...)
 }
 

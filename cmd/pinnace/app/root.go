@@ -91,7 +91,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	// cobra's own flag would take -v, which is the log verbosity in the server commands.
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(), newKubeconfig(), newRenumber(), newVersion(o))
+	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(), newRenumber(), newVersion(o))
 	return root
 }
 

@@ -63,6 +63,9 @@ access. All other users are authorized with RBAC.`,
 	}.command()
 }
 
+const groupSuffixHelp = ` Without --api-group-suffix,
+Pinnace serves only the API groups that the cluster does not serve itself.`
+
 func newAggregated(o Options) *cobra.Command {
 	return mode{
 		use:   "aggregated",
@@ -70,8 +73,7 @@ func newAggregated(o Options) *cobra.Command {
 		long: `Run as an extension API server registered by an APIService.
 
 Authentication and authorization are delegated to the cluster. Its namespaces,
-admission webhooks and admission policies apply. Without --api-group-suffix,
-Pinnace serves only the API groups that the cluster does not serve itself.`,
+admission webhooks and admission policies apply.` + groupSuffixHelp,
 		example: `  # In a pod, serve certificates.pinnace.dev and apps.pinnace.dev
   pinnace aggregated --api-group-suffix=pinnace.dev --data-dir=/var/lib/pinnace
 
@@ -106,9 +108,6 @@ func (m mode) command() *cobra.Command {
 			_ = flags.SetAnnotation(flag.Name, sectionAnnotation, []string{section}) // fails only for an unknown flag
 		})
 		command.Flags().AddFlagSet(flags)
-	}
-	if m.extension.OmitBuiltinAPIs {
-		hideBuiltinAPIFlags(command)
 	}
 	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) { printServerHelp(cmd, sets, m.common) })
 	command.RunE = func(cmd *cobra.Command, args []string) error {

@@ -1,0 +1,53 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"strings"
+
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// Server describes an API server that is built on Pinnace.
+type Server struct {
+	// Name replaces "Pinnace" in findings. If it is set, remedies do not refer to Pinnace's manifests.
+	Name string
+	// Groups are all groups of the server, including the built-in ones.
+	Groups []registry.Group
+	// HasControllers is true if the server runs controllers of its own, which need a Lease.
+	HasControllers bool
+}
+
+func (s *Server) groups() []registry.Group {
+	if s == nil {
+		return registry.Groups()
+	}
+	return s.Groups
+}
+
+// rename adapts a finding to a server that has its own name and manifests.
+func (s *Server) rename(f *Finding) {
+	if s == nil || s.Name == "" {
+		return
+	}
+	if strings.Contains(f.Remedy+f.Command, " artifacts/") {
+		f.Remedy, f.Command = "add what is missing to the manifests of "+s.Name+", and apply them", ""
+	}
+	names := strings.NewReplacer("Pinnace", s.Name, "rolebinding pinnace:", "rolebinding "+s.Name+":")
+	f.Message, f.Remedy, f.Command = names.Replace(f.Message), names.Replace(f.Remedy), names.Replace(f.Command)
+}
+
+// leaderElection returns the permissions that a custom server's controllers need.
+func (v *visit) leaderElection(account string) []duty {
+	if v.Server == nil || !v.Server.HasControllers {
+		return nil
+	}
+	create := need{group: "coordination.k8s.io", resource: "leases", namespace: v.Service.Namespace, verbs: []string{"create"}}
+	renew := create
+	renew.name, renew.verbs = v.Service.Name+"-controllers", []string{"get", "update"}
+	return []duty{{
+		needs: []need{create, renew}, without: "it cannot elect a leader, so its controllers do not run",
+		remedy: "bind " + account + " to a Role with these permissions",
+	}}
+}
