@@ -108,7 +108,10 @@ func TestKnownTypes(t *testing.T) {
 		"CertificateSigningRequest":     "v1.CertificateSigningRequest",
 		"CertificateSigningRequestList": "v1.CertificateSigningRequestList",
 	}
-	core := map[string]string{"Namespace": "v1.Namespace", "NamespaceList": "v1.NamespaceList", "Event": "v1.Event", "EventList": "v1.EventList"}
+	core := map[string]string{
+		"Namespace": "v1.Namespace", "NamespaceList": "v1.NamespaceList", "Event": "v1.Event", "EventList": "v1.EventList",
+		"ConfigMap": "v1.ConfigMap", "ConfigMapList": "v1.ConfigMapList", "Secret": "v1.Secret", "SecretList": "v1.SecretList",
+	}
 	roles, oldRoles := map[string]string{}, map[string]string{}
 	for _, kind := range []string{"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"} {
 		roles[kind], roles[kind+"List"] = "v1."+kind, "v1."+kind+"List"
