@@ -7,34 +7,36 @@ package flowcontrol
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	flowcontrolv1 "k8s.io/api/flowcontrol/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	genericapiserver "k8s.io/apiserver/pkg/server"
-	"k8s.io/apiserver/pkg/storage"
 	utilflowcontrol "k8s.io/apiserver/pkg/util/flowcontrol"
-	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
 	"k8s.io/client-go/informers"
 )
 
 // Config configures API Priority and Fairness.
 type Config struct {
-	// LimitAdminLists queues the LISTs of system:masters, which is otherwise exempt, in a priority level of their own.
-	LimitAdminLists bool
+	// MemoryUsage returns the fraction of the memory limit that is in use, and is nil without a limit. With one, every LIST
+	// counts as large, and those of system:masters, which is otherwise exempt, queue in a priority level of their own.
+	MemoryUsage func() float64
 }
 
 // ApplyTo sets config.FlowControl, with seats derived from the in-flight limits of config. The server must run the
 // returned hook, which completes once the configuration is in effect.
 func (c Config) ApplyTo(config *genericapiserver.Config) genericapiserver.PostStartHookFunc {
-	p := newPolicy(config.MaxRequestsInFlight, config.MaxMutatingRequestsInFlight, c.LimitAdminLists)
+	memoryLimited := c.MemoryUsage != nil
+	p := newPolicy(config.MaxRequestsInFlight, config.MaxMutatingRequestsInFlight, memoryLimited)
 	factory := informers.NewSharedInformerFactory(nil, 0)
 	addStaticInformer(factory, &flowcontrolv1.FlowSchema{}, &p.schemas)
 	addStaticInformer(factory, &flowcontrolv1.PriorityLevelConfiguration{}, &p.levels)
 	flowControl := controller{Interface: utilflowcontrol.New(factory, statusDiscardingClient{}, p.seats), informers: factory}
 	config.FlowControl = flowControl
-	config.StorageObjectCountTracker = conservativeTracker{config.StorageObjectCountTracker}
+	if memoryLimited {
+		config.FlowControl = memoryAwareController{flowControl, c.MemoryUsage}
+	}
+	config.StorageObjectCountTracker = conservativeTracker{config.StorageObjectCountTracker, memoryLimited}
 	return flowControl.waitForPolicy
 }
 
@@ -58,19 +60,4 @@ func (c controller) waitForPolicy(ctx genericapiserver.PostStartHookContext) err
 		return c.GetMaxSeats(flowcontrolv1.PriorityLevelConfigurationNameCatchAll) > 0, nil
 	})
 	return nil
-}
-
-// conservativeTracker makes a collection count as large until its size is known. Upstream counts it as empty, which
-// would admit too many LISTs just after a restart, when all clients relist.
-type conservativeTracker struct {
-	flowcontrolrequest.StorageObjectCountTracker
-}
-
-// Get implements StorageObjectCountTracker.
-func (t conservativeTracker) Get(resource string) (storage.Stats, error) {
-	stats, err := t.StorageObjectCountTracker.Get(resource)
-	if errors.Is(err, flowcontrolrequest.ObjectCountNotFoundErr) {
-		err = flowcontrolrequest.ObjectCountStaleErr
-	}
-	return stats, err
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericfilters "k8s.io/apiserver/pkg/server/filters"
+	"k8s.io/apiserver/pkg/storage"
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
 )
 
@@ -29,6 +31,7 @@ func newFilter(t *testing.T, c Config, reads, writes int, next http.HandlerFunc)
 		MaxRequestsInFlight: reads, MaxMutatingRequestsInFlight: writes,
 		StorageObjectCountTracker: flowcontrolrequest.NewStorageObjectCountTracker(),
 	}
+	config.StorageObjectCountTracker.Set("namespaces", storage.Stats{ObjectCount: 4, EstimatedAverageObjectSizeBytes: 300})
 	hook := c.ApplyTo(config)
 	controller := config.FlowControl
 	go func() { _ = controller.Run(t.Context().Done()) }()
@@ -40,9 +43,9 @@ func newFilter(t *testing.T, c Config, reads, writes int, next http.HandlerFunc)
 	return genericfilters.WithPriorityAndFairness(WithWatchSeatTimeout(next), nil, controller, estimator, time.Minute)
 }
 
-// send sends a request for CSRs or, if path is set, for that path.
+// send sends a request for a resource, by default Leases, or for a path that starts with a slash.
 func send(ctx context.Context, handler http.Handler, u user.Info, verb, path string) *httptest.ResponseRecorder {
-	info := &request.RequestInfo{IsResourceRequest: path == "", Path: path, Verb: verb, Resource: "certificatesigningrequests"}
+	info := &request.RequestInfo{IsResourceRequest: !strings.HasPrefix(path, "/"), Path: path, Verb: verb, Resource: cmp.Or(path, "leases")}
 	ctx = request.WithRequestInfo(request.WithUser(ctx, u), info)
 	response := httptest.NewRecorder()
 	handler.ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodGet, "/?resourceVersion=0", nil))
@@ -54,7 +57,8 @@ func TestConcurrency(t *testing.T) {
 	admin := &user.DefaultInfo{Name: "admin", Groups: []string{user.SystemPrivilegedGroup}}
 	loopback := &user.DefaultInfo{Name: user.APIServerUser, Groups: admin.Groups}
 	anonymous := &user.DefaultInfo{Name: user.Anonymous, Groups: []string{user.AllUnauthenticated}}
-	limitAdmins := Config{LimitAdminLists: true}
+	using := func(fraction float64) Config { return Config{MemoryUsage: func() float64 { return fraction }} }
+	limited := using(0.1)
 	for name, test := range map[string]struct {
 		config        Config
 		reads, writes int
@@ -69,6 +73,12 @@ func TestConcurrency(t *testing.T) {
 		"discovery":            {reads: 400, writes: 200, verb: "get", path: "/apis", level: "reads", running: 360},
 		"create":               {reads: 400, writes: 200, verb: "create", level: "writes", running: 200},
 		"list of unknown size": {reads: 400, writes: 200, verb: "list", level: "lists", running: 6},
+		"small list":           {reads: 400, verb: "list", path: "namespaces", level: "lists", running: 40},
+		"limited small list":   {config: limited, reads: 400, verb: "list", path: "namespaces", level: "lists", running: 6},
+		"list, half full":      {config: using(0.5), reads: 400, verb: "list", level: "lists", running: 3},
+		"list, full":           {config: using(1.1), reads: 400, verb: "list", level: "lists", running: 2},
+		"list, full, one seat": {config: using(1.1), reads: 1, verb: "list", level: "lists", running: 1},
+		"get, full":            {config: using(1.1), reads: 400, verb: "get", level: "reads", running: 360},
 		"lists do not borrow":  {reads: 400, writes: 200, verb: "list", after: 45 * time.Second, level: "lists", running: 6},
 		"watch":                {reads: 400, writes: 200, verb: "watch", level: "watches", running: 10},
 		"stalled watch":        {reads: 400, writes: 200, verb: "watch", after: watchSeatTimeout, level: "watches", running: 20},
@@ -80,9 +90,9 @@ func TestConcurrency(t *testing.T) {
 		"probe":                {reads: 1, user: anonymous, verb: "get", path: "/livez", level: "exempt", running: sent},
 		"anonymous":            {reads: 1, user: anonymous, verb: "get", path: "/version", level: "reads", running: 1},
 		"admin list":           {reads: 400, user: admin, verb: "list", level: "exempt", running: sent},
-		"limited admin list":   {config: limitAdmins, reads: 400, user: admin, verb: "list", level: "admin-lists", running: 6},
-		"admin get":            {config: limitAdmins, reads: 400, user: admin, verb: "get", level: "exempt", running: sent},
-		"controller list":      {config: limitAdmins, reads: 400, user: loopback, verb: "list", level: "exempt", running: sent},
+		"limited admin list":   {config: limited, reads: 400, user: admin, verb: "list", level: "admin-lists", running: 6},
+		"admin get":            {config: limited, reads: 400, user: admin, verb: "get", level: "exempt", running: sent},
+		"controller list":      {config: limited, reads: 400, user: loopback, verb: "list", level: "exempt", running: sent},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"math"
 	"runtime/debug"
+	"runtime/metrics"
 	"time"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -40,3 +41,10 @@ func follow(ctx context.Context, provider memlimit.Provider) {
 
 // HasMemoryLimit reports whether the Go runtime has a memory limit.
 func HasMemoryLimit() bool { return debug.SetMemoryLimit(-1) != math.MaxInt64 }
+
+// MemoryUsage returns the heap that was live at the last collection, as a fraction of the Go memory limit.
+func MemoryUsage() float64 {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
+	metrics.Read(samples)
+	return float64(samples[0].Value.Uint64()) / float64(max(samples[1].Value.Uint64(), 1))
+}

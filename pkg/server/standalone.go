@@ -115,7 +115,11 @@ func (m standaloneMode) applyFlowControl() {
 	if !m.options.Features.EnablePriorityAndFairness {
 		return
 	}
-	hook := flowcontrol.Config{LimitAdminLists: gctuner.HasMemoryLimit()}.ApplyTo(m.Generic)
+	var config flowcontrol.Config
+	if gctuner.HasMemoryLimit() {
+		config.MemoryUsage = gctuner.MemoryUsage
+	}
+	hook := config.ApplyTo(m.Generic)
 	// Upstream registers a health check of this name only without API Priority and Fairness, and probes may refer to it.
 	m.postStartHooks = append(m.postStartHooks, postStartHook{"max-in-flight-filter", hook})
 }
