@@ -28,6 +28,8 @@ type request struct {
 	until string
 }
 
+var errThrottled = errors.New("429 Too Many Requests")
+
 // client sends requests over a connection of its own.
 type client struct {
 	http *http.Client
@@ -67,6 +69,9 @@ func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {
 	if answer.StatusCode/100 != 2 {
 		defer func() { _ = answer.Body.Close() }()
 		text, _ := io.ReadAll(io.LimitReader(answer.Body, 500))
+		if answer.StatusCode == http.StatusTooManyRequests {
+			return nil, fmt.Errorf("%s %s: %w: %s", r.method, r.path, errThrottled, bytes.TrimSpace(text))
+		}
 		return nil, fmt.Errorf("%s %s: %s: %s", r.method, r.path, answer.Status, bytes.TrimSpace(text))
 	}
 	return answer.Body, nil

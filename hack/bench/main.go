@@ -52,13 +52,15 @@ func main() {
 // commands are what the program does beside the comparison, by its first argument.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
-		"aggregated": aggregated,
-		"allocs":     guardAllocs,
-		"growth":     measureGrowth,
-		"csrs":       changeRequests,
-		"replicas":   replicas,
-		"soak":       soak,
-		"summary":    summarize,
+		"aggregated":  aggregated,
+		"allocs":      guardAllocs,
+		"growth":      measureGrowth,
+		"csrs":        changeRequests,
+		"flowcontrol": measureFlowControl,
+		"memory":      measureMemory,
+		"replicas":    replicas,
+		"soak":        soak,
+		"summary":     summarize,
 	}
 }
 
