@@ -95,18 +95,19 @@ groups:
         has failed; check the server log. "admin" is the certificate in admin.kubeconfig. See
         docs/reference/authentication.md#certificates-and-tls, or for a CA docs/reference/signers.md#authorities.
 
-  # Failover takes at most 13 s. With embedded etcd there is no election and no such metric.
+  # Failover takes at most 13 s. A standalone server with embedded etcd has no election and no such metric.
   - alert: PinnaceWithoutLeader
-    expr: max by (job) (leader_election_master_status{job=~"pinnace.*", name="pinnace-certificates"}) == 0
+    expr: max by (job, name) (leader_election_master_status{job=~"pinnace.*"}) == 0
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: No replica of {{ $labels.job }} is the leader, so CSRs are not being approved, signed or cleaned up.
+      summary: No replica of {{ $labels.job }} holds the Lease {{ $labels.name }}, so its controllers have stopped.
       description: >-
-        "kubectl get lease pinnace-certificates -n kube-system" shows the last leader. The server logs show why the Lease cannot
+        "kubectl get leases --all-namespaces" shows the last leader. The server logs show why the Lease cannot
         be acquired; usually etcd is slow or rejects writes. See docs/operations/standalone.md#high-availability.
 
-  # At 100%, etcd rejects writes and issuance stops. The database file shrinks only when it is defragmented.
+  # At 100%, etcd rejects writes and issuance stops. The database file shrinks only when it is defragmented. This alert
+  # cannot fire if an external etcd does not report its quota, as with 3.5 and 3.6.
   - alert: PinnaceStorageFull
     expr: max by (job) (apiserver_storage_size_bytes{job=~"pinnace.*"} / pinnace_storage_quota_bytes{job=~"pinnace.*"}) > 0.8
     for: 10m
@@ -130,3 +131,41 @@ groups:
       description: >-
         The dashboard shows errors by verb and status code. For 500, check the server log. 503 and 504 usually mean that etcd is
         unavailable or slow. See docs/operations/troubleshooting.md#requests-fail.
+
+  # A watch cache that cannot load retries every second. Meanwhile controllers see no changes, so the CSR metrics look healthy.
+  - alert: PinnaceStorageUnreadable
+    expr: max by (job, resource) (increase(apiserver_watch_cache_initialization_errors_total{job=~"pinnace.*"}[3m])) > 10
+    for: 4m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.job }} cannot read {{ $labels.resource }} from etcd, so their watches and controllers have stopped.'
+      description: >-
+        Search the server log for "ListAndWatch error". If it says "corrupt object", it names the key that cannot be decoded or
+        decrypted. Otherwise check etcd. See docs/operations/troubleshooting.md#a-stored-object-is-corrupt.
+
+  # Without a schedule, this expects a daily "pinnace backup" once there has been one. "for" allows for the first backup and a retry.
+  - alert: PinnaceBackupOverdue
+    expr: |
+      time() - pinnace_backup_last_success_timestamp_seconds{job=~"pinnace.*"} > 1.5 * (pinnace_backup_interval_seconds{job=~"pinnace.*"} > 0)
+      or time() - (pinnace_backup_last_success_timestamp_seconds{job=~"pinnace.*"} > 0) > 36 * 3600
+        and pinnace_backup_interval_seconds{job=~"pinnace.*"} == 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.instance }} ({{ $labels.job }})
+        {{ if gt $value 1e9 }}has never been backed up{{ else }}was last backed up {{ $value | humanizeDuration }} ago{{ end }}.
+      description: >-
+        With --backup-dir, search the server log for "Scheduled backup failed". Otherwise check the job that runs "pinnace backup".
+        See docs/operations/backup-restore.md#schedule-backups.
+
+  # A failing signer retries at least once a minute. A single error leaves the window before "for" elapses.
+  - alert: PinnacePodCertificatesFail
+    expr: sum by (job, signer) (increase(pinnace_pod_certificate_attempts_total{job=~"pinnace.*", result="error"}[3m])) > 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.signer }} cannot issue pod certificates ({{ $labels.job }}).'
+      description: >-
+        Pods that request one cannot start or renew it. Check the leader's log for a missing permission, a missing host API or an
+        expired CA. See docs/reference/signers.md#pod-certificates.

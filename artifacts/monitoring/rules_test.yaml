@@ -134,3 +134,50 @@ tests:
     exp_samples:
     - {labels: '{alertname="PinnaceStorageFull"}', value: 1}
     - {labels: '{alertname="PinnaceErrors"}', value: 1}
+
+- name: lasting errors fire, and brief ones do not
+  interval: 30s
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x40'}
+  - {series: 'apiserver_watch_cache_initialization_errors_total{job="pinnace", instance="a", resource="certificatesigningrequests"}', values: '_x2 1+28x38'}
+  - {series: 'apiserver_watch_cache_initialization_errors_total{job="pinnace", instance="a", resource="daemonsets"}', values: '_x2 1 20x37'}
+  - {series: 'pinnace_pod_certificate_attempts_total{job="pinnace", instance="a", signer="example.com/broken", result="error"}', values: '0+0.5x40'}
+  - {series: 'pinnace_pod_certificate_attempts_total{job="pinnace", instance="a", signer="example.com/pods", result="error"}', values: '0 1x39'}
+  - {series: 'pinnace_pod_certificate_attempts_total{job="pinnace", instance="a", signer="example.com/pods", result="denied"}', values: '0+1x40'}
+  promql_expr_test:
+  - {eval_time: 5m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 6m
+    expr: count by (alertname, resource, signer) (ALERTS{alertstate="firing"})
+    exp_samples:
+    - {labels: '{alertname="PinnaceStorageUnreadable", resource="certificatesigningrequests"}', value: 1}
+    - {labels: '{alertname="PinnacePodCertificatesFail", signer="example.com/broken"}', value: 1}
+
+- name: backups stop
+  interval: 4m
+  input_series:
+  - {series: 'up{job="pinnace", instance="hourly"}', values: '1x560'}
+  - {series: 'pinnace_backup_last_success_timestamp_seconds{job="pinnace", instance="hourly"}', values: '0x560'}
+  - {series: 'pinnace_backup_interval_seconds{job="pinnace", instance="hourly"}', values: '3600x560'}
+  - {series: 'pinnace_backup_last_success_timestamp_seconds{job="pinnace", instance="weekly"}', values: '1x560'}
+  - {series: 'pinnace_backup_interval_seconds{job="pinnace", instance="weekly"}', values: '604800x560'}
+  - {series: 'pinnace_backup_last_success_timestamp_seconds{job="pinnace", instance="manual"}', values: '1x560'}
+  - {series: 'pinnace_backup_interval_seconds{job="pinnace", instance="manual"}', values: '0x560'}
+  - {series: 'pinnace_backup_last_success_timestamp_seconds{job="pinnace", instance="unused"}', values: '0x560'}
+  - {series: 'pinnace_backup_interval_seconds{job="pinnace", instance="unused"}', values: '0x560'}
+  promql_expr_test:
+  - {eval_time: 105m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 37h
+    expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+    exp_samples:
+    - {labels: '{alertname="PinnaceBackupOverdue", instance="hourly"}', value: 1}
+    - {labels: '{alertname="PinnaceBackupOverdue", instance="manual"}', value: 1}
+  alert_rule_test:
+  - eval_time: 106m
+    alertname: PinnaceBackupOverdue
+    exp_alerts:
+    - exp_labels: {job: pinnace, instance: hourly, severity: warning}
+      exp_annotations:
+        summary: hourly (pinnace) was last backed up 1h 46m 0s ago.
+        description: >-
+          With --backup-dir, search the server log for "Scheduled backup failed". Otherwise check the job that runs "pinnace backup".
+          See docs/operations/backup-restore.md#schedule-backups.

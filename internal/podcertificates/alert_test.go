@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package podcertificates
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"k8s.io/component-base/metrics/legacyregistry"
+	"k8s.io/component-base/metrics/testutil"
+)
+
+func TestAlertSelectsAnExportedSeries(t *testing.T) {
+	rules, err := os.ReadFile("../../artifacts/monitoring/rules.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	selector := regexp.MustCompile(`alert: PinnacePodCertificatesFail\n.*\((\w+)\{.*result="(\w+)"`).FindStringSubmatch(string(rules))
+	if selector == nil {
+		t.Fatal("rules.yaml has no alert for pod certificates")
+	}
+	initMetrics("example.com/alert")
+	families, err := legacyregistry.DefaultGatherer.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, family := range families {
+		for _, metric := range family.GetMetric() {
+			if family.GetName() == selector[1] && testutil.LabelsMatch(metric, map[string]string{"signer": "example.com/alert", "result": selector[2]}) {
+				return
+			}
+		}
+	}
+	t.Errorf("%s with result %q is not exported", selector[1], selector[2])
+}
