@@ -60,7 +60,9 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 		Labels      map[string]string    `json:"labels,omitempty"`
 		ChangeCause string               `json:"changeCause"`
 		Spec        appsv1.DaemonSetSpec `json:"spec"`
-	}{Labels: source.Labels, ChangeCause: source.Annotations[changeCauseAnnotation]}
+		// Owners are not copied, but a source that is restored with a former owner may be garbage collected.
+		Owners []metav1.OwnerReference `json:"owners,omitempty"`
+	}{Labels: source.Labels, Owners: source.OwnerReferences, ChangeCause: source.Annotations[changeCauseAnnotation]}
 	if err := content.Spec.Unmarshal(stored); err != nil {
 		return "", err
 	}
@@ -78,10 +80,9 @@ func (k signingKey) digest(source *appsv1.DaemonSet) (string, error) {
 		return "", err
 	}
 	lifecycle, err := json.Marshal(struct {
-		Owners     []metav1.OwnerReference `json:"owners,omitempty"`
-		Finalizers []string                `json:"finalizers,omitempty"`
-		Deleting   bool                    `json:"deleting"`
-	}{source.OwnerReferences, source.Finalizers, source.DeletionTimestamp != nil})
+		Finalizers []string `json:"finalizers,omitempty"`
+		Deleting   bool     `json:"deleting"`
+	}{source.Finalizers, source.DeletionTimestamp != nil})
 	if err != nil {
 		return "", err
 	}

@@ -1,0 +1,125 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"math"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/apps"
+)
+
+var testKey = signingKey(strings.Repeat("k", keySize))
+
+// signedSource returns a defaulted source with the record r.
+func signedSource(t *testing.T, r record) *appsv1.DaemonSet {
+	t.Helper()
+	source := &appsv1.DaemonSet{}
+	if err := yaml.UnmarshalStrict([]byte(`
+metadata: {namespace: agents, name: agent, uid: source, generation: 3, finalizers: [`+finalizer+`]}
+spec:
+  selector: {matchLabels: {app: agent}}
+  template:
+    metadata: {labels: {app: agent}}
+    spec:
+      containers:
+      - name: agent
+        image: agent:1
+        ports: [{containerPort: 80}]
+        env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+        resources: {limits: {cpu: "0.5", memory: 1024Mi}}
+        readinessProbe: {httpGet: {port: 80}}
+        securityContext: {}
+      volumes:
+      - {name: a, hostPath: {path: /var/log}}
+      - {name: b, configMap: {name: b}}
+      - {name: c, projected: {sources: []}}
+`), source); err != nil {
+		t.Fatal(err)
+	}
+	apps.SetObjectDefaults_DaemonSet(source)
+	if err := testKey.sign(source, r); err != nil {
+		t.Fatal(err)
+	}
+	return source
+}
+
+// If this test fails, an upgrade would turn every projected DaemonSet into NotAuthorized. Do not update the value.
+func TestStoredRecordStaysValid(t *testing.T) {
+	const want = `YtFCKuco5O3oaZWLmgb57FkASHCPvN7JDMNbUCQMhc4 {"applied":"a","pending":"p","copyUID":"copy","copyGeneration":2,"adopting":true,"deletion":"Orphan"}`
+	source := signedSource(t, record{Applied: "a", Pending: "p", CopyUID: "copy", CopyGeneration: 2, Adopting: true, Deletion: "Orphan"})
+	if got := source.Annotations[recordAnnotation]; got != want {
+		t.Errorf("record = %s, want %s", got, want)
+	}
+}
+
+func TestSignatureCoverage(t *testing.T) {
+	for patch, want := range map[string]bool{
+		`status: {numberReady: 1}`: true,
+		`metadata: {resourceVersion: "9", annotations: {note: x}, labels: {}}`: true,
+		`metadata: {name: other}`:                                  false,
+		`metadata: {namespace: other}`:                             false,
+		`metadata: {uid: other}`:                                   false,
+		`metadata: {generation: 5}`:                                false,
+		`metadata: {labels: {a: b}}`:                               false,
+		`metadata: {annotations: {kubernetes.io/change-cause: x}}`: false,
+		`metadata: {finalizers: []}`:                               false,
+		`metadata: {ownerReferences: [{name: owner}]}`:             false,
+		`metadata: {deletionTimestamp: "2026-01-01T00:00:00Z"}`:    false,
+		`spec: {template: {spec: {hostPID: true}}}`:                false,
+	} {
+		source := signedSource(t, record{})
+		if err := yaml.Unmarshal([]byte(patch), source); err != nil {
+			t.Fatal(err)
+		}
+		encoded, err := source.Marshal()
+		if err != nil {
+			t.Fatal(err)
+		}
+		stored := &appsv1.DaemonSet{}
+		if err := stored.Unmarshal(encoded); err != nil {
+			t.Fatal(err)
+		}
+		if _, valid := testKey.verify(stored); valid != want {
+			t.Errorf("after %s: valid = %t, want %t", patch, valid, want)
+		}
+	}
+
+	source := signedSource(t, record{})
+	if _, valid := signingKey("other").verify(source); valid {
+		t.Error("the record is valid under another key")
+	}
+	source.Annotations[recordAnnotation] = strings.Replace(source.Annotations[recordAnnotation], "{}", `{"adopting":true}`, 1)
+	if _, valid := testKey.verify(source); valid {
+		t.Error("an edited record is valid")
+	}
+}
+
+func TestLargestRecordFits(t *testing.T) {
+	source := signedSource(t, record{Applied: testKey.mac(), Pending: testKey.mac(), CopyUID: uuid.NewUUID(),
+		CopyGeneration: math.MaxInt64, Adopting: true, Deletion: metav1.DeletePropagationForeground})
+	if size := len(recordAnnotation) + len(source.Annotations[recordAnnotation]); size > maxRecordSize {
+		t.Errorf("the record has %d bytes, want at most %d", size, maxRecordSize)
+	}
+}
+
+// A backup can bring back a reference to an owner that is gone. The garbage collector then deletes the source, which
+// must not own the copy.
+func TestOwnersChangeRevision(t *testing.T) {
+	source := signedSource(t, record{})
+	current, err := testKey.revision(source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	source.OwnerReferences = []metav1.OwnerReference{{Name: "former"}}
+	if restored, err := testKey.revision(source); err != nil || restored == current {
+		t.Errorf("revision = %s, %v; want one other than %s", restored, err, current)
+	}
+}
