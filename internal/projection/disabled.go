@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 )
@@ -26,7 +27,12 @@ func NewCleanup(loopback *rest.Config, gv schema.GroupVersion) (run func(context
 	if err != nil {
 		return nil, err
 	}
+	transport, err := rest.TransportFor(loopback)
+	if err != nil {
+		return nil, err
+	}
 	return func(ctx context.Context) {
+		defer utilnet.CloseIdleConnectionsFor(transport) // unused connections delay shutdown
 		q := newQueue("")
 		q.watch(sources.metadata, sources.resource, metav1.NamespaceAll, func(source metav1.Object) {
 			if slices.Contains(source.GetFinalizers(), finalizer) {
