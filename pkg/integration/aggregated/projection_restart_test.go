@@ -1,0 +1,166 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/pinnace-io/pinnace/pkg/admission"
+)
+
+// prepareRestarts starts the DaemonSets of the later phases. It saves the etcd values of some in backup, and then
+// changes them.
+func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]string) {
+	sources := []daemonSetRef{c.source(t, "agent").in("deleted-disabled"), c.source(t, "agent").in("deleted-uninstalled")}
+	for _, name := range []string{"untouched", "edited", "deleted-unchecked", "outdated", "outdated-deleted", "resurrected"} {
+		sources = append(sources, c.source(t, name))
+	}
+	for _, source := range sources {
+		source.create("")
+	}
+	for _, source := range sources {
+		source.awaitRollout()
+	}
+	for _, name := range []string{"outdated", "outdated-deleted", "resurrected"} {
+		source := c.source(t, name)
+		backup[source.etcdKey()] = source.stored()
+		source.setImage("agent:2")
+		source.awaitRollout()
+	}
+	c.source(t, "resurrected").remove()
+
+	disowned := c.source(t, "disowned")
+	disowned.create(disowned.ownedByNamespace())
+	disowned.awaitRollout()
+	backup[disowned.etcdKey()] = disowned.stored()
+	disowned.patch("{metadata: {ownerReferences: null}}")
+	disowned.resync()
+	disowned.awaitRollout()
+}
+
+// stored returns the value of a source in etcd.
+func (d daemonSetRef) stored() string {
+	d.t.Helper()
+	response, err := d.cluster.Etcd().Get(d.t.Context(), d.etcdKey())
+	if err != nil || len(response.Kvs) != 1 {
+		d.t.Fatalf("reading %s: %v, %v", d.etcdKey(), response, err)
+	}
+	return string(response.Kvs[0].Value)
+}
+
+// testDisabled runs without the flag. Like an old replica, the server then stores whatever a user of the renamed
+// group sends. testRestored checks that none of it has an effect.
+func (c *projectionCluster) testDisabled(t *testing.T) {
+	c.serve(t)
+	terminating := c.source(t, "agent").in("deleted-disabled")
+	terminating.delete("Background")
+	unprivileged := c.user(t, "get")
+	stored, forged, untouched := c.source(t, "stored"), c.source(t, "forged"), c.source(t, "untouched")
+	created := stored.decode(mustSend(t, unprivileged, call{method: http.MethodPost, path: stored.collection(), body: stored.manifest("")}))
+	mustSend(t, unprivileged, call{method: http.MethodPost, path: forged.collection(), body: forged.manifest(fmt.Sprintf(
+		`finalizers: [%snative-daemonset], annotations: {%[1]sadopt: "true", %[1]srecord: %q}`,
+		projectionPrefix, untouched.get().Annotations[projectionPrefix+"record"]))})
+	mustSend(t, unprivileged, c.source(t, "edited").patchCall("", "{spec: {template: {spec: {hostPID: true}}}}"))
+
+	c.deleteNamespace(t, terminating.namespace)
+	untouched.awaitProblem("NamespaceNotEnabled", "")
+	untouched.native().expect("agent:1", 1)
+	if diff := cmp.Diff(created, stored.get()); diff != "" || len(created.Finalizers) > 0 || len(created.Annotations) != 1 {
+		t.Errorf("without the flag, a new DaemonSet was modified: %v\n%s", created.ObjectMeta, diff)
+	}
+	// Last, so that the next server still finds the finalizer.
+	mustSend(t, unprivileged, call{method: http.MethodDelete, path: c.source(t, "deleted-unchecked").path()})
+}
+
+// testRestored enables projection again, with the values of backup in etcd and without any admission plugin.
+func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string) {
+	for key, value := range backup {
+		if _, err := c.Etcd().Put(t.Context(), key, value); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.serve(t, enableProjection, "--disable-admission-plugins="+strings.Join(admission.ClusterOrder(), ","))
+	notStarted := func(t *testing.T, source daemonSetRef) {
+		source.awaitProblem("NotAuthorized", "adopt=true")
+		// A privileged user's unrelated write is not an approval.
+		if warning := source.patch("{metadata: {labels: {a: b}}}").header.Get("Warning"); !strings.Contains(warning, "not projected") {
+			t.Errorf("warning = %q, want one that says the DaemonSet is not projected", warning)
+		}
+		source.resync()
+		message := projectedCondition(source.awaitProblem("NotAuthorized", "")).Message
+		source.native().expectAbsent()
+
+		_, command, _ := strings.Cut(message, "kubectl ")
+		c.kubectl(t, "", strings.Fields(command)...)
+		if _, found := source.awaitRollout().Annotations[projectionPrefix+"adopt"]; found {
+			t.Error("the adopt annotation was stored")
+		}
+	}
+	c.runAll(t, map[string]func(*testing.T, daemonSetRef){
+		"no-plugins": testProjectionPermissions,
+		"stored":     notStarted,
+		"forged":     notStarted,
+		"untouched": func(_ *testing.T, source daemonSetRef) {
+			source.awaitRollout()
+			source.native().expect("agent:1", 1)
+		},
+		"edited": func(_ *testing.T, source daemonSetRef) {
+			source.awaitProblem("NotAuthorized", "")
+			source.remove()
+			source.native().expect("agent:1", 1)
+		},
+		"deleted-unchecked": func(t *testing.T, source daemonSetRef) {
+			c.awaitGone(t, source.path())
+			source.native().expect("agent:1", 1)
+		},
+		"outdated": func(_ *testing.T, source daemonSetRef) {
+			// The source stays outdated even when its generation overtakes the one that the copy came from.
+			for limit := range 3 {
+				source.resync()
+				source.awaitProblem("SourceOutdated", "restore")
+				source.patch(fmt.Sprintf("{spec: {revisionHistoryLimit: %d}}", limit))
+			}
+			source.native().expect("agent:2", 2)
+			source.setImage("agent:3")
+			source.patch(adoptPatch)
+			source.awaitRollout()
+			source.native().expect("agent:3", 3)
+		},
+		"outdated-deleted": func(_ *testing.T, source daemonSetRef) {
+			source.remove()
+			source.native().expect("agent:2", 2)
+		},
+		"disowned": func(_ *testing.T, source daemonSetRef) {
+			source.remove() // as the garbage collector would if the former owner were gone
+			source.native().expect("agent:1", 1)
+		},
+		"resurrected": func(_ *testing.T, source daemonSetRef) {
+			source.awaitProblem("CopyMissing", "")
+			source.native().expectAbsent()
+			source.patch(adoptPatch)
+			source.awaitRollout()
+		},
+	})
+}
+
+func (c *projectionCluster) testEmptyEtcd(t *testing.T) {
+	source := c.source(t, "untouched")
+	pods := source.do(call{path: source.podsPath()}).field("items")
+	c.serve(t, enableProjection, "--etcd-prefix=/empty")
+	source.native().awaitEvent("SourceMissing", "daemonsets.apps.pinnace.dev/untouched")
+	source.create("")
+	source.awaitProblem("NameConflict", "")
+	source.patch(adoptPatch)
+	uid := source.awaitRollout().UID
+	source.native().await("the new owner", func(ds *appsv1.DaemonSet) bool { return ds.Labels[projectionPrefix+"source-uid"] == string(uid) })
+	if diff := cmp.Diff(pods, source.do(call{path: source.podsPath()}).field("items")); diff != "" {
+		t.Errorf("the pods changed (-before +after):\n%s", diff)
+	}
+}
