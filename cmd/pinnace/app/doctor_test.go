@@ -55,7 +55,7 @@ func TestDoctor(t *testing.T) {
 		"help": {args: []string{"--help"}, stdout: `(?s)^Diagnose an aggregated .*\n    list    apiservices.*--kubeconfig string .*--service string .*\(default "pinnace-system/pinnace"\)`},
 		"nothing found": {
 			args:   []string{"--kubeconfig=" + quiet},
-			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){12}\nno problems, 12 checks skipped\n$`,
+			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){13}\nno problems, 13 checks skipped\n$`,
 		},
 		"a problem": {
 			args: []string{"--kubeconfig=" + sick}, code: 1,
