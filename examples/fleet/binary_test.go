@@ -36,6 +36,7 @@ func TestCommandLine(t *testing.T) {
 		"standalone --help":     `default "/data/fleet"`,
 		"standalone --help-all": `(?s)ship-controller.*ClosedPorts`,
 		"aggregated --help":     `(?s)default "fleet-system/fleet".*default "fleet-serving"`,
+		"backup --help":         `\$FLEET_DATA_DIR`,
 		"doctor --help":         `(?s)default "fleet-system/fleet".*default "fleet-serving"`,
 	} {
 		got, code := runFleet(t, strings.Fields(line)...)

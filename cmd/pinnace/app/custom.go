@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -49,10 +48,8 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 		return nil, err
 	}
 	root := newCommands(o)
-	// "pinnace" as a command or in a path or pod name, but not in pinnace.dev.
-	word := regexp.MustCompile(`\bpinnace([^.\w]|$)`)
-	names := strings.NewReplacer("Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name))
-	rename := func(text string) string { return names.Replace(word.ReplaceAllString(text, o.Name+"${1}")) }
+	// The domain, which comes first, is not renamed.
+	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
 	visitCommands(root, func(cmd *cobra.Command) {
 		if o.OmitBuiltinAPIs {
 			hideBuiltinAPIFlags(cmd)
