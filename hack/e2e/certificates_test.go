@@ -95,9 +95,9 @@ func signAutomatically(sh *shell, group string) {
 func cleanUpCSRs(sh *shell) {
 	sh.run(`kubectl get ` + renamedCSRs + ` -o name | grep .`)
 	sh.preserves(`kubectl get `+serverPods+uids, func() {
-		sh.run(sh.docs(helmPage, "Upgrade", 1) + ` --set=signersConfig.retention.issued=1s`)
+		sh.run(sh.docs(helmPage, "Upgrade", 1) + ` --set=signersConfig.retention.issued=1m`)
 		// A change to a pod makes the kubelet update its volumes at once.
-		sh.run(`kubectl annotate --overwrite ` + serverPods + ` example.com/refresh=true`)
+		sh.run(`kubectl annotate --overwrite ` + serverPods + ` example.com/refresh=$RANDOM`)
 		sh.eventually(`kubectl get `+renamedCSRs+` -o name`, "")
 	})
 }

@@ -7,8 +7,9 @@ set -euo pipefail
 
 # The last --name wins, which keeps the tests away from clusters that you created by following the tutorials.
 kind() {
-  if [[ $1 == create && -n ${KIND_NODE_IMAGE:-} ]]; then
-    set -- "$@" --image="$KIND_NODE_IMAGE"
+  if [[ $1 == create ]]; then
+    # --retain keeps the logs of a cluster that fails to start.
+    set -- "$@" --retain --image="${KIND_NODE_IMAGE:-}"
   fi
   command kind "$@" --name="$CLUSTER"
 }

@@ -80,6 +80,9 @@ func (s scenario) run(t *testing.T) {
 		sh.run(`kind delete cluster`)
 		sh.check(os.RemoveAll(sh.dir))
 		sh = newShell(t, s.name)
+	} else {
+		// Fails if no cluster was kept. Without a kubeconfig, kubectl would use localhost:8080.
+		sh.run(`kind export kubeconfig`)
 	}
 	defer tearDown(*sh)
 	for _, step := range s.steps {
@@ -94,7 +97,7 @@ func tearDown(sh shell) {
 	if sh.Failed() {
 		sh.Logf("saving logs in %s/logs", sh.dir)
 		if _, err := sh.try(`set +e
-			kubectl get nodes,pods,daemonsets,apiservices,events -A -o wide --request-timeout=30s > logs/resources.txt
+			kubectl config current-context && kubectl get nodes,pods,daemonsets,apiservices,events -A -o wide --request-timeout=30s > logs/resources.txt
 			kind export logs logs`); err != nil {
 			sh.Logf("the logs are incomplete: %.300v", err)
 		}
