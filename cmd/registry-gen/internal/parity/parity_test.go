@@ -56,9 +56,11 @@ import (
 	"k8s.io/kubernetes/pkg/registry/certificates/certificates"
 	certificatesstorage "k8s.io/kubernetes/pkg/registry/certificates/certificates/storage"
 	leasestorage "k8s.io/kubernetes/pkg/registry/coordination/lease/storage"
+	configmapstorage "k8s.io/kubernetes/pkg/registry/core/configmap/storage"
 	eventstorage "k8s.io/kubernetes/pkg/registry/core/event/storage"
 	"k8s.io/kubernetes/pkg/registry/core/namespace"
 	namespacestorage "k8s.io/kubernetes/pkg/registry/core/namespace/storage"
+	secretstorage "k8s.io/kubernetes/pkg/registry/core/secret/storage"
 	clusterrolestorage "k8s.io/kubernetes/pkg/registry/rbac/clusterrole/storage"
 	clusterrolebindingstorage "k8s.io/kubernetes/pkg/registry/rbac/clusterrolebinding/storage"
 	rolestorage "k8s.io/kubernetes/pkg/registry/rbac/role/storage"
@@ -160,6 +162,8 @@ func upstream() map[string]rest.Storage {
 		"namespaces/finalize":                 &namespacestorage.FinalizeREST{},
 		"events":                              &eventstorage.REST{},
 		"leases":                              &leasestorage.REST{},
+		"configmaps":                          &configmapstorage.REST{},
+		"secrets":                             &secretstorage.REST{},
 		"daemonsets":                          &daemonsetstorage.REST{},
 		"daemonsets/status":                   &daemonsetstorage.StatusREST{},
 		"controllerrevisions":                 &controllerrevisionstorage.REST{},
@@ -418,6 +422,8 @@ func TestDeletion(t *testing.T) {
 		"clusterrolebindings":        {},
 		"certificatesigningrequests": {},
 		"events":                     {Policy: rest.Unsupported},
+		"configmaps":                 {},
+		"secrets":                    {},
 		"leases":                     {},
 		"namespaces":                 {Returns: true},
 	}
