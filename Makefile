@@ -106,7 +106,7 @@ test-examples: kube-binaries ## Test the example modules
 	go -C examples/mtls test -race ./...
 
 .PHONY: conformance
-conformance: kube-binaries ## Run the upstream CSR end-to-end tests in takeover mode
+conformance: kube-binaries ## Run the upstream CSR, DaemonSet and ControllerRevision tests
 	hack/conformance.sh
 
 .PHONY: e2e
