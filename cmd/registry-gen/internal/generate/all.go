@@ -97,7 +97,7 @@ func (g *generator) addRegistrations(group *render.Group) {
 			group.Registrations = append(group.Registrations, render.Registration{Package: group.VersionPackage(version.Name), Function: generated.function})
 			if generated.file == codegen.ValidationsFile {
 				for i := range group.Resources {
-					group.Resources[i].Declarative = true
+					group.Resources[i].Declarative, group.Resources[i].GeneratedValidation = true, true
 				}
 			}
 		}

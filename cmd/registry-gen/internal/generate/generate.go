@@ -112,7 +112,7 @@ func (g *generator) read() error {
 
 		resources := make([]render.Resource, 0, len(group.Resources))
 		for _, r := range group.Resources {
-			resources = append(resources, render.Resource{Resource: r, Group: group, Declarative: group.Validations})
+			resources = append(resources, render.Resource{Resource: r, Group: group, Declarative: group.Validations, GeneratedValidation: len(group.Spokes()) > 0})
 		}
 		g.groups = append(g.groups, render.Group{Group: group, Resources: resources, RoundTripFuncs: pkg.HasFunc("*_test.go", "roundTripFuncs")})
 		if len(resources) == 0 {

@@ -74,16 +74,16 @@ func (r Resource) withGeneration(expr string) string {
 
 // ValidationType is the type that runs declarative validation.
 func (r Resource) ValidationType() string {
-	if len(r.Behavior.Versions) > 1 {
-		return "strategy.VersionedValidation"
+	if r.GeneratedValidation {
+		return "strategy.GeneratedValidation"
 	}
 	return "strategy.DeclarativeValidation"
 }
 
 // ValidationField initializes an embedded ValidationType in a struct literal.
 func (r Resource) ValidationField() string {
-	if len(r.Behavior.Versions) > 1 {
-		return "VersionedValidation: strategy.NewVersionedValidation(c.Scheme, c.GroupVersion.Version)"
+	if r.GeneratedValidation {
+		return "GeneratedValidation: strategy.NewGeneratedValidation(c.Scheme, c.GroupVersion.Version)"
 	}
 	return "DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme)"
 }

@@ -72,6 +72,8 @@ type Resource struct {
 	Behavior hub.Behavior
 	// Declarative is set if the group has declarative validation, hand-written or generated.
 	Declarative bool
+	// GeneratedValidation is set if the rules are generated, or if there are several versions to apply them to.
+	GeneratedValidation bool
 	// Package is the resource's package, the zero Package for install code, which does not need it.
 	Package decisions.Package
 }

@@ -89,7 +89,7 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 
 // updateStrategy adapts one endpoint's strategy.
 func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{VersionedValidation: strategy.NewVersionedValidation(c.Scheme, c.GroupVersion.Version), decisions: decisions}
+	return updateStrategy{GeneratedValidation: strategy.NewGeneratedValidation(c.Scheme, c.GroupVersion.Version), decisions: decisions}
 }
 
 // resourceStrategy adapts the main strategy to the store's strategy interfaces.
@@ -132,7 +132,7 @@ type updateDecisions interface {
 
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
-	strategy.VersionedValidation
+	strategy.GeneratedValidation
 	decisions updateDecisions
 }
 

@@ -13,23 +13,27 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 )
 
-// VersionedValidation is DeclarativeValidation for a group with several versions. k8s.io/apiserver applies only the rules of the
+// GeneratedValidation is DeclarativeValidation for the output of registry-gen --all. k8s.io/apiserver applies only the rules of the
 // request's version. This type also applies those of the hub version, so that they hold for every stored object.
-type VersionedValidation struct {
+type GeneratedValidation struct {
 	DeclarativeValidation
 	hub string
 }
 
-// NewVersionedValidation returns a VersionedValidation that runs the validation functions registered in scheme.
-func NewVersionedValidation(scheme *runtime.Scheme, hubVersion string) VersionedValidation {
-	return VersionedValidation{NewDeclarativeValidation(scheme), hubVersion}
+// NewGeneratedValidation returns a GeneratedValidation that runs the validation functions registered in scheme.
+func NewGeneratedValidation(scheme *runtime.Scheme, hubVersion string) GeneratedValidation {
+	return GeneratedValidation{NewDeclarativeValidation(scheme), hubVersion}
 }
 
 // ValidateDeclaratively implements rest.DeclarativeValidationStrategy. The request's version goes first, because its errors name
 // the fields that the client sent.
-func (v VersionedValidation) ValidateDeclaratively(
+func (v GeneratedValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {
+	// The generated rules skip metadata and other foreign types, so they cannot stand in for any hand-written error.
+	for _, err := range errs {
+		err.CoveredByDeclarative = false
+	}
 	errs = v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, errs, kind, config)
 	info, ok := request.RequestInfoFrom(ctx)
 	if len(errs) > 0 || !ok || info.APIVersion == v.hub {

@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	conversionargs "k8s.io/code-generator/cmd/conversion-gen/args"
+	conversion "k8s.io/code-generator/cmd/conversion-gen/generators"
+	deepcopyargs "k8s.io/code-generator/cmd/deepcopy-gen/args"
+	deepcopy "k8s.io/code-generator/cmd/deepcopy-gen/generators"
+	defaulterargs "k8s.io/code-generator/cmd/defaulter-gen/args"
+	defaulter "k8s.io/code-generator/cmd/defaulter-gen/generators"
+	registerargs "k8s.io/code-generator/cmd/register-gen/args"
+	register "k8s.io/code-generator/cmd/register-gen/generators"
+	"k8s.io/gengo/v2/generator"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+)
+
+// withArgs binds the arguments of a generator's GetTargets function.
+func withArgs[A any](getTargets func(*generator.Context, A) []generator.Target, args A) func(*generator.Context) []generator.Target {
+	return func(c *generator.Context) []generator.Target { return getTargets(c, args) }
+}
+
+func (g *Generator) deepCopy() error {
+	args := deepcopyargs.New()
+	args.OutputFile = source.GeneratedPrefix + "deepcopy.go"
+	return g.execute(tool{"deepcopy-gen", deepcopy.NameSystems(), deepcopy.DefaultNameSystem(), withArgs(deepcopy.GetTargets, args)}, g.localPackages())
+}
+
+func (g *Generator) register() error {
+	args := registerargs.New()
+	args.OutputFile = source.GeneratedPrefix + "register.go"
+	return g.execute(tool{"register-gen", register.NameSystems(), register.DefaultNameSystem(), withArgs(register.GetTargets, args)}, packagesOf(g.versions))
+}
+
+func (g *Generator) defaults() error {
+	args := defaulterargs.New()
+	args.OutputFile = DefaultsFile
+	// Packages of shared types can have SetDefaults functions too.
+	args.ExtraPeerDirs = slices.DeleteFunc(g.localPackages(), func(pkg string) bool { return slices.Contains(packagesOf(g.versions), pkg) })
+	return g.execute(tool{"defaulter-gen", defaulter.NameSystems(), defaulter.DefaultNameSystem(), withArgs(defaulter.GetTargets, args)}, packagesOf(g.versions))
+}
+
+func (g *Generator) conversions() error {
+	args := conversionargs.New()
+	args.OutputFile = ConversionFile
+	// Match fields by name, not by their position in memory.
+	args.SkipUnsafe = true
+	spokes := slices.DeleteFunc(slices.Clone(g.versions), func(v apiVersion) bool { return !v.isSpoke() })
+	err := g.execute(tool{"conversion-gen", conversion.NameSystems(), conversion.DefaultNameSystem(), withArgs(conversion.GetTargets, args)}, packagesOf(spokes))
+	if err != nil {
+		return err
+	}
+	var problems problem.List
+	for _, spoke := range spokes {
+		g.checkConversions(g.local[spoke.path], &problems)
+	}
+	return problems.Err()
+}
+
+var (
+	// autoConversion matches a generated function: its public name, signature, input type and body.
+	autoConversion = regexp.MustCompile(`(?s)\nfunc auto(Convert_\w+)(\(in \*(?:\w+\.)?(\w+),.*?) \{\n(.*?)\n\}\n`)
+	skippedField   = regexp.MustCompile(`// WARNING: in\.(\w+)`)
+	inconvertible  = regexp.MustCompile(`// FIXME: (.*)`)
+)
+
+// checkConversions reports the conversions that must be written by hand. conversion-gen only leaves comments about them.
+func (g *Generator) checkConversions(pkg *source.Package, problems *problem.List) {
+	for _, match := range autoConversion.FindAllStringSubmatch(string(g.files[path.Join(pkg.Dir, ConversionFile)]), -1) {
+		name, signature, t, body := match[1], match[2], g.lookup(pkg.Path, match[3]), match[4]
+		for _, note := range inconvertible.FindAllStringSubmatch(body, -1) {
+			problems.Add(g.position(t, -1), "conversion-gen", "%s", note[1])
+		}
+		var skipped []string
+		for _, field := range skippedField.FindAllStringSubmatch(body, -1) {
+			skipped = append(skipped, field[1])
+		}
+		if _, written := pkg.Func(name); !written && len(skipped) > 0 {
+			problems.Add(g.position(t, -1), "conversion-gen", "cannot convert %s; define func %s%s, which can call auto%s for the other fields",
+				strings.Join(skipped, ", "), name, signature, name)
+		}
+	}
+}
