@@ -149,7 +149,7 @@ func TestPruneOpenAPIOfOddInput(t *testing.T) {
 		"definitions that are keyed by Go names": {
 			"package p\nfunc GetOpenAPIDefinitions() map[string]int {\n\treturn map[string]int{\n\t\t\"example.com/a.B\": 1,\n\t\t\"example.com/a.C\": 1,\n\t}\n}\n",
 			"these types have no OpenAPIModelName(): \"example.com/a.B\", \"example.com/a.C\"\nadd +k8s:openapi-model-package=NAME to their package's doc.go " +
-				"and run openapi-gen, as examples/fleet/main.go does",
+				"and run openapi-gen, with --output-model-name-file",
 		},
 	}
 	for name, tc := range tests {

@@ -172,7 +172,7 @@ func readDefinitions(s *source) (*definitions, error) {
 	if len(nameless) > 0 {
 		// References to them would be written as Go names, and their definitions published under others.
 		return nil, fmt.Errorf("these types have no %s(): %s\nadd +k8s:openapi-model-package=NAME to their package's doc.go and run openapi-gen, "+
-			"as examples/fleet/main.go does", modelNameFunc, strings.Join(nameless, ", "))
+			"with --output-model-name-file", modelNameFunc, strings.Join(nameless, ", "))
 	}
 	return d, nil
 }

@@ -190,7 +190,11 @@ func (g *Generator) Run() (_ map[string][]byte, err error) {
 	g.scratch = path.Join(g.base, filepath.Base(scratch))
 
 	g.addTags()
-	for _, step := range []func() error{g.deepCopy, g.register, g.defaults, g.conversions, g.validations, g.openAPI, g.buildSchema, g.clients} {
+	// These steps are independent, so one run reports the problems of all.
+	if err := errors.Join(g.deepCopy(), g.register(), g.defaults(), g.conversions(), g.checkValidationTags(), g.validations()); err != nil {
+		return nil, err
+	}
+	for _, step := range []func() error{g.openAPI, g.buildSchema, g.clients} {
 		if err := step(); err != nil {
 			return nil, err
 		}

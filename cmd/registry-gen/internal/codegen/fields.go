@@ -5,6 +5,7 @@ package codegen
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"go/token"
@@ -75,7 +76,7 @@ func (g *Generator) check(problems *problem.List) {
 			continue
 		}
 		if t.Kind == types.Alias {
-			if err := g.checkType(t.Underlying); err != nil {
+			if err := cmp.Or(g.checkType(t.Underlying), checkDefault(t, t.CommentLines)); err != nil {
 				problems.Add(g.position(t, -1), t.Name.Name, "%s", err)
 			}
 		}
@@ -104,10 +105,7 @@ func (g *Generator) checkField(member types.Member, earlier []types.Member) erro
 	case name != "" && slices.ContainsFunc(earlier, func(other types.Member) bool { return jsonName(other) == name }):
 		return fmt.Errorf("another field already has the JSON name %q", name)
 	}
-	if err := g.checkType(member.Type); err != nil {
-		return err
-	}
-	return checkListKeys(member)
+	return cmp.Or(g.checkType(member.Type), checkListKeys(member), checkDefault(member.Type, member.CommentLines))
 }
 
 func (g *Generator) checkType(t *types.Type) error {
@@ -149,35 +147,6 @@ func (g *Generator) checkStruct(t *types.Type) error {
 		}
 	}
 	return fmt.Errorf("%s is not an API type: it has no DeepCopyInto method", t)
-}
-
-// checkListKeys reports list tags that would make the server fail at startup, or on every apply.
-func checkListKeys(member types.Member) error {
-	keys := slices.Concat(tagValues(member.CommentLines, "listMapKey"), tagValues(member.CommentLines, "k8s:listMapKey"))
-	list := underlying(member.Type)
-	if list.Kind != types.Slice {
-		return nil
-	}
-	for _, listType := range tagValues(member.CommentLines, "listType") {
-		switch {
-		case !slices.Contains([]string{"atomic", "set", "map"}, listType):
-			return fmt.Errorf("unknown +listType %q; supported values: atomic, set, map", listType)
-		case listType == "map" && len(tagValues(member.CommentLines, "listMapKey")) == 0:
-			return errors.New("+listType=map requires +listMapKey")
-		}
-	}
-	for _, key := range keys {
-		if !hasField(list.Elem, key) {
-			return fmt.Errorf("the list key %q is not a field of %s", key, list.Elem.Name.Name)
-		}
-	}
-	return nil
-}
-
-func hasField(t *types.Type, name string) bool {
-	return slices.ContainsFunc(dereference(t).Members, func(m types.Member) bool {
-		return jsonName(m) == name || m.Embedded && jsonName(m) == "" && hasField(m.Type, name)
-	})
 }
 
 func dereference(t *types.Type) *types.Type {

@@ -27,9 +27,6 @@ func (g *Generator) validations() error {
 		return nil
 	}
 	g.report("running validation-gen")
-	if err := g.checkValidationTags(); err != nil {
-		return err
-	}
 	args := []string{"run", validationGen, "--output-file=" + ValidationsFile}
 	for _, importPath := range g.localPackages() {
 		if err := g.copyAnnotated(g.local[importPath]); err != nil {

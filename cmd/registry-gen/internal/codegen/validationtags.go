@@ -35,6 +35,7 @@ func hasValidationTag(comments []string) bool {
 
 // checkValidationTags reports the rules that validation-gen would silently ignore.
 func (g *Generator) checkValidationTags() error {
+	g.report("building validation-gen")
 	out, err := g.goCommand("run", validationGen, "--docs")
 	if err != nil {
 		return fmt.Errorf("building validation-gen (go.mod should have \"tool %s\"): %w", validationGen, err)

@@ -68,6 +68,9 @@ func (c command) main(args []string) int {
 }
 
 func (c command) run(args []string) error {
+	if len(args) > 0 && args[0] == "init" {
+		return c.initModule(args[1:])
+	}
 	o := options{}
 	patterns, err := o.parse(args, c.stdout, c.stderr)
 	if err != nil || o.help {

@@ -16,6 +16,7 @@ const introduction = `registry-gen generates REST storage for API resources from
 Usage:
 
   registry-gen [flags] packages...      packages are patterns such as ./pkg/apis/...
+  registry-gen init MODULE [flags]      create an API server module; see registry-gen init --help
 
 Declare a resource in <base>/apis/<group> with a type alias and marker comments:
 
@@ -25,7 +26,7 @@ Declare a resource in <base>/apis/<group> with a type alias and marker comments:
   // +pinnace:scope=Namespaced
   type Lease = coordinationv1.Lease
 
-Implement its behavior in <base>/registry/<group>/<lowercase kind>: Strategy and NewStrategy, NAMEStrategy and
+Put any custom behavior in <base>/registry/<group>/<lowercase kind>: Strategy and NewStrategy, NAMEStrategy and
 NewNAMEStrategy for each subresource, and optionally Columns, NewColumns and hooks. Constructor parameters are
 injected by type: clock.PassiveClock, authorizer.Authorizer and, for subresources, Strategy.
 
@@ -35,6 +36,12 @@ Generated files:
   <base>/registry/<group>/<kind>/storage/zz_generated.storage.go  store, strategy adapters and endpoints
   <base>/registry/<group>/rest/zz_generated.rest.go               Provider: builds the group's REST storage
   <base>/registry/zz_generated.groups.go                          Groups: all groups under <base>
+
+With --all:
+
+  <base>/apis/<group>/<version>/zz_generated.*.go                 deep copy, defaults, conversion and validation
+  <base>/apis/<group>/zz_generated.roundtrip_test.go              fuzz test, for a group with several versions
+  <base>/generated                                                OpenAPI, clientset, listers, informers, apply configurations
 
 Obsolete generated files are removed. If any declaration is invalid, no files are written.
 `

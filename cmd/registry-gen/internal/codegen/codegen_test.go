@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/tools/txtar"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/scaffold"
+)
+
+// newModule extracts an archive in testdata into a module that depends on this checkout.
+func newModule(t *testing.T, name string) string {
+	t.Helper()
+	root, err := filepath.Abs("../../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := (&scaffold.Project{Module: "example.com/toys", Pinnace: root}).Files()
+	if err != nil {
+		t.Fatal(err)
+	}
+	archive, err := txtar.ParseFile(filepath.Join("testdata", name+".txtar"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	archive.Files = append(archive.Files, txtar.File{Name: "go.mod", Data: files["go.mod"]}, txtar.File{Name: "go.sum", Data: files["go.sum"]})
+	tree, err := txtar.FS(archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, tree); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func goCommand(t *testing.T, dir string, args ...string) (string, error) {
+	cmd := exec.CommandContext(t.Context(), "go", args...)
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+// generate uses a subprocess, because the race detector makes loading types ten times slower.
+func generate(t *testing.T, dir string) (string, error) {
+	return goCommand(t, dir, "tool", "registry-gen", "--all", "./pkg/apis/...")
+}
+
+func TestGeneratedCodeWorks(t *testing.T) {
+	dir := newModule(t, "valid")
+	if out, err := generate(t, dir); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	// This also compiles the packages that have no tests.
+	if out, err := goCommand(t, dir, "test", "-vet=off", "./..."); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	for file, want := range map[string]string{
+		"generated/applyconfiguration/toys/v1/robotspec.go":    "PodTemplateSpecApplyConfiguration",
+		"generated/clientset/versioned/typed/toys/v1/mouse.go": `"mice"`,
+		"registry/toys/robot/storage/zz_generated.storage.go":  `MakePathOrDie("spec", "count")`,
+		"apis/toys/zz_generated.install.go":                    `{Name: "v1beta1", Unserved: true}`,
+		"apis/toys/zz_generated.roundtrip_test.go":             "roundTripFuncs()...",
+	} {
+		text, err := os.ReadFile(filepath.Join(dir, "pkg", file))
+		if err != nil || !strings.Contains(string(text), want) || !strings.HasPrefix(string(text), "// Code generated") {
+			t.Errorf("%s: want %s and no license header, got %v\n%s", file, want, err, text)
+		}
+	}
+}
+
+func TestProblemsHavePositions(t *testing.T) {
+	for _, name := range []string{"fields", "generators"} {
+		t.Run(name, func(t *testing.T) {
+			dir := newModule(t, name)
+			want, err := os.ReadFile(filepath.Join(dir, "want"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			out, err := generate(t, dir)
+			if err == nil {
+				t.Error("registry-gen succeeded")
+			}
+			var problems strings.Builder
+			for line := range strings.Lines(out) {
+				if strings.HasPrefix(line, "pkg/") {
+					problems.WriteString(line)
+				}
+			}
+			if diff := cmp.Diff(string(want), problems.String()); diff != "" {
+				t.Errorf("-want +got:\n%s\noutput:\n%s", diff, out)
+			}
+			for _, pattern := range []string{"pkg/[^a]*", "pkg/apis/toys/*/zz_*"} {
+				if written, _ := filepath.Glob(filepath.Join(dir, pattern)); len(written) > 0 {
+					t.Errorf("the failed run left %v", written)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package codegen
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/gengo/v2/types"
+)
+
+// checkListKeys reports list tags that would make the server fail at startup, or on every apply.
+func checkListKeys(member types.Member) error {
+	keys := slices.Concat(tagValues(member.CommentLines, "listMapKey"), tagValues(member.CommentLines, "k8s:listMapKey"))
+	list := underlying(member.Type)
+	if list.Kind != types.Slice {
+		return nil
+	}
+	for _, listType := range tagValues(member.CommentLines, "listType") {
+		switch {
+		case !slices.Contains([]string{"atomic", "set", "map"}, listType):
+			return fmt.Errorf("unknown +listType %q; supported values: atomic, set, map", listType)
+		case listType == "map" && len(tagValues(member.CommentLines, "listMapKey")) == 0:
+			return errors.New("+listType=map requires +listMapKey")
+		}
+	}
+	for _, key := range keys {
+		if fieldType(list.Elem, key) == nil {
+			return fmt.Errorf("the list key %q is not a field of %s", key, list.Elem.Name.Name)
+		}
+	}
+	return nil
+}
+
+// checkDefault reports a +default tag that the generated code could not decode, which would panic during a request.
+func checkDefault(t *types.Type, comments []string) error {
+	for _, line := range comments {
+		text, ok := strings.CutPrefix(strings.TrimSpace(line), "+default=")
+		if !ok || strings.HasPrefix(text, "ref(") {
+			continue
+		}
+		var value any
+		if json.NewDecoder(strings.NewReader(text)).Decode(&value) != nil {
+			return fmt.Errorf("+default=%s is not valid JSON; strings need double quotes", text)
+		}
+		if !matchesType(value, t) {
+			return fmt.Errorf("+default=%s does not match the type %s", text, dereference(t).Name.Name)
+		}
+	}
+	return nil
+}
+
+// matchesType reports whether a decoded JSON value has the structure of a Go type.
+func matchesType(value any, t *types.Type) bool {
+	if definesSchema(dereference(t)) {
+		return true
+	}
+	t = underlying(dereference(t))
+	switch v := value.(type) {
+	case string:
+		return t == types.String || t.Elem == types.Byte
+	case bool:
+		return t == types.Bool
+	case float64:
+		return t.Kind == types.Builtin && t != types.String && t != types.Bool
+	case []any:
+		return t.Kind == types.Slice && !slices.ContainsFunc(v, func(item any) bool { return !matchesType(item, t.Elem) })
+	case map[string]any:
+		if t.Methods["UnmarshalJSON"] != nil {
+			return true
+		}
+		for name, item := range v {
+			itemType := t.Elem
+			if t.Kind == types.Struct {
+				itemType = fieldType(t, name)
+			}
+			if itemType == nil || !matchesType(item, itemType) {
+				return false
+			}
+		}
+		return t.Kind == types.Struct || t.Kind == types.Map
+	}
+	return true
+}
+
+// fieldType returns the type of the field with a JSON name, or nil.
+func fieldType(t *types.Type, name string) *types.Type {
+	for _, member := range dereference(t).Members {
+		if jsonName(member) == name {
+			return member.Type
+		}
+		if member.Embedded && jsonName(member) == "" {
+			if inlined := fieldType(member.Type, name); inlined != nil {
+				return inlined
+			}
+		}
+	}
+	return nil
+}

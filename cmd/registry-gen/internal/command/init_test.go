@@ -1,0 +1,40 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package command
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// The tutorial's test in pkg/integration/docs covers a successful run.
+func TestInitWritesNothingOnError(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("main.go", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for args, want := range map[string]string{
+		"":                                "requires one module path",
+		"../toys":                         "invalid module path",
+		"example.com/toys --knd=Robot":    "unknown flag: --knd",
+		"example.com/3d":                  `--name "3d"`,
+		"example.com/pinnace":             "data directory",
+		"example.com/toys --group=toys":   `--group "toys"`,
+		"example.com/toys --version=1":    `--version "1"`,
+		"example.com/toys --kind=":        `--kind ""`,
+		"example.com/toys --kind=robot":   `--kind "robot"`,
+		"example.com/toys --kind=Status":  "conflicts with a name",
+		"example.com/toys --plural=Mice":  `--plural "Mice"`,
+		"example.com/toys --pinnace=none": "must be the directory of a Pinnace checkout",
+		"example.com/toys":                "main.go already exists",
+	} {
+		if _, stderr, code := run(t, strings.Fields("init "+args)...); code == 0 || !strings.Contains(stderr, want) {
+			t.Errorf("init %s: got exit code %d and %q, want %q", args, code, stderr, want)
+		}
+		if entries, err := os.ReadDir("."); err != nil || len(entries) != 1 {
+			t.Fatalf("init %s left %v, %v", args, entries, err)
+		}
+	}
+}
