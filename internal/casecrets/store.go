@@ -10,8 +10,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -32,13 +30,13 @@ const timeout = time.Minute
 type Store struct {
 	secrets            corev1client.SecretInterface
 	namespace, service string
-	// loaded holds the last valid content of each authority's Secret.
-	loaded map[string]signing.StoredCA
+	// loaded holds the CAs in use. staged holds those that Load has read, whose configuration may still be rejected.
+	loaded, staged map[string]signing.StoredCA
 }
 
 // New returns a Store that keeps each CA in the Secret <namespace>/<service>-ca-<authority>.
 func New(client corev1client.SecretsGetter, namespace, service string) *Store {
-	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, loaded: map[string]signing.StoredCA{}}
+	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, staged: map[string]signing.StoredCA{}}
 }
 
 func (s *Store) secretName(authority string) string { return s.service + "-ca-" + authority }
@@ -56,13 +54,23 @@ func (s *Store) Load(ctx context.Context, authority string, generate func() (sig
 		return fmt.Errorf("cannot use Secret %s/%s: %w; restore its %s and %s, or rename the authority to generate a new CA",
 			s.namespace, s.secretName(authority), err, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
 	}
-	s.loaded[authority] = ca
+	s.staged[authority] = ca
 	return nil
 }
 
-// Retain forgets all other authorities, so that their Secrets can be deleted.
-func (s *Store) Retain(authorities []string) {
-	maps.DeleteFunc(s.loaded, func(name string, _ signing.StoredCA) bool { return !slices.Contains(authorities, name) })
+// Commit records that the CAs which Load last read for authorities are in use. It forgets all others, so that their
+// Secrets can be deleted.
+func (s *Store) Commit(ctx context.Context, authorities []string) {
+	loaded := map[string]signing.StoredCA{}
+	for _, authority := range authorities {
+		loaded[authority] = s.staged[authority]
+		if previous, inUse := s.loaded[authority]; inUse && !bytes.Equal(previous.Key, loaded[authority].Key) {
+			klog.FromContext(ctx).Error(nil, "Switching to a different CA key; if this is unexpected, restore the Secret from a backup",
+				"secret", klog.KRef(s.namespace, s.secretName(authority)))
+		}
+	}
+	s.loaded = loaded
+	clear(s.staged)
 }
 
 // Sync recreates the deleted Secrets of loaded CAs, and reports whether any Secret differs from what was loaded.

@@ -98,7 +98,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 		return err
 	}
 	if s.secrets != nil {
-		s.secrets.Retain(generated)
+		s.secrets.Commit(ctx, generated)
 	}
 	s.current.Store(signers)
 	certificaterequests.Shown().Expect(signers)

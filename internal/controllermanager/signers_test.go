@@ -111,6 +111,9 @@ func TestCASecretChangesWhileRunning(t *testing.T) {
 		_, err = secrets.Update(ctx, secret, metav1.UpdateOptions{})
 		must(t, err)
 		check("replaced", replacement, replacement)
+		if !strings.Contains(logs.String(), "Switching to a different CA key") {
+			t.Errorf("the log does not report the new CA:\n%s", logs)
+		}
 
 		must(t, loadPodSigner(t, loader, "second"))
 		must(t, secrets.Delete(ctx, name, metav1.DeleteOptions{}))
@@ -119,6 +122,38 @@ func TestCASecretChangesWhileRunning(t *testing.T) {
 			t.Error("the Secret of a removed authority was restored")
 		}
 	})
+}
+
+func TestRejectedCAIsNotRestored(t *testing.T) {
+	ctx, host := t.Context(), fake.NewClientset()
+	loader, secrets := newAggregatedLoader(t, host), host.CoreV1().Secrets("system")
+	must(t, os.WriteFile(loader.file, []byte(`apiVersion: pinnace.dev/v1alpha1
+kind: SignersConfiguration
+authorities: [{name: first}, {name: devices}]
+signers: [{signerName: example.com/device, authority: devices}]
+podSigners: [{signerName: example.com/pods, trustDomain: example.com, authority: first}]
+`), 0o600))
+	must(t, loader.load(ctx))
+	get := func(authority string) *corev1.Secret {
+		secret, err := secrets.Get(ctx, "pinnace-ca-"+authority, metav1.GetOptions{})
+		must(t, err)
+		return secret
+	}
+
+	secret := get("first")
+	secret.Data = get("devices").Data
+	_, err := secrets.Update(ctx, secret, metav1.UpdateOptions{})
+	must(t, err)
+	if err := loader.load(ctx); err == nil || !strings.Contains(err.Error(), "same root CA") {
+		t.Fatalf("got %v, want the shared CA to be rejected", err)
+	}
+
+	must(t, secrets.Delete(ctx, secret.Name, metav1.DeleteOptions{}))
+	_, err = loader.secrets.Sync(ctx)
+	must(t, err)
+	if got, want := string(get("first").Data[corev1.TLSCertKey]), currentCA(loader); got != want {
+		t.Errorf("restored %q, want the CA in use, %q", got, want)
+	}
 }
 
 func TestPodSignerRecoversFromHostProblems(t *testing.T) {

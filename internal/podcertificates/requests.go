@@ -44,7 +44,13 @@ func signRequests(ctx context.Context, client kubernetes.Interface, signer *sign
 		client: client, signer: signer, lister: certificateslisters.NewPodCertificateRequestLister(informer.GetIndexer()),
 		queue: workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetry, maxRetry)),
 	}
-	// This fails only for an informer that has stopped.
+	// These calls fail only for an informer that has already run.
+	_ = informer.SetWatchErrorHandlerWithContext(func(ctx context.Context, reflector *cache.Reflector, err error) {
+		if ctx.Err() == nil && !apierrors.IsResourceExpired(err) {
+			countAttempt(signer.Name(), resultError)
+		}
+		cache.DefaultWatchErrorHandler(ctx, reflector, err)
+	})
 	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: s.enqueue, UpdateFunc: func(_, updated any) { s.enqueue(updated) }})
 	var wg sync.WaitGroup
 	for range workers {

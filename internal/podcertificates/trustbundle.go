@@ -44,6 +44,7 @@ func (c Controller) keepPublished(ctx context.Context, signer *signing.PodSigner
 		case <-time.After(republishPeriod):
 		}
 		if err := c.publish(ctx, signer); err != nil && ctx.Err() == nil {
+			countAttempt(signer.Name(), resultError)
 			klog.FromContext(ctx).Error(err, "Failed to reconcile the trust bundle; retrying")
 		}
 	}

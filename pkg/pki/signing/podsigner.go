@@ -106,9 +106,36 @@ func (s *PodSigner) checkGrantsNoLogin() error {
 // checkNotShared rejects a trust anchor that also vouches for CSRs, whose requestors choose their own URIs.
 func (s *PodSigner) checkNotShared(csrSigners []*Signer) error {
 	for _, other := range csrSigners {
-		if other.authority != nil && other.authority.chainsTo([]*x509.Certificate{s.trustAnchor()}, s.clock.Now()) {
-			return fmt.Errorf("signer %q has the same root CA, so a CSR could obtain a pod's identity; give the pod signer its own CA", other.Name())
+		if err := s.checkDistrusts(other.Name(), other.authority); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+// checkOwnsTrustDomain rejects another pod signer that issues the same identities: pods choose their signer.
+func (s *PodSigner) checkOwnsTrustDomain(podSigners []*PodSigner) error {
+	for _, other := range podSigners {
+		if other == s || other.config.TrustDomain != s.config.TrustDomain {
+			continue
+		}
+		if err := s.checkDistrusts(other.Name(), other.authority); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkDistrusts fails if the trust bundle may vouch for another signer's CA, which is nil if it failed to load.
+func (s *PodSigner) checkDistrusts(signer string, ca *authority) error {
+	if ca == nil {
+		return nil
+	}
+	switch roots := []*x509.Certificate{s.trustAnchor()}; {
+	case ca.chainsTo(roots, s.clock.Now()):
+		return fmt.Errorf("signer %q has the same root CA, so it could issue these pods' identities; give the pod signer its own CA", signer)
+	case ca.mayChainTo(roots):
+		return fmt.Errorf("signer %q might have the same root CA; add the chain up to the root to the certificateFile of CA %q", signer, ca.name)
 	}
 	return nil
 }

@@ -158,6 +158,27 @@ func TestCAProblemsDoNotDenyPods(t *testing.T) {
 	}
 }
 
+func TestPodIdentitiesHaveOneIssuer(t *testing.T) {
+	t.Parallel()
+	root, issuing := twoLevelCA(t, func(*x509.Certificate) {})
+	partial := makeCA(t, &issuing, "ECDSA P-256", func(*x509.Certificate) {})
+	header := fmt.Sprintf("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: other}, %s, %s]\npodSigners:\n- {%s}\n",
+		fileAuthority(t, "pods", root), fileAuthority(t, "partial", partial), podSignerFields)
+	for _, test := range []struct{ other, wantErr string }{
+		{"signers: [{signerName: example.com/other, authority: partial}]", "might have the same root CA"},
+		{"- {signerName: example.com/other, authority: pods, trustDomain: example.com}", "has the same root CA"},
+		{"- {signerName: example.com/other, authority: pods, trustDomain: example.org}", ""},
+		{"- {signerName: example.com/other, authority: other, trustDomain: example.com}", ""},
+	} {
+		config, err := signers.Read([]byte(header + test.other))
+		must(t, err)
+		_, err = signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
+		if (err == nil) != (test.wantErr == "") || !strings.Contains(fmt.Sprint(err), test.wantErr) {
+			t.Errorf("%s: got %v, want the error %q", test.other, err, test.wantErr)
+		}
+	}
+}
+
 func TestInvalidPodSigners(t *testing.T) {
 	t.Parallel()
 	root, issuing := twoLevelCA(t, func(*x509.Certificate) {})

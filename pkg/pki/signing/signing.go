@@ -100,12 +100,14 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 		s.byName[signer.config.SignerName] = signer
 		used[signer.config.Authority] = true
 	}
-	for i, pod := range pods {
+	for _, pod := range pods {
 		pod.clock, pod.authority, pod.clientCAs = o.Clock, authorities[pod.config.Authority], o.Believed
+	}
+	for i, pod := range pods {
 		if pod.authority == nil {
 			continue // already reported
 		}
-		if err := cmp.Or(pod.checkGrantsNoLogin(), pod.checkNotShared(all)); err != nil {
+		if err := cmp.Or(pod.checkGrantsNoLogin(), pod.checkNotShared(all), pod.checkOwnsTrustDomain(pods)); err != nil {
 			errs = append(errs, field.Forbidden(field.NewPath("podSigners").Index(i).Child("authority"), err.Error()))
 		}
 	}
