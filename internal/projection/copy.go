@@ -31,7 +31,7 @@ func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) 
 	desired.Annotations[revisionAnnotation] = revision
 	copyAnnotation(desired, source, changeCauseAnnotation)
 	// An adopted DaemonSet must not be pruned by the tool that created it.
-	maps.DeleteFunc(desired.Annotations, func(key, _ string) bool { return isTrackingKey(key) })
+	maps.DeleteFunc(desired.Annotations, func(key, _ string) bool { return isTrackingKey(key) && !preventsPruning(key) })
 	return desired
 }
 
@@ -63,6 +63,15 @@ func isTrackingKey(key string) bool {
 		"addonmanager.kubernetes.io", "applyset.kubernetes.io", "argoproj.io", "configmanagement.gke.io", "fluxcd.io",
 		"helm.sh", "k14s.io", "kluctl.io", "objectset.rio.cattle.io", "skaffold.dev", "tanka.dev",
 	}, func(tool string) bool { return domain == tool || strings.HasSuffix(domain, "."+tool) })
+}
+
+// preventsPruning reports whether the annotation can tell a deployment tool to keep an object. Some tools, such as
+// Helm, prune by their own inventory, so removing the tracking keys does not stop them.
+func preventsPruning(key string) bool {
+	return slices.Contains([]string{
+		"argocd.argoproj.io/sync-options", "helm.sh/resource-policy", "kapp.k14s.io/delete-strategy",
+		"kluctl.io/skip-delete", "kustomize.toolkit.fluxcd.io/prune",
+	}, key)
 }
 
 // copyAnnotation sets or removes an annotation of to, so that it equals that of from.

@@ -49,6 +49,9 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		return err == nil, err
 	case native.DeletionTimestamp != nil:
 		return false, nil
+	case r.Deletion == metav1.DeletePropagationBackground && slices.ContainsFunc(source.Finalizers, func(f string) bool { return f != finalizer }):
+		// As with a native DaemonSet, the pods run until the other finalizers are done.
+		return false, nil
 	}
 	err = c.host.AppsV1().DaemonSets(native.Namespace).Delete(ctx, native.Name, metav1.DeleteOptions{
 		PropagationPolicy: &r.Deletion,

@@ -119,7 +119,8 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 			warning.AddWarning(ctx, "", "not projected: "+s.notAuthorized(source).message)
 		}
 		return nil
-	case deleting && old.DeletionTimestamp == nil:
+	case deleting && (old.DeletionTimestamp == nil || propagationPolicy(source) != metav1.DeletePropagationBackground):
+		// A repeated deletion may change the policy. The garbage collector's removal of its finalizer must not.
 		r.Deletion = propagationPolicy(source)
 	}
 	if !deleting && !slices.Contains(source.Finalizers, finalizer) {

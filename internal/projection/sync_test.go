@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/fake"
 )
 
 // These states last only for a moment, so pkg/integration/aggregated cannot produce them reliably.
@@ -36,6 +37,54 @@ func TestOwnershipAfterInterruptedSync(t *testing.T) {
 		c := &controller{Projector: &Projector{sources: &sourceClient{}}}
 		if o, blocked := c.checkOwnership(source, test.native, test.record); o.reason != test.want || blocked != (test.want != "") {
 			t.Errorf("%s: reason %q, blocked %t; want reason %q", name, o.reason, blocked, test.want)
+		}
+	}
+}
+
+func TestDeletionWithOtherFinalizer(t *testing.T) {
+	const hold = "example.com/hold"
+	for name, test := range map[string]struct {
+		// writes has the other finalizers after the deletion, and after each later write.
+		writes   [][]string
+		wantCopy bool
+	}{
+		"held":           {[][]string{{hold}}, true},
+		"released":       {[][]string{{hold}, nil}, false},
+		"foreground":     {[][]string{{hold, metav1.FinalizerDeleteDependents}, {hold}}, false},
+		"orphaned later": {[][]string{{hold}, {hold, metav1.FinalizerOrphanDependents}, nil}, true},
+	} {
+		source := signedSource(t, record{Applied: "a"})
+		native := desiredCopy(source, nil, "agent", "a")
+		native.UID = "copy"
+		c := &controller{Projector: &Projector{key: testKey, host: fake.NewClientset(native)}}
+		store, now := signingStorage{Projector: c.Projector}, metav1.Now()
+		for _, others := range test.writes {
+			old := source.DeepCopy()
+			source.DeletionTimestamp, source.Finalizers = &now, append([]string{finalizer}, others...)
+			if err := store.prepareUserWrite(t.Context(), source, old); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, err := c.deleteCopy(t.Context(), source); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := c.getNative(t.Context(), source.Namespace, source.Name); err != nil || (got != nil) != test.wantCopy {
+			t.Errorf("%s: copy exists = %t, error %v; want %t", name, got != nil, err, test.wantCopy)
+		}
+	}
+}
+
+func TestAdoptionKeepsPruneProtection(t *testing.T) {
+	for key, want := range map[string]bool{
+		"helm.sh/resource-policy":           true,
+		"kustomize.toolkit.fluxcd.io/prune": true,
+		"argocd.argoproj.io/sync-options":   true,
+		"argocd.argoproj.io/tracking-id":    false,
+		"meta.helm.sh/release-name":         false,
+	} {
+		native := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{key: "x"}}}
+		if _, kept := desiredCopy(signedSource(t, record{}), native, "agent", "a").Annotations[key]; kept != want {
+			t.Errorf("%s: kept = %t, want %t", key, kept, want)
 		}
 	}
 }
