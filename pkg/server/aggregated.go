@@ -5,10 +5,12 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -28,6 +30,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/delegatedauth"
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/localpki"
+	"github.com/pinnace-io/pinnace/internal/projection"
 	"github.com/pinnace-io/pinnace/internal/serving/goaway"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
@@ -203,6 +206,39 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 		return err
 	}
 	return m.addManager(name, manager)
+}
+
+// applyProjection runs the renamed DaemonSets of the given namespaces in the host cluster. It wraps admission and
+// storage, so both must be configured.
+func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespaces []string) error {
+	served, err := c.servedAs(appsv1.SchemeGroupVersion)
+	if err != nil || served == appsv1.SchemeGroupVersion {
+		if len(namespaces) > 0 {
+			return errors.New("--daemonset-namespaces: this server does not serve renamed DaemonSets")
+		}
+		return nil
+	}
+	if len(namespaces) == 0 {
+		cleanup, err := projection.NewCleanup(c.controllerClientConfig(), served)
+		if err != nil {
+			return err
+		}
+		c.tasks = append(c.tasks, cleanup)
+		return nil
+	}
+	keyNamespace, _ := c.options.Cluster.ServiceName()
+	projector, err := projection.New(ctx, projection.Config{
+		GroupVersion: served,
+		Namespaces:   namespaces,
+		Loopback:     c.controllerClientConfig(),
+		Host:         host,
+		KeyNamespace: keyNamespace,
+	})
+	if err != nil {
+		return fmt.Errorf("--daemonset-namespaces: %w", err)
+	}
+	projector.Install(c.Generic)
+	return c.addLeaderElected("daemonsets", projector.Run)
 }
 
 // loadKubeconfig loads the file at path, or the in-cluster configuration if path is empty.
