@@ -27,6 +27,7 @@ func newStandalone(t *testing.T) *Options {
 func pinned() map[string][]string {
 	return map[string][]string{
 		"Storage": {
+			"backup-dir=", "backup-interval=24h0m0s", "backup-retention=7",
 			"data-dir=/xdg/pinnace", "delete-collection-workers=1", "encryption-provider-config=",
 			"encryption-provider-config-automatic-reload=false", "etcd-cafile=", "etcd-certfile=",
 			"etcd-compaction-interval=5m0s", "etcd-keyfile=", "etcd-prefix=/registry", "etcd-quota-bytes=8589934592",
