@@ -72,6 +72,9 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 		if group.StandaloneOnly {
 			continue
 		}
+		if err := checkCRDConflict(ctx, client, group); err != nil {
+			return err
+		}
 		as := group.GroupVersion()
 		if o.GroupSuffix != "" {
 			as.Group = withGroupSuffix(as.Group, o.GroupSuffix)
@@ -266,6 +269,22 @@ func withGroupSuffix(group, suffix string) string {
 	}
 	first, _, _ := strings.Cut(group, ".")
 	return first + "." + suffix
+}
+
+// checkCRDConflict fails if the cluster serves a version of an out-of-tree group, which --api-group-suffix does not rename.
+func checkCRDConflict(ctx context.Context, client dynamic.Interface, group registry.Group) error {
+	if kubegroups.Contains(group.Name) {
+		return nil
+	}
+	for _, version := range group.ServedVersions() {
+		gv := schema.GroupVersion{Group: group.Name, Version: version.Name}
+		// A failed lookup is not fatal here: a server with its own certificate may have no access to APIServices.
+		if local, err := servedByCluster(ctx, client, gv); err == nil && local {
+			return fmt.Errorf("the cluster serves %s from CustomResourceDefinitions (APIService %s has no Service): "+
+				"use another group or version, or back up the custom resources and delete their definitions", gv, apiServiceName(gv))
+		}
+	}
+	return nil
 }
 
 // servedByCluster reports whether kube-apiserver serves gv itself, in which case its APIService has no Service.
