@@ -100,6 +100,9 @@ func (r Restorer) restore(ctx context.Context, stage func() (Contents, error)) (
 	if result.Contents, err = stage(); err != nil {
 		return Result{}, err
 	}
+	if err := checkSwappable(r.DataDir, result.Contents); err != nil {
+		return Result{}, err
+	}
 	if datadir.Exists(r.staged(snapshotName)) {
 		if result.Revision, err = r.buildDatabase(ctx); err != nil {
 			return Result{}, err
@@ -124,7 +127,7 @@ func (r Restorer) checkTarget() error {
 			return fmt.Errorf("%s already contains data: pass --overwrite to move it aside, or choose another --data-dir", r.DataDir)
 		}
 	}
-	return checkSwappable(r.DataDir)
+	return nil
 }
 
 func (r Restorer) staged(name string) string { return filepath.Join(r.DataDir, stagingDir, name) }

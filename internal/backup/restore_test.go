@@ -101,6 +101,18 @@ func TestRestoreReplacesOnlyOnRequest(t *testing.T) {
 	})
 }
 
+func TestOnlyReplacedDirectoriesMustShareTheMount(t *testing.T) {
+	archive := archiveOf(t, tree{"pki/ca.key": "new"})
+	restoreWithLink := func(name string) error {
+		dir := t.TempDir()
+		must(t, os.Symlink("unmounted", filepath.Join(dir, name))) // a dangling link is on no device
+		_, err := Restorer{DataDir: dir}.FromArchive(t.Context(), bytes.NewReader(archive))
+		return err
+	}
+	must(t, restoreWithLink("etcd"))
+	wantError(t, restoreWithLink("pki"), "separate mount")
+}
+
 func TestCrashBeforeCommitKeepsOldData(t *testing.T) {
 	dir := tree{"pki/ca.key": "old", "run/LOCK": "", stagingDir + "/pki/ca.key": "new"}.writeTo(t, t.TempDir())
 	must(t, ApplyPending(t.Context(), dir))

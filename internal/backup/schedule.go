@@ -6,7 +6,9 @@ package backup
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -14,6 +16,7 @@ import (
 	"slices"
 	"time"
 
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
@@ -93,12 +96,34 @@ func (s Schedule) path(created time.Time) string {
 	return filepath.Join(s.Dir, created.UTC().Format(nameLayout))
 }
 
-// id returns a random identifier that is stored beside the database and lost with it. A server that has lost its data
-// thus never deletes the archives that could bring it back.
+// id identifies the database and the CA keys. A server that has lost any of them thus never deletes the archives that
+// could bring it back.
 func (s Schedule) id() (string, error) {
+	database, err := s.databaseID()
+	if err != nil {
+		return "", err
+	}
+	pki := os.DirFS(filepath.Join(s.Source.DataDir, datadir.PKIDir))
+	names, err := fs.Glob(pki, "authorities/*/ca.key")
+	if err != nil {
+		return "", err
+	}
+	var keys []byte
+	for _, name := range append(names, "ca.key") {
+		key, err := fs.ReadFile(pki, name)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return "", err
+		}
+		keys = append(keys, key...)
+	}
+	return fmt.Sprintf("%s-%x", database, sha256.Sum256(keys)), nil
+}
+
+// databaseID returns a random identifier that is stored in etcd's member directory and lost with it.
+func (s Schedule) databaseID() (string, error) {
 	dir := runDir(s.Source.DataDir)
 	if s.Source.Etcd != nil {
-		dir = filepath.Join(s.Source.DataDir, datadir.EtcdDir)
+		dir = etcddatadir.ToMemberDir(filepath.Join(s.Source.DataDir, datadir.EtcdDir))
 	}
 	path := filepath.Join(dir, "backup-schedule-id")
 	stored, err := os.ReadFile(path)

@@ -14,6 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 func TestSchedule(t *testing.T) {
@@ -69,4 +71,25 @@ func TestSchedule(t *testing.T) {
 	dataDir = ca.writeTo(t, t.TempDir())
 	restartAt(9, 0)
 	want("after the data directory was lost", "0000 0030 0300 0405 0900")
+
+	tree{"pki/ca.key": "regenerated"}.writeTo(t, dataDir)
+	restartAt(10, 0)
+	want("after the CA was lost", "0000 0030 0300 0405 0900 1000")
+	clock.Step(time.Hour)
+	want("beyond the retention of the lost CA", "0000 0030 0300 0405 0900 1000 1100")
+}
+
+func TestScheduleIDChangesWhenDataIsLost(t *testing.T) {
+	for _, lost := range []string{"etcd/member", "pki/authorities/web"} {
+		dir := tree{"etcd/member/snap/db": "db", "pki/ca.key": "key", "pki/authorities/web/ca.key": "web"}.writeTo(t, t.TempDir())
+		s := Schedule{Source: Source{DataDir: dir, Etcd: &etcd.Embedded{}}}
+		before, err := s.id()
+		must(t, err)
+		must(t, os.RemoveAll(filepath.Join(dir, lost)))
+		after, err := s.id()
+		must(t, err)
+		if after == before {
+			t.Errorf("the ID is unchanged after the loss of %s", lost)
+		}
+	}
 }

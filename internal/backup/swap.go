@@ -89,9 +89,13 @@ func lockStaging(ctx context.Context, dataDir string) (*datadir.Lock, error) {
 	return lock, nil
 }
 
-// checkSwappable rejects a layout in which a swap would fail halfway.
-func checkSwappable(dataDir string) error {
+// checkSwappable rejects a layout in which a swap of contents would fail halfway.
+func checkSwappable(dataDir string, contents Contents) error {
+	replaced := map[string]bool{datadir.EtcdDir: contents.DatabaseBytes > 0, datadir.PKIDir: contents.PKIFiles > 0}
 	for _, name := range dataDirs() {
+		if !replaced[name] {
+			continue
+		}
 		// Device numbers do not reveal a bind mount. Linux compares the mounts before it looks for the file to rename.
 		dir, absent := filepath.Join(dataDir, name), ".mount-probe"
 		err := os.Rename(filepath.Join(dir, absent), filepath.Join(dataDir, absent))

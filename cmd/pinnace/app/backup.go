@@ -31,7 +31,7 @@ or stopped. With external etcd, the archive has only the certificates and keys.
 
 The archive is not encrypted. Anyone who can read it can issue certificates.`,
 		Example: `  pinnace backup pinnace.tar.gz --data-dir=./data
-  kubectl exec pinnace-0 -- /pinnace backup - > pinnace.tar.gz`,
+  (umask 077; set -C; kubectl exec pinnace-0 -- /pinnace backup - > new.tar.gz)`,
 		Args: oneFileArg,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file.Path = args[0]
