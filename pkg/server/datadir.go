@@ -5,6 +5,10 @@ package server
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
 
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
@@ -51,4 +55,23 @@ func (c *Config) applyBackup(ctx context.Context, o options.Backup) {
 	}
 	backup.ExportMetrics(source.DataDir, o.Interval)
 	c.tasks = append(c.tasks, backup.Schedule{Source: source, Dir: o.Dir, Interval: o.Interval, Retention: o.Retention, Clock: clock.RealClock{}}.Run)
+}
+
+// Renumber bumps the revision of a data directory that was restored from a backup, which forces clients to relist. No
+// server may be using the directory. See [etcd.Renumber].
+func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
+	dir := filepath.Join(dataDir, etcdDir)
+	if _, err := os.Stat(dir); err != nil {
+		return 0, fmt.Errorf("there is no database in %s: restore the backup first (for an external etcd, use etcdutl snapshot restore --bump-revision)",
+			dataDir)
+	}
+	lock, err := etcd.LockDir(ctx, dataDir)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, lock.Release()) }()
+	if err := backup.ApplyPending(ctx, dataDir); err != nil {
+		return 0, err
+	}
+	return etcd.Renumber(ctx, dir)
 }
