@@ -284,6 +284,9 @@ func (s *Step) check() error {
 	switch {
 	case s.Do != "" && !request.MatchString(s.Do):
 		return fmt.Errorf("do: %q is not a method and a path", s.Do)
+	case slices.ContainsFunc(s.Only, func(pointer string) bool { return !strings.HasPrefix(pointer, "/") || strings.Contains(pointer, "{") }):
+		// It would match nothing in either response, so the responses would always be equal.
+		return fmt.Errorf("only: %q must be JSON pointers without variables", s.Only)
 	case s.Watch != "" && s.Do == "":
 		return errors.New("watch needs do")
 	case s.exchanges() && s.Name == "":

@@ -391,6 +391,7 @@ func TestMistakesInScenariosAreNamed(t *testing.T) {
 		"an unknown variable": {"shows: x\nrows: [a]\nsteps: [{name: a, do: 'GET /{frob}'}]", "undefined variable {frob}"},
 		"no path":             {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET}]", `"GET" is not a method and a path`},
 		"no name":             {"shows: x\nrows: [a]\nsteps: [{do: GET /x}]", "name is required"},
+		"a variable in only":  {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, only: ['/{ns}']}]", "must be JSON pointers without variables"},
 		"a name twice":        {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x}, {name: a, do: GET /y}]", `the name "a" is used twice`},
 		"two things in one":   {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, run: y}]", "this is do and run"},
 		"a wrong pointer":     {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: o, set: {b: 1}}}]", `the pointer "b" does not begin with /`},

@@ -33,6 +33,14 @@
   rewrite: {from: '(  CONDITION|  Pending) +\S.*', to: $1}
   reason: kubectl get csr -o wide prints the extra columns.
   better: Same as wide-requests.
+- id: openapi-key-order
+  scenarios: definitions/openapi/documents
+  exchanges: OpenAPI v2
+  paths: ['.*/x-kubernetes-group-version-kind \(order of fields\)']
+  theirs: '^group kind version$'
+  ours: '^group version kind$'
+  reason: In OpenAPI v2, kube-apiserver sorts the keys of an operation's x-kubernetes-group-version-kind.
+  better: None for a JSON parser. The keys and values are the same.
 - id: unreadable-roles
   scenarios: rbac/delete/unreadable
   exchanges: delete it by force

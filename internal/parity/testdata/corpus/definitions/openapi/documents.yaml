@@ -2,14 +2,18 @@ shows: the OpenAPI documents have the schemas of the served kinds
 rows: [definition.openapi]
 report: [98, 100, 115]
 steps:
-- name: OpenAPI v2, {what}
-  for:
-  - {what: definitions, at: /definitions}
-  - {what: paths, at: /paths}
-  - {what: security, at: /securityDefinitions}
-  - {what: its version, at: /swagger}
+# In aggregated mode the host merges Pinnace's groups into v2 after a delay, so this step compares only the core group.
+- name: OpenAPI v2
   do: GET /openapi/v2
-  only: ["{at}"]
+  only:
+  - /swagger
+  - /securityDefinitions
+  - /definitions/io.k8s.api.core.v1.ConfigMap
+  - /definitions/io.k8s.api.core.v1.Secret
+  - /paths/~1api~1v1~1secrets
+- name: OpenAPI v3 of ConfigMap and Secret
+  do: GET /openapi/v3/api/v1
+  only: [/components/schemas/io.k8s.api.core.v1.ConfigMap, /components/schemas/io.k8s.api.core.v1.Secret]
 - name: OpenAPI v3 of certificates.k8s.io/v1
   do: GET /openapi/v3/apis/certificates.k8s.io/v1
   only: [/openapi, /components, /paths]
