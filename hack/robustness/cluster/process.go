@@ -1,0 +1,106 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package cluster
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// Process is a program that can be stopped and started again. It is killed when the test ends.
+type Process struct {
+	cluster       *Cluster
+	name, program string
+	args          []string
+	log           *os.File
+
+	command *exec.Cmd
+	exited  chan struct{}
+	// mayExit is set once a fault is expected to end the process.
+	mayExit bool
+}
+
+func (c *Cluster) startProcess(name, program string, args ...string) *Process {
+	log, err := os.Create(filepath.Join(c.LogDir, name+".log"))
+	c.check(err)
+	p := &Process{cluster: c, name: name, program: program, args: args, log: log}
+	p.Start()
+	c.processes = append(c.processes, p)
+	c.t.Cleanup(func() {
+		_ = p.command.Process.Kill() // it may have exited
+		<-p.exited
+		c.check(log.Close())
+	})
+	return p
+}
+
+// Start starts the program without waiting for it to be ready.
+func (p *Process) Start() {
+	command, exited := exec.Command(p.program, p.args...), make(chan struct{})
+	// Log through a pipe, which FailWrites does not affect.
+	output := io.MultiWriter(p.log)
+	command.Stdout, command.Stderr = output, output
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	p.cluster.check(command.Start())
+	p.command, p.exited, p.mayExit = command, exited, false
+	go func() {
+		defer close(exited)
+		_ = command.Wait() // the result is in ProcessState
+	}()
+}
+
+// Signal sends a signal that the process should survive.
+func (p *Process) Signal(signal syscall.Signal) { p.cluster.check(p.command.Process.Signal(signal)) }
+
+// Stop sends a signal and waits for the process to exit.
+func (p *Process) Stop(signal syscall.Signal) {
+	p.Signal(signal)
+	p.awaitExit()
+}
+
+// FailWrites makes every write to a file fail, and waits for the process to exit. Unlike filling a file system, this needs
+// no privileges, and also affects the preallocated write-ahead log.
+func (p *Process) FailWrites() {
+	p.cluster.check(unix.Prlimit(p.command.Process.Pid, unix.RLIMIT_FSIZE, &unix.Rlimit{}, nil))
+	p.awaitExit()
+}
+
+func (p *Process) awaitExit() {
+	p.mayExit = true
+	p.cluster.Await(p.name+" to exit", func(context.Context) error {
+		if p.running() {
+			return fmt.Errorf("process %d is running", p.command.Process.Pid)
+		}
+		return nil
+	})
+}
+
+func (p *Process) running() bool {
+	select {
+	case <-p.exited:
+		return false
+	default:
+		return true
+	}
+}
+
+// crashed returns an error if the process has exited without a fault.
+func (p *Process) crashed() error {
+	if p.mayExit || p.running() {
+		return nil
+	}
+	log, err := os.ReadFile(p.log.Name())
+	p.cluster.check(err)
+	return fmt.Errorf("%s ended with %s:\n%s", p.name, p.command.ProcessState, bytes.TrimSpace(log[max(0, len(log)-4096):]))
+}

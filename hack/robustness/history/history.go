@@ -1,0 +1,154 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package history describes what the clients of an API server saw, and checks it for consistency.
+//
+// No check depends on how long a request took. A revision is a resourceVersion; all resources share one sequence.
+package history
+
+import (
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+)
+
+// Resource is a plural resource name.
+type Resource string
+
+// The resources that clients use.
+const (
+	DaemonSets Resource = "daemonsets"
+	CSRs       Resource = "certificatesigningrequests"
+	ConfigMaps Resource = "configmaps"
+)
+
+// History is the record of one run.
+type History struct {
+	// Operations are the requests on contended DaemonSets, including failed ones.
+	Operations []Operation
+	// Responses are the objects returned by successful writes and gets.
+	Responses []Object
+	Lists     []List
+	Watches   []Watch
+	Deletions []Deletion
+	Backups   []Backup
+	// Final has a consistent list of each resource, read after all other requests returned.
+	Final []List
+}
+
+// Key identifies an object by name. The names in a run are unique across namespaces.
+type Key struct {
+	Resource Resource
+	Name     string
+}
+
+// Object is one version of an API object.
+type Object struct {
+	Key
+	UID      types.UID
+	Revision int64
+	// Digest is a hash of the object's contents.
+	Digest string
+	// Value is the space-separated IDs of the operations that produced a DaemonSet.
+	Value string `json:",omitempty"`
+	// Approved and Certificate, a hash, are the status of a CSR.
+	Approved    bool   `json:",omitempty"`
+	Certificate string `json:",omitempty"`
+}
+
+// String implements fmt.Stringer.
+func (o Object) String() string { return fmt.Sprintf("%s/%s@%d", o.Resource, o.Name, o.Revision) }
+
+// Verb is the type of an Operation.
+//
+// Update and Delete are conditional on a version that a client has read, and Append preserves the value. So no write is
+// overwritten unseen, and the history shows whether a request without a response was committed.
+type Verb string
+
+// The verbs.
+const (
+	Get    Verb = "get"
+	Create Verb = "create"
+	Update Verb = "update"
+	Append Verb = "append"
+	Delete Verb = "delete"
+)
+
+// Outcome is the result of a request.
+type Outcome string
+
+// The outcomes. A write with an Unknown outcome may commit at any time after it was sent, or never.
+const (
+	OK       Outcome = "ok"
+	NotFound Outcome = "not found"
+	Conflict Outcome = "conflict"
+	Unknown  Outcome = "unknown"
+)
+
+// Interval is when a request was in flight, measured from the start of the run.
+type Interval struct{ Call, Return time.Duration }
+
+// Operation is a request on one DaemonSet.
+type Operation struct {
+	Interval
+	Client int
+	Verb   Verb
+	Name   string
+	// ID is the unique value that Create, Update and Append write.
+	ID string
+	// Precondition is the version that Update and Delete require.
+	Precondition Object `json:",omitzero"`
+	Outcome      Outcome
+	// Value is that of the object in the response.
+	Value string
+}
+
+// List is a complete list of a resource: all pages, or all initial events of a watch.
+type List struct {
+	Interval
+	Client   int
+	Resource Resource
+	// Consistent lists ask for the latest state. Others ask for at least MinRevision, or for exactly that.
+	Consistent, Exact bool
+	MinRevision       int64
+
+	Revision int64
+	Items    []Object
+}
+
+// Watch is one stream of all changes to a resource after revision From, which comes from a recorded List or Watch.
+type Watch struct {
+	Resource Resource
+	From     int64
+	Events   []Event
+}
+
+// End returns the revision that the watch has reached.
+func (w Watch) End() int64 {
+	if len(w.Events) == 0 {
+		return w.From
+	}
+	return w.Events[len(w.Events)-1].Object.Revision
+}
+
+// Event is a watch event.
+type Event struct {
+	Type   watch.EventType
+	Object Object
+}
+
+// Deletion permits an object to disappear: a client tried to delete it, its only owner or its namespace.
+type Deletion struct {
+	UID types.UID
+	// Acknowledged means that the request succeeded, so the object must disappear.
+	Acknowledged bool
+}
+
+// Backup is the contents of a restored backup.
+type Backup struct {
+	// MinRevision was acknowledged before the backup began.
+	MinRevision int64
+	Lists       []List
+}
