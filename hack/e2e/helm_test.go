@@ -56,6 +56,10 @@ func upgradeChart(sh *shell) {
 	callGreeters(sh)
 }
 
+func rollBackChart(sh *shell) {
+	sh.preserves(keysAndData, func() { rollOut(sh, `helm rollback pinnace -n pinnace-system --wait`) })
+}
+
 func stopChart(sh *shell) {
 	sh.run(sh.docs(helmPage, "Uninstall", 1))
 	sh.eventually(`kubectl get pods -n pinnace-system -o name`, "")

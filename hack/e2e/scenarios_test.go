@@ -61,6 +61,7 @@ func scenarios() []scenario {
 			{"delete-foreground", deleteInForeground},
 			{"delete-orphan", deleteAndOrphan},
 			{"upgrade", upgradeChart},
+			{"rollback", rollBackChart},
 			{"retention", cleanUpCSRs},
 			{"reinstall", reinstallChart},
 			{"restored-etcd", restoreEtcd},

@@ -70,7 +70,8 @@ extraVolumes: []
 extraVolumeMounts: []
 
 # These also apply to the bundled etcd.
-priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 affinity: {}
+# If omitted, aggregated mode uses system-cluster-critical. "" means none.
+# priorityClassName: ""

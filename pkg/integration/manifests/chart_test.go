@@ -171,6 +171,16 @@ func TestChartGrantsNoSecretForCAFiles(t *testing.T) {
 	}
 }
 
+func TestChartOmitsEmptyPriorityClass(t *testing.T) {
+	t.Parallel()
+	out := renderChart(t, "--set=priorityClassName=")
+	for _, workload := range []string{"pinnace", "pinnace-etcd"} {
+		if class := containerOf(t, out, workload).pod.Spec.PriorityClassName; class != "" {
+			t.Errorf("%s has the priority class %q", workload, class)
+		}
+	}
+}
+
 func TestChartUsesNamespaceAndSuffix(t *testing.T) {
 	t.Parallel()
 	out := renderChart(t, demoValues, "--namespace=other", "--set=apiGroupSuffix=example.org,serviceMonitor.enabled=true")

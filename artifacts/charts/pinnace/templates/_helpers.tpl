@@ -62,7 +62,7 @@ subjects:
 
 {{/* The pod fields that Pinnace and etcd share. An unavailable APIService blocks namespace deletion, hence the default priority. */}}
 {{- define "pinnace.scheduling" -}}
-{{- with .Values.priorityClassName | default (eq .Values.mode "standalone" | ternary "" "system-cluster-critical") }}
+{{- with hasKey .Values "priorityClassName" | ternary .Values.priorityClassName (eq .Values.mode "standalone" | ternary "" "system-cluster-critical") }}
 priorityClassName: {{ quote . }}
 {{- end }}
 {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "affinity" }}
