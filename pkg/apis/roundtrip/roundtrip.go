@@ -39,6 +39,10 @@ func Check(group resource.Group, seed int64, funcs ...any) error {
 			raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31())
 		},
 		func(*metav1.FieldsV1, randfill.Continue) {},
+		// A nested TypeMeta is data, but the upstream function leaves it empty.
+		func(meta *metav1.TypeMeta, _ randfill.Continue) {
+			meta.APIVersion, meta.Kind = "example.com/v1", "Nested"
+		},
 	).Funcs(funcs...)
 
 	var errs []error
@@ -65,6 +69,7 @@ func check(scheme *runtime.Scheme, filler *randfill.Filler, from, via schema.Gro
 		return err
 	}
 	filler.Fill(random)
+	random.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	original, err := throughJSON(random)
 	if err != nil {
 		return err

@@ -4,11 +4,13 @@
 package roundtrip_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/conversion"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -47,6 +49,29 @@ func leases(after func(*hub, *spoke)) resource.Group {
 				return nil
 			})
 		},
+	}
+}
+
+// reference is a distinct type for each Version.
+type reference[Version any] struct {
+	metav1.TypeMeta `json:",inline"`
+
+	Target metav1.TypeMeta `json:"target"`
+}
+
+func (r *reference[Version]) DeepCopyObject() runtime.Object { return new(*r) }
+
+func TestCheckFillsNestedTypeMeta(t *testing.T) {
+	group := leases(nil)
+	group.Install = func(scheme *runtime.Scheme, gv schema.GroupVersion) error {
+		a, b := &reference[hub]{}, &reference[spoke]{}
+		scheme.AddKnownTypeWithName(gv.WithKind("Lease"), a)
+		scheme.AddKnownTypeWithName(coordinationv1beta1.SchemeGroupVersion.WithKind("Lease"), b)
+		drop := func(_, _ any, _ conversion.Scope) error { return nil }
+		return errors.Join(scheme.AddConversionFunc(a, b, drop), scheme.AddConversionFunc(b, a, drop))
+	}
+	if err := roundtrip.Check(group, 0); err == nil || !strings.Contains(err.Error(), "the object changed") {
+		t.Errorf("got %v, want a report of the lost target", err)
 	}
 }
 

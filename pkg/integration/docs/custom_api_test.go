@@ -49,6 +49,9 @@ func TestCustomAPITutorial(t *testing.T) {
 	if manifests := inModule(t, dir, "kubectl kustomize deploy"); !strings.Contains(manifests, "name: v1alpha1.toys.example.com") {
 		t.Errorf("the manifests have no APIService:\n%s", manifests)
 	}
+	if help := inModule(t, dir, `env $(sed -n 's/^ENV //p' Dockerfile) ./server backup --help`); !strings.Contains(help, "/data/toys") {
+		t.Errorf("backup does not default to the image's data directory:\n%s", help)
+	}
 	if files := inModule(t, dir, "grep -rIl 'The Pinnace Authors' . || true"); files != "" {
 		t.Errorf("files with Pinnace's copyright notice:\n%s", files)
 	}

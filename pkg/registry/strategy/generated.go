@@ -5,6 +5,8 @@ package strategy
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/operation"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -34,12 +36,24 @@ func (v GeneratedValidation) ValidateDeclaratively(
 	for _, err := range errs {
 		err.CoveredByDeclarative = false
 	}
-	errs = v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, errs, kind, config)
+	errs = v.validateVersion(ctx, object, old, errs, kind, config)
 	info, ok := request.RequestInfoFrom(ctx)
 	if len(errs) > 0 || !ok || info.APIVersion == v.hub {
 		return errs
 	}
 	hubInfo := *info
 	hubInfo.APIVersion = v.hub
-	return v.DeclarativeValidation.ValidateDeclaratively(request.WithRequestInfo(ctx, &hubInfo), object, old, nil, kind, config)
+	return v.validateVersion(request.WithRequestInfo(ctx, &hubInfo), object, old, nil, kind, config)
+}
+
+// validateVersion applies the rules of the version in ctx. The empty status of a new object counts as absent, as in a custom
+// resource, because the client cannot set it.
+func (v GeneratedValidation) validateVersion(
+	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
+) field.ErrorList {
+	errs = v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, errs, kind, config)
+	if status := structField(object, "Status"); kind != operation.Create || !status.IsValid() || !status.IsZero() {
+		return errs
+	}
+	return slices.DeleteFunc(errs, func(err *field.Error) bool { return !err.FromImperative && strings.HasPrefix(err.Field+".", "status.") })
 }

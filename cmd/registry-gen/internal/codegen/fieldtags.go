@@ -7,9 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/gengo/v2/types"
 )
 
@@ -57,7 +61,7 @@ func checkDefault(t *types.Type, comments []string) error {
 // matchesType reports whether a decoded JSON value has the structure of a Go type.
 func matchesType(value any, t *types.Type) bool {
 	if definesSchema(dereference(t)) {
-		return true
+		return decodesAs(value, dereference(t))
 	}
 	t = underlying(dereference(t))
 	switch v := value.(type) {
@@ -66,7 +70,7 @@ func matchesType(value any, t *types.Type) bool {
 	case bool:
 		return t == types.Bool
 	case float64:
-		return t.Kind == types.Builtin && t != types.String && t != types.Bool
+		return t.Kind == types.Builtin && t != types.String && t != types.Bool && (v == math.Trunc(v) || strings.HasPrefix(t.Name.Name, "float"))
 	case []any:
 		return t.Kind == types.Slice && !slices.ContainsFunc(v, func(item any) bool { return !matchesType(item, t.Elem) })
 	case map[string]any:
@@ -85,6 +89,22 @@ func matchesType(value any, t *types.Type) bool {
 		return t.Kind == types.Struct || t.Kind == types.Map
 	}
 	return true
+}
+
+// decodesAs reports whether a type with its own JSON syntax accepts a value. It is true for unknown types.
+func decodesAs(value any, t *types.Type) bool {
+	target, known := map[string]json.Unmarshaler{
+		"k8s.io/apimachinery/pkg/api/resource.Quantity":   &resource.Quantity{},
+		"k8s.io/apimachinery/pkg/apis/meta/v1.Duration":   &metav1.Duration{},
+		"k8s.io/apimachinery/pkg/apis/meta/v1.MicroTime":  &metav1.MicroTime{},
+		"k8s.io/apimachinery/pkg/apis/meta/v1.Time":       &metav1.Time{},
+		"k8s.io/apimachinery/pkg/util/intstr.IntOrString": &intstr.IntOrString{},
+	}[t.Name.String()]
+	if !known || value == nil {
+		return true
+	}
+	text, err := json.Marshal(value)
+	return err == nil && target.UnmarshalJSON(text) == nil
 }
 
 // fieldType returns the type of the field with a JSON name, or nil.

@@ -18,6 +18,7 @@ import (
 	registerargs "k8s.io/code-generator/cmd/register-gen/args"
 	register "k8s.io/code-generator/cmd/register-gen/generators"
 	"k8s.io/gengo/v2/generator"
+	"k8s.io/gengo/v2/types"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
@@ -60,7 +61,7 @@ func (g *Generator) conversions() error {
 	}
 	var problems problem.List
 	for _, spoke := range spokes {
-		g.checkConversions(g.local[spoke.path], &problems)
+		g.checkConversions(spoke, &problems)
 	}
 	return problems.Err()
 }
@@ -72,14 +73,35 @@ var (
 	inconvertible  = regexp.MustCompile(`// FIXME: (.*)`)
 )
 
+// nestedTypeMeta returns the TypeMeta fields of a type inside an object. conversion-gen drops every TypeMeta without a comment,
+// and the server restores only that of the object itself.
+func (g *Generator) nestedTypeMeta(v apiVersion, t *types.Type) []string {
+	if !g.reachable[t] {
+		return nil
+	}
+	for _, r := range v.group.Resources {
+		if t.Name.Name == r.Kind || t.Name.Name == r.Kind+"List" {
+			return nil
+		}
+	}
+	var names []string
+	for _, member := range t.Members {
+		if member.Type.Name.String() == "k8s.io/apimachinery/pkg/apis/meta/v1.TypeMeta" {
+			names = append(names, member.Name)
+		}
+	}
+	return names
+}
+
 // checkConversions reports the conversions that must be written by hand. conversion-gen only leaves comments about them.
-func (g *Generator) checkConversions(pkg *source.Package, problems *problem.List) {
+func (g *Generator) checkConversions(spoke apiVersion, problems *problem.List) {
+	pkg := g.local[spoke.path]
 	for _, match := range autoConversion.FindAllStringSubmatch(string(g.files[path.Join(pkg.Dir, ConversionFile)]), -1) {
 		name, signature, t, body := match[1], match[2], g.lookup(pkg.Path, match[3]), match[4]
 		for _, note := range inconvertible.FindAllStringSubmatch(body, -1) {
 			problems.Add(g.position(t, -1), "conversion-gen", "%s", note[1])
 		}
-		var skipped []string
+		skipped := g.nestedTypeMeta(spoke, t)
 		for _, field := range skippedField.FindAllStringSubmatch(body, -1) {
 			skipped = append(skipped, field[1])
 		}

@@ -238,6 +238,10 @@ func compare(root string, output *generate.Output) ([]change, error) {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
+		// The client generators use ordinary file names, such as doc.go.
+		if len(is) > 0 && !strings.HasPrefix(filepath.Base(file), source.GeneratedPrefix) && !bytes.Contains(is, []byte("DO NOT EDIT.")) {
+			return nil, fmt.Errorf("%s is not a generated file and would be overwritten; rename or delete it", file)
+		}
 		if err != nil || !bytes.Equal(is, should) {
 			changes = append(changes, change{file: file, is: is, should: should})
 		}

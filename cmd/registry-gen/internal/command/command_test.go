@@ -166,6 +166,18 @@ func TestWriteAndVerify(t *testing.T) {
 	expect(0, "", "--verify")
 }
 
+func TestHandWrittenFileIsNotOverwritten(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	if err := os.WriteFile(filepath.Join(root, "utils.go"), []byte("package mine\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := compare(root, &generate.Output{Files: map[string][]byte{"utils.go": []byte("package generated\n")}})
+	if want := "utils.go is not a generated file"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}
+
 func TestInstallOnly(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

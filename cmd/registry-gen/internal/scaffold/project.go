@@ -58,6 +58,8 @@ func (p *Project) Complete() error {
 	switch lower := strings.ToLower(p.Kind); {
 	case len(p.Name) > maxNameLength || len(validation.IsDNS1035Label(p.Name)) > 0:
 		return fmt.Errorf("--name %q must be a lowercase DNS label of at most %d characters", p.Name, maxNameLength)
+	case slices.Contains([]string{"data", "deploy", "dev", "etc", "pkg", "proc", "run", "sys", "var"}, p.Name):
+		return fmt.Errorf("--name %q is the name of a directory in the module or its image; choose another", p.Name)
 	case p.Name == "pinnace":
 		return errors.New(`--name must not be "pinnace": the server would share Pinnace's data directory`)
 	case !strings.Contains(p.Group, ".") || len(validation.IsDNS1123Subdomain(p.Group)) > 0:
@@ -83,6 +85,11 @@ func (p *Project) Package() string {
 		return "api" + name
 	}
 	return name
+}
+
+// DataDirEnv is the variable from which the server's commands read the data directory.
+func (p *Project) DataDirEnv() string {
+	return strings.ToUpper(strings.ReplaceAll(p.Name, "-", "_")) + "_DATA_DIR"
 }
 
 // Client is the clientset's method for the group version.
