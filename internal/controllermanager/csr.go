@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/record"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
@@ -81,7 +82,7 @@ func validateStandalone(config *apissigners.Configuration) field.ErrorList {
 
 func newCSRControllers(ctx context.Context, config csrConfig) (_ *csrControllers, err error) {
 	c := &csrControllers{informer: config.informer, signers: config.signers}
-	if err := c.informer.SetTransform(certificaterequests.WithoutManagers); err != nil {
+	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.WithoutManagers)); err != nil {
 		return nil, err
 	}
 	if err := c.signers.load(ctx); err != nil {
