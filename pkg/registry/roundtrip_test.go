@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/apitesting/fuzzer"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -241,6 +242,22 @@ func storageCodec(t *testing.T, r row, codecs serializer.CodecFactory) runtime.C
 	return codec
 }
 
+// replaceNilValues makes nil map values empty, as protobuf decoding does in both servers.
+func replaceNilValues(obj runtime.Object) {
+	var data map[string][]byte
+	switch obj := obj.(type) {
+	case *corev1.ConfigMap:
+		data = obj.BinaryData
+	case *corev1.Secret:
+		data = obj.Data
+	}
+	for key, value := range data {
+		if value == nil {
+			data[key] = []byte{}
+		}
+	}
+}
+
 // kube-apiserver reads what is stored here, and what it stores is read here.
 func TestStoredBytes(t *testing.T) {
 	t.Parallel()
@@ -252,6 +269,7 @@ func TestStoredBytes(t *testing.T) {
 		ours, theirs := storageCodec(t, r, s.Codecs), storageCodec(t, r, legacyscheme.Codecs)
 		for seed := range int64(seeds) {
 			want := r.random(t, seed)
+			replaceNilValues(want)
 			stored, err := runtime.Encode(ours, want)
 			if err != nil {
 				t.Fatal(err)
