@@ -53,11 +53,19 @@ func (s failFastStorage) do(ctx context.Context, message string, request func(co
 	defer cancel(nil)
 	defer s.cancelOnOutage(ctx, cancel).Stop()
 	err := request(ctx)
-	// A member without a quorum may time out first, which would otherwise be a 500.
-	if err != nil && (errors.Is(context.Cause(ctx), errOutage) || isUnavailable(err) && s.detector.probe(ctx)) {
+	if err != nil && s.endedByOutage(ctx, err) {
 		return apierrors.NewServiceUnavailable(message)
 	}
 	return err
+}
+
+// endedByOutage reports whether a request ended because etcd is down. A member without a quorum may time out first, which
+// would be a 500. It also ends the watch of the watch cache, which then responds with 429.
+func (s failFastStorage) endedByOutage(ctx context.Context, err error) bool {
+	if (isUnavailable(err) || apierrors.IsTooManyRequests(err)) && s.detector.confirmOutage(ctx) {
+		return true
+	}
+	return errors.Is(context.Cause(ctx), errOutage)
 }
 
 // cancelOnOutage calls cancel if etcd is found to be down before pending is done. The caller stops the timer.
@@ -77,14 +85,14 @@ func isUnavailable(err error) bool {
 	return status.Code(err) == codes.Unavailable
 }
 
-// Watch implements storage.Interface. Starting a watch may read etcd's revision. An established watch survives an outage.
+// Watch implements storage.Interface. Starting a watch may read etcd's revision. An established watch is not canceled.
 func (s failFastStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
 	ctx, cancel := context.WithCancelCause(ctx) // outlives this call, and ends with its parent
 	pending, established := context.WithCancel(ctx)
 	defer established()
 	defer s.cancelOnOutage(pending, cancel).Stop()
 	w, err := s.Interface.Watch(ctx, key, opts)
-	if !errors.Is(context.Cause(ctx), errOutage) {
+	if !s.endedByOutage(ctx, err) {
 		return w, err
 	}
 	if err == nil { // the watch cache reports errors as events

@@ -120,6 +120,35 @@ func TestEtcdTimeoutIs503OnlyDuringAnOutage(t *testing.T) {
 	}
 }
 
+// unreadyCache responds as a watch cache that has lost its watch.
+type unreadyCache struct{ storage.Interface }
+
+func (unreadyCache) GetList(context.Context, string, storage.ListOptions, runtime.Object) error {
+	return apierrors.NewTooManyRequests("storage is (re)initializing", 1)
+}
+
+func (c unreadyCache) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
+	return nil, c.GetList(ctx, key, opts, nil)
+}
+
+func TestUnreadyCacheIs503OnlyDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	for _, down := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			store := newFailFast(func(time.Duration) error { return timesOutIf(down) })
+			store.Interface = unreadyCache{}
+			listErr := store.GetList(t.Context(), "", storage.ListOptions{}, nil)
+			_, watchErr := store.Watch(t.Context(), "", storage.ListOptions{})
+			for _, err := range []error{listErr, watchErr} {
+				if apierrors.IsServiceUnavailable(err) != down || apierrors.IsTooManyRequests(err) == down {
+					t.Errorf("etcd is down: %t; got %v", down, err)
+				}
+			}
+			time.Sleep(time.Minute) // let the last check finish
+		})
+	}
+}
+
 func TestFailFastWatch(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

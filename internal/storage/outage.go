@@ -45,6 +45,24 @@ func (d *outageDetector) waitForOutage(ctx context.Context) bool {
 	return ctx.Err() == nil
 }
 
+// confirmOutage is like waitForOutage, but also returns false as soon as a check succeeds.
+func (d *outageDetector) confirmOutage(ctx context.Context) bool {
+	for !d.probe(ctx) {
+		d.mu.Lock()
+		recovered := d.lastFailure.IsZero()
+		d.mu.Unlock()
+		if recovered {
+			return false
+		}
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(retryInterval):
+		}
+	}
+	return true
+}
+
 // probe reports whether etcd refuses connections, or has failed all checks for electionGrace.
 func (d *outageDetector) probe(ctx context.Context) bool {
 	started := time.Now()
