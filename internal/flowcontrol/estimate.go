@@ -6,6 +6,7 @@ package flowcontrol
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 
 	flowcontrolv1 "k8s.io/api/flowcontrol/v1"
 	"k8s.io/apiserver/pkg/storage"
@@ -14,27 +15,47 @@ import (
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
 )
 
-// memoryAwareController doubles the seats of a LIST once a third of the memory limit is in use, and triples them at two
-// thirds. Upstream estimates at most 1 MB for a LIST from the watch cache, but one of 100,000 CSRs holds 50 MB.
-type memoryAwareController struct {
-	utilflowcontrol.Interface
-	memoryUsage func() float64
-}
-
-// Handle implements utilflowcontrol.Interface.
-func (c memoryAwareController) Handle(
+// Handle implements utilflowcontrol.Interface. It adjusts the classification and the seats of LISTs, and counts queued ones.
+func (c *controller) Handle(
 	ctx context.Context, digest utilflowcontrol.RequestDigest,
 	note func(*flowcontrolv1.FlowSchema, *flowcontrolv1.PriorityLevelConfiguration, string),
 	estimate func() flowcontrolrequest.WorkEstimate, noteQueued fairqueuing.QueueNoteFn, execute func(),
 ) {
-	if upstream := estimate; digest.RequestInfo.Verb == "list" {
-		estimate = func() flowcontrolrequest.WorkEstimate {
-			work := upstream()
-			work.InitialSeats *= uint64(min(1+3*c.memoryUsage(), 3))
-			return work
-		}
+	if digest.RequestInfo.Verb == "list" && digest.RequestInfo.Name != "" { // selects by name, as kubectl wait does
+		info := *digest.RequestInfo
+		info.Verb = "get"
+		digest.RequestInfo = &info
 	}
-	c.Interface.Handle(ctx, digest, note, estimate, noteQueued, execute)
+	if digest.RequestInfo.Verb != "list" {
+		c.Interface.Handle(ctx, digest, note, estimate, noteQueued, execute)
+		return
+	}
+	var queued *atomic.Int32
+	noteLevel := func(schema *flowcontrolv1.FlowSchema, level *flowcontrolv1.PriorityLevelConfiguration, flow string) {
+		queued = c.queuedLists[level.Name]
+		note(schema, level, flow)
+	}
+	countQueued := func(inQueue bool) {
+		switch {
+		case queued == nil:
+		case inQueue:
+			queued.Add(1)
+		default:
+			queued.Add(-1)
+		}
+		noteQueued(inQueue)
+	}
+	scaled := func() flowcontrolrequest.WorkEstimate { return c.scaleByMemory(estimate()) }
+	c.Interface.Handle(ctx, digest, noteLevel, scaled, countQueued, execute)
+}
+
+// scaleByMemory doubles the seats of a LIST once a third of the memory limit is in use, and triples them at two thirds.
+// Upstream estimates at most 1 MB for a LIST from the watch cache, but one of 100,000 CSRs holds 50 MB.
+func (c *controller) scaleByMemory(work flowcontrolrequest.WorkEstimate) flowcontrolrequest.WorkEstimate {
+	if c.memoryUsage != nil {
+		work.InitialSeats *= uint64(min(1+3*c.memoryUsage(), 3))
+	}
+	return work
 }
 
 // conservativeTracker makes a collection count as large until its size is known. Upstream counts it as empty, which

@@ -7,6 +7,7 @@ package flowcontrol
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	flowcontrolv1 "k8s.io/api/flowcontrol/v1"
@@ -31,11 +32,13 @@ func (c Config) ApplyTo(config *genericapiserver.Config) genericapiserver.PostSt
 	factory := informers.NewSharedInformerFactory(nil, 0)
 	addStaticInformer(factory, &flowcontrolv1.FlowSchema{}, &p.schemas)
 	addStaticInformer(factory, &flowcontrolv1.PriorityLevelConfiguration{}, &p.levels)
-	flowControl := controller{Interface: utilflowcontrol.New(factory, statusDiscardingClient{}, p.seats), informers: factory}
-	config.FlowControl = flowControl
-	if memoryLimited {
-		config.FlowControl = memoryAwareController{flowControl, c.MemoryUsage}
+	flowControl := &controller{
+		Interface:   utilflowcontrol.New(factory, statusDiscardingClient{}, p.seats),
+		informers:   factory,
+		memoryUsage: c.MemoryUsage,
+		queuedLists: map[string]*atomic.Int32{listsLevel: {}, adminListsLevel: {}},
 	}
+	config.FlowControl = flowControl
 	config.StorageObjectCountTracker = conservativeTracker{config.StorageObjectCountTracker, memoryLimited}
 	return flowControl.waitForPolicy
 }
@@ -43,17 +46,20 @@ func (c Config) ApplyTo(config *genericapiserver.Config) genericapiserver.PostSt
 // controller is the upstream controller with its own informers.
 type controller struct {
 	utilflowcontrol.Interface
-	informers informers.SharedInformerFactory
+	informers   informers.SharedInformerFactory
+	memoryUsage func() float64
+	// queuedLists counts waiting LISTs by priority level.
+	queuedLists map[string]*atomic.Int32
 }
 
 // Run implements utilflowcontrol.Interface.
-func (c controller) Run(stop <-chan struct{}) error {
+func (c *controller) Run(stop <-chan struct{}) error {
 	c.informers.Start(stop)
 	c.informers.WaitForCacheSync(stop) // upstream polls for this, which would add 100 ms to startup
 	return c.Interface.Run(stop)
 }
 
-func (c controller) waitForPolicy(ctx genericapiserver.PostStartHookContext) error {
+func (c *controller) waitForPolicy(ctx genericapiserver.PostStartHookContext) error {
 	// The only error is a shutdown during startup, and a hook that fails would crash the process.
 	_ = wait.PollUntilContextCancel(ctx, 5*time.Millisecond, true, func(context.Context) (bool, error) {
 		// Only levels with queues have this limit, and the controller's initial catch-all level has none.

@@ -12,6 +12,8 @@ import (
 )
 
 const (
+	listsLevel, adminListsLevel = "lists", "admin-lists"
+
 	// With 4 of 128 queues per user, two users have all their queues in common once in ten million.
 	queues, handSize = 128, 4
 	// queueLength lets one user have 1,000 requests waiting in each priority level.
@@ -49,11 +51,11 @@ func newPolicy(reads, writes int, limitAdminLists bool) *policy {
 	p.addLevel(flowcontrolv1.PriorityLevelConfigurationNameExempt, bootstrap.MandatoryPriorityLevelConfigurationExempt.Spec)
 	p.add("loopback", unlimited, requests(loopback, flowcontrolv1.VerbAll))
 	if limitAdminLists {
-		p.add("admin-lists", lists, requests(admins, "list"))
+		p.add(adminListsLevel, lists, requests(admins, "list"))
 	}
 	p.add(flowcontrolv1.FlowSchemaNameExempt, unlimited, requests(admins, flowcontrolv1.VerbAll))
 	p.add("probes", unlimited, bootstrap.SuggestedFlowSchemaProbes.Spec.Rules...)
-	p.add("lists", lists, requests(everyone, "list"))
+	p.add(listsLevel, lists, requests(everyone, "list"))
 	p.add("watches", watches, requests(everyone, "watch"))
 	p.add("reads", reads, requests(everyone, "get"))
 	p.add("writes", writes, requests(everyone, flowcontrolv1.VerbAll))

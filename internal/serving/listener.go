@@ -128,6 +128,13 @@ func WithConnectionTracking(next http.Handler) http.Handler {
 	})
 }
 
+// CloseConnection closes the connection of a request below TLS, which interrupts blocked writes.
+func CloseConnection(r *http.Request) {
+	if address, ok := r.Context().Value(http.LocalAddrContextKey).(trackedAddr); ok {
+		_ = address.conn.Close()
+	}
+}
+
 // closeAfter closes all connections when limit has passed since ctx was done, unless stopped is closed first.
 // k8s.io/apiserver waits indefinitely for a response to a client that does not read.
 func (l *trackingListener) closeAfter(ctx context.Context, limit time.Duration, stopped <-chan struct{}) {

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -157,8 +158,53 @@ func TestListFloodDoesNotStarveOthers(t *testing.T) {
 	wantSigning(t, alice)
 }
 
+func TestUnreadListLosesItsSeats(t *testing.T) {
+	t.Parallel()
+	// One seat for LISTs, and a minute in the queue.
+	p := ts.StartProcess(t, t.TempDir(), "--max-requests-inflight=10", "--request-timeout=4m", "--controllers=")
+	path := ts.RevisionsPath("default")
+	ts.MustSend(t, ts.Request{
+		Config: p.Config, Method: http.MethodPost, Path: "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+		Body: ts.FromYAML(t, `{metadata: {name: team}, roleRef: {kind: ClusterRole, name: cluster-admin}, subjects: [{kind: Group, name: team}]}`),
+	})
+	as := func(name string) *rest.Config {
+		config := rest.CopyConfig(p.Config)
+		config.Impersonate = rest.ImpersonationConfig{UserName: name, Groups: []string{"team"}}
+		return config
+	}
+	ts.Eventually(t, func() error {
+		return expectStatus(t.Context(), separateClient(t, as("alice")), http.StatusOK, http.MethodGet, p.Config.Host+path, "")
+	})
+	admin := separateClient(t, p.Config)
+	for i := range 16 { // more than the socket buffers and the HTTP/2 window hold
+		body := fmt.Sprintf(`{"metadata": {"name": "r%d"}, "data": {"a": "%s"}}`, i, strings.Repeat("x", 1<<20))
+		if err := expectStatus(t.Context(), admin, http.StatusCreated, http.MethodPost, p.Config.Host+path, body); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, protocols := range [][]string{{"http/1.1"}, {"h2"}} {
+		unread, err := separateClient(t, as("busy"), protocols...).Get(p.Config.Host + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer unread.Body.Close()
+		for query, want := range map[string]string{"?fieldSelector=metadata.name%3Ddefault": "reads", "": "lists"} {
+			listed := ts.MustSend(t, ts.Request{Config: as("alice"), Method: http.MethodGet, Path: "/api/v1/namespaces" + query})
+			if level := listed.Header.Get("X-Kubernetes-PF-PriorityLevel-UID"); level != want {
+				t.Errorf("the priority level of LIST %q is %q, want %q", query, level, want)
+			}
+		}
+		if _, err := io.Copy(io.Discard, unread.Body); err == nil {
+			t.Errorf("%s: the aborted response looks complete", unread.Proto)
+		}
+	}
+}
+
 func TestOpenFileLimit(t *testing.T) {
 	t.Parallel()
+	if runtime.GOOS != "linux" {
+		t.Skip("counting open files needs /proc")
+	}
 	const limit, reserve = 256, 32
 	p := startAfter(t, fmt.Sprint("ulimit -n ", limit))
 	established := &rest.Config{Host: p.Config.Host, Transport: separateClient(t, p.Config).Transport}
