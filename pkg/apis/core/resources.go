@@ -64,7 +64,7 @@ type ConfigMap = corev1.ConfigMap
 //
 // +pinnace:resource=secrets
 // +pinnace:scope=Namespaced
-// +pinnace:selectableField=type
+// +pinnace:selectableField=type=Type()
 // +pinnace:normalize=NormalizeSecret
 // +pinnace:columns
 type Secret = corev1.Secret

@@ -55,7 +55,7 @@ func TestSecrets(t *testing.T) {
 	created := ts.MustSend(t, post(admin, secretsPath, "{metadata: {name: x}, stringData: {a: "+secretValue+"}}"))
 	encoded := base64.StdEncoding.EncodeToString([]byte(secretValue))
 
-	t.Run("a key pair is stored without a warning", func(t *testing.T) {
+	t.Run("a key pair is stored and selected by type", func(t *testing.T) {
 		certificate, key, err := cert.GenerateSelfSignedCertKey("example.com", nil, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -63,6 +63,9 @@ func TestSecrets(t *testing.T) {
 		body := fmt.Sprintf("{metadata: {name: tls}, type: kubernetes.io/tls, stringData: {tls.crt: %q, tls.key: %q}}", certificate, key)
 		if warnings := ts.MustSend(t, post(admin, secretsPath, body)).Warnings(); len(warnings) > 0 {
 			t.Errorf("warnings = %q, want none", warnings)
+		}
+		if names := ts.MustSend(t, get(admin, secretsPath+"?fieldSelector=type%3Dkubernetes.io/tls")).Names(); len(names) != 1 || names[0] != "tls" {
+			t.Errorf("Secrets of the TLS type = %q, want only tls", names)
 		}
 		if read := ts.MustSend(t, get(admin, secretsPath+"/tls")); !bytes.Contains(read.Raw, base64.StdEncoding.AppendEncode(nil, key)) {
 			t.Errorf("the key is missing from %s", read.Raw)

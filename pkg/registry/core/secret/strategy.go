@@ -55,3 +55,7 @@ func (Strategy) WarningsOnCreate(_ context.Context, secret *corev1.Secret) []str
 func (s Strategy) WarningsOnUpdate(ctx context.Context, secret, _ *corev1.Secret) []string {
 	return s.WarningsOnCreate(ctx, secret)
 }
+
+// Type is the value of the "type" field selector. It is a function because registry-gen would index a plain field. The
+// watch cache gives watches on an indexed field small buffers, and most Secrets share a few types.
+func Type(secret *corev1.Secret) string { return string(secret.Type) }

@@ -20,9 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/registry/rest"
-	apistorage "k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/names"
-	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/core/secret"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
@@ -56,7 +54,6 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 	store := &genericregistry.Store{
 		NewFunc:                   func() runtime.Object { return &corev1.Secret{} },
 		NewListFunc:               func() runtime.Object { return &corev1.SecretList{} },
-		PredicateFunc:             predicate,
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "secrets"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "secret"},
 
@@ -69,10 +66,6 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 	options := &generic.StoreOptions{
 		RESTOptions: getter,
 		AttrFunc:    GetAttrs,
-		TriggerFunc: apistorage.IndexerFuncs{"type": triggerType},
-		Indexers: &cache.Indexers{
-			apistorage.FieldIndex("type"): indexType,
-		},
 	}
 	if err := store.CompleteWithOptions(options); err != nil {
 		return nil, fmt.Errorf("creating storage for secrets: %w", err)
@@ -159,32 +152,8 @@ func GetAttrs(obj runtime.Object) (labels.Set, fields.Set, error) {
 	return typed.Labels, fields.Set{
 		"metadata.name":      typed.Name,
 		"metadata.namespace": typed.Namespace,
-		"type":               string(typed.Type),
+		"type":               secret.Type(typed),
 	}, nil
-}
-
-// predicate returns the selection predicate, including the fields that the watch cache indexes.
-func predicate(byLabel labels.Selector, byField fields.Selector) apistorage.SelectionPredicate {
-	return apistorage.SelectionPredicate{
-		Label:       byLabel,
-		Field:       byField,
-		GetAttrs:    GetAttrs,
-		IndexFields: []string{"type"},
-	}
-}
-
-// triggerType lets the watch cache dispatch an event to the watchers that select on type.
-func triggerType(obj runtime.Object) string {
-	return string(obj.(*corev1.Secret).Type)
-}
-
-// indexType indexes objects in the watch cache by type.
-func indexType(obj any) ([]string, error) {
-	typed, ok := obj.(*corev1.Secret)
-	if !ok {
-		return nil, fmt.Errorf("not a Secret: %T", obj)
-	}
-	return []string{string(typed.Type)}, nil
 }
 
 // REST serves secrets with all standard verbs.
