@@ -49,11 +49,17 @@ func (c *controller) Handle(
 	c.Interface.Handle(ctx, digest, noteLevel, scaled, countQueued, execute)
 }
 
-// scaleByMemory doubles the seats of a LIST once a third of the memory limit is in use, and triples them at two thirds.
+// scaleByMemory gives a LIST more seats as memory fills, so that by default three run at once, and then one, instead of six.
 // Upstream estimates at most 1 MB for a LIST from the watch cache, but one of 100,000 CSRs holds 50 MB.
 func (c *controller) scaleByMemory(work flowcontrolrequest.WorkEstimate) flowcontrolrequest.WorkEstimate {
-	if c.memoryUsage != nil {
-		work.InitialSeats *= uint64(min(1+3*c.memoryUsage(), 3))
+	if c.memoryUsage == nil {
+		return work
+	}
+	switch usage := c.memoryUsage(); {
+	case usage >= 0.5:
+		work.InitialSeats *= 6
+	case usage >= 0.25:
+		work.InitialSeats *= 2
 	}
 	return work
 }
