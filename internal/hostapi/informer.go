@@ -62,7 +62,8 @@ func (r *optionalResource) list(ctx context.Context, options metav1.ListOptions)
 		}
 		if !served {
 			r.warn.Do(func() {
-				klog.Warningf("The host does not serve %s in %s: %s", r.resource.Resource, r.resource.GroupVersion(), r.effect)
+				klog.FromContext(ctx).Error(nil, "The host does not serve an optional API",
+					"resource", r.resource.Resource, "groupVersion", r.resource.GroupVersion(), "effect", r.effect)
 			})
 			return &metav1.List{}, nil
 		}
