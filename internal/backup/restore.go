@@ -5,6 +5,7 @@ package backup
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
@@ -55,6 +57,9 @@ func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, erro
 	if !info.Mode().IsRegular() {
 		return Result{}, fmt.Errorf("%s is not a regular file", file.Name())
 	}
+	if _, err := gzip.NewReader(io.NewSectionReader(file, 0, info.Size())); err == nil {
+		return Result{}, fmt.Errorf("%s is compressed: omit --from-db for a backup archive, or decompress the snapshot", file.Name())
+	}
 	return r.restore(ctx, func() (Contents, error) {
 		// bbolt locks a database that is open for writing, and a copy of that would be inconsistent.
 		if err := datadir.Flock(ctx, file, 0, nil); errors.Is(err, datadir.ErrLocked) {
@@ -76,6 +81,10 @@ func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, erro
 
 // restore calls stage to fill the staging directory, and then commits it.
 func (r Restorer) restore(ctx context.Context, stage func() (Contents, error)) (result Result, err error) {
+	hasData := slices.ContainsFunc(dataDirs(), func(name string) bool { return datadir.Exists(filepath.Join(r.DataDir, name)) })
+	if r.OnRestart && !hasData {
+		return Result{}, fmt.Errorf("no server has used %s: check --data-dir, or omit --on-restart", r.DataDir)
+	}
 	if !r.OnRestart {
 		lock, lockErr := etcd.LockDir(ctx, r.DataDir)
 		if errors.As(lockErr, new(*etcd.InUseError)) {

@@ -113,6 +113,23 @@ func TestOnlyReplacedDirectoriesMustShareTheMount(t *testing.T) {
 	wantError(t, restoreWithLink("pki"), "separate mount")
 }
 
+func TestMistakenRestoreCreatesNothing(t *testing.T) {
+	archive := archiveOf(t, tree{"pki/ca.key": "new"})
+	dir := tree{"backup": string(archive)}.writeTo(t, t.TempDir())
+	file, err := os.Open(filepath.Join(dir, "backup"))
+	must(t, err)
+	defer func() { must(t, file.Close()) }()
+	target := filepath.Join(dir, "typo")
+
+	_, err = Restorer{DataDir: target, OnRestart: true}.FromArchive(t.Context(), file)
+	wantError(t, err, "no server has used")
+	_, err = Restorer{DataDir: target}.FromDatabase(t.Context(), file)
+	wantError(t, err, "omit --from-db")
+	if _, err := os.Stat(target); err == nil {
+		t.Errorf("%s was created", target)
+	}
+}
+
 func TestCrashBeforeCommitKeepsOldData(t *testing.T) {
 	dir := tree{"pki/ca.key": "old", "run/LOCK": "", stagingDir + "/pki/ca.key": "new"}.writeTo(t, t.TempDir())
 	must(t, ApplyPending(t.Context(), dir))

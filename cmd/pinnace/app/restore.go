@@ -105,7 +105,7 @@ func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
 	case o.OnRestart:
 		cmd.PrintErrf("Prepared the restore of %s. Restart the server now to apply it.\n", o.DataDir)
 	default:
-		cmd.PrintErrf("Restored %s. You can start the server.\n", o.DataDir)
+		cmd.PrintErrf("Restored %s. Start the server with --data-dir=%[1]s\n", o.DataDir)
 	}
 	if !o.fromDB {
 		printArchiveContents(cmd, result.Contents)
