@@ -70,7 +70,8 @@ func (m *memoryRun) run(ctx context.Context, dir string) (err error) {
 	}
 	defer func() { err = errors.Join(err, removeCgroup()) }()
 	limited := contender{"Pinnace", func(ctx context.Context, dir string) (*server, error) {
-		return startPinnace(ctx, launcher, dir, "--controllers=*")
+		// On a busy machine, a LIST can take longer than the default timeout.
+		return startPinnace(ctx, launcher, dir, "--controllers=*", "--request-timeout=5m")
 	}}
 	if !m.filled {
 		if m.session, err = newSession(ctx, limited, dir, 1); err != nil {
@@ -101,7 +102,7 @@ func (m *memoryRun) list(ctx context.Context, c *client, accept string) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for range concurrentLists {
 		group.Go(func() error {
-			for deadline := time.Now().Add(5 * time.Minute); ; time.Sleep(time.Second) {
+			for deadline := time.Now().Add(10 * time.Minute); ; time.Sleep(time.Second) {
 				err := c.do(ctx, request{method: http.MethodGet, path: requests().path, accept: accept})
 				if !errors.Is(err, errThrottled) || time.Now().After(deadline) {
 					return err
