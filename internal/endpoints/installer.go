@@ -26,6 +26,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/fieldmanager"
+	"github.com/pinnace-io/pinnace/internal/gctuner"
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/patch"
 	"github.com/pinnace-io/pinnace/internal/storage"
@@ -77,7 +78,7 @@ type installer struct {
 }
 
 func (i installer) install(apis []API) error {
-	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), listcache.DefaultSize)
+	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))
 	if warnings := newDeprecations(i.scheme, apis); len(warnings) > 0 {
 		i.server.Handler.GoRestfulContainer.Filter(warnings.filter)
 	}

@@ -42,6 +42,9 @@ func follow(ctx context.Context, provider memlimit.Provider) {
 // HasMemoryLimit reports whether the Go runtime has a memory limit.
 func HasMemoryLimit() bool { return debug.SetMemoryLimit(-1) != math.MaxInt64 }
 
+// CacheSize returns the preferred size of an optional cache, or 1/64 of the Go memory limit if that is smaller.
+func CacheSize(preferred int) int { return int(min(int64(preferred), debug.SetMemoryLimit(-1)/64)) }
+
 // MemoryUsage returns the heap that was live at the last collection, as a fraction of the Go memory limit.
 func MemoryUsage() float64 {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}

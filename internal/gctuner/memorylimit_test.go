@@ -14,6 +14,16 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 )
 
+func TestCacheSize(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	for limit, want := range map[int64]int{math.MaxInt64: 64 << 20, 8 << 30: 64 << 20, 1 << 30: 16 << 20} {
+		debug.SetMemoryLimit(limit)
+		if got := CacheSize(64 << 20); got != want {
+			t.Errorf("with a limit of %d: got %d, want %d", limit, got, want)
+		}
+	}
+}
+
 func TestFollow(t *testing.T) {
 	const none = math.MaxInt64
 	for name, test := range map[string]struct {
