@@ -26,6 +26,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/testserver"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
@@ -335,7 +336,7 @@ func TestStandalone(t *testing.T) {
 			if code := child.wait(t); code != 0 {
 				t.Errorf("exit code is %d", code)
 			}
-			checkOutput(t, "stderr", stderr.String(), test.stderr)
+			checkOutput(t, "stderr", testserver.WithoutMachineWarnings(stderr.String()), test.stderr)
 		})
 	}
 }

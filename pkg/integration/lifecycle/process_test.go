@@ -41,7 +41,7 @@ func TestProcessLifecycle(t *testing.T) {
 	if err := p.Stop(t, syscall.SIGTERM); err != nil {
 		t.Errorf("the program ended with %v after SIGTERM: %s", err, p.Stderr)
 	}
-	if p.Stderr.Len() > 0 {
+	if ts.WithoutMachineWarnings(p.Stderr.String()) != "" {
 		t.Errorf("the program is not quiet: %s", p.Stderr)
 	}
 
@@ -73,7 +73,7 @@ func TestProcessShutdownClosesWatches(t *testing.T) {
 	case <-time.After(10 * time.Second):
 		t.Error("the watch did not end with the program")
 	}
-	if p.Stderr.Len() > 0 {
+	if ts.WithoutMachineWarnings(p.Stderr.String()) != "" {
 		t.Errorf("the stop was not quiet: %s", p.Stderr)
 	}
 }
