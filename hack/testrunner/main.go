@@ -87,6 +87,14 @@ func plan(packages string, modules, flags []string, cpus int) [][]string {
 	// Packages start in the order given. The slow ones go first, so that the others run while they wait.
 	ordered := []string{"./internal/parity", "./pkg/integration/lifecycle", "./pkg/integration/...", allPackages}
 	commands := [][]string{slices.Concat(test, ordered, flags)}
+	if slices.Contains(flags, "-race") {
+		// The recordings depend on the server's timeouts, which large requests exceed under the race detector.
+		withoutRace := slices.DeleteFunc(slices.Clone(flags), func(flag string) bool { return flag == "-race" })
+		commands = [][]string{
+			slices.Concat(test, ordered, []string{"-skip=^TestReplay$"}, flags),
+			slices.Concat(test, []string{"./internal/parity", "-run=^TestReplay$"}, withoutRace),
+		}
+	}
 	for _, dir := range modules {
 		commands = append(commands, slices.Concat([]string{"-C", dir}, test, []string{allPackages}, flags))
 	}

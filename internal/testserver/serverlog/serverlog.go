@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package testserver
+// Package serverlog filters a server's log for tests. Unlike testserver, the command's own tests can import it.
+package serverlog
 
 import "regexp"
 
