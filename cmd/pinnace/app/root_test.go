@@ -26,7 +26,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/testserver"
+	"github.com/pinnace-io/pinnace/internal/testserver/serverlog"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
@@ -336,7 +336,7 @@ func TestStandalone(t *testing.T) {
 			if code := child.wait(t); code != 0 {
 				t.Errorf("exit code is %d", code)
 			}
-			checkOutput(t, "stderr", testserver.WithoutMachineWarnings(stderr.String()), test.stderr)
+			checkOutput(t, "stderr", serverlog.WithoutMachineWarnings(stderr.String()), test.stderr)
 		})
 	}
 }

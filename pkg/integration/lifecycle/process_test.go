@@ -19,6 +19,7 @@ import (
 	"time"
 
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
+	"github.com/pinnace-io/pinnace/internal/testserver/serverlog"
 )
 
 func TestProcessLifecycle(t *testing.T) {
@@ -41,7 +42,7 @@ func TestProcessLifecycle(t *testing.T) {
 	if err := p.Stop(t, syscall.SIGTERM); err != nil {
 		t.Errorf("the program ended with %v after SIGTERM: %s", err, p.Stderr)
 	}
-	if ts.WithoutMachineWarnings(p.Stderr.String()) != "" {
+	if serverlog.WithoutMachineWarnings(p.Stderr.String()) != "" {
 		t.Errorf("the program is not quiet: %s", p.Stderr)
 	}
 
@@ -73,7 +74,7 @@ func TestProcessShutdownClosesWatches(t *testing.T) {
 	case <-time.After(10 * time.Second):
 		t.Error("the watch did not end with the program")
 	}
-	if ts.WithoutMachineWarnings(p.Stderr.String()) != "" {
+	if serverlog.WithoutMachineWarnings(p.Stderr.String()) != "" {
 		t.Errorf("the stop was not quiet: %s", p.Stderr)
 	}
 }
