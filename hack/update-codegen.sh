@@ -7,5 +7,6 @@
 source "$(dirname "$0")/lib.sh"
 
 run go run ./cmd/registry-gen ./pkg/apis/...
+run hack/generate-pki-types.sh
 run go run ./hack/closure defaults
 run go run ./hack/closure openapi

@@ -1,0 +1,56 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package certid derives the identifiers of certificates and keys that the pki.pinnace.dev API uses.
+package certid
+
+import (
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/hex"
+	"math/big"
+	"regexp"
+)
+
+const (
+	// MaxSerialDigits exceeds the 40 digits that RFC 5280 allows, because some CAs ignore that limit.
+	MaxSerialDigits = 128
+	// minUniqueDigits is the length from which a serial number is presumed to be random, and so unique across CAs.
+	minUniqueDigits = 16
+)
+
+var serialPattern = regexp.MustCompile(`^(00|(0[1-9a-f]|[1-9a-f][0-9a-f])([0-9a-f]{2})*)$`)
+
+// Serial formats a serial number as OpenSSL does, but in lowercase. It truncates one that exceeds MaxSerialDigits.
+func Serial(number *big.Int) string {
+	if number.Sign() == 0 {
+		return "00"
+	}
+	digits := hex.EncodeToString(number.Bytes())
+	return digits[:min(len(digits), MaxSerialDigits)]
+}
+
+// IsSerial reports whether Serial can return text.
+func IsSerial(text string) bool { return len(text) <= MaxSerialDigits && serialPattern.MatchString(text) }
+
+// Key returns the ID of a certificate's public key.
+func Key(certificate *x509.Certificate) string { return Hash(certificate.RawSubjectPublicKeyInfo) }
+
+// Hash returns a short hexadecimal digest.
+func Hash(content []byte) string {
+	sum := sha256.Sum256(content)
+	return hex.EncodeToString(sum[:8])
+}
+
+// IsRecordName reports whether the first certificate with a serial number is recorded under that number alone.
+func IsRecordName(serial string) bool { return len(serial) >= minUniqueDigits }
+
+// RecordNames returns the names that a certificate's IssuedCertificate can have, in order of preference.
+func RecordNames(certificate *x509.Certificate) []string {
+	serial, sum := Serial(certificate.SerialNumber), sha256.Sum256(certificate.Raw)
+	unique := serial + "." + hex.EncodeToString(sum[:16])
+	if IsRecordName(serial) {
+		return []string{serial, unique}
+	}
+	return []string{unique}
+}

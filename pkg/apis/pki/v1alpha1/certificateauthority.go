@@ -1,0 +1,111 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// +genclient
+// +genclient:nonNamespaced
+// +genclient:skipVerbs=deleteCollection
+// +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
+
+// CertificateAuthority represents one of the server's CAs. The server creates one for each entry of "authorities" in its
+// signers configuration and, in standalone mode, for its own CA, "pinnace". Deleting the object does not affect the CA.
+//
+// A GET of the subresource "crl" returns a PEM-encoded CRL for each of the CA's keys.
+type CertificateAuthority struct {
+	metav1.TypeMeta `json:",inline"`
+	// metadata is the standard object metadata.
+	// +optional
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// spec requests a rotation.
+	// +optional
+	Spec CertificateAuthoritySpec `json:"spec,omitzero"`
+	// status describes the CA.
+	// +optional
+	Status CertificateAuthorityStatus `json:"status,omitzero"`
+}
+
+// CertificateAuthoritySpec controls the rotation of a generated CA. It refers to keys by ID, so it has no further effect
+// once the rotation is done.
+type CertificateAuthoritySpec struct {
+	// rotateKeyID starts a rotation if it is the ID of the Active key: the server generates and publishes a new root.
+	// +optional
+	RotateKeyID string `json:"rotateKeyID,omitempty"`
+	// publishFor is how long that root is published before it starts signing. It defaults to 24h, and can be changed
+	// during the wait.
+	// +optional
+	PublishFor *metav1.Duration `json:"publishFor,omitempty"`
+	// retireKeyIDs are Retiring keys to distrust at once, although certificates that they signed are still valid.
+	// +optional
+	// +listType=set
+	RetireKeyIDs []string `json:"retireKeyIDs,omitempty"`
+}
+
+// CertificateAuthorityStatus describes a CA.
+type CertificateAuthorityStatus struct {
+	// observedGeneration is the metadata.generation that the server has acted on.
+	// +optional
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+	// generated is true if the server generated the CA. Only such a CA can be rotated.
+	// +optional
+	Generated bool `json:"generated,omitempty"`
+	// signerNames are the signers that use the CA, as configured. A name such as "example.com/*" covers a domain.
+	// +optional
+	// +listType=set
+	SignerNames []string `json:"signerNames,omitempty"`
+	// keys are the CA's keys, oldest first. Their roots are in the trust bundles of all its signers.
+	// +optional
+	// +listType=map
+	// +listMapKey=id
+	Keys []AuthorityKey `json:"keys,omitempty"`
+	// message explains why the server cannot act on the spec or publish the CA, if that is the case.
+	// +optional
+	Message string `json:"message,omitempty"`
+}
+
+// AuthorityKey is one key of a CA.
+type AuthorityKey struct {
+	// id identifies the key: the first 8 bytes of the SHA-256 hash of its SubjectPublicKeyInfo, in hexadecimal.
+	ID string `json:"id"`
+	// phase is the key's role in a rotation.
+	Phase KeyPhase `json:"phase"`
+	// subject is the subject of the key's certificate in RFC 4514 form.
+	Subject string `json:"subject"`
+	// notAfter is the earliest expiry in the key's chain.
+	NotAfter metav1.Time `json:"notAfter"`
+	// root is the certificate that clients must trust, in PEM form: the top of the key's chain.
+	Root string `json:"root"`
+	// nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.
+	// +optional
+	NextPhaseTime *metav1.Time `json:"nextPhaseTime,omitempty"`
+}
+
+// KeyPhase is the role of a CA key.
+// +enum
+type KeyPhase string
+
+// The phases of a key, in order.
+const (
+	// KeyPending is trusted, but does not sign yet.
+	KeyPending KeyPhase = "Pending"
+	// KeyActive signs certificates. A CA has exactly one such key.
+	KeyActive KeyPhase = "Active"
+	// KeyRetiring no longer signs certificates, and is trusted until the last one expires.
+	KeyRetiring KeyPhase = "Retiring"
+)
+
+// +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
+
+// CertificateAuthorityList is a list of CertificateAuthorities.
+type CertificateAuthorityList struct {
+	metav1.TypeMeta `json:",inline"`
+	// metadata is the standard list metadata.
+	// +optional
+	metav1.ListMeta `json:"metadata,omitempty"`
+
+	// items are the CAs.
+	Items []CertificateAuthority `json:"items"`
+}

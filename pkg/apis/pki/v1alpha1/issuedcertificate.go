@@ -1,0 +1,122 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// +genclient
+// +genclient:nonNamespaced
+// +genclient:skipVerbs=deleteCollection
+// +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
+
+// IssuedCertificate records a certificate that a signer issued for a CertificateSigningRequest. The server creates it
+// before it stores the certificate in the CSR, and deletes it some time after the certificate expires.
+//
+// Its name is the serial number. If that has fewer than 16 digits or is taken, a dot and a hash of the certificate follow.
+type IssuedCertificate struct {
+	metav1.TypeMeta `json:",inline"`
+	// metadata is the standard object metadata. The creation timestamp is the time of issuance.
+	// +optional
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// spec describes the certificate and its request. It is immutable.
+	Spec IssuedCertificateSpec `json:"spec"`
+	// status reports whether the certificate is revoked.
+	// +optional
+	Status IssuedCertificateStatus `json:"status,omitzero"`
+}
+
+// IssuedCertificateSpec describes a certificate and its request.
+type IssuedCertificateSpec struct {
+	// serialNumber is the serial number in lowercase hexadecimal, with an even number of digits.
+	SerialNumber string `json:"serialNumber"`
+	// subject is the subject in RFC 4514 form, truncated to 1024 bytes.
+	// +optional
+	Subject string `json:"subject,omitempty"`
+	// subjectAltNames are the first 100 subject alternative names, such as "DNS:web.example.com", each truncated to 1024 bytes.
+	// +optional
+	// +listType=atomic
+	SubjectAltNames []string `json:"subjectAltNames,omitempty"`
+	// issuer is the issuer's name in RFC 4514 form, truncated to 1024 bytes.
+	// +optional
+	Issuer string `json:"issuer,omitempty"`
+	// notBefore is the start of the certificate's validity.
+	// +optional
+	NotBefore metav1.Time `json:"notBefore,omitzero"`
+	// notAfter is when the certificate expires.
+	// +optional
+	NotAfter metav1.Time `json:"notAfter,omitzero"`
+	// certificate is the certificate in DER form, without its chain. It is omitted if it exceeds 256 KiB, the limit of TLS.
+	// +optional
+	Certificate []byte `json:"certificate,omitempty"`
+
+	// signerName is the signer that the CSR named.
+	SignerName string `json:"signerName"`
+	// requester is the user who created the CSR, truncated to 1024 bytes.
+	// +optional
+	Requester string `json:"requester,omitempty"`
+	// issuedBy is the user who stored the certificate in the CSR: "system:apiserver" for the server's own signers.
+	// +optional
+	IssuedBy string `json:"issuedBy,omitempty"`
+	// request identifies the CSR, which may no longer exist.
+	Request RequestReference `json:"request"`
+}
+
+// RequestReference identifies a CertificateSigningRequest.
+type RequestReference struct {
+	// name is the name of the CSR, truncated to 1024 bytes.
+	Name string `json:"name"`
+	// uid is the UID of the CSR.
+	// +optional
+	UID types.UID `json:"uid,omitempty"`
+}
+
+// IssuedCertificateStatus mirrors the certificate's CertificateRevocation. Changing it has no effect on the revocation.
+type IssuedCertificateStatus struct {
+	// revocationTime is when the certificate was revoked. It is unset if the certificate is not revoked.
+	// +optional
+	RevocationTime *metav1.Time `json:"revocationTime,omitempty"`
+	// revocationReason is why the certificate was revoked.
+	// +optional
+	RevocationReason RevocationReason `json:"revocationReason,omitempty"`
+}
+
+// CertificateState summarizes whether a certificate is still good.
+type CertificateState string
+
+// The states of a certificate.
+const (
+	StateValid   CertificateState = "Valid"
+	StateExpired CertificateState = "Expired"
+	StateRevoked CertificateState = "Revoked"
+)
+
+// State returns the certificate's state at a given time. A revoked certificate stays Revoked after it expires.
+func (c *IssuedCertificate) State(now time.Time) CertificateState {
+	switch {
+	case c.Status.RevocationTime != nil:
+		return StateRevoked
+	case now.After(c.Spec.NotAfter.Time):
+		return StateExpired
+	}
+	return StateValid
+}
+
+// +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
+
+// IssuedCertificateList is a list of IssuedCertificates.
+type IssuedCertificateList struct {
+	metav1.TypeMeta `json:",inline"`
+	// metadata is the standard list metadata.
+	// +optional
+	metav1.ListMeta `json:"metadata,omitempty"`
+
+	// items are the records.
+	Items []IssuedCertificate `json:"items"`
+}
