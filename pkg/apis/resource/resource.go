@@ -53,6 +53,8 @@ type Resource struct {
 	SelectableFields []string
 	// Subresources are the endpoints below an object.
 	Subresources []Subresource
+	// StoredAs is the version that is written to etcd, if it is not the group's. Install registers the hub's Go type under it.
+	StoredAs string
 	// Transient tells that objects go away some time after their last change, and are read from etcd and not from a watch cache.
 	Transient bool
 	// New and NewList return empty objects of the hub version. NewList is nil where

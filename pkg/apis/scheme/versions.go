@@ -4,6 +4,7 @@
 package scheme
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -34,7 +35,7 @@ func (s Served) GroupVersions() []schema.GroupVersion {
 
 // StorageKind returns the group, version and kind in which a resource is written to etcd.
 func (s *Scheme) StorageKind(group Served, r resource.Resource) schema.GroupVersionKind {
-	if kind := group.WithVersion(group.StorageVersion).WithKind(r.Kind); s.Recognizes(kind) {
+	if kind := group.WithVersion(cmp.Or(r.StoredAs, group.StorageVersion)).WithKind(r.Kind); s.Recognizes(kind) {
 		return kind
 	}
 	return group.As.WithKind(r.Kind)

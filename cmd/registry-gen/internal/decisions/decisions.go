@@ -170,6 +170,9 @@ func CheckGroup(pkg *source.Package, group *declaration.Group, problems *problem
 		if m := r.ClientTypeMarker; r.ClientPackage != "" && !group.Conversions {
 			problems.Add(m.Pos, m.String(), "no conversion is registered between the two types; add %sconversions to %s", marker.Prefix, declaration.OnPackage)
 		}
+		if m := r.StoredAsMarker; r.StoredAs != "" && !slices.Contains(r.DecodedVersions, r.StoredAs) {
+			problems.Add(m.Pos, m.String(), "stored objects could not be read; add %sdecodedVersion=%s", marker.Prefix, r.StoredAs)
+		}
 		for i, version := range r.DecodedVersions {
 			if m := r.DecodedVersionMarkers[i]; version == group.Version {
 				problems.Add(m.Pos, m.String(), "%s is the served version, which is always decoded", version)

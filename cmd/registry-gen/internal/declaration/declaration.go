@@ -67,6 +67,8 @@ type Resource struct {
 	Transient bool
 	// DecodedVersions are versions that requests may name although only the group's version is served.
 	DecodedVersions []string
+	// StoredAs is the one of DecodedVersions that is written to etcd, "" for the storage version of the group.
+	StoredAs string
 	// Columns tells whether the resource has columns of its own.
 	Columns bool
 	// PrintColumns are in the order of their markers.
@@ -84,6 +86,7 @@ type Resource struct {
 	// where they are not given. ShortNameMarkers go with ShortNames.
 	ResourceMarker, NormalizeMarker, NewMarker, MetadataViewMarker, FieldLabelMarker, ClientTypeMarker, ColumnsMarker marker.Marker
 	ShortNameMarkers, DecodedVersionMarkers                                                                           []marker.Marker
+	StoredAsMarker                                                                                                    marker.Marker
 }
 
 // Has tells whether the resource has a verb.

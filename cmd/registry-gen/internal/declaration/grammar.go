@@ -148,6 +148,10 @@ func typeGrammar() []Definition {
 			Help: "A version that kube-apiserver recognizes but no longer serves, with the same fields and defaults as the served version. Request bodies in this version are decoded, so they get the response for a known version.",
 		},
 		{
+			Key: "storedAs", Place: OnType, Form: "+pinnace:storedAs=VERSION", takesValue: true, read: (*resourceReader).storedAs,
+			Help: "Writes objects to etcd in one of the resource's decoded versions, for a kind that kube-apiserver stores in an older version than it serves. It overrides the group's storage version.",
+		},
+		{
 			Key: "columns", Place: OnType, Form: "+pinnace:columns", read: (*resourceReader).columns,
 			Help: "Uses Columns and NewColumns from the resource's package for table output. By default, tables show name and age.",
 		},

@@ -161,6 +161,12 @@ func (r *resourceReader) decodedVersion(m marker.Marker) {
 	}
 }
 
+func (r *resourceReader) storedAs(m marker.Marker) {
+	if r.checkName(m, m.Value) {
+		r.resource.StoredAs, r.resource.StoredAsMarker = m.Value, m
+	}
+}
+
 func (r *resourceReader) columns(m marker.Marker) {
 	r.resource.Columns, r.resource.ColumnsMarker = true, m
 }

@@ -662,6 +662,10 @@ func TestDecisionProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:14: +pinnace:decodedVersion=V2: "V2" is not a valid name; use lowercase letters and digits, starting with a letter`,
 			},
 		},
+		"the stored version is not decoded": {
+			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:storedAs=v1beta1")},
+			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:storedAs=v1beta1: stored objects could not be read; add +pinnace:decodedVersion=v1beta1`},
+		},
 		"a deletion is written but no hook": {
 			files: map[string]string{
 				"pkg/registry/toys/widget/delete.go": "package widget\n\nimport \"example.com/strategy\"\n\nfunc Delete(a, b int, c strategy.DeleteRequest) {}\n",

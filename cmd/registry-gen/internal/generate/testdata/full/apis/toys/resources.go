@@ -25,6 +25,7 @@ import (
 // +pinnace:metadataView=MetadataOfWidget
 // +pinnace:decodedVersion=v1beta1
 // +pinnace:decodedVersion=v1beta2
+// +pinnace:storedAs=v1beta2
 // +pinnace:columns
 // +pinnace:subresource=status,resetFields=spec;metadata.labels
 // +pinnace:subresource=paint,table=false
