@@ -21,6 +21,11 @@ clusterRoles:
   rules:
   - {apiGroups: [authorization.k8s.io], resources: [selfsubjectaccessreviews, selfsubjectrulesreviews], verbs: [create]}
   - {apiGroups: [authentication.k8s.io], resources: [selfsubjectreviews], verbs: [create]}
+- metadata: {name: "pinnace:trust-viewer"}
+  rules:
+  - {apiGroups: [certificates.k8s.io], resources: [clustertrustbundles], verbs: [get, list, watch]}
+  - {apiGroups: [pki.pinnace.dev], resources: [certificateauthorities], verbs: [get, list]}
+  - {apiGroups: [pki.pinnace.dev], resources: [certificateauthorities/crl], verbs: [get]}
 
 # To be bound in a namespace, or everywhere. The three gather the rules of all roles with their label.
 - metadata: {name: admin}
@@ -58,7 +63,7 @@ clusterRoles:
   - nonResourceURLs: [/flagz, /healthz, /healthz/*, /livez, /livez/*, /metrics, /metrics/slis, /readyz, /readyz/*, /statusz]
     verbs: [get]
 
-# Certificates: who asks for them, who approves, who signs. The first three are for any signer.
+# Certificates: who asks for them, who approves, who signs, who revokes. The first four are for any signer.
 - metadata: {name: "pinnace:certificate-requester"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get, list, watch]}
@@ -67,11 +72,17 @@ clusterRoles:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [get, list, watch]}
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests/approval], verbs: [get, patch, update]}
   - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [approve]}
+  - {apiGroups: [pki.pinnace.dev], resources: [certificaterevocations, issuedcertificates], verbs: [get, list, watch]}
 - metadata: {name: "pinnace:certificate-signer"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [get, list, watch]}
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests/status], verbs: [get, patch, update]}
   - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [sign]}
+- metadata: {name: "pinnace:certificate-revoker"}
+  rules:
+  - {apiGroups: [pki.pinnace.dev], resources: [certificaterevocations], verbs: [create, get, list]}
+  - {apiGroups: [pki.pinnace.dev], resources: [issuedcertificates], verbs: [get, list]}
+  - {apiGroups: [certificates.k8s.io], resources: [signers], verbs: [revoke]}
 - metadata: {name: "system:node-bootstrapper"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get, list, watch]}
@@ -105,3 +116,5 @@ clusterRoleBindings:
   subjects: [{kind: Group, name: "system:authenticated"}]
 - metadata: {name: "system:public-info-viewer"}
   subjects: [{kind: Group, name: "system:authenticated"}, {kind: Group, name: "system:unauthenticated"}]
+- metadata: {name: "pinnace:trust-viewer"}
+  subjects: [{kind: Group, name: "system:authenticated"}]

@@ -71,7 +71,7 @@ func TestBindingsAreUpstreams(t *testing.T) {
 		roles[role.Name] = true
 	}
 	for _, binding := range policy.ClusterRoleBindings {
-		if diff := cmp.Diff(theirs[binding.Name], binding); diff != "" {
+		if diff := cmp.Diff(theirs[binding.Name], binding); diff != "" && !strings.HasPrefix(binding.Name, "pinnace:") {
 			t.Errorf("%s (-kube-apiserver +ours):\n%s", binding.Name, diff)
 		}
 		if !roles[binding.RoleRef.Name] {
