@@ -15,6 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesubjectrestriction"
+	"github.com/pinnace-io/pinnace/pkg/admission/clustertrustbundleattest"
 	"github.com/pinnace-io/pinnace/pkg/admission/noderestriction"
 	"github.com/pinnace-io/pinnace/pkg/admission/podsecurity"
 )
@@ -28,6 +29,7 @@ func Plugins() *admission.Plugins {
 	podsecurity.Register(plugins)
 	certificateapproval.Register(plugins)
 	certificatesigning.Register(plugins)
+	clustertrustbundleattest.Register(plugins)
 	certificatesubjectrestriction.Register(plugins)
 	return plugins
 }
@@ -57,6 +59,7 @@ func Order() []string {
 		podsecurity.PluginName,
 		certificateapproval.PluginName,
 		certificatesigning.PluginName,
+		clustertrustbundleattest.PluginName,
 		certificatesubjectrestriction.PluginName,
 	}
 }

@@ -15,6 +15,7 @@ import (
 // Verbs on signers (https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#authorization).
 const (
 	VerbApprove = "approve"
+	VerbAttest  = "attest"
 	VerbSign    = "sign"
 )
 

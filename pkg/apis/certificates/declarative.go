@@ -20,8 +20,8 @@ import (
 // RegisterValidations registers what the +k8s: tags of k8s.io/api/certificates/v1 declare for
 // CertificateSigningRequest on its main endpoint, /approval and /status: the rules of all object metadata, and that
 // at most one of the conditions Approved and Denied is there. The registry runs them after the hand-written
-// validation and lets a beta rule replace the hand-written error of the same type, field and origin. It returns no
-// error; the signature is that of every group's RegisterValidations.
+// validation and lets a beta rule replace the hand-written error of the same type, field and origin. It also registers
+// the rules of ClusterTrustBundle. It returns no error; the signature is that of every group's RegisterValidations.
 // Rules: pkg/apis/certificates/v1/zz_generated.validations.go of k8s.io/kubernetes.
 func RegisterValidations(scheme *runtime.Scheme) error {
 	rules := declaredRules{approval: declared.NewUnionMembership(
@@ -38,7 +38,24 @@ func RegisterValidations(scheme *runtime.Scheme) error {
 				return field.ErrorList{field.InternalError(nil, fmt.Errorf("no validation found for %T, subresource: %v", obj, endpoint))}
 			}
 		})
+	scheme.AddValidationFunc((*certificatesv1.ClusterTrustBundle)(nil),
+		func(ctx context.Context, op operation.Operation, obj, oldObj any) field.ErrorList {
+			return declaredBundleRules(ctx, op, obj.(*certificatesv1.ClusterTrustBundle), safe.Cast[*certificatesv1.ClusterTrustBundle](oldObj))
+		})
 	return nil
+}
+
+// declaredBundleRules applies the declarative rules of ClusterTrustBundle: those of metadata, and an immutable signer name.
+// old is nil for a create.
+func declaredBundleRules(ctx context.Context, op operation.Operation, bundle, old *certificatesv1.ClusterTrustBundle) field.ErrorList {
+	if old == nil {
+		return metav1validation.Validate_ObjectMeta(ctx, op, field.NewPath("metadata"), &bundle.ObjectMeta, nil)
+	}
+	errs := metav1validation.Validate_ObjectMeta(ctx, op, field.NewPath("metadata"), &bundle.ObjectMeta, &old.ObjectMeta)
+	if signer, oldSigner := &bundle.Spec.SignerName, &old.Spec.SignerName; *signer != *oldSigner {
+		errs = append(errs, declared.Immutable(ctx, op, field.NewPath("spec", "signerName"), signer, oldSigner).MarkAlpha().MarkShortCircuit()...)
+	}
+	return errs
 }
 
 // declaredRules are the declared rules with the descriptions they are built from.

@@ -23,3 +23,16 @@ import (
 // +pinnace:subresource=status,resetFields=spec;status.conditions
 // +pinnace:subresource=approval,resetFields=spec;status.certificate,table=false
 type CertificateSigningRequest = certificatesv1.CertificateSigningRequest
+
+// ClusterTrustBundle holds X.509 trust anchors, optionally those of one signer.
+//
+// kube-apiserver 1.37 stores it as v1beta1, so that 1.36 can read it after a downgrade.
+//
+// +pinnace:resource=clustertrustbundles
+// +pinnace:scope=Cluster
+// +pinnace:selectableField=spec.signerName
+// +pinnace:columns
+// +pinnace:decodedVersion=v1alpha1
+// +pinnace:decodedVersion=v1beta1
+// +pinnace:storedAs=v1beta1
+type ClusterTrustBundle = certificatesv1.ClusterTrustBundle

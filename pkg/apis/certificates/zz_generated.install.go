@@ -24,11 +24,19 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 		scheme.AddKnownTypes(version,
 			&certificatesv1.CertificateSigningRequest{},
 			&certificatesv1.CertificateSigningRequestList{},
+			&certificatesv1.ClusterTrustBundle{},
+			&certificatesv1.ClusterTrustBundleList{},
 		)
 	}
+	// Versions of clustertrustbundles that are decoded but not served.
+	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1alpha1", Kind: "ClusterTrustBundle"}, &certificatesv1.ClusterTrustBundle{})
+	scheme.AddKnownTypeWithName(schema.GroupVersionKind{Group: gv.Group, Version: "v1beta1", Kind: "ClusterTrustBundle"}, &certificatesv1.ClusterTrustBundle{})
 	metav1.AddToGroupVersion(scheme, gv)
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("CertificateSigningRequest"), certificateSigningRequestLabel); err != nil {
 		return fmt.Errorf("registering field labels for CertificateSigningRequest: %w", err)
+	}
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("ClusterTrustBundle"), clusterTrustBundleLabel); err != nil {
+		return fmt.Errorf("registering field labels for ClusterTrustBundle: %w", err)
 	}
 	if err := RegisterConversions(scheme, gv); err != nil {
 		return fmt.Errorf("registering conversions: %w", err)
@@ -47,6 +55,7 @@ func Group() resource.Group {
 		Install: Install,
 		Resources: []resource.Resource{
 			certificateSigningRequestResource(),
+			clusterTrustBundleResource(),
 		},
 	}
 }
@@ -72,6 +81,30 @@ func certificateSigningRequestResource() resource.Resource {
 
 // certificateSigningRequestLabel accepts the field selector labels that certificatesigningrequests support.
 func certificateSigningRequestLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "spec.signerName":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
+	}
+}
+
+// clusterTrustBundleResource describes clustertrustbundles.
+func clusterTrustBundleResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "ClusterTrustBundle",
+		Plural:           "clustertrustbundles",
+		Singular:         "clustertrustbundle",
+		Verbs:            []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
+		StoredAs:         "v1beta1",
+		SelectableFields: []string{"spec.signerName"},
+		New:              func() runtime.Object { return &certificatesv1.ClusterTrustBundle{} },
+		NewList:          func() runtime.Object { return &certificatesv1.ClusterTrustBundleList{} },
+	}
+}
+
+// clusterTrustBundleLabel accepts the field selector labels that clustertrustbundles support.
+func clusterTrustBundleLabel(label, value string) (string, string, error) {
 	switch label {
 	case "metadata.name", "spec.signerName":
 		return label, value, nil

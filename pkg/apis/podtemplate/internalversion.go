@@ -40,6 +40,8 @@ func NewInternal(hub runtime.Object) runtime.Object {
 		return &apps.ControllerRevision{}
 	case *certificatesv1.CertificateSigningRequest:
 		return &certificates.CertificateSigningRequest{}
+	case *certificatesv1.ClusterTrustBundle:
+		return &certificates.ClusterTrustBundle{}
 	case *corev1.Namespace:
 		return &core.Namespace{}
 	case *corev1.Event:
@@ -83,6 +85,8 @@ func FromInternal(internal, hub runtime.Object) error {
 		return upstreamapps.Convert_apps_ControllerRevision_To_v1_ControllerRevision(in, hub.(*appsv1.ControllerRevision), nil)
 	case *certificates.CertificateSigningRequest:
 		return upstreamcertificates.Convert_certificates_CertificateSigningRequest_To_v1_CertificateSigningRequest(in, hub.(*certificatesv1.CertificateSigningRequest), nil)
+	case *certificates.ClusterTrustBundle:
+		return upstreamcertificates.Convert_certificates_ClusterTrustBundle_To_v1_ClusterTrustBundle(in, hub.(*certificatesv1.ClusterTrustBundle), nil)
 	case *core.Namespace:
 		return upstreamcore.Convert_core_Namespace_To_v1_Namespace(in, hub.(*corev1.Namespace), nil)
 	case *core.Event:

@@ -114,7 +114,7 @@ func TestAggregatedPreset(t *testing.T) {
 	}
 	want := map[string]any{
 		"priority and fairness": true,
-		"admission plugins": "NamespaceLifecycle NodeRestriction PodSecurity CertificateApproval CertificateSigning CertificateSubjectRestriction " +
+		"admission plugins": "NamespaceLifecycle NodeRestriction PodSecurity CertificateApproval CertificateSigning ClusterTrustBundleAttest CertificateSubjectRestriction " +
 			"MutatingAdmissionPolicy MutatingAdmissionWebhook ValidatingAdmissionPolicy ValidatingAdmissionWebhook",
 		"who may do everything":       "system:masters",
 		"requests without a user":     true,

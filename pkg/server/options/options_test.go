@@ -69,7 +69,7 @@ func TestStandalonePreset(t *testing.T) {
 		"quota":                       int64(8 << 30),
 		"profiling":                   false,
 		"priority and fairness":       true,
-		"admission plugins":           "NamespaceLifecycle NodeRestriction PodSecurity CertificateApproval CertificateSigning CertificateSubjectRestriction",
+		"admission plugins":           "NamespaceLifecycle NodeRestriction PodSecurity CertificateApproval CertificateSigning ClusterTrustBundleAttest CertificateSubjectRestriction",
 		"plugins that are off":        1,
 		"request timeout":             "1m0s",
 		"time for watches to end":     "5s",

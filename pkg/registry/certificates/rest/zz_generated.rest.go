@@ -7,6 +7,7 @@
 package rest
 
 import (
+	"maps"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -19,6 +20,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 	certificatesigningrequeststorage "github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest/storage"
+	"github.com/pinnace-io/pinnace/pkg/registry/certificates/clustertrustbundle"
+	clustertrustbundlestorage "github.com/pinnace-io/pinnace/pkg/registry/certificates/clustertrustbundle/storage"
 )
 
 // Provider builds the group's REST storage from the server's dependencies.
@@ -39,7 +42,21 @@ type Provider struct {
 
 // Storage returns the endpoints, keyed by "plural" and "plural/subresource". On error, no store is left open.
 func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
-	return p.certificateSigningRequestStorage(getter)
+	endpoints := map[string]rest.Storage{}
+	for _, resource := range []func(generic.RESTOptionsGetter) (map[string]rest.Storage, error){
+		p.certificateSigningRequestStorage,
+		p.clusterTrustBundleStorage,
+	} {
+		added, err := resource(getter)
+		if err != nil {
+			for _, endpoint := range endpoints {
+				endpoint.Destroy()
+			}
+			return nil, err
+		}
+		maps.Copy(endpoints, added)
+	}
+	return endpoints, nil
 }
 
 // certificateSigningRequestStorage returns the endpoints of certificatesigningrequests.
@@ -60,5 +77,21 @@ func (p Provider) certificateSigningRequestStorage(getter generic.RESTOptionsGet
 		"certificatesigningrequests":          storage.CertificateSigningRequest,
 		"certificatesigningrequests/status":   storage.Status,
 		"certificatesigningrequests/approval": storage.Approval,
+	}, nil
+}
+
+// clusterTrustBundleStorage returns the endpoints of clustertrustbundles.
+func (p Provider) clusterTrustBundleStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := clustertrustbundlestorage.NewStorage(getter, clustertrustbundlestorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     clustertrustbundle.NewStrategy(),
+		Columns:      clustertrustbundle.NewColumns(),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"clustertrustbundles": storage.ClusterTrustBundle,
 	}, nil
 }

@@ -1,0 +1,36 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package clustertrustbundle implements the strategy and the table columns of ClusterTrustBundles.
+package clustertrustbundle
+
+import (
+	"context"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
+	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
+)
+
+// Strategy validates bundles. The ClusterTrustBundleAttest admission plugin checks who may write one for a signer.
+type Strategy struct {
+	strategy.Base[*certificatesv1.ClusterTrustBundle]
+}
+
+// NewStrategy returns the strategy.
+func NewStrategy() Strategy { return Strategy{} }
+
+// Validate validates a new bundle.
+func (Strategy) Validate(_ context.Context, bundle *certificatesv1.ClusterTrustBundle) field.ErrorList {
+	return certificates.ValidateClusterTrustBundle(bundle)
+}
+
+// ValidateUpdate validates an update.
+func (Strategy) ValidateUpdate(_ context.Context, bundle, old *certificatesv1.ClusterTrustBundle) field.ErrorList {
+	return certificates.ValidateClusterTrustBundleUpdate(bundle, old)
+}
+
+// AllowUnconditionalUpdate is false: a PUT must have a resourceVersion.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return false }
