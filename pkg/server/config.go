@@ -40,6 +40,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/hostapi"
 	"github.com/pinnace-io/pinnace/internal/localpki"
 	"github.com/pinnace-io/pinnace/internal/serving"
+	"github.com/pinnace-io/pinnace/internal/serving/loopback"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -73,9 +74,10 @@ type Config struct {
 	// Clock is the time source of the registry strategies. It defaults to the real clock.
 	Clock clock.PassiveClock
 
-	options options.CompletedOptions
-	watches watchhandler.Routes
-	writes  filters.InFlightWrites
+	options   options.CompletedOptions
+	watches   watchhandler.Routes
+	writes    filters.InFlightWrites
+	inProcess loopback.Router
 	components
 	resources
 }

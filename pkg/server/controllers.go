@@ -48,7 +48,7 @@ func (c *Config) leaderElection(name string) (*controllermanager.LeaderElectionC
 		return nil, nil
 	}
 	return &controllermanager.LeaderElectionConfig{
-		ClientConfig: standaloneMode{c}.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name,
+		ClientConfig: c.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name,
 	}, nil
 }
 
@@ -66,13 +66,6 @@ func (c *Config) addManager(name string, manager *controllermanager.Manager) err
 		manager.Run(ctx)
 	})
 	return nil
-}
-
-// controllerClientConfig connects an in-process controller to this server.
-func (c *Config) controllerClientConfig() *rest.Config {
-	config := standaloneMode{c}.coreClientConfig()
-	config.ContentType = "" // out-of-tree types may lack protobuf
-	return config
 }
 
 // servedAs returns the name under which this server serves a group version.

@@ -26,7 +26,7 @@ func (c *Config) applyExtension() error {
 		// Aggregated mode has no --controllers flag.
 		if c.options.Cluster != nil || c.options.RunsController(controller.Name) {
 			controllers[controller.Name] = func(ctx context.Context) error {
-				return controller.Run(ctx, rest.AddUserAgent(c.controllerClientConfig(), controller.Name))
+				return controller.Run(ctx, rest.AddUserAgent(c.extensionClientConfig(), controller.Name))
 			}
 		}
 	}
@@ -42,6 +42,6 @@ type loopbackInitializer struct{ config *Config }
 // Initialize implements admission.PluginInitializer.
 func (i loopbackInitializer) Initialize(plugin admission.Interface) {
 	if wants, ok := plugin.(options.WantsLoopbackClientConfig); ok {
-		wants.SetLoopbackClientConfig(i.config.controllerClientConfig())
+		wants.SetLoopbackClientConfig(i.config.extensionClientConfig())
 	}
 }

@@ -33,6 +33,8 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 		handler = filters.WithoutDuplicateCacheControl(handler)
 	}
 
+	c.attachLoopback(handler, config)
+
 	// Authorization, flow control, impersonation, audit, authentication, timeouts and panic recovery.
 	handler = genericapiserver.DefaultBuildHandlerChain(handler, config)
 

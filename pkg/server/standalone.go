@@ -67,18 +67,7 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 }
 
 // coreClientConfig connects to this server.
-func (m standaloneMode) coreClientConfig() *rest.Config {
-	config := m.loopbackConfig()
-	config.Wrap(controllermanager.GracefulTransport)
-	return config
-}
-
-func (m standaloneMode) loopbackConfig() *rest.Config {
-	config := rest.CopyConfig(m.Generic.LoopbackClientConfig)
-	// An idle HTTP/2 client does not close its connection on GOAWAY, which would delay shutdown by a second.
-	config.NextProtos = []string{"http/1.1"}
-	return config
-}
+func (m standaloneMode) coreClientConfig() *rest.Config { return m.controllerClientConfig() }
 
 func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interface) error {
 	now := func() time.Time { return m.Clock.Now() } // Clock may be replaced until Complete

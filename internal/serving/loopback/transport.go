@@ -1,0 +1,119 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package loopback serves the requests of the server's own clients in process, without TLS, a connection, or the filters
+// that do nothing for them. The requests are still authenticated, audited, authorized, admitted and validated.
+package loopback
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+
+	"k8s.io/apiserver/pkg/endpoints/request"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+)
+
+// Router decides which loopback requests are served in process. The zero value sends all of them over the network.
+type Router struct {
+	server atomic.Pointer[server]
+	// serving is set by the first response from the network. Until then the audit backend and the routes may not be
+	// ready, and a request waits in the listener's backlog.
+	serving atomic.Bool
+}
+
+type server struct {
+	handler http.Handler
+	// inFlight holds the requests that shutdown waits for.
+	inFlight interface {
+		Add(delta int) error
+		Done()
+	}
+}
+
+// Attach serves requests with authorized, which must be the handler that is passed to DefaultBuildHandlerChain.
+func (r *Router) Attach(authorized http.Handler, config *genericapiserver.Config) {
+	r.server.Store(&server{handler: buildChain(authorized, config), inFlight: config.NonLongRunningRequestWaitGroup})
+}
+
+// Wrap returns a transport that leaves watches to network. It must be the innermost wrapper of a loopback client. It buffers
+// responses and ignores the host and TLS settings, so it does not suit out-of-tree clients.
+func (r *Router) Wrap(network http.RoundTripper) http.RoundTripper { return transport{r, network} }
+
+type transport struct {
+	*Router
+	network http.RoundTripper
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	s := t.server.Load()
+	if s == nil || !t.serving.Load() || needsNetwork(r) {
+		return t.send(r)
+	}
+	// Shutdown waits for the request on whose behalf a nested one is made, and that request can only complete if the
+	// nested one is served, even after the listener has closed.
+	if _, nested := request.RequestInfoFrom(r.Context()); !nested {
+		if s.inFlight.Add(1) != nil {
+			return t.send(r) // fails, as the server no longer accepts requests
+		}
+		defer s.inFlight.Done()
+	}
+	return s.serve(r)
+}
+
+// WrappedRoundTripper implements utilnet.RoundTripperWrapper, so that idle connections can be closed.
+func (t transport) WrappedRoundTripper() http.RoundTripper { return t.network }
+
+func (t transport) send(r *http.Request) (*http.Response, error) {
+	response, err := t.network.RoundTrip(r)
+	if err == nil {
+		t.serving.Store(true)
+	}
+	return response, err
+}
+
+// needsNetwork reports whether a request streams its response or needs a filter that buildChain omits.
+func needsNetwork(r *http.Request) bool {
+	for name := range r.Header {
+		if strings.HasPrefix(name, "Impersonate-") {
+			return true
+		}
+	}
+	return r.URL.Query().Has("watch")
+}
+
+func (s *server) serve(r *http.Request) (_ *http.Response, err error) {
+	if r.Body != nil {
+		defer r.Body.Close()
+	}
+	caller := r.Context()
+	if caller.Err() != nil {
+		return nil, context.Cause(caller)
+	}
+	ctx, cancel := context.WithCancel(context.Background()) //nolint:forbidigo // the caller's user, audit event and other values must not carry over
+	defer cancel()
+	defer context.AfterFunc(caller, cancel)()
+
+	received := r.Clone(ctx) // filters modify the headers
+	received.RequestURI, received.RemoteAddr = r.URL.RequestURI(), r.URL.Host
+	received.URL.Scheme, received.URL.Host = "", ""
+	if received.Body == nil {
+		received.Body = http.NoBody
+	}
+	// The filters log a panic and then leave it to the HTTP server, which would close the connection.
+	defer func() {
+		if reason := recover(); reason != nil {
+			message, _, _ := strings.Cut(fmt.Sprint(reason), "\n") // without the stack trace
+			err = fmt.Errorf("the server aborted the request: %s", message)
+		}
+	}()
+	w := &responseBuffer{header: http.Header{}}
+	s.handler.ServeHTTP(w, received)
+	if caller.Err() != nil {
+		return nil, context.Cause(caller)
+	}
+	return w.response(r), nil
+}

@@ -1,0 +1,142 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	auditinternal "k8s.io/apiserver/pkg/apis/audit"
+	"k8s.io/apiserver/pkg/audit/policy"
+	"k8s.io/apiserver/plugin/pkg/audit/fake"
+	"k8s.io/client-go/rest"
+)
+
+// exchange is what a client and the audit log see of a request.
+type exchange struct {
+	Status            int
+	Body, ContentType string
+	Warnings          []string
+	Audit             []*auditinternal.Event
+}
+
+func TestInProcessRequestsMatchNetwork(t *testing.T) {
+	t.Parallel()
+	var mu sync.Mutex
+	audited := map[string][]*auditinternal.Event{}
+	c := newConfig(t, completed(t, t.TempDir(), nil))
+	c.Generic.AuditPolicyRuleEvaluator = policy.NewFakePolicyRuleEvaluator(auditinternal.LevelRequest, nil)
+	c.Generic.AuditBackend = &fake.Backend{OnRequest: func(events []*auditinternal.Event) {
+		mu.Lock()
+		defer mu.Unlock()
+		for _, event := range events {
+			audited[string(event.AuditID)] = append(audited[string(event.AuditID)], event.DeepCopy())
+		}
+	}}
+	s, _ := newServerOf(t, c, nil)
+	run(t, s)
+	ready(t, s)
+
+	generated := regexp.MustCompile(`"(uid|creationTimestamp|time)":"[^"]*"`)
+	roundTrip := func(config *rest.Config, wantConnection bool, method, path, body string) exchange {
+		t.Helper()
+		client, err := rest.HTTPClientFor(config)
+		must(t, err)
+		connected := false
+		ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{GetConn: func(string) { connected = true }})
+		r, err := http.NewRequestWithContext(ctx, method, config.Host+path, strings.NewReader(body))
+		must(t, err)
+		r.Header.Set("Content-Type", "application/json")
+		r.Header.Set("User-Agent", "test")
+		response, err := client.Do(r)
+		must(t, err)
+		defer response.Body.Close()
+		content, err := io.ReadAll(response.Body)
+		must(t, err)
+		if connected != wantConnection {
+			t.Errorf("%s %s used a connection: %t, want %t", method, path, connected, wantConnection)
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		return exchange{response.StatusCode, generated.ReplaceAllString(string(content), ""), response.Header.Get("Content-Type"),
+			response.Header.Values("Warning"), audited[response.Header.Get("Audit-Id")]}
+	}
+	const namespaces = "/api/v1/namespaces"
+	for _, test := range []struct {
+		method, path, body string
+		status             int
+	}{
+		{http.MethodGet, namespaces + "/default", "", http.StatusOK},
+		{http.MethodGet, namespaces + "/missing", "", http.StatusNotFound},
+		{http.MethodPost, namespaces + "?dryRun=All", `{"metadata":{"name":"a"},"unknown":1}`, http.StatusCreated},
+		{http.MethodPost, namespaces, `{"metadata":{"name":"Invalid"}}`, http.StatusUnprocessableEntity},
+		{http.MethodDelete, namespaces + "/default", "", http.StatusForbidden}, // by admission
+	} {
+		want := roundTrip(c.extensionClientConfig(), true, test.method, test.path, test.body)
+		got := roundTrip(c.controllerClientConfig(), false, test.method, test.path, test.body)
+		if got.Status != test.status || len(got.Audit) != 2 {
+			t.Errorf("%s %s: got status %d and %d audit events, want %d and 2", test.method, test.path, got.Status, len(got.Audit), test.status)
+		}
+		// Latency annotations appear only on slow requests.
+		latency := cmpopts.IgnoreMapEntries(func(key, _ string) bool { return strings.Contains(key, "latency") })
+		if diff := cmp.Diff(want, got, latency, cmpopts.EquateEmpty(), cmpopts.IgnoreFields(auditinternal.Event{}, "AuditID", "RequestReceivedTimestamp", "StageTimestamp")); diff != "" {
+			t.Errorf("%s %s (-network +in process):\n%s", test.method, test.path, diff)
+		}
+	}
+}
+
+// A status update that is in flight at shutdown must still be able to record its certificate.
+func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
+	t.Parallel()
+	c := newConfig(t, completed(t, t.TempDir(), nil))
+	s, _ := newServerOf(t, c, nil)
+	inner, err := rest.HTTPClientFor(c.controllerClientConfig())
+	must(t, err)
+	entered := make(chan struct{})
+	s.Generic.Handler.NonGoRestfulMux.HandleFunc("/outer", func(w http.ResponseWriter, r *http.Request) {
+		close(entered)
+		// The wait group refuses additions once the drain has begun.
+		for group := s.Generic.NonLongRunningRequestWaitGroup; group.Add(1) == nil; {
+			group.Done()
+		}
+		w.WriteHeader(post(r.Context(), t, inner, s.loopback.Host+"/api/v1/namespaces", `{"metadata":{"name":"a"}}`))
+	})
+	stop := run(t, s)
+	ready(t, s)
+	outer, err := rest.HTTPClientFor(c.loopbackConfig())
+	must(t, err)
+	status := make(chan int)
+	go func() { status <- post(t.Context(), t, outer, s.loopback.Host+"/outer", "") }()
+	<-entered
+	must(t, stop())
+	if got := <-status; got != http.StatusCreated {
+		t.Errorf("got status %d, want %d", got, http.StatusCreated)
+	}
+}
+
+// post returns the status of the response, or reports an error and returns 502.
+func post(ctx context.Context, t *testing.T, client *http.Client, url, body string) int {
+	t.Helper()
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, strings.NewReader(body))
+	if err != nil {
+		t.Error(err)
+		return http.StatusBadGateway
+	}
+	r.Header.Set("Content-Type", "application/json")
+	response, err := client.Do(r)
+	if err != nil {
+		t.Error(err)
+		return http.StatusBadGateway
+	}
+	defer response.Body.Close()
+	return response.StatusCode
+}
