@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
@@ -55,9 +56,11 @@ type csrConfig struct {
 	// csrClient returns a REST client for groupVersion.
 	csrClient func(controller string) (rest.Interface, error)
 	// core connects to the server that stores Events and answers SubjectAccessReviews.
-	core     *rest.Config
-	enabled  func(controller string) bool
-	election *LeaderElectionConfig
+	core *rest.Config
+	// authorizer, if set, answers SubjectAccessReviews in place of core.
+	authorizer func() authorizer.Authorizer
+	enabled    func(controller string) bool
+	election   *LeaderElectionConfig
 }
 
 func (c Config) csrConfig() csrConfig {
@@ -69,8 +72,21 @@ func (c Config) csrConfig() csrConfig {
 		csrClient: func(controller string) (rest.Interface, error) {
 			return RenamedRESTClient(clientConfigFor(c.ClientConfig, controller), clientscheme.Codecs, native, native)
 		},
-		core: c.ClientConfig, enabled: c.Enabled, election: c.LeaderElection,
+		core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled, election: c.LeaderElection,
 	}
+}
+
+func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccessReviewInterface, error) {
+	if c.authorizer != nil {
+		return localReviews{c.authorizer}, nil
+	}
+	core := clientConfigFor(c.core, controller)
+	core.QPS = -1 // the controllers have their own rate limits
+	client, err := authorizationclient.NewForConfig(core)
+	if err != nil {
+		return nil, err
+	}
+	return client.SubjectAccessReviews(), nil
 }
 
 func validateStandalone(config *apissigners.Configuration) field.ErrorList {
@@ -113,9 +129,7 @@ func (c *csrControllers) add(name string, config csrConfig) error {
 	if err != nil {
 		return err
 	}
-	core := clientConfigFor(config.core, name)
-	core.QPS = -1 // the controllers have their own rate limits
-	authorization, err := authorizationclient.NewForConfig(core)
+	reviews, err := config.reviews(name)
 	if err != nil {
 		return err
 	}
@@ -134,7 +148,7 @@ func (c *csrControllers) add(name string, config csrConfig) error {
 		}
 		switch name {
 		case certificateapproval.Name:
-			certificateapproval.New(certificateapproval.Config{Config: shared, Reviews: authorization.SubjectAccessReviews(), Group: config.groupVersion.Group}).Run(ctx)
+			certificateapproval.New(certificateapproval.Config{Config: shared, Reviews: reviews, Group: config.groupVersion.Group}).Run(ctx)
 		case certificatesigning.Name:
 			certificatesigning.New(shared).Run(ctx)
 		case certificatecleaning.Name:

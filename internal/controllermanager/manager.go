@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/informers"
@@ -32,6 +33,8 @@ type Config struct {
 	Informers informers.SharedInformerFactory
 	// Enabled reports whether the named controller should run.
 	Enabled func(name string) bool
+	// Authorizer, if set, returns the server's authorizer, which the approver then asks instead of sending SubjectAccessReviews.
+	Authorizer func() authorizer.Authorizer
 
 	// SignersFile is the path of a SignersConfiguration, or empty for the built-in one.
 	SignersFile string

@@ -13,6 +13,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
@@ -207,6 +208,7 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		ClientConfig: m.coreClientConfig(),
 		Informers:    m.Informers,
 		Enabled:      m.options.RunsController,
+		Authorizer:   func() authorizer.Authorizer { return m.Generic.Authorization.Authorizer }, // may be replaced until Complete
 		SignersFile:  m.options.SignersConfigFile,
 		Signing: signing.Options{
 			Dir:      filepath.Join(m.options.DataDir, signerCADir),

@@ -1,0 +1,28 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+
+	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+
+	"github.com/pinnace-io/pinnace/pkg/apis/authorization"
+	"github.com/pinnace-io/pinnace/pkg/registry/authorization/attributes"
+)
+
+// localReviews answers SubjectAccessReviews as the server's endpoint does, without a request.
+type localReviews struct{ authorizer func() authorizer.Authorizer }
+
+// Create implements the client's SubjectAccessReviewInterface.
+func (l localReviews) Create(ctx context.Context, review *authorizationv1.SubjectAccessReview, _ metav1.CreateOptions) (*authorizationv1.SubjectAccessReview, error) {
+	if errs := authorization.ValidateSubjectAccessReview(review); len(errs) > 0 {
+		return nil, errs.ToAggregate()
+	}
+	answered, spec := *review, &review.Spec
+	answered.Status = attributes.Ask(ctx, l.authorizer(), attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
+	return &answered, ctx.Err()
+}
