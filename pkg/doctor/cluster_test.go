@@ -254,7 +254,7 @@ func (l *lab) testNative(t *testing.T) {
 		`ok       registration  Service pinnace-system/pinnace is registered for v1\.certificates\.k8s\.io`,
 		`ok       availability  .*`,
 		`(?s).*`,
-		`ok       kinds         certificates\.k8s\.io/v1 does not serve ClusterTrustBundle and PodCertificateRequest, and no pod uses them`,
+		`ok       kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, and no pod uses them`,
 	}, `\n`)+`\n$`)
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "user"}, Spec: corev1.PodSpec{
 		Containers: []corev1.Container{{Name: "main", Image: "none.example/main"}},
@@ -265,7 +265,6 @@ func (l *lab) testNative(t *testing.T) {
 	}}
 	_, err := l.client.CoreV1().Pods("default").Create(t.Context(), pod, metav1.CreateOptions{})
 	must(t, err)
-	l.expect(t, question{}, `\n`+
-		`warning  kinds         certificates\.k8s\.io/v1 does not serve ClusterTrustBundle, so pods that use it in a projected volume cannot start: default/user → start kube-apiserver with .*\n`+
+	l.expect(t, question{}, `\nok       namespaces .*\n`+
 		`warning  kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, so pods that use it in a projected volume cannot start: default/user → return the group .*\n$`)
 }

@@ -305,6 +305,12 @@ func TestExamine(t *testing.T) {
 			}),
 			want: []string{`ok       kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, and no pod uses them\n`},
 		},
+		"trust bundles in both versions": {
+			scene: with([]any{works("certificates.k8s.io")}, map[string]any{
+				"/apis/certificates.k8s.io/v1": kinds("CertificateSigningRequest", "ClusterTrustBundle"), "/apis/certificates.k8s.io/v1beta1": kinds("ClusterTrustBundle"),
+			}),
+			want: []string{`warning  kinds         kube-apiserver serves its own ClusterTrustBundles in v1beta1, .* → create the bundles in v1, `},
+		},
 		"pods that can't be looked at": {
 			scene: func() *scene {
 				out := with([]any{works("certificates.k8s.io")}, map[string]any{"/apis/certificates.k8s.io/v1": kinds("CertificateSigningRequest")})

@@ -36,6 +36,9 @@ func kinds(ctx context.Context, v *visit) ([]Finding, error) {
 		if err != nil {
 			return out, err
 		}
+		if g.as.Group == certificatesv1beta1.GroupName {
+			out = append(out, v.shadowedBundles(ctx, g.as)...)
+		}
 	}
 	if len(out) == 0 {
 		out = append(out, Finding{Status: OK, Message: "no native API group is taken over"})
@@ -70,6 +73,20 @@ func (v *visit) lacking(ctx context.Context, gv schema.GroupVersion) ([]string, 
 	return out, nil
 }
 
+// shadowedBundles reports a cluster that still serves v1beta1 trust bundles, which an earlier Pinnace without the kind needed.
+func (v *visit) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
+	for _, version := range []schema.GroupVersion{certificatesv1beta1.SchemeGroupVersion, gv} {
+		// lacking has reported any error.
+		if served, _ := v.served(ctx, version); !slices.Contains(served, trustBundle) {
+			return nil
+		}
+	}
+	return []Finding{{
+		Status: Warning, Message: "kube-apiserver serves its own ClusterTrustBundles in v1beta1, but a restarted kubelet reads Pinnace's in v1",
+		Remedy: "create the bundles in v1, restart the kubelets, and remove certificates.k8s.io/v1beta1 from --runtime-config",
+	}}
+}
+
 func (v *visit) served(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
 	var resources metav1.APIResourceList
 	if _, err := v.read(ctx, "/apis/"+gv.String(), &resources); err != nil {
@@ -101,8 +118,7 @@ func (v *visit) missed(ctx context.Context, gv schema.GroupVersion, lacking []st
 		return []Finding{{Status: Warning, Message: fmt.Sprintf("%s does not serve %s", gv, list(lacking)), Remedy: "make sure that no pod uses them in a projected volume"}}, err
 	}
 	remedies := map[string]string{
-		trustBundle: "start kube-apiserver with --runtime-config=certificates.k8s.io/v1=false,certificates.k8s.io/v1beta1/clustertrustbundles=true: " +
-			"kubelets fall back to that version",
+		trustBundle:    "upgrade Pinnace, then restart the kubelets",
 		podCertificate: useRenamedGroups,
 	}
 	var out []Finding
