@@ -162,7 +162,8 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 		host := fake.NewClientset(&certificatesv1.PodCertificateRequest{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
 		})
-		host.Resources = []*metav1.APIResourceList{{GroupVersion: "certificates.k8s.io/v1"}}
+		// After a takeover, the group has only one of the two kinds.
+		host.Resources = []*metav1.APIResourceList{{GroupVersion: "certificates.k8s.io/v1", APIResources: []metav1.APIResource{{Name: "clustertrustbundles"}}}}
 		var failing atomic.Value
 		failing.Store("APIs")
 		host.PrependReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {

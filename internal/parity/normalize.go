@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -162,10 +163,19 @@ func (n *normalizer) rulesOrder() {
 	n.documents(func(document *Value) {
 		for _, field := range []string{"resourceRules", "nonResourceRules"} {
 			if rules := document.At("status", field); rules != nil {
-				slices.SortFunc(rules.Items, func(a, b *Value) int { return bytes.Compare(a.JSON(), b.JSON()) })
+				slices.SortFunc(rules.Items, func(a, b *Value) int { return bytes.Compare(ruleKey(a), ruleKey(b)) })
 			}
 		}
 	})
+}
+
+// ruleKey sorts the rules of pinnace:trust-viewer last, so that they do not shift the rules that both servers have.
+func ruleKey(rule *Value) []byte {
+	text := rule.JSON()
+	if bytes.Contains(text, []byte(`"clustertrustbundles"`)) || bytes.Contains(text, []byte(`"certificateauthorities`)) {
+		return append([]byte{0xff}, text...)
+	}
+	return text
 }
 
 var credentialForm = regexp.MustCompile(`X509SHA256=[0-9a-f]{64}`)
@@ -464,10 +474,13 @@ func cell(cells []*Value, at int) *Value {
 	return cells[at]
 }
 
-// servedGroups are the groups of the served kinds, with the resources that are served in them.
+// servedGroups are the Kubernetes groups of the served kinds, with the resources that are served in them.
 func servedGroups() map[string][]string {
 	groups := map[string][]string{}
 	for _, group := range registry.Groups() {
+		if !kubegroups.Contains(group.Name) {
+			continue
+		}
 		for _, resource := range group.Resources {
 			groups[group.Name] = append(groups[group.Name], resource.Plural)
 		}

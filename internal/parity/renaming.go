@@ -36,6 +36,7 @@ func NewRenaming() *Renaming {
 		"/registry/daemonsets", "/registry/apps" + renamedSuffix + "/daemonsets",
 		"/registry/controllerrevisions", "/registry/apps" + renamedSuffix + "/controllerrevisions",
 		"/registry/certificatesigningrequests", "/registry/certificates" + renamedSuffix + "/certificatesigningrequests",
+		"/registry/clustertrustbundles", "/registry/certificates" + renamedSuffix + "/clustertrustbundles",
 	}
 	for _, text := range pairs {
 		// One scenario sends UTF-16.
@@ -46,6 +47,7 @@ func NewRenaming() *Renaming {
 		"/apps" + renamedSuffix + "/daemonsets", "/daemonsets",
 		"/apps" + renamedSuffix + "/controllerrevisions", "/controllerrevisions",
 		"/certificates" + renamedSuffix + "/certificatesigningrequests", "/certificatesigningrequests",
+		"/certificates" + renamedSuffix + "/clustertrustbundles", "/clustertrustbundles",
 		"apps" + renamedSuffix, "apps",
 		"certificates" + renamedSuffix, "certificates.k8s.io",
 		// Definitions, tags and operations of OpenAPI documents.

@@ -32,6 +32,7 @@ type scope struct {
 // Paths of the served resources.
 const (
 	csrPath       = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+	bundlesPath   = "/apis/certificates.k8s.io/v1/clustertrustbundles"
 	appsPath      = "/apis/apps/v1"
 	namespacePath = "/api/v1/namespaces"
 	rbacPath      = "/apis/rbac.authorization.k8s.io/v1"
@@ -49,7 +50,7 @@ func newScope(files fs.FS, s *Scenario) *scope {
 	in, rolesIn := appsPath+inside, rbacPath+inside
 	out := &scope{files: files, values: map[string]*Value{}, saved: map[string]bool{}}
 	for name, value := range map[string]string{
-		"id": id, "ns": namespace, "csrs": csrPath, "namespaces": namespacePath,
+		"id": id, "ns": namespace, "csrs": csrPath, "bundles": bundlesPath, "namespaces": namespacePath,
 		"daemonsets": in + "/daemonsets", "revisions": in + "/controllerrevisions",
 		"all-daemonsets": appsPath + "/daemonsets", "all-revisions": appsPath + "/controllerrevisions",
 		"rbac": rbacPath, "roles": rolesIn + "/roles", "rolebindings": rolesIn + "/rolebindings",

@@ -5,12 +5,18 @@
   rewrite: {from: '\((\*?)(apps|authentication|authorization|certificates|coordination|core|rbac)\.', to: '(${1}v1.'}
   reason: Some messages print the Go type of the internal version, which in Pinnace is v1.
   better: The message names a version that clients know. The status code and reason are the same.
+- id: bundle-type-name
+  scenarios: parameters/content-in/kinds
+  paths: [/message]
+  rewrite: {from: '\(\w+\.ClusterTrustBundle\) to \(\w+\.', to: '(v1.ClusterTrustBundle) to (v1.'}
+  reason: A v1beta1 ClusterTrustBundle has the Go type of v1 in Pinnace, and a message about a wrong kind prints that type.
+  better: The status code and reason are the same.
 - id: kinds-not-served
   paths: [/message, /details/causes/0/message]
   theirs: ': unknown conversion"?$'
   ours: ' is registered for version .* in scheme '
   rewrite:
-    from: '(?:converting \(\w+\.|no kind \\?")(Deployment|Pod|List|ClusterTrustBundle|Namespace|DaemonSet)(?:\) to \([a-zA-Z.]+\): unknown conversion|\\?" is registered for version [^ ]+ in scheme [^ ]+:\d+\\?")("?)$'
+    from: '(?:converting \(\w+\.|no kind \\?")(Deployment|Pod|List|Namespace|DaemonSet)(?:\) to \([a-zA-Z.]+\): unknown conversion|\\?" is registered for version [^ ]+ in scheme [^ ]+:\d+\\?")("?)$'
     to: no $1 here$2
   reason: The request body has a kind that only kube-apiserver serves.
   better: The message says that the kind is not registered. The status code and reason are the same.
@@ -57,6 +63,13 @@
   ours: '^"<rv 9>"$'
   reason: kube-apiserver stores a no-op DaemonSet patch to extensions/v1beta1, because conversion duplicates the template generation.
   better: Pinnace writes nothing and sends no watch event.
+- id: trust-viewer
+  scenarios: authorization/selfsubjectrulesreview/*
+  paths: ['/status/resourceRules/\d+']
+  theirs: '^<not there>$'
+  ours: '"(clustertrustbundles|certificateauthorities(/crl)?)"'
+  reason: In standalone mode, every authenticated user may read trust bundles, CertificateAuthorities and CRLs.
+  better: Clients can verify their peers without a role binding.
 - id: versions-behind
   modes: [takeover, renamed]
   paths: [header Content-Type, format, text, "", code, failure]

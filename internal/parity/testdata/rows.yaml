@@ -21,6 +21,14 @@
     csr.certificate: validation of status.certificate
     csr.permissions: permissions to approve, sign and request
     csr.columns: columns
+- section: ClusterTrustBundle
+  rows:
+    bundle.create: create, with validation of the name and the trust anchors
+    bundle.update: replace, patch and apply
+    bundle.read: read, list and watch, with the field selector and columns
+    bundle.delete: delete and delete collection
+    bundle.stored: stored keys and bytes
+    bundle.attest: permission to attest
 - section: DaemonSet
   rows:
     daemonset.create: create

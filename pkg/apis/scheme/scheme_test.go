@@ -107,6 +107,8 @@ func TestKnownTypes(t *testing.T) {
 	requests := map[string]string{
 		"CertificateSigningRequest":     "v1.CertificateSigningRequest",
 		"CertificateSigningRequestList": "v1.CertificateSigningRequestList",
+		"ClusterTrustBundle":            "v1.ClusterTrustBundle",
+		"ClusterTrustBundleList":        "v1.ClusterTrustBundleList",
 	}
 	core := map[string]string{
 		"Namespace": "v1.Namespace", "NamespaceList": "v1.NamespaceList", "Event": "v1.Event", "EventList": "v1.EventList",
@@ -137,6 +139,8 @@ func TestKnownTypes(t *testing.T) {
 					"apps/v1beta1, Kind=ControllerRevision":                       "v1.ControllerRevision",
 					"apps/v1beta2, Kind=ControllerRevision":                       "v1.ControllerRevision",
 					"certificates.k8s.io/v1beta1, Kind=CertificateSigningRequest": "v1beta1.CertificateSigningRequest",
+					"certificates.k8s.io/v1alpha1, Kind=ClusterTrustBundle":       "v1.ClusterTrustBundle",
+					"certificates.k8s.io/v1beta1, Kind=ClusterTrustBundle":        "v1.ClusterTrustBundle",
 				},
 			),
 		},
@@ -146,7 +150,11 @@ func TestKnownTypes(t *testing.T) {
 				unversioned(), library(schema.GroupVersion{Version: "v1"}),
 				library(schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}),
 				hubbed("certificates.pinnace.dev", requests),
-				map[string]string{"certificates.pinnace.dev/v1beta1, Kind=CertificateSigningRequest": "v1beta1.CertificateSigningRequest"},
+				map[string]string{
+					"certificates.pinnace.dev/v1beta1, Kind=CertificateSigningRequest": "v1beta1.CertificateSigningRequest",
+					"certificates.pinnace.dev/v1alpha1, Kind=ClusterTrustBundle":       "v1.ClusterTrustBundle",
+					"certificates.pinnace.dev/v1beta1, Kind=ClusterTrustBundle":        "v1.ClusterTrustBundle",
+				},
 			),
 		},
 		"no group: what every server needs": {

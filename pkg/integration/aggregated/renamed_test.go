@@ -143,7 +143,7 @@ func TestRenamedDiscovery(t *testing.T) {
 		resources []string
 	}{
 		"apps":                {renamedApps, []string{"controllerrevisions", "daemonsets"}},
-		"certificates.k8s.io": {renamedCertificates, []string{"certificatesigningrequests"}},
+		"certificates.k8s.io": {renamedCertificates, []string{"certificatesigningrequests", "clustertrustbundles"}},
 	} {
 		t.Run(group, func(t *testing.T) {
 			kept := func(name string) bool {

@@ -92,6 +92,8 @@ func TestDiscoveryResources(t *testing.T) {
 				"verbs": allVerbs, "shortNames": []any{"csr"}, "storageVersionHash": "95fRKMXA+00="},
 			subresource("certificatesigningrequests/approval", "CertificateSigningRequest", false, "get", "patch", "update"),
 			subresource("certificatesigningrequests/status", "CertificateSigningRequest", false, "get", "patch", "update"),
+			{"name": "clustertrustbundles", "singularName": "clustertrustbundle", "namespaced": false, "kind": "ClusterTrustBundle",
+				"verbs": allVerbs, "storageVersionHash": "v5yhuVertL4="},
 		}},
 		"/apis/apps/v1": {"apps/v1", []map[string]any{
 			{"name": "controllerrevisions", "singularName": "controllerrevision", "namespaced": true, "kind": "ControllerRevision",

@@ -119,6 +119,14 @@ func examples() map[string]example {
 			written: map[string][]string{"status": {"status.conditions"}},
 			key:     "/registry/certificatesigningrequests/x",
 		},
+		"clustertrustbundles.certificates.k8s.io": {
+			stub: map[string]any{"spec": map[string]any{"trustBundle": string(gen.RobotAuthority())}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"trustBundle": "changed\n" + string(gen.RobotAuthority())},
+			},
+			key: "/registry/clustertrustbundles/x", storedAs: "certificates.k8s.io/v1beta1",
+		},
 		"roles.rbac.authorization.k8s.io":               role("/registry/roles/default/x"),
 		"clusterroles.rbac.authorization.k8s.io":        role("/registry/clusterroles/x"),
 		"rolebindings.rbac.authorization.k8s.io":        binding("/registry/rolebindings/default/x"),

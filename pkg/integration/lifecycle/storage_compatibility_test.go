@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/gen"
 	"github.com/pinnace-io/pinnace/internal/kube"
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -90,6 +91,11 @@ func interchangeKinds(t *testing.T) map[string]interchangeKind {
 			subresource: "approval",
 			status:      `{status: {conditions: [{type: Approved, status: 'True', reason: Tested, message: by a test, lastUpdateTime: '2024-05-06T07:08:09Z'}]}}`,
 			message:     func() storedMessage { return &certificatesv1.CertificateSigningRequest{} },
+		},
+		"ClusterTrustBundle": {
+			resource: certificatesv1.SchemeGroupVersion.WithResource("clustertrustbundles"),
+			object:   fmt.Sprintf(`{apiVersion: certificates.k8s.io/v1, kind: ClusterTrustBundle, spec: {trustBundle: %q}}`, gen.RobotAuthority()),
+			message:  func() storedMessage { return &certificatesv1.ClusterTrustBundle{} },
 		},
 		"RoleBinding": {
 			resource: rbacv1.SchemeGroupVersion.WithResource("rolebindings"), namespaced: true,

@@ -121,11 +121,15 @@ func TestSelectableFields(t *testing.T) {
 	}
 }
 
-// Only CertificateSigningRequests have an index. The watch cache uses it only where the same field is in three
+// Of the Kubernetes kinds, only CSRs and ClusterTrustBundles have an index. The watch cache uses it only where the same field is in three
 // places: the indexers, the trigger, and the predicate's own list.
 func TestIndexesAreWiredInThreePlaces(t *testing.T) {
 	t.Parallel()
-	for _, group := range serve(t, native) {
+	withIndex := map[string]runtime.Object{
+		"certificatesigningrequests": &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: robot}},
+		"clustertrustbundles":        &certificatesv1.ClusterTrustBundle{Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: robot}},
+	}
+	for _, group := range upstreams(t, native) {
 		for _, row := range group.Resources {
 			if !row.Stored() {
 				continue
@@ -133,7 +137,8 @@ func TestIndexesAreWiredInThreePlaces(t *testing.T) {
 			opened := group.opened[row.Plural]
 			store := storeOf(t, group.endpoints[row.Plural])
 			indexed := store.PredicateFunc(nil, nil).IndexFields
-			if row.Plural != "certificatesigningrequests" {
+			object, ok := withIndex[row.Plural]
+			if !ok {
 				if len(indexed) > 0 || opened.triggers != nil || opened.indexers != nil {
 					t.Errorf("%s has an index: %v, %v, %v", row.Plural, indexed, opened.triggers, opened.indexers)
 				}
@@ -142,12 +147,11 @@ func TestIndexesAreWiredInThreePlaces(t *testing.T) {
 			if diff := cmp.Diff([]string{signerName}, indexed); diff != "" {
 				t.Errorf("fields of the predicate, -want +got\n%s", diff)
 			}
-			csr := &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: robot}}
-			if len(opened.triggers) != 1 || opened.triggers[signerName](csr) != robot {
+			if len(opened.triggers) != 1 || opened.triggers[signerName](object) != robot {
 				t.Errorf("triggers: %v", opened.triggers)
 			}
 			index := (*opened.indexers)[apistorage.FieldIndex(signerName)]
-			if keys, err := index(csr); err != nil || !cmp.Equal(keys, []string{robot}) {
+			if keys, err := index(object); err != nil || !cmp.Equal(keys, []string{robot}) {
 				t.Errorf("index keys: %v, %v", keys, err)
 			}
 			if _, err := index("no object"); err == nil {

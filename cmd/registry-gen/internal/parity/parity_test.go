@@ -55,6 +55,7 @@ import (
 	"k8s.io/kubernetes/pkg/registry/authorization/subjectaccessreview"
 	"k8s.io/kubernetes/pkg/registry/certificates/certificates"
 	certificatesstorage "k8s.io/kubernetes/pkg/registry/certificates/certificates/storage"
+	bundlestorage "k8s.io/kubernetes/pkg/registry/certificates/clustertrustbundle/storage"
 	leasestorage "k8s.io/kubernetes/pkg/registry/coordination/lease/storage"
 	configmapstorage "k8s.io/kubernetes/pkg/registry/core/configmap/storage"
 	eventstorage "k8s.io/kubernetes/pkg/registry/core/event/storage"
@@ -142,6 +143,11 @@ func (g getter) GetRESTOptions(resource schema.GroupResource, example runtime.Ob
 		return generic.RESTOptions{}, err
 	}
 	stored := kinds[0].GroupVersion() // of a type that two groups have, it is the first one's
+	for _, row := range g.served.Resources {
+		if row.Plural == resource.Resource && row.StoredAs != "" {
+			stored.Version = row.StoredAs
+		}
+	}
 	config := storagebackend.NewDefaultConfig("/registry", g.served.scheme.Codecs.LegacyCodec(stored))
 	config.EncodeVersioner = stored
 	return generic.RESTOptions{
@@ -174,6 +180,7 @@ func upstream() map[string]rest.Storage {
 		"certificatesigningrequests":          &certificatesstorage.REST{},
 		"certificatesigningrequests/status":   &certificatesstorage.StatusREST{},
 		"certificatesigningrequests/approval": &certificatesstorage.ApprovalREST{},
+		"clustertrustbundles":                 &bundlestorage.REST{},
 		"tokenreviews":                        &tokenreview.REST{},
 		"selfsubjectreviews":                  &selfsubjectreview.REST{},
 		"subjectaccessreviews":                &subjectaccessreview.REST{},
@@ -421,6 +428,7 @@ func TestDeletion(t *testing.T) {
 		"clusterroles":               {},
 		"clusterrolebindings":        {},
 		"certificatesigningrequests": {},
+		"clustertrustbundles":        {},
 		"events":                     {Policy: rest.Unsupported},
 		"configmaps":                 {},
 		"secrets":                    {},

@@ -5,8 +5,8 @@ steps:
 - name: "{says}"
   run: kubectl {args}
   for:
-  - {says: resources, args: "api-resources | tr -s ' ' | grep -E '^(daemonsets|controllerrevisions|certificatesigningrequests|namespaces|events|leases|configmaps|secrets) '"}
-  - {says: resources wide, args: "api-resources -o wide | tr -s ' ' | grep -E '^(daemonsets|controllerrevisions|certificatesigningrequests|namespaces|events|leases|configmaps|secrets) '"}
+  - {says: resources, args: "api-resources | tr -s ' ' | grep -E '^(daemonsets|controllerrevisions|certificatesigningrequests|clustertrustbundles|namespaces|events|leases|configmaps|secrets) '"}
+  - {says: resources wide, args: "api-resources -o wide | tr -s ' ' | grep -E '^(daemonsets|controllerrevisions|certificatesigningrequests|clustertrustbundles|namespaces|events|leases|configmaps|secrets) '"}
   - {says: resources of a group, args: "api-resources --api-group=certificates.k8s.io --no-headers | tr -s ' ' | grep -E '^certificatesigning'"}
   - {says: names in namespaces, args: "api-resources --namespaced=true --api-group=apps -o name | grep -E '^(daemonsets|controllerrevisions)'"}
   - {says: names outside of namespaces, args: "api-resources --namespaced=false -o name | grep -E '^(namespaces|certificatesigning)'"}

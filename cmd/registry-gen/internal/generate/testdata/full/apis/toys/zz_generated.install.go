@@ -77,6 +77,7 @@ func widgetResource() resource.Resource {
 		Categories:       []string{"all"},
 		Verbs:            []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
 		ResetFields:      []string{"status"},
+		StoredAs:         "v1beta2",
 		SelectableFields: []string{"status.phase", "spec.color", "spec.size", "spec.finish"},
 		Subresources: []resource.Subresource{
 			{Name: "status", Verbs: []string{"get", "patch", "update"}, ResetFields: []string{"spec", "metadata.labels"}},
