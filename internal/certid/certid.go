@@ -5,9 +5,13 @@
 package certid
 
 import (
+	"crypto"
 	"crypto/sha256"
 	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/asn1"
 	"encoding/hex"
+	"fmt"
 	"math/big"
 	"regexp"
 )
@@ -18,6 +22,9 @@ const (
 	// minUniqueDigits is the length from which a serial number is presumed to be random, and so unique across CAs.
 	minUniqueDigits = 16
 )
+
+// SerialFormat describes the result of Serial in validation errors.
+const SerialFormat = "must be an even number of lowercase hexadecimal digits, at most 128, without leading zero bytes"
 
 var serialPattern = regexp.MustCompile(`^(00|(0[1-9a-f]|[1-9a-f][0-9a-f])([0-9a-f]{2})*)$`)
 
@@ -31,7 +38,9 @@ func Serial(number *big.Int) string {
 }
 
 // IsSerial reports whether Serial can return text.
-func IsSerial(text string) bool { return len(text) <= MaxSerialDigits && serialPattern.MatchString(text) }
+func IsSerial(text string) bool {
+	return len(text) <= MaxSerialDigits && serialPattern.MatchString(text)
+}
 
 // Key returns the ID of a certificate's public key.
 func Key(certificate *x509.Certificate) string { return Hash(certificate.RawSubjectPublicKeyInfo) }
@@ -53,4 +62,21 @@ func RecordNames(certificate *x509.Certificate) []string {
 		return []string{serial, unique}
 	}
 	return []string{unique}
+}
+
+// SubjectKeyID returns the key identifier for a certificate's extensions, by method 1 of RFC 7093, section 2.
+func SubjectKeyID(public crypto.PublicKey) ([]byte, error) {
+	var info struct {
+		Algorithm pkix.AlgorithmIdentifier
+		PublicKey asn1.BitString
+	}
+	der, err := x509.MarshalPKIXPublicKey(public)
+	if err == nil {
+		_, err = asn1.Unmarshal(der, &info)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("key identifier: %w", err)
+	}
+	sum := sha256.Sum256(info.PublicKey.Bytes)
+	return sum[:20], nil
 }

@@ -6,6 +6,7 @@ package configfiles
 import (
 	"context"
 	"crypto/x509"
+	"path/filepath"
 	"sync/atomic"
 
 	"k8s.io/apiserver/pkg/authentication/authenticatorfactory"
@@ -13,18 +14,31 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 
+	"github.com/pinnace-io/pinnace/internal/keyring"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
+// ReloadableCA is a client CA that reloads its file when it changes, and on request.
+type ReloadableCA interface {
+	dynamiccertificates.CAContentProvider
+	Reload(ctx context.Context) error
+}
+
 // OwnCA returns the server's own CA as a client CA. If certFile is a chain, only the certificate that matches the key
-// is trusted: trusting its root would let every other CA under that root issue credentials.
-func OwnCA(ctx context.Context, certFile, keyFile string) (dynamiccertificates.CAContentProvider, error) {
+// is trusted: trusting its root would let every other CA under that root issue credentials. During a rotation,
+// the CA's other keys are trusted too.
+func OwnCA(ctx context.Context, certFile, keyFile string) (ReloadableCA, error) {
 	return newCAProvider(ctx, "client-ca", func(string) ([]byte, userfile.Warnings, error) {
 		pair, err := userfile.ReadKeyPair(certFile, keyFile)
 		if err != nil {
 			return nil, nil, err
 		}
-		return userfile.EncodeCertificates(pair.Leaf), nil, nil
+		trusted := []*x509.Certificate{pair.Leaf}
+		others, err := keyring.Dir(filepath.Dir(certFile)).OtherKeys(pair.Leaf)
+		for _, key := range others {
+			trusted = append(trusted, key.Certificate())
+		}
+		return userfile.EncodeCertificates(trusted...), nil, err
 	}, certFile)
 }
 
@@ -61,7 +75,7 @@ type caProvider struct {
 	current atomic.Pointer[dynamiccertificates.CAContentProvider]
 }
 
-func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byte, userfile.Warnings, error), path string) (dynamiccertificates.CAContentProvider, error) {
+func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byte, userfile.Warnings, error), path string) (ReloadableCA, error) {
 	p := &caProvider{}
 	err := p.init(ctx, func(ctx context.Context) error {
 		bundle, warnings, err := read(path)
@@ -80,6 +94,9 @@ func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byt
 	}
 	return p, nil
 }
+
+// Reload implements ReloadableCA.
+func (p *caProvider) Reload(ctx context.Context) error { return p.reload(ctx, nil) }
 
 func (p *caProvider) content() dynamiccertificates.CAContentProvider { return *p.current.Load() }
 

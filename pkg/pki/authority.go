@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/certid"
 )
 
 // Terms are what a certificate says.
@@ -85,7 +87,7 @@ func (t Terms) issue(ca *KeyPair, template *x509.Certificate) (_ KeyPair, err er
 	if template.SerialNumber, err = SerialNumber(env.random); err != nil {
 		return KeyPair{}, err
 	}
-	if template.SubjectKeyId, err = keyID(key.Public()); err != nil {
+	if template.SubjectKeyId, err = certid.SubjectKeyID(key.Public()); err != nil {
 		return KeyPair{}, err
 	}
 	if ca == nil {

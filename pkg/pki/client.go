@@ -24,7 +24,7 @@ func LoadCA(dir string) (KeyPair, error) {
 	if err := closeDir(dir); err != nil {
 		return KeyPair{}, err
 	}
-	// A CA is never written again, so there is nothing to lock.
+	// No lock is needed: during a rotation, ca.crt has the new certificate before ca.key changes.
 	found, err := (&store{dir: dir, env: realEnv(clock.RealClock{})}).loadCA()
 	if err != nil {
 		return KeyPair{}, err

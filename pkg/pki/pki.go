@@ -20,6 +20,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/keyring"
 )
 
 const (
@@ -141,7 +144,11 @@ func ensure(ctx context.Context, config Config, env env) (_ *Bundle, err error) 
 		return nil, err
 	}
 	names, ips := subjectAlternativeNames(config, env)
-	serving, err := store.ensureLeaf(ca, leaf{
+	servingIssuer, err := store.servingIssuer(ca)
+	if err != nil {
+		return nil, err
+	}
+	serving, err := store.ensureLeaf(servingIssuer, leaf{
 		file: "serving", subject: pkix.Name{CommonName: servingName}, usage: x509.ExtKeyUsageServerAuth, names: names, ips: ips,
 	})
 	if err != nil {
@@ -217,7 +224,7 @@ func (s *store) loadCA() (pair, error) {
 
 // loadAuthority is load for a CA that is this user's, whatever the time.
 func (s *store) loadAuthority() (pair, error) {
-	for _, name := range []string{"ca.key", "ca.crt"} {
+	for _, name := range []string{"ca.key", "ca.crt", keyring.StateName} {
 		if err := ownFile(filepath.Join(s.dir, name)); err != nil {
 			return pair{}, err
 		}
@@ -263,7 +270,7 @@ func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 		return pair{}, err
 	}
 	if cert := found.Certificate; cert != nil {
-		if cert.Issuer.String() != ca.Certificate.Subject.String() {
+		if !isOwnIssuer(cert, ca.Certificate) {
 			return pair{}, fmt.Errorf("%s was issued by %q, not by %s: remove it and %s to regenerate them",
 				found.certFile, cert.Issuer, ca.certFile, found.keyFile)
 		}
@@ -323,7 +330,7 @@ func (s *store) issue(file string, found pair, parent *pair, template *x509.Cert
 	if template.SerialNumber, err = SerialNumber(s.env.random); err != nil {
 		return fail(err)
 	}
-	if template.SubjectKeyId, err = keyID(public); err != nil {
+	if template.SubjectKeyId, err = certid.SubjectKeyID(public); err != nil {
 		return fail(err)
 	}
 	template.BasicConstraintsValid = true

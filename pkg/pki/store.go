@@ -192,6 +192,11 @@ func (s *store) load(name string) (pair, error) {
 		return pair{}, fmt.Errorf("%s is missing, but %s exists: %s", found.keyFile, found.certFile, remedy)
 	}
 	chain, others, err := userfile.OrderChain(certificates, found.Key)
+	if err == nil && name == "ca" && len(others) > 0 {
+		if others, err = s.withoutRotationRoots(chain[0], others); err != nil {
+			return pair{}, err
+		}
+	}
 	switch {
 	case err != nil:
 		return pair{}, fmt.Errorf("%s and %s do not match: %s", found.certFile, found.keyFile, remedy)

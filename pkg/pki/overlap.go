@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package pki
+
+import (
+	"crypto/x509"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/keyring"
+)
+
+// servingSwitchLead is how long before a root is retired the serving certificate stops depending on it. It exceeds the
+// interval between renewal checks.
+const servingSwitchLead = 24 * time.Hour
+
+// withoutRotationRoots removes the roots that a rotation has added to ca.crt.
+func (s *store) withoutRotationRoots(active *x509.Certificate, others []*x509.Certificate) ([]*x509.Certificate, error) {
+	keys, err := keyring.Dir(s.dir).OtherKeys(active)
+	return slices.DeleteFunc(others, func(other *x509.Certificate) bool {
+		return slices.ContainsFunc(keys, func(key keyring.Key) bool { return key.Root().Equal(other) })
+	}), err
+}
+
+// servingIssuer returns the oldest key that stays trusted. Kubeconfigs that were written before a rotation know only
+// that root, and so keep working for as long as their client certificates do.
+func (s *store) servingIssuer(ca pair) (pair, error) {
+	keys, err := keyring.Dir(s.dir).OtherKeys(ca.Certificate)
+	for _, key := range keys {
+		if key.Phase == keyring.Retiring && key.RetireAt.Sub(s.env.now()) > servingSwitchLead {
+			ca.KeyPair = KeyPair{Certificate: key.Certificate(), Key: key.Signer}
+			break
+		}
+	}
+	return ca, err
+}
+
+// isOwnIssuer reports whether a certificate is from ca or from another key of a generated CA, and may be replaced.
+func isOwnIssuer(certificate, ca *x509.Certificate) bool {
+	const authority = "pinnace"
+	return certificate.Issuer.String() == ca.Subject.String() ||
+		keyring.IsGeneratedName(certificate.Issuer, authority) && keyring.IsGeneratedName(ca.Subject, authority)
+}
