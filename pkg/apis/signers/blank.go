@@ -54,6 +54,7 @@ func checkBlankFields(document []byte) (warnings []string, err error) {
 	for i, signer := range root.list("signers") {
 		path := field.NewPath("signers").Index(i)
 		warnLimits(signer, path)
+		warn(signer, path, "certificates name no CRL", "crlBaseURL")
 		var signerName string
 		if json.Unmarshal(signer["signerName"], &signerName) != nil || signerName != certificatesv1.KubeAPIServerClientKubeletSignerName {
 			continue

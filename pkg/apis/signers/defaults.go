@@ -21,7 +21,25 @@ const (
 	usualDuration = 365 * 24 * time.Hour
 )
 
-// Default returns what holds without a file: the server's own CA signs for Kubernetes' own signers, and a person approves.
+// The signer for TLS servers in the Standalone configuration, and its generated CA.
+const (
+	ServingSignerName = "pinnace.dev/serving"
+	ServingAuthority  = "pinnace-serving"
+)
+
+// Standalone returns the configuration of a standalone server without a file: Default, and a signer for TLS servers
+// whose CA grants no login.
+func Standalone() *Configuration {
+	config := Default()
+	config.Authorities = []Authority{{Name: ServingAuthority}}
+	config.Signers = append(config.Signers, Signer{
+		SignerName: ServingSignerName, Authority: ServingAuthority, MaxDuration: duration(90 * 24 * time.Hour),
+		Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageKeyEncipherment, certificatesv1.UsageServerAuth},
+	})
+	return config
+}
+
+// Default returns a configuration in which the server's own CA signs for the Kubernetes signers, and approval is manual.
 func Default() *Configuration {
 	config := &Configuration{TypeMeta: metav1.TypeMeta{APIVersion: APIVersion, Kind: Kind}}
 	for _, name := range kubernetesSigners() {

@@ -88,6 +88,10 @@ type Signer struct {
 	Extensions []string `json:"extensions,omitempty"`
 	// CertificateAuthorities allows requests for the certificate of a CA. It can't sign further CAs. Default: false.
 	CertificateAuthorities bool `json:"certificateAuthorities,omitempty"`
+	// CRLBaseURL adds the CRL distribution point "<CRLBaseURL>/<key ID of the CA>.crl" to certificates. The server's
+	// --crl-address serves these paths. Default: no distribution point.
+	CRLBaseURL string `json:"crlBaseURL,omitempty"`
+
 	// Rules must all be true of a request. The first that is not refuses it.
 	Rules []Rule `json:"rules,omitempty"`
 

@@ -127,6 +127,7 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 	errs = append(errs, s.validateUsages(path.Child("usages"))...)
 	errs = append(errs, validateKeys(s.Keys, path.Child("keys"))...)
 	errs = append(errs, s.validateExtensions(path.Child("extensions"))...)
+	errs = append(errs, s.validateCRLBaseURL(path.Child("crlBaseURL"))...)
 	errs = append(errs, s.validateNameTypes(s.ExtraSubjectAttributes, x509name.AttributeType,
 		"an OID or one of "+strings.Join(x509name.AttributeNames(), ", "), path.Child("extraSubjectAttributes"))...)
 	errs = append(errs, s.validateNameTypes(s.ExtraSANTypes, x509name.ExtraSANType,

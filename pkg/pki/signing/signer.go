@@ -95,6 +95,7 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 		return Result{}, err
 	}
 
+	s.setCRLDistributionPoint(template)
 	now := s.clock.Now()
 	if err := s.setValidity(template, csr.Spec.ExpirationSeconds, now); err != nil {
 		return Result{}, err

@@ -6,6 +6,7 @@ package signing
 import (
 	"cmp"
 	"context"
+	"crypto"
 	"crypto/x509"
 	"fmt"
 	"iter"
@@ -96,6 +97,11 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 		case a != nil && a.room == 0 && a.name != signers.OwnAuthority && signer.config.CertificateAuthorities:
 			reason := fmt.Sprintf("the path length limit of CA %q allows no subordinate CAs", a.name)
 			errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), reason))
+		}
+		if signer.authority != nil && signer.config.CRLBaseURL != "" {
+			if err := signer.authority.checkSignsCRLs(); err != nil {
+				errs = append(errs, field.Forbidden(path.Child("crlBaseURL"), err.Error()))
+			}
 		}
 		s.byName[signer.config.SignerName] = signer
 		used[signer.config.Authority] = true
@@ -200,6 +206,16 @@ func (s *Signers) Authorities() []Authority {
 		all = append(all, Authority{Name: a.name, Certificate: a.certificates[0], NotAfter: a.notAfter()})
 	}
 	return all
+}
+
+// AuthorityKey returns the certificate chain and the key of one of Authorities, or nil for another name.
+func (s *Signers) AuthorityKey(name string) ([]*x509.Certificate, crypto.Signer) {
+	for _, a := range s.authorities {
+		if a.name == name {
+			return slices.Clone(a.certificates), a.key
+		}
+	}
+	return nil, nil
 }
 
 // TellExpiry logs each CA that can't sign, or won't before long. New does so as well; a server that runs for months calls it now and then.

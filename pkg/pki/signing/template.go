@@ -5,14 +5,12 @@ package signing
 
 import (
 	"crypto"
-	"crypto/sha256"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/asn1"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certid"
 	"github.com/pinnace-io/pinnace/internal/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -105,27 +103,13 @@ func (s *Signer) customTemplate(csr *parsedCSR, requested usages) (*x509.Certifi
 }
 
 func (a *authority) setKeyIdentifiers(template *x509.Certificate, public crypto.PublicKey) (err error) {
-	if template.SubjectKeyId, err = keyIdentifier(public); err != nil {
+	if template.SubjectKeyId, err = certid.SubjectKeyID(public); err != nil {
 		return err
 	}
 	if ca := a.certificates[0]; len(ca.SubjectKeyId) == 0 { // otherwise crypto/x509 copies it
-		template.AuthorityKeyId, err = keyIdentifier(ca.PublicKey)
+		template.AuthorityKeyId, err = certid.SubjectKeyID(ca.PublicKey)
 	}
 	return err
-}
-
-// keyIdentifier uses method 1 of RFC 7093, section 2.
-func keyIdentifier(public crypto.PublicKey) ([]byte, error) {
-	var info struct {
-		Algorithm pkix.AlgorithmIdentifier
-		PublicKey asn1.BitString
-	}
-	der, err := x509.MarshalPKIXPublicKey(public)
-	if err == nil {
-		_, err = asn1.Unmarshal(der, &info)
-	}
-	sum := sha256.Sum256(info.PublicKey.Bytes)
-	return sum[:20], err
 }
 
 // setValidity limits the lifetime to that of the CA chain. Its errors are temporary: a renewed CA resolves them.
