@@ -2,11 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package casecrets keeps the generated CAs of signers in Secrets of the host cluster, where replicas share them.
-// It only ever creates a Secret: replacing one would invalidate every certificate that its CA has issued.
+// It changes an existing Secret only for a step of a rotation, which keeps the previous key trusted.
 package casecrets
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -31,26 +30,33 @@ type Store struct {
 	secrets            corev1client.SecretInterface
 	namespace, service string
 	// loaded holds the CAs in use. staged holds those that Load has read, whose configuration may still be rejected.
-	loaded, staged map[string]signing.StoredCA
+	loaded, staged map[string]content
 }
 
 // New returns a Store that keeps each CA in the Secret <namespace>/<service>-ca-<authority>.
 func New(client corev1client.SecretsGetter, namespace, service string) *Store {
-	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, staged: map[string]signing.StoredCA{}}
+	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, staged: map[string]content{}}
 }
 
 func (s *Store) secretName(authority string) string { return s.service + "-ca-" + authority }
 
 // Load implements signing.CAStore.
 func (s *Store) Load(ctx context.Context, authority string, generate func() (signing.StoredCA, error), use func(signing.StoredCA) error) error {
-	if _, inUse := s.loaded[authority]; inUse {
-		generate = s.restore(ctx, authority)
+	create := func() (content, error) {
+		ca, err := generate()
+		if err != nil {
+			return content{}, err
+		}
+		return newContent(ca)
 	}
-	ca, err := s.getOrCreate(ctx, authority, generate)
+	if _, inUse := s.loaded[authority]; inUse {
+		create = s.restore(ctx, authority)
+	}
+	ca, err := s.getOrCreate(ctx, authority, create)
 	if err != nil {
 		return err
 	}
-	if err := use(ca); err != nil {
+	if err := use(ca.StoredCA); err != nil {
 		return fmt.Errorf("cannot use Secret %s/%s: %w; restore its %s and %s, or rename the authority to generate a new CA",
 			s.namespace, s.secretName(authority), err, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
 	}
@@ -61,10 +67,10 @@ func (s *Store) Load(ctx context.Context, authority string, generate func() (sig
 // Commit records that the CAs which Load last read for authorities are in use. It forgets all others, so that their
 // Secrets can be deleted.
 func (s *Store) Commit(ctx context.Context, authorities []string) {
-	loaded := map[string]signing.StoredCA{}
+	loaded := map[string]content{}
 	for _, authority := range authorities {
 		loaded[authority] = s.staged[authority]
-		if previous, inUse := s.loaded[authority]; inUse && !bytes.Equal(previous.Key, loaded[authority].Key) {
+		if previous, inUse := s.loaded[authority]; inUse && !loaded[authority].follows(previous) {
 			klog.FromContext(ctx).Error(nil, "Switching to a different CA key; if this is unexpected, restore the Secret from a backup",
 				"secret", klog.KRef(s.namespace, s.secretName(authority)))
 		}
@@ -80,28 +86,28 @@ func (s *Store) Sync(ctx context.Context) (changed bool, _ error) {
 		ca, err := s.getOrCreate(ctx, authority, s.restore(ctx, authority))
 		if err != nil {
 			errs = append(errs, err)
-		} else if !bytes.Equal(ca.Certificate, loaded.Certificate) || !bytes.Equal(ca.Key, loaded.Key) {
+		} else if !ca.equal(loaded) {
 			changed = true
 		}
 	}
 	return changed, errors.Join(errs...)
 }
 
-func (s *Store) restore(ctx context.Context, authority string) func() (signing.StoredCA, error) {
-	return func() (signing.StoredCA, error) {
-		klog.FromContext(ctx).Error(nil, "Restoring the deleted Secret of a CA in use; to replace the CA, rename its authority",
+func (s *Store) restore(ctx context.Context, authority string) func() (content, error) {
+	return func() (content, error) {
+		klog.FromContext(ctx).Error(nil, "Restoring the deleted Secret of a CA in use; to replace the CA, rotate it",
 			"secret", klog.KRef(s.namespace, s.secretName(authority)))
 		return s.loaded[authority], nil
 	}
 }
 
-func (s *Store) getOrCreate(ctx context.Context, authority string, content func() (signing.StoredCA, error)) (signing.StoredCA, error) {
+func (s *Store) getOrCreate(ctx context.Context, authority string, initial func() (content, error)) (content, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	name := s.secretName(authority)
 	secret, err := s.secrets.Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
-		secret, err = s.create(ctx, name, content)
+		secret, err = s.create(ctx, name, initial)
 	}
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) { // another replica was first
 		secret, err = s.secrets.Get(ctx, name, metav1.GetOptions{})
@@ -110,15 +116,15 @@ func (s *Store) getOrCreate(ctx context.Context, authority string, content func(
 		err = fmt.Errorf("%w (the service account needs get, create and patch on it)", err)
 	}
 	if err != nil {
-		return signing.StoredCA{}, fmt.Errorf("reading or creating Secret %s/%s: %w", s.namespace, name, err)
+		return content{}, fmt.Errorf("reading or creating Secret %s/%s: %w", s.namespace, name, err)
 	}
-	return signing.StoredCA{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, nil
+	return contentOf(secret), nil
 }
 
 // create uses server-side apply because RBAC can limit that, unlike a POST, to one name. The field manager is unique
 // and does not force, so the request conflicts with whatever CA another writer has stored in the meantime.
-func (s *Store) create(ctx context.Context, name string, content func() (signing.StoredCA, error)) (*corev1.Secret, error) {
-	ca, err := content()
+func (s *Store) create(ctx context.Context, name string, initial func() (content, error)) (*corev1.Secret, error) {
+	ca, err := initial()
 	if err != nil {
 		return nil, err
 	}
@@ -126,6 +132,6 @@ func (s *Store) create(ctx context.Context, name string, content func() (signing
 	secret := applycorev1.Secret(name, s.namespace).
 		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace"}).
 		WithType(corev1.SecretTypeTLS).
-		WithData(map[string][]byte{corev1.TLSCertKey: ca.Certificate, corev1.TLSPrivateKeyKey: ca.Key})
+		WithData(ca.data())
 	return s.secrets.Apply(ctx, secret, metav1.ApplyOptions{FieldManager: "pinnace-" + string(uuid.NewUUID())})
 }

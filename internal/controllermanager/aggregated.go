@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/record"
 
+	"github.com/pinnace-io/pinnace/internal/authorities"
 	"github.com/pinnace-io/pinnace/internal/casecrets"
 	"github.com/pinnace-io/pinnace/internal/podcertificates"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
@@ -36,6 +37,7 @@ type AggregatedConfig struct {
 
 	SignersFile    string
 	Signing        signing.Options
+	Authorities    AuthoritiesConfig
 	LeaderElection *LeaderElectionConfig
 }
 
@@ -58,7 +60,9 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
 	}
 	secrets := casecrets.New(secretsClient, c.Namespace, c.Service)
 	c.Signing.Store = secrets
-	signers := &signerLoader{file: c.SignersFile, options: c.Signing, validateMode: c.validate, secrets: secrets}
+	signers := &signerLoader{
+		file: c.SignersFile, options: c.Signing, validateMode: c.validate, store: secrets, pollPeriod: secretPollPeriod, catalog: c.Authorities.Catalog,
+	}
 	csr, err := newCSRControllers(ctx, csrConfig{
 		signers: signers, informer: informer, groupVersion: c.GroupVersion, csrClient: c.CSRClient,
 		core: host, enabled: func(string) bool { return true }, election: c.LeaderElection,
@@ -66,7 +70,11 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
 	if err != nil {
 		return nil, err
 	}
-	pods := podcertificates.Controller{Client: podClient, Signers: signers.current.Load, Changed: signers.subscribe()}
+	pods := podcertificates.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
+	err = csr.addAuthorities(c.Authorities, c.CSRClient, authorities.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation})
+	if err != nil {
+		return nil, err
+	}
 	csr.controllers = append(csr.controllers, func(ctx context.Context, _ record.EventBroadcaster) { pods.Run(ctx) })
 	return &Manager{started: make(chan struct{}), controllers: []runFunc{informer.RunWithContext, csr.Run}, leaseReleased: csr.leaseReleased}, nil
 }

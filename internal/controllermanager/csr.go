@@ -66,7 +66,9 @@ type csrConfig struct {
 func (c Config) csrConfig() csrConfig {
 	native := certificatesv1.SchemeGroupVersion
 	return csrConfig{
-		signers:      &signerLoader{file: c.SignersFile, options: c.Signing, validateMode: validateStandalone},
+		signers: &signerLoader{
+			file: c.SignersFile, options: c.Signing, validateMode: validateStandalone, store: c.CAs, pollPeriod: caPollPeriod, catalog: c.Authorities.Catalog,
+		},
 		informer:     c.Informers.Certificates().V1().CertificateSigningRequests().Informer(),
 		groupVersion: native,
 		csrClient: func(controller string) (rest.Interface, error) {

@@ -6,9 +6,6 @@ package controllermanager
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"crypto/x509"
-	"encoding/hex"
 	"fmt"
 	"os"
 	"time"
@@ -51,8 +48,8 @@ type LeaderElectionConfig struct {
 	Namespace    string
 	// Name is the name of the Lease. It defaults to that of the CSR controllers.
 	Name string
-	// CA, if set, is compared with the leader's, to detect misconfigured replicas.
-	CA *x509.Certificate
+	// CAFingerprint, if set, is compared with the leader's, to detect misconfigured replicas. It must be a valid label value.
+	CAFingerprint string
 	// StorageChecks make a leader step down while they fail. They are needed if the Lease is not in that storage.
 	StorageChecks []healthz.HealthChecker
 }
@@ -76,11 +73,9 @@ func newCandidate(c LeaderElectionConfig, lead func(context.Context)) (*candidat
 	if err != nil {
 		return nil, err
 	}
-	out := &candidate{leases: leases, namespace: c.Namespace, name: cmp.Or(c.Name, leaseName), storageChecks: c.StorageChecks, lead: lead}
-	if c.CA != nil {
-		out.caFingerprint = fingerprint(c.CA)
-	}
-	return out, nil
+	return &candidate{
+		leases: leases, namespace: c.Namespace, name: cmp.Or(c.Name, leaseName), caFingerprint: c.CAFingerprint, storageChecks: c.StorageChecks, lead: lead,
+	}, nil
 }
 
 // Run takes part in the election until ctx is done. It releases the Lease before it returns.
@@ -165,15 +160,9 @@ func (c *candidate) checkLeaderCA(ctx context.Context) {
 	}
 	if theirs, known := lease.Labels[caLabel]; known && theirs != c.caFingerprint {
 		klog.FromContext(ctx).Error(nil, "The leader has a different CA, so the replicas reject each other's clients; "+
-			"copy pki/ca.crt and pki/ca.key from the leader's data directory and restart this replica",
+			"copy ca.crt, ca.key and rotation.json in pki/ from the leader's data directory and restart this replica",
 			"leader", ptr.Deref(lease.Spec.HolderIdentity, ""))
 	}
-}
-
-// fingerprint identifies a CA by its key, so it is stable across renewals. The result is a valid label value.
-func fingerprint(ca *x509.Certificate) string {
-	sum := sha256.Sum256(ca.RawSubjectPublicKeyInfo)
-	return hex.EncodeToString(sum[:16])
 }
 
 // release gives up the Lease, if this replica holds it, so that the next leader need not wait for it to expire.

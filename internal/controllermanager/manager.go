@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
 	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
@@ -39,6 +40,9 @@ type Config struct {
 	// SignersFile is the path of a SignersConfiguration, or empty for the built-in one.
 	SignersFile string
 	Signing     signing.Options
+	// CAs and Authorities are required if a CSR controller is enabled.
+	CAs         LocalCAs
+	Authorities AuthoritiesConfig
 
 	// LeaderElection, if set, runs the CSR controllers on one replica at a time. The others run on every replica.
 	LeaderElection *LeaderElectionConfig
@@ -84,7 +88,11 @@ func New(ctx context.Context, c Config) (*Manager, error) {
 		m.controllers = append(m.controllers, controller.build(client, metadataClient))
 	}
 	if slices.ContainsFunc(csrControllerNames(), c.Enabled) {
-		csr, err := newCSRControllers(ctx, c.csrConfig())
+		config := c.csrConfig()
+		csr, err := newCSRControllers(ctx, config)
+		if err == nil && c.Enabled(certificatesigning.Name) {
+			err = c.addLocalAuthorities(csr, config)
+		}
 		if err != nil {
 			return nil, err
 		}

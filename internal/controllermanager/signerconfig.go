@@ -13,10 +13,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
-	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/casecrets"
+	"github.com/pinnace-io/pinnace/internal/authorities"
+	"github.com/pinnace-io/pinnace/internal/keyring"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -27,9 +26,6 @@ import (
 // expiryCheckPeriod is the interval between checks for expiring CAs.
 const expiryCheckPeriod = 12 * time.Hour
 
-// secretPollPeriod is the interval between reads of the Secrets of generated CAs.
-const secretPollPeriod = 10 * time.Second
-
 // signerLoader loads the --signers-config file and the CA files that it names, and reloads them when they change.
 type signerLoader struct {
 	// file is empty for the built-in configuration.
@@ -37,14 +33,20 @@ type signerLoader struct {
 	options signing.Options
 	// validateMode rejects what the server's mode does not support.
 	validateMode func(*apissigners.Configuration) field.ErrorList
-	// secrets is options.Store. It is nil in standalone mode, and guarded by mu.
-	secrets     *casecrets.Store
+	// store keeps the generated CAs, and is checked for changes every pollPeriod. It is guarded by mu.
+	store      CAStore
+	pollPeriod time.Duration
+	// catalog receives the CAs.
+	catalog     *authorities.Catalog
 	subscribers []chan struct{}
 
 	current atomic.Pointer[signing.Signers]
-	// mu serializes load and guards files, the contents from which current was built.
-	mu    sync.Mutex
-	files map[string][]byte
+	// mu serializes load and guards the fields below.
+	mu sync.Mutex
+	// config and files are what current was built from. stale is true if the CAs must be reloaded.
+	config *apissigners.Configuration
+	files  map[string][]byte
+	stale  bool
 }
 
 // subscribe returns a channel that is signaled after each reload. Call it before Run.
@@ -61,28 +63,32 @@ type invalidConfigError struct{ error }
 func (s *signerLoader) load(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	config, files := apissigners.Default(), map[string][]byte{}
+	if s.file == "" {
+		return s.apply(ctx, apissigners.Standalone(), nil)
+	}
+	content, err := userfile.Read(s.file)
+	if err != nil {
+		return err
+	}
+	config, warnings, err := apissigners.ReadWithWarnings(content)
+	if err != nil {
+		return invalidConfigError{err}
+	}
+	if errs := s.validateMode(config); len(errs) > 0 {
+		return invalidConfigError{errs.ToAggregate()}
+	}
+	userfile.Warnings(warnings).Log(ctx, s.file)
+	return s.apply(ctx, config, content)
+}
+
+// apply loads the CAs of a configuration, whose file has the given content. The caller holds mu.
+func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, content []byte) error {
+	files := map[string][]byte{}
 	if s.file != "" {
-		content, err := userfile.Read(s.file)
-		if err != nil {
-			return err
-		}
-		var warnings userfile.Warnings
-		if config, warnings, err = apissigners.ReadWithWarnings(content); err != nil {
-			return invalidConfigError{err}
-		}
-		if errs := s.validateMode(config); len(errs) > 0 {
-			return invalidConfigError{errs.ToAggregate()}
-		}
-		warnings.Log(ctx, s.file)
 		files[s.file] = content
 	}
-	var generated []string
 	// Read the CA files before signing.New does, so that a change in between triggers a reload.
 	for _, authority := range config.Authorities {
-		if authority.CertificateFile == "" {
-			generated = append(generated, authority.Name)
-		}
 		for _, path := range []string{authority.CertificateFile, authority.KeyFile} {
 			// signing.New reports unreadable files, with the field path.
 			if content, err := userfile.Read(path); err == nil {
@@ -90,19 +96,19 @@ func (s *signerLoader) load(ctx context.Context) error {
 			}
 		}
 	}
-	signers, err := signing.New(ctx, config, s.options)
+	signers, rings, err := s.open(ctx, config)
+	if errors.Is(err, keyring.ErrConflict) {
+		signers, rings, err = s.open(ctx, config)
+	}
 	if err != nil {
-		if len(signing.Validate(config)) > 0 {
-			return invalidConfigError{err}
-		}
 		return err
 	}
-	if s.secrets != nil {
-		s.secrets.Commit(ctx, generated)
-	}
+	s.store.Commit(ctx, generatedAuthorities(config))
+	// The catalog comes first, so that every certificate can be revoked as soon as it exists.
+	s.catalog.Set(config, rings)
 	s.current.Store(signers)
 	certificaterequests.Shown().Expect(signers)
-	s.files = files
+	s.config, s.files = config, files
 	for _, subscriber := range s.subscribers {
 		select {
 		case subscriber <- struct{}{}:
@@ -120,9 +126,7 @@ func (s *signerLoader) Run(ctx context.Context) {
 			s.watchFiles(ctx)
 		}
 	})
-	if s.secrets != nil {
-		wg.Go(func() { s.pollSecrets(ctx) })
-	}
+	wg.Go(func() { s.pollCAs(ctx) })
 	defer wg.Wait()
 	ticker := time.NewTicker(expiryCheckPeriod)
 	defer ticker.Stop()
@@ -134,24 +138,6 @@ func (s *signerLoader) Run(ctx context.Context) {
 			s.current.Load().TellExpiry(ctx)
 		}
 	}
-}
-
-// pollSecrets keeps all replicas on the CAs in the Secrets, for example after a restore, until ctx is done.
-func (s *signerLoader) pollSecrets(ctx context.Context) {
-	var stale bool
-	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		s.mu.Lock()
-		changed, err := s.secrets.Sync(ctx)
-		s.mu.Unlock()
-		if changed || stale {
-			err = s.load(ctx)
-			stale = err != nil
-			certificaterequests.Shown().Reloaded(err)
-		}
-		if err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Failed to reload CA Secrets; keeping the previous CAs")
-		}
-	}, secretPollPeriod)
 }
 
 // watchFiles watches the loaded files. It returns when the set of files changes or ctx is done.

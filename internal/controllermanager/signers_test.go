@@ -23,6 +23,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/ktesting"
 
+	"github.com/pinnace-io/pinnace/internal/authorities"
 	"github.com/pinnace-io/pinnace/internal/casecrets"
 	"github.com/pinnace-io/pinnace/internal/podcertificates"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -47,7 +48,9 @@ func loadPodSigner(t *testing.T, loader *signerLoader, authority string) error {
 func newAggregatedLoader(t *testing.T, host *fake.Clientset) *signerLoader {
 	t.Helper()
 	secrets := casecrets.New(host.CoreV1(), "system", "pinnace")
-	loader := &signerLoader{options: signing.Options{Store: secrets}, secrets: secrets, validateMode: AggregatedConfig{}.validate}
+	loader := &signerLoader{
+		options: signing.Options{Store: secrets}, store: secrets, pollPeriod: secretPollPeriod, catalog: &authorities.Catalog{}, validateMode: AggregatedConfig{}.validate,
+	}
 	must(t, loadPodSigner(t, loader, "first"))
 	return loader
 }
@@ -81,7 +84,7 @@ func TestCASecretChangesWhileRunning(t *testing.T) {
 		host, otherHost := fake.NewClientset(), fake.NewClientset()
 		loader, secrets := newAggregatedLoader(t, host), host.CoreV1().Secrets("system")
 		original, replacement := currentCA(loader), currentCA(newAggregatedLoader(t, otherHost))
-		go loader.pollSecrets(ctx)
+		go loader.pollCAs(ctx)
 		check := func(step, wantStored, wantUsed string) *corev1.Secret {
 			t.Helper()
 			settle()
@@ -149,7 +152,7 @@ podSigners: [{signerName: example.com/pods, trustDomain: example.com, authority:
 	}
 
 	must(t, secrets.Delete(ctx, secret.Name, metav1.DeleteOptions{}))
-	_, err = loader.secrets.Sync(ctx)
+	_, err = loader.store.Sync(ctx)
 	must(t, err)
 	if got, want := string(get("first").Data[corev1.TLSCertKey]), currentCA(loader); got != want {
 		t.Errorf("restored %q, want the CA in use, %q", got, want)
@@ -173,7 +176,7 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 			return failing.Load() == action.GetVerb(), nil, errors.New("unavailable")
 		})
 		loader := newAggregatedLoader(t, host)
-		go podcertificates.Controller{Client: host, Signers: loader.current.Load, Changed: loader.subscribe()}.Run(ctx)
+		go podcertificates.Controller{Client: host, Signers: loader.current.Load, Roots: loader.catalog.Roots, Changed: loader.subscribe()}.Run(ctx)
 
 		for _, step := range []struct{ failing, log string }{
 			{"APIs", "podSigners need Kubernetes 1.37"},

@@ -12,10 +12,17 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/configfiles"
+	"github.com/pinnace-io/pinnace/internal/keyring"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -36,12 +43,22 @@ type Config struct {
 	ServingNames []string
 	// ServingCertFile is a user-provided serving certificate, if any. The kubeconfig trusts it in addition to the CA.
 	ServingCertFile string
+	// Etcd, if set, is an external etcd through which replicas share their CAs, below EtcdPrefix.
+	Etcd       clientv3.KV
+	EtcdPrefix string
 }
 
 // Manager rotates the serving and admin certificates.
 type Manager struct {
 	config      pki.Config
 	servingFile string
+	etcd        clientv3.KV
+	etcdPrefix  string
+	rings       *ringStore
+	// ring is that of the server's own CA. It changes together with bundle.
+	ring atomic.Pointer[keyring.Ring]
+	// clientCA, if set, is reloaded before the kubeconfig gets a certificate from a new key.
+	clientCA configfiles.ReloadableCA
 	// serving is set by Monitor. changed is signaled when it is reloaded.
 	serving servingCert
 	changed chan struct{}
@@ -50,13 +67,13 @@ type Manager struct {
 	bundle *pki.Bundle
 	// kubeconfig and url are the arguments of the last WriteKubeconfig call.
 	kubeconfig, url string
-	// written holds the certificates in the kubeconfig: the admin's and, if set, the content of servingFile.
+	// written holds the certificates in the kubeconfig: the admin's, and those that it trusts besides the Active CA.
 	written [][]byte
 }
 
 // New loads the certificates in c.Dir and generates those that are missing.
 func New(ctx context.Context, c Config) (*Manager, error) {
-	config := pki.Config{Dir: c.Dir, IPs: []net.IP{c.BindAddress}}
+	config := pki.Config{Dir: c.Dir, IPs: []net.IP{c.BindAddress}, Clock: clock.RealClock{}}
 	for _, name := range c.ServingNames {
 		if ip := net.ParseIP(name); ip != nil {
 			config.IPs = append(config.IPs, ip)
@@ -64,11 +81,20 @@ func New(ctx context.Context, c Config) (*Manager, error) {
 			config.Names = append(config.Names, name)
 		}
 	}
-	bundle, err := pki.EnsureContext(ctx, config)
-	if err != nil {
+	m := &Manager{
+		config: config, servingFile: c.ServingCertFile, etcd: c.Etcd, etcdPrefix: c.EtcdPrefix, rings: newRingStore(c.Dir), changed: make(chan struct{}, 1),
+	}
+	var err error
+	if m.bundle, err = m.ensure(ctx); err != nil {
 		return nil, err
 	}
-	return &Manager{config: config, servingFile: c.ServingCertFile, changed: make(chan struct{}, 1), bundle: bundle}, nil
+	return m, nil
+}
+
+// ClientCA returns the keys of the server's own CA as a client CA. Call it once, before Run.
+func (m *Manager) ClientCA(ctx context.Context) (_ dynamiccertificates.CAContentProvider, err error) {
+	m.clientCA, err = configfiles.OwnCA(ctx, m.bundle.CAFile, m.bundle.CAKeyFile)
+	return m.clientCA, err
 }
 
 // Bundle returns the current certificates.
@@ -89,6 +115,11 @@ func (m *Manager) WriteKubeconfig(path, url string) error {
 // updateKubeconfig rewrites the kubeconfig if one of its certificates has changed. The caller holds mu.
 func (m *Manager) updateKubeconfig() error {
 	certificates := [][]byte{m.bundle.Admin.CertPEM}
+	for _, key := range m.Ring().Keys {
+		if key.Phase != keyring.Active {
+			certificates = append(certificates, userfile.EncodeCertificates(key.Root()))
+		}
+	}
 	if m.servingFile != "" {
 		// The local CA did not sign this certificate, so clients must trust it directly.
 		certificate, err := userfile.ReadCertificatesPEM(m.servingFile)
@@ -119,6 +150,12 @@ func (m *Manager) Enqueue() {
 func (m *Manager) Run(ctx context.Context) {
 	ticker := time.NewTicker(renewPeriod)
 	defer ticker.Stop()
+	if m.etcd != nil {
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		// The health checks report an unavailable etcd, and renew logs other failures.
+		wg.Go(func() { wait.UntilWithContext(ctx, func(ctx context.Context) { _ = m.syncOwn(ctx) }, syncPeriod) })
+	}
 	var retry <-chan time.Time
 	for {
 		m.reportExpiry(ctx)
@@ -141,7 +178,14 @@ func (m *Manager) Run(ctx context.Context) {
 func (m *Manager) renew(ctx context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	bundle, err := pki.EnsureContext(ctx, m.config)
+	return m.renewLocked(ctx)
+}
+
+func (m *Manager) renewLocked(ctx context.Context) error {
+	bundle, err := m.ensure(ctx)
+	if err == nil && m.clientCA != nil {
+		err = m.clientCA.Reload(ctx)
+	}
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ package podcertificates
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"slices"
@@ -39,6 +40,8 @@ type Controller struct {
 	// Signers returns the current configuration, and Changed is signaled after each reload.
 	Signers func() *signing.Signers
 	Changed <-chan struct{}
+	// Roots returns the roots of an authority. There are several during a rotation.
+	Roots func(authority string) []*x509.Certificate
 }
 
 // Run serves until ctx is done. Without pod signers it sends no request, and so needs no permission.

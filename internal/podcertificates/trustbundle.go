@@ -13,6 +13,7 @@ import (
 	applycertificatesv1 "k8s.io/client-go/applyconfigurations/certificates/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -24,12 +25,24 @@ func bundleName(signer *signing.PodSigner) string {
 	return strings.ReplaceAll(signer.Name(), "/", ":") + ":" + signer.Authority()
 }
 
+// Publish updates the bundles of all pod signers that use an authority.
+func (c Controller) Publish(ctx context.Context, authority string) error {
+	for _, signer := range c.Signers().PodSigners() {
+		if signer.Authority() == authority {
+			if err := c.publish(ctx, signer); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 func (c Controller) publish(ctx context.Context, signer *signing.PodSigner) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	bundle := applycertificatesv1.ClusterTrustBundle(bundleName(signer)).
 		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace"}).
-		WithSpec(applycertificatesv1.ClusterTrustBundleSpec().WithSignerName(signer.Name()).WithTrustBundle(string(signer.TrustBundle())))
+		WithSpec(applycertificatesv1.ClusterTrustBundleSpec().WithSignerName(signer.Name()).WithTrustBundle(string(userfile.EncodeCertificates(c.Roots(signer.Authority())...))))
 	if _, err := c.Client.CertificatesV1().ClusterTrustBundles().Apply(ctx, bundle, metav1.ApplyOptions{FieldManager: Name, Force: true}); err != nil {
 		return fmt.Errorf("publishing ClusterTrustBundle %s: %w", bundleName(signer), err)
 	}

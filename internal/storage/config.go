@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
 
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
@@ -30,7 +31,7 @@ type Config struct {
 	Backend etcd.Backend
 	// Embedded is true if etcd runs in this process.
 	Embedded bool
-	// Cached creates storage with a watch cache. Uncached is used for transient resources such as Events.
+	// Cached creates storage with a watch cache. Uncached is used for Events and certificate records.
 	Cached, Uncached generic.StorageDecorator
 }
 
@@ -68,7 +69,7 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	}
 	config.RESTOptionsGetter = restOptionsGetter{
 		RESTOptionsGetter: config.RESTOptionsGetter,
-		cached:            c.Cached, uncached: c.Uncached, transient: c.transient(),
+		cached:            c.Cached, uncached: c.Uncached, withoutCache: c.withoutCache(),
 	}
 	config.AddHealthChecks(c.Backend.HealthChecks()...)
 	config.AddReadyzChecks(c.Backend.ReadyChecks()...)
@@ -83,12 +84,13 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	return nil
 }
 
-// transient returns the resources whose objects expire after a TTL.
-func (c Config) transient() map[schema.GroupResource]bool {
+// withoutCache returns the resources that are too numerous to keep in memory: those with a TTL, and certificate records.
+func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {
 		for _, resource := range group.Resources {
-			resources[schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}] = resource.Transient
+			_, isRecord := resource.New().(*pkiv1alpha1.IssuedCertificate)
+			resources[schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}] = resource.Transient || isRecord
 		}
 	}
 	return resources

@@ -19,8 +19,8 @@ import (
 type restOptionsGetter struct {
 	generic.RESTOptionsGetter
 	cached, uncached generic.StorageDecorator
-	// transient are the resources that have no watch cache.
-	transient map[schema.GroupResource]bool
+	// withoutCache are the resources that have no watch cache.
+	withoutCache map[schema.GroupResource]bool
 }
 
 // GetRESTOptions returns the options of one resource.
@@ -30,7 +30,7 @@ func (d restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 		return generic.RESTOptions{}, err
 	}
 	options.Decorator = d.cached
-	if d.transient[resource] {
+	if d.withoutCache[resource] {
 		options.Decorator = d.uncached
 	}
 	return options, nil

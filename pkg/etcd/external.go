@@ -391,6 +391,9 @@ func (x *External) Version() string {
 	return x.version
 }
 
+// KV returns a client for keys outside the registries. It is valid until Close.
+func (x *External) KV() clientv3.KV { return x.client.KV }
+
 // String implements Backend.
 func (x *External) String() string { return "etcd at " + strings.Join(x.config.Endpoints, ", ") }
 

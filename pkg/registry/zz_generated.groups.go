@@ -15,6 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/coordination"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 	"github.com/pinnace-io/pinnace/pkg/apis/events"
+	"github.com/pinnace-io/pinnace/pkg/apis/pki"
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 	appsrest "github.com/pinnace-io/pinnace/pkg/registry/apps/rest"
 	authenticationrest "github.com/pinnace-io/pinnace/pkg/registry/authentication/rest"
@@ -23,6 +24,7 @@ import (
 	coordinationrest "github.com/pinnace-io/pinnace/pkg/registry/coordination/rest"
 	corerest "github.com/pinnace-io/pinnace/pkg/registry/core/rest"
 	eventsrest "github.com/pinnace-io/pinnace/pkg/registry/events/rest"
+	pkirest "github.com/pinnace-io/pinnace/pkg/registry/pki/rest"
 	rbacrest "github.com/pinnace-io/pinnace/pkg/registry/rbac/rest"
 )
 
@@ -123,6 +125,21 @@ func Groups() []Group {
 			Group: events.Group(),
 			Storage: func(deps Deps) (map[string]rest.Storage, error) {
 				return eventsrest.Provider{
+					Scheme:        deps.Scheme,
+					GroupVersion:  deps.GroupVersion,
+					Clock:         deps.Clock,
+					Authorizer:    deps.Authorizer,
+					Rules:         deps.Rules,
+					Authenticator: deps.Authenticator,
+					Audiences:     deps.Audiences,
+					TTL:           deps.TTL,
+				}.Storage(deps.RESTOptions)
+			},
+		},
+		{
+			Group: pki.Group(),
+			Storage: func(deps Deps) (map[string]rest.Storage, error) {
+				return pkirest.Provider{
 					Scheme:        deps.Scheme,
 					GroupVersion:  deps.GroupVersion,
 					Clock:         deps.Clock,

@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/tracing"
+	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
@@ -32,6 +33,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/localpki"
 	"github.com/pinnace-io/pinnace/internal/projection"
 	"github.com/pinnace-io/pinnace/internal/serving/goaway"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -72,6 +74,10 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 		if group.StandaloneOnly {
 			continue
 		}
+		if group.Name == pkiv1alpha1.GroupName {
+			m.selectPKIGroup(group)
+			continue
+		}
 		if err := checkCRDConflict(ctx, client, group); err != nil {
 			return err
 		}
@@ -91,6 +97,18 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 		return fmt.Errorf("the cluster serves %s itself: set --api-group-suffix to serve them under different group names", strings.Join(taken, " and "))
 	}
 	return nil
+}
+
+// selectPKIGroup serves records, revocations and CAs if this server serves CSRs, whose group comes earlier.
+func (m aggregatedMode) selectPKIGroup(group registry.Group) {
+	if _, err := m.servedAs(certificatesv1.SchemeGroupVersion); err != nil {
+		return
+	}
+	as := group.GroupVersion()
+	if suffix := m.options.Cluster.GroupSuffix; suffix != "" {
+		as.Group = "pki." + suffix
+	}
+	m.Groups, m.Served = append(m.Groups, group), append(m.Served, scheme.Served{Group: group.Group, As: as})
 }
 
 // prepareCertificates loads or generates the serving certificate that the replicas share in a Secret.
@@ -123,6 +141,13 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	name := service + "." + namespace
 	var apiServices []string
 	for _, group := range m.Served {
+		// The manifests of earlier releases do not allow this APIService. One that cannot be read would block certificate rotation.
+		if group.Name == pkiv1alpha1.GroupName {
+			if _, err := servedByCluster(ctx, dynamicClient, group.As); apierrors.IsForbidden(err) {
+				klog.FromContext(ctx).Error(err, "Clients cannot list or revoke certificates; apply this release's manifests and restart", "apiService", apiServiceName(group.As))
+				continue
+			}
+		}
 		for _, gv := range group.GroupVersions() {
 			apiServices = append(apiServices, apiServiceName(gv))
 		}
@@ -192,6 +217,7 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 		Host:        m.coreClientConfig(),
 		CSRClient:   func(userAgent string) (rest.Interface, error) { return m.servedRESTClient(native, userAgent) },
 		SignersFile: m.options.SignersConfigFile,
+		Authorities: m.authoritiesConfig(),
 		Signing:     signing.Options{Clock: m.Clock},
 	}
 	config.Namespace, config.Service = m.options.Cluster.ServiceName()

@@ -7,13 +7,11 @@ import (
 	"fmt"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/endpoints"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
-	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
 // installAPIs creates the REST storage of every group and installs its routes. server.Destroy releases the storage,
@@ -47,19 +45,11 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 				return err
 			}
 		}
-		countIssued(storage)
+		c.extendCertificateEndpoints(storage)
 		if served.As.Group != served.Name {
 			endpoints.HideShortNames(storage)
 		}
 		apis = append(apis, endpoints.API{Served: served, Storage: storage})
 	}
 	return endpoints.Install(server, endpoints.Config{Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches}, apis)
-}
-
-// countIssued adds certificate issuance metrics to the CSR status endpoint, if storage has one.
-func countIssued(storage map[string]rest.Storage) {
-	const status = "certificatesigningrequests/status"
-	if endpoint, ok := storage[status].(certificatesigningrequest.StatusEndpoint); ok {
-		storage[status] = certificatesigningrequest.CountIssued(endpoint)
-	}
 }

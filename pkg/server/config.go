@@ -55,7 +55,7 @@ const (
 	etcdDir = datadir.EtcdDir
 	pkiDir  = datadir.PKIDir
 	// signerCADir holds the CAs that are generated for signers.
-	signerCADir = pkiDir + "/authorities"
+	signerCADir = pkiDir + "/" + localpki.AuthoritiesDir
 )
 
 // Config is the configuration of a server. Its fields may be changed until Complete is called.
@@ -78,6 +78,8 @@ type Config struct {
 	watches   watchhandler.Routes
 	writes    filters.InFlightWrites
 	inProcess loopback.Router
+	// certificates is nil if the server does not serve CSRs.
+	certificates *certificateServices
 	components
 	resources
 }
@@ -228,6 +230,9 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	}
 	c.Informers = informers.NewSharedInformerFactory(client, informerResync)
 
+	if err := c.applyCertificateServices(ctx); err != nil {
+		return err
+	}
 	if err := mode.configure(ctx, client); err != nil {
 		return err
 	}

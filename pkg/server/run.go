@@ -66,6 +66,7 @@ type resources struct {
 	dataDir       *etcd.DirLock
 	backend       etcd.Backend
 	listener      net.Listener
+	crlListener   net.Listener
 	authenticator *authn.Authenticator
 }
 
@@ -76,8 +77,11 @@ func (r resources) release(ctx context.Context) error {
 	if r.authenticator != nil {
 		r.authenticator.Close()
 	}
-	if r.listener != nil {
-		if err := r.listener.Close(); !errors.Is(err, net.ErrClosed) {
+	for _, listener := range []net.Listener{r.crlListener, r.listener} {
+		if listener == nil {
+			continue
+		}
+		if err := listener.Close(); !errors.Is(err, net.ErrClosed) {
 			errs = append(errs, err)
 		}
 	}

@@ -26,11 +26,13 @@ import (
 	"github.com/pinnace-io/pinnace/internal/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 	"github.com/pinnace-io/pinnace/internal/localpki"
+	"github.com/pinnace-io/pinnace/internal/revocation"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -50,13 +52,16 @@ func (m standaloneMode) selectGroups(_ context.Context, available []registry.Gro
 // prepareCertificates loads or generates the CA and its certificates in the data directory.
 func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptions.GeneratableKeyCert, err error) {
 	servingCert := m.options.SecureServing.ServerCert
-	m.pki, err = localpki.New(ctx, localpki.Config{
+	config := localpki.Config{
 		Dir:             filepath.Join(m.options.DataDir, pkiDir),
 		BindAddress:     m.options.SecureServing.BindAddress,
 		ServingNames:    m.options.ServingNames,
 		ServingCertFile: servingCert.CertKey.CertFile,
-	})
-	if err != nil {
+	}
+	if external, ok := m.backend.(*etcd.External); ok {
+		config.Etcd, config.EtcdPrefix = external.KV(), m.options.Etcd.StorageConfig.Prefix
+	}
+	if m.pki, err = localpki.New(ctx, config); err != nil {
 		return servingCert, err
 	}
 	m.tasks = append(m.tasks, m.pki.Run)
@@ -117,8 +122,7 @@ func (m standaloneMode) applyFlowControl() {
 // applyAuthentication accepts client certificates from the local CA, and the credentials that the options enable.
 func (m standaloneMode) applyAuthentication(ctx context.Context) error {
 	o, config := m.options.Authentication, m.Generic
-	bundle := m.pki.Bundle()
-	localCA, err := configfiles.OwnCA(ctx, bundle.CAFile, bundle.CAKeyFile)
+	localCA, err := m.pki.ClientCA(ctx)
 	if err != nil {
 		return err
 	}
@@ -159,7 +163,19 @@ func (m standaloneMode) applyAuthentication(ctx context.Context) error {
 	config.Authentication.APIAudiences = o.APIAudiences
 	config.Authentication.RequestHeaderConfig = frontProxy
 	m.tasks = append(m.tasks, m.authenticator.Run)
+	m.applyRevocation(extraCA)
 	return nil
+}
+
+// applyRevocation rejects revoked client certificates, and replaces the administrator's if it is revoked.
+func (m standaloneMode) applyRevocation(extraCA dynamiccertificates.CAContentProvider) {
+	s := m.certificates
+	if s == nil {
+		return
+	}
+	s.catalog.Own, s.clientCA, s.enforcer = m.pki.Ring, extraCA, revocation.NewEnforcer(s.revocations)
+	m.Generic.Authentication.Authenticator = s.enforcer.Authenticator(m.Generic.Authentication.Authenticator)
+	m.tasks = append(m.tasks, func(ctx context.Context) { m.pki.ReplaceRevokedAdmin(ctx, s.revocations) })
 }
 
 // applyAuthorization allows system:masters everything, and authorizes other users with RBAC and optional webhooks.
@@ -203,16 +219,16 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 
 // addControllers runs the controllers that --controllers selects.
 func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) error {
-	ca := m.pki.Bundle().CA
 	config := controllermanager.Config{
 		ClientConfig: m.coreClientConfig(),
 		Informers:    m.Informers,
 		Enabled:      m.options.RunsController,
 		Authorizer:   func() authorizer.Authorizer { return m.Generic.Authorization.Authorizer }, // may be replaced until Complete
 		SignersFile:  m.options.SignersConfigFile,
+		CAs:          m.pki.Authorities(),
+		Authorities:  m.authoritiesConfig(),
 		Signing: signing.Options{
 			Dir:      filepath.Join(m.options.DataDir, signerCADir),
-			Own:      ca,
 			Believed: m.trustedCAs,
 			Clock:    m.Clock,
 		},
@@ -221,9 +237,9 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		config.WaitForWrites = m.writes.Wait
 	} else {
 		config.LeaderElection = &controllermanager.LeaderElectionConfig{
-			ClientConfig: m.loopbackConfig(),
-			Namespace:    metav1.NamespaceSystem,
-			CA:           ca.Certificate,
+			ClientConfig:  m.loopbackConfig(),
+			Namespace:     metav1.NamespaceSystem,
+			CAFingerprint: m.pki.Ring().Origin,
 		}
 	}
 	manager, err := controllermanager.New(ctx, config)

@@ -18,6 +18,7 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -127,7 +128,11 @@ func Apply(config *genericapiserver.Config, s *scheme.Scheme, groups []scheme.Se
 		}
 		if group.As.Group != group.Name {
 			first, _, _ := strings.Cut(group.Name, ".")
-			namer.renamed["io.k8s.api."+first+"."+group.Version+"."] = reverseDomain(group.As.Group) + "." + group.As.Version + "."
+			native := "io.k8s.api." + first
+			if !kubegroups.Contains(group.Name) {
+				native = reverseDomain(group.Name)
+			}
+			namer.renamed[native+"."+group.Version+"."] = reverseDomain(group.As.Group) + "." + group.As.Version + "."
 		}
 	}
 	// Omit what depends on a disabled feature gate, such as enums.

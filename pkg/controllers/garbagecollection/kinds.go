@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // kind is one that is served.
@@ -41,6 +43,7 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 	}
 	return found, each(preferred, func(k *kind, verbs metav1.Verbs) {
 		k.watched = k.resource.Resource != "events" && // they come and go by themselves, and there are many
+			k.Group != pkiv1alpha1.GroupName && // the server deletes these, and there is a record for every certificate
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
 		found[k.GroupVersionKind] = k
 	})

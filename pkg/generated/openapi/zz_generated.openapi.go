@@ -8,6 +8,7 @@
 package openapi
 
 import (
+	v1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	v1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
@@ -27,6 +28,20 @@ import (
 
 func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 	return map[string]common.OpenAPIDefinition{
+		v1alpha1.AuthorityKey{}.OpenAPIModelName():                             schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref),
+		v1alpha1.CertificateAuthority{}.OpenAPIModelName():                     schema_pkg_apis_pki_v1alpha1_CertificateAuthority(ref),
+		v1alpha1.CertificateAuthorityList{}.OpenAPIModelName():                 schema_pkg_apis_pki_v1alpha1_CertificateAuthorityList(ref),
+		v1alpha1.CertificateAuthoritySpec{}.OpenAPIModelName():                 schema_pkg_apis_pki_v1alpha1_CertificateAuthoritySpec(ref),
+		v1alpha1.CertificateAuthorityStatus{}.OpenAPIModelName():               schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref),
+		v1alpha1.CertificateRevocation{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_CertificateRevocation(ref),
+		v1alpha1.CertificateRevocationList{}.OpenAPIModelName():                schema_pkg_apis_pki_v1alpha1_CertificateRevocationList(ref),
+		v1alpha1.CertificateRevocationSpec{}.OpenAPIModelName():                schema_pkg_apis_pki_v1alpha1_CertificateRevocationSpec(ref),
+		v1alpha1.CertificateRevocationStatus{}.OpenAPIModelName():              schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref),
+		v1alpha1.IssuedCertificate{}.OpenAPIModelName():                        schema_pkg_apis_pki_v1alpha1_IssuedCertificate(ref),
+		v1alpha1.IssuedCertificateList{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_IssuedCertificateList(ref),
+		v1alpha1.IssuedCertificateSpec{}.OpenAPIModelName():                    schema_pkg_apis_pki_v1alpha1_IssuedCertificateSpec(ref),
+		v1alpha1.IssuedCertificateStatus{}.OpenAPIModelName():                  schema_pkg_apis_pki_v1alpha1_IssuedCertificateStatus(ref),
+		v1alpha1.RequestReference{}.OpenAPIModelName():                         schema_pkg_apis_pki_v1alpha1_RequestReference(ref),
 		v1.ControllerRevision{}.OpenAPIModelName():                             schema_k8sio_api_apps_v1_ControllerRevision(ref),
 		v1.ControllerRevisionList{}.OpenAPIModelName():                         schema_k8sio_api_apps_v1_ControllerRevisionList(ref),
 		v1.DaemonSet{}.OpenAPIModelName():                                      schema_k8sio_api_apps_v1_DaemonSet(ref),
@@ -210,6 +225,7 @@ func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenA
 		metav1.APIResourceList{}.OpenAPIModelName():                            schema_pkg_apis_meta_v1_APIResourceList(ref),
 		metav1.APIVersions{}.OpenAPIModelName():                                schema_pkg_apis_meta_v1_APIVersions(ref),
 		metav1.DeleteOptions{}.OpenAPIModelName():                              schema_pkg_apis_meta_v1_DeleteOptions(ref),
+		metav1.Duration{}.OpenAPIModelName():                                   schema_pkg_apis_meta_v1_Duration(ref),
 		metav1.FieldSelectorRequirement{}.OpenAPIModelName():                   schema_pkg_apis_meta_v1_FieldSelectorRequirement(ref),
 		metav1.FieldsV1{}.OpenAPIModelName():                                   schema_pkg_apis_meta_v1_FieldsV1(ref),
 		metav1.GroupVersionForDiscovery{}.OpenAPIModelName():                   schema_pkg_apis_meta_v1_GroupVersionForDiscovery(ref),
@@ -232,6 +248,772 @@ func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenA
 		runtime.RawExtension{}.OpenAPIModelName():                              schema_k8sio_apimachinery_pkg_runtime_RawExtension(ref),
 		intstr.IntOrString{}.OpenAPIModelName():                                schema_apimachinery_pkg_util_intstr_IntOrString(ref),
 		version.Info{}.OpenAPIModelName():                                      schema_k8sio_apimachinery_pkg_version_Info(ref),
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "AuthorityKey is one key of a CA.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"id": {
+						SchemaProps: spec.SchemaProps{
+							Description: "id identifies the key: the first 8 bytes of the SHA-256 hash of its SubjectPublicKeyInfo, in hexadecimal.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"phase": {
+						SchemaProps: spec.SchemaProps{
+							Description: "phase is the key's role in a rotation.\n\nPossible enum values:\n - `\"Active\"` signs certificates. A CA has exactly one such key.\n - `\"Pending\"` is trusted, but does not sign yet.\n - `\"Retiring\"` no longer signs certificates, and is trusted until the last one expires.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+							Enum:        []interface{}{"Active", "Pending", "Retiring"},
+						},
+					},
+					"subject": {
+						SchemaProps: spec.SchemaProps{
+							Description: "subject is the subject of the key's certificate in RFC 4514 form.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"notAfter": {
+						SchemaProps: spec.SchemaProps{
+							Description: "notAfter is the earliest expiry in the key's chain.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"root": {
+						SchemaProps: spec.SchemaProps{
+							Description: "root is the certificate that clients must trust, in PEM form: the top of the key's chain.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"nextPhaseTime": {
+						SchemaProps: spec.SchemaProps{
+							Description: "nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"id", "phase", "subject", "notAfter", "root"},
+			},
+		},
+		Dependencies: []string{
+			metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateAuthority(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateAuthority represents one of the server's CAs. The server creates one for each entry of \"authorities\" in its signers configuration and, in standalone mode, for its own CA, \"pinnace\". Deleting the object does not affect the CA.\n\nA GET of the subresource \"crl\" returns a PEM-encoded CRL for each of the CA's keys.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec requests a rotation.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.CertificateAuthoritySpec{}.OpenAPIModelName()),
+						},
+					},
+					"status": {
+						SchemaProps: spec.SchemaProps{
+							Description: "status describes the CA.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.CertificateAuthorityStatus{}.OpenAPIModelName()),
+						},
+					},
+				},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.CertificateAuthoritySpec{}.OpenAPIModelName(), v1alpha1.CertificateAuthorityStatus{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityList(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateAuthorityList is a list of CertificateAuthorities.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard list metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ListMeta{}.OpenAPIModelName()),
+						},
+					},
+					"items": {
+						SchemaProps: spec.SchemaProps{
+							Description: "items are the CAs.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.CertificateAuthority{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"items"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.CertificateAuthority{}.OpenAPIModelName(), metav1.ListMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateAuthoritySpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateAuthoritySpec controls the rotation of a generated CA. It refers to keys by ID, so it has no further effect once the rotation is done.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"rotateKeyID": {
+						SchemaProps: spec.SchemaProps{
+							Description: "rotateKeyID starts a rotation if it is the ID of the Active key: the server generates and publishes a new root.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"publishFor": {
+						SchemaProps: spec.SchemaProps{
+							Description: "publishFor is how long that root is published before it starts signing. It defaults to 24h, and can be changed during the wait.",
+							Ref:         ref(metav1.Duration{}.OpenAPIModelName()),
+						},
+					},
+					"retireKeyIDs": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "set",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "retireKeyIDs are Retiring keys to distrust at once, although certificates that they signed are still valid.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+				},
+			},
+		},
+		Dependencies: []string{
+			metav1.Duration{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateAuthorityStatus describes a CA.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"observedGeneration": {
+						SchemaProps: spec.SchemaProps{
+							Description: "observedGeneration is the metadata.generation that the server has acted on.",
+							Type:        []string{"integer"},
+							Format:      "int64",
+						},
+					},
+					"generated": {
+						SchemaProps: spec.SchemaProps{
+							Description: "generated is true if the server generated the CA. Only such a CA can be rotated.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+					"signerNames": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "set",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "signerNames are the signers that use the CA, as configured. A name such as \"example.com/*\" covers a domain.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+					"keys": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-map-keys": []interface{}{
+									"id",
+								},
+								"x-kubernetes-list-type": "map",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "keys are the CA's keys, oldest first. Their roots are in the trust bundles of all its signers.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.AuthorityKey{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+					"message": {
+						SchemaProps: spec.SchemaProps{
+							Description: "message explains why the server cannot act on the spec or publish the CA, if that is the case.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+				},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.AuthorityKey{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateRevocation(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateRevocation revokes a certificate. Its spec and status are immutable, and it cannot be deleted until the certificate has expired.\n\nCreating one also requires the verb \"revoke\" on the certificate's signer: the resource \"signers\" in the API group of the CertificateSigningRequests. Leave the name empty. The server sets it to \"<serial number>.<key ID of the CA>\", so revoking a certificate again fails with AlreadyExists.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata. The creation timestamp is the time of revocation.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec identifies the certificate.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.CertificateRevocationSpec{}.OpenAPIModelName()),
+						},
+					},
+					"status": {
+						SchemaProps: spec.SchemaProps{
+							Description: "status is set by the server on creation.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.CertificateRevocationStatus{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"spec"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.CertificateRevocationSpec{}.OpenAPIModelName(), v1alpha1.CertificateRevocationStatus{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateRevocationList(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateRevocationList is a list of CertificateRevocations. For an X.509 CRL, see CertificateAuthority.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard list metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ListMeta{}.OpenAPIModelName()),
+						},
+					},
+					"items": {
+						SchemaProps: spec.SchemaProps{
+							Description: "items are the revocations.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.CertificateRevocation{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"items"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.CertificateRevocation{}.OpenAPIModelName(), metav1.ListMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateRevocationSpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateRevocationSpec identifies the certificate to revoke. Set either certificate or serialNumber.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"certificate": {
+						SchemaProps: spec.SchemaProps{
+							Description: "certificate is the certificate in PEM form, optionally followed by its chain. It needs no record, but its issuer must be one of the server's CAs or, in standalone mode, chain to a client CA.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"serialNumber": {
+						SchemaProps: spec.SchemaProps{
+							Description: "serialNumber is the serial number in lowercase hexadecimal, with an even number of digits. Unless authority is set, exactly one IssuedCertificate must have it. If there is a record, the server stores its certificate in place of this field.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"authority": {
+						SchemaProps: spec.SchemaProps{
+							Description: "authority is the CertificateAuthority that issued serialNumber. It is needed only for a certificate without a record. The server then cannot check that the certificate exists, and keeps the revocation until the CA expires.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"reason": {
+						SchemaProps: spec.SchemaProps{
+							Description: "reason is the reason code for the CRL. It defaults to \"unspecified\".\n\nPossible enum values:\n - `\"affiliationChanged\"`\n - `\"cessationOfOperation\"`\n - `\"keyCompromise\"`\n - `\"privilegeWithdrawn\"`\n - `\"superseded\"`\n - `\"unspecified\"`",
+							Type:        []string{"string"},
+							Format:      "",
+							Enum:        []interface{}{"affiliationChanged", "cessationOfOperation", "keyCompromise", "privilegeWithdrawn", "superseded", "unspecified"},
+						},
+					},
+				},
+			},
+		},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "CertificateRevocationStatus describes the revoked certificate.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"serialNumber": {
+						SchemaProps: spec.SchemaProps{
+							Description: "serialNumber is the serial number in lowercase hexadecimal, with an even number of digits.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"subject": {
+						SchemaProps: spec.SchemaProps{
+							Description: "subject is the subject in RFC 4514 form, if it is known.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"authority": {
+						SchemaProps: spec.SchemaProps{
+							Description: "authority is the CertificateAuthority whose CRL lists the certificate. It is empty for a certificate from a client CA whose key the server does not have.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"issuers": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "issuers are the DER-encoded names of the CA keys under which the serial number is revoked. There are several if the certificate is unknown and its authority was being rotated.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "byte",
+									},
+								},
+							},
+						},
+					},
+					"adminKeyID": {
+						SchemaProps: spec.SchemaProps{
+							Description: "adminKeyID identifies the public key of a certificate for the group system:masters. The server also rejects all other certificates for this key, because renewing the administrator's certificate keeps its key.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"notAfter": {
+						SchemaProps: spec.SchemaProps{
+							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"revokedBy": {
+						SchemaProps: spec.SchemaProps{
+							Description: "revokedBy is the user who revoked the certificate.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+				},
+			},
+		},
+		Dependencies: []string{
+			metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_IssuedCertificate(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "IssuedCertificate records a certificate that a signer issued for a CertificateSigningRequest. The server creates it before it stores the certificate in the CSR, and deletes it some time after the certificate expires.\n\nIts name is the serial number. If that has fewer than 16 digits or is taken, a dot and a hash of the certificate follow.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard object metadata. The creation timestamp is the time of issuance.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ObjectMeta{}.OpenAPIModelName()),
+						},
+					},
+					"spec": {
+						SchemaProps: spec.SchemaProps{
+							Description: "spec describes the certificate and its request. It is immutable.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.IssuedCertificateSpec{}.OpenAPIModelName()),
+						},
+					},
+					"status": {
+						SchemaProps: spec.SchemaProps{
+							Description: "status reports whether the certificate is revoked.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.IssuedCertificateStatus{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"spec"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.IssuedCertificateSpec{}.OpenAPIModelName(), v1alpha1.IssuedCertificateStatus{}.OpenAPIModelName(), metav1.ObjectMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_IssuedCertificateList(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "IssuedCertificateList is a list of IssuedCertificates.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"kind": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Kind is a string value representing the REST resource this object represents. Servers may infer this from the endpoint the client submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"apiVersion": {
+						SchemaProps: spec.SchemaProps{
+							Description: "APIVersion defines the versioned schema of this representation of an object. Servers should convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"metadata": {
+						SchemaProps: spec.SchemaProps{
+							Description: "metadata is the standard list metadata.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(metav1.ListMeta{}.OpenAPIModelName()),
+						},
+					},
+					"items": {
+						SchemaProps: spec.SchemaProps{
+							Description: "items are the records.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.IssuedCertificate{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+				},
+				Required: []string{"items"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.IssuedCertificate{}.OpenAPIModelName(), metav1.ListMeta{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_IssuedCertificateSpec(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "IssuedCertificateSpec describes a certificate and its request.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"serialNumber": {
+						SchemaProps: spec.SchemaProps{
+							Description: "serialNumber is the serial number in lowercase hexadecimal, with an even number of digits.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"subject": {
+						SchemaProps: spec.SchemaProps{
+							Description: "subject is the subject in RFC 4514 form, truncated to 1024 bytes.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"subjectAltNames": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "subjectAltNames are the first 100 subject alternative names, such as \"DNS:web.example.com\", each truncated to 1024 bytes.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
+					"issuer": {
+						SchemaProps: spec.SchemaProps{
+							Description: "issuer is the issuer's name in RFC 4514 form, truncated to 1024 bytes.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"notBefore": {
+						SchemaProps: spec.SchemaProps{
+							Description: "notBefore is the start of the certificate's validity.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"notAfter": {
+						SchemaProps: spec.SchemaProps{
+							Description: "notAfter is when the certificate expires.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"certificate": {
+						SchemaProps: spec.SchemaProps{
+							Description: "certificate is the certificate in DER form, without its chain. It is omitted if it exceeds 256 KiB, the limit of TLS.",
+							Type:        []string{"string"},
+							Format:      "byte",
+						},
+					},
+					"signerName": {
+						SchemaProps: spec.SchemaProps{
+							Description: "signerName is the signer that the CSR named.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"requester": {
+						SchemaProps: spec.SchemaProps{
+							Description: "requester is the user who created the CSR, truncated to 1024 bytes.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"issuedBy": {
+						SchemaProps: spec.SchemaProps{
+							Description: "issuedBy is the user who stored the certificate in the CSR: \"system:apiserver\" for the server's own signers.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"request": {
+						SchemaProps: spec.SchemaProps{
+							Description: "request identifies the CSR, which may no longer exist.",
+							Default:     map[string]interface{}{},
+							Ref:         ref(v1alpha1.RequestReference{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"serialNumber", "signerName", "request"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.RequestReference{}.OpenAPIModelName(), metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_IssuedCertificateStatus(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "IssuedCertificateStatus mirrors the certificate's CertificateRevocation. Changing it has no effect on the revocation.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"revocationTime": {
+						SchemaProps: spec.SchemaProps{
+							Description: "revocationTime is when the certificate was revoked. It is unset if the certificate is not revoked.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
+					"revocationReason": {
+						SchemaProps: spec.SchemaProps{
+							Description: "revocationReason is why the certificate was revoked.\n\nPossible enum values:\n - `\"affiliationChanged\"`\n - `\"cessationOfOperation\"`\n - `\"keyCompromise\"`\n - `\"privilegeWithdrawn\"`\n - `\"superseded\"`\n - `\"unspecified\"`",
+							Type:        []string{"string"},
+							Format:      "",
+							Enum:        []interface{}{"affiliationChanged", "cessationOfOperation", "keyCompromise", "privilegeWithdrawn", "superseded", "unspecified"},
+						},
+					},
+				},
+			},
+		},
+		Dependencies: []string{
+			metav1.Time{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_pki_v1alpha1_RequestReference(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "RequestReference identifies a CertificateSigningRequest.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"name": {
+						SchemaProps: spec.SchemaProps{
+							Description: "name is the name of the CSR, truncated to 1024 bytes.",
+							Default:     "",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+					"uid": {
+						SchemaProps: spec.SchemaProps{
+							Description: "uid is the UID of the CSR.",
+							Type:        []string{"string"},
+							Format:      "",
+						},
+					},
+				},
+				Required: []string{"name"},
+			},
+		},
 	}
 }
 
@@ -10573,6 +11355,18 @@ func schema_pkg_apis_meta_v1_DeleteOptions(ref common.ReferenceCallback) common.
 		},
 		Dependencies: []string{
 			metav1.Preconditions{}.OpenAPIModelName()},
+	}
+}
+
+func schema_pkg_apis_meta_v1_Duration(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "Duration is a wrapper around time.Duration which supports correct marshaling to YAML and JSON. In particular, it marshals into strings, which can be used as map keys in json.",
+				Type:        metav1.Duration{}.OpenAPISchemaType(),
+				Format:      metav1.Duration{}.OpenAPISchemaFormat(),
+			},
+		},
 	}
 }
 

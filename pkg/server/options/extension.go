@@ -35,7 +35,7 @@ type Extension struct {
 
 	// Groups are the out-of-tree API groups to serve.
 	Groups []registry.Group
-	// OmitBuiltinAPIs leaves out the certificates.k8s.io and apps groups and their controllers. The groups that standalone
+	// OmitBuiltinAPIs leaves out the certificates.k8s.io, pki.pinnace.dev and apps groups and their controllers. The groups that standalone
 	// mode needs, such as the core group and RBAC, remain.
 	OmitBuiltinAPIs bool
 	// AdmissionPlugins are enabled by default. They run in order, after the built-in plugins and before the cluster's

@@ -57,6 +57,8 @@ type Options struct {
 	// server reads it again when it changes. Empty means the one that is built in. Behind a kube-apiserver it is of no use.
 	SignersConfigFile string
 
+	// Certificates configures the records of issued certificates, and CRLs.
+	Certificates Certificates
 	// DaemonSetNamespaces are the namespaces in which renamed DaemonSets run pods. It requires Cluster.GroupSuffix.
 	DaemonSetNamespaces []string
 
@@ -99,6 +101,7 @@ func NewStandalone() (*Options, error) {
 		DataDir:        defaultDataDir("pinnace"),
 		QuotaBytes:     DefaultQuota,
 		Backup:         newBackup(),
+		Certificates:   newCertificates(),
 		Controllers:    []string{allControllers},
 		EventTTL:       time.Hour,
 		ServerRun:      genericoptions.NewServerRunOptions(),

@@ -38,6 +38,7 @@ func (o *Options) validate() []error {
 	errs = append(errs, validateControllers(o)...)
 	errs = append(errs, validateProjection(o.Cluster, o.DaemonSetNamespaces)...)
 	errs = append(errs, validateSigners(o.SignersConfigFile)...)
+	errs = append(errs, o.Certificates.validate()...)
 	errs = append(errs, validateEtcd(o)...)
 	errs = append(errs, o.Backup.validate(o)...)
 	errs = append(errs, o.ServerRun.Validate()...)

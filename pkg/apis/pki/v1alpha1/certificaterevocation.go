@@ -10,7 +10,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +genclient:onlyVerbs=create,get,list,watch,delete
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 
-// CertificateRevocation revokes a certificate. It cannot be changed, and cannot be deleted until the certificate has expired.
+// CertificateRevocation revokes a certificate. Its spec and status are immutable, and it cannot be deleted until the
+// certificate has expired.
 //
 // Creating one also requires the verb "revoke" on the certificate's signer: the resource "signers" in the API group of
 // the CertificateSigningRequests. Leave the name empty. The server sets it to "<serial number>.<key ID of the CA>", so
@@ -35,7 +36,7 @@ type CertificateRevocationSpec struct {
 	// +optional
 	Certificate string `json:"certificate,omitempty"`
 	// serialNumber is the serial number in lowercase hexadecimal, with an even number of digits. Unless authority is set,
-	// exactly one IssuedCertificate must have it.
+	// exactly one IssuedCertificate must have it. If there is a record, the server stores its certificate in place of this field.
 	// +optional
 	SerialNumber string `json:"serialNumber,omitempty"`
 	// authority is the CertificateAuthority that issued serialNumber. It is needed only for a certificate without a record.

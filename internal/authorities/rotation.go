@@ -1,0 +1,158 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package authorities
+
+import (
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/keyring"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	defaultPublishFor = 24 * time.Hour
+	// defaultMaxDuration stands in for the lifetime of certificates whose signer is no longer configured.
+	defaultMaxDuration = 365 * 24 * time.Hour
+	// upgradeMargin covers a rolling upgrade, in which replicas that write no records may still sign.
+	upgradeMargin = time.Hour
+)
+
+// rotation decides the next step for one generated CA, all of whose roots are published.
+type rotation struct {
+	Authority
+	object *pkiv1alpha1.CertificateAuthority
+	now    time.Time
+	// propagation is how long other replicas may take to load a change.
+	propagation time.Duration
+	// adminExpiry is when the administrator's certificate expires, if it is from this CA. It has no record.
+	adminExpiry time.Time
+	// lastRecorded returns when the last recorded certificate of a key expires.
+	lastRecorded func(*x509.Certificate) (time.Time, error)
+}
+
+// step returns the next revision of the ring and describes the change. The description is empty if nothing is due.
+func (r rotation) step() (next keyring.Ring, change string, err error) {
+	active := r.Ring.Active()
+	pending, staged := r.Ring.Pending()
+	switch {
+	case !staged && (r.requested() || !r.now.Before(automaticStart(active))):
+		next, err = r.Ring.Staged(r.Name, r.now)
+		return next, "Generated a new CA key", err
+	case staged && pending.PublishedAt.IsZero():
+		pending.PublishedAt = r.now
+		return r.Ring.With(pending), "Published the new CA key", nil
+	case staged && !r.now.Before(r.switchTime(pending)):
+		last, err := r.lastRecorded(active.Certificate())
+		retireAt := earliest(latest(last, r.lastUnrecorded(active)), active.NotAfter())
+		return r.Ring.Switched(latest(retireAt, r.now.Add(r.propagation))), "Switched to the new CA key", err
+	}
+	for _, key := range r.Ring.Keys {
+		if key.Phase == keyring.Retiring {
+			if next, change, err = r.retire(key); change != "" || err != nil {
+				return next, change, err
+			}
+		}
+	}
+	return r.Ring, "", nil
+}
+
+func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err error) {
+	if !key.Forced && slices.Contains(r.object.Spec.RetireKeyIDs, key.ID()) {
+		// The delay lets every replica move its serving certificate to another key first.
+		key.Forced, key.RetireAt = true, r.now.Add(r.propagation)
+		return r.Ring.With(key), "Retiring a CA key early on request", nil
+	}
+	if r.now.Before(key.RetireAt) {
+		return r.Ring, "", nil
+	}
+	if !key.Forced && r.now.Before(key.NotAfter()) {
+		// A certificate may have been in flight during the switch.
+		last, err := r.lastRecorded(key.Certificate())
+		if err != nil || last.After(r.now) {
+			key.RetireAt = earliest(last, key.NotAfter())
+			return r.Ring.With(key), "Postponed retiring a CA key until its last certificate expires", err
+		}
+	}
+	return r.Ring.Without(key.ID()), "Retired a CA key", nil
+}
+
+func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.Active().ID() }
+
+// automaticStart is the beginning of the last fifth of a key's lifetime.
+func automaticStart(key keyring.Key) time.Time {
+	certificate := key.Certificate()
+	return certificate.NotAfter.Add(-certificate.NotAfter.Sub(certificate.NotBefore) / 5)
+}
+
+// switchTime is when a published key starts signing. An automatic rotation gives half of the remaining time to clients
+// that must load the new root, and half to the old key's last certificates.
+func (r rotation) switchTime(pending keyring.Key) time.Time {
+	remaining := r.Ring.Active().NotAfter().Sub(pending.PublishedAt)
+	wait := remaining / 2
+	if r.requested() {
+		wait = defaultPublishFor
+		if publishFor := r.object.Spec.PublishFor; publishFor != nil {
+			wait = publishFor.Duration
+		}
+	}
+	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
+}
+
+// lastUnrecorded bounds the expiry of a key's certificates that have no record, if it stops signing now.
+func (r rotation) lastUnrecorded(key keyring.Key) time.Time {
+	last := r.adminExpiry
+	for _, signer := range r.PodSigners {
+		last = latest(last, r.now.Add(r.propagation+signer.MaxDuration))
+	}
+	if !key.Recorded {
+		// The key is older than records. They began no later than its API object, which the same release introduced.
+		recordsBegan := r.object.CreationTimestamp.Add(upgradeMargin)
+		if len(r.Signers)+len(r.PodSigners) == 0 {
+			last = latest(last, recordsBegan.Add(defaultMaxDuration))
+		}
+		for _, signer := range r.Signers {
+			last = latest(last, recordsBegan.Add(signer.MaxDuration))
+		}
+	}
+	return last
+}
+
+// nextPhaseTime returns when a key leaves its phase, or the zero time if that is not scheduled.
+func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
+	if key.Phase == keyring.Pending && !key.PublishedAt.IsZero() {
+		return r.switchTime(key)
+	}
+	return key.RetireAt
+}
+
+// problem explains a request in the spec that has no effect.
+func (r rotation) problem() string {
+	spec := r.object.Spec
+	if r.requested() && !r.Generated {
+		return "the server did not generate this CA, so it cannot rotate it; add another authority and move the signers to it"
+	}
+	for _, key := range r.Ring.Keys {
+		if key.Phase != keyring.Retiring && slices.Contains(spec.RetireKeyIDs, key.ID()) {
+			return fmt.Sprintf("key %s is %s; it will be retired as soon as another key replaces it", key.ID(), key.Phase)
+		}
+	}
+	return ""
+}
+
+func latest(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+func earliest(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certrecords
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
+)
+
+const (
+	minCleanupPeriod, maxCleanupPeriod = time.Second, time.Hour
+	// firstCleanupDelay lets a server that restarts often clean up too.
+	firstCleanupDelay = time.Minute
+	// restFactor limits cleanups to about 1% of the time, however short the retention.
+	restFactor = 100
+)
+
+// Revocations is the current set of revocations.
+type Revocations interface {
+	// Lookup returns the revocation of a certificate, or nil.
+	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
+	// All returns every revocation.
+	All() []*pkiv1alpha1.CertificateRevocation
+}
+
+// Cleaner deletes records and revocations whose certificates have expired, and corrects records that miss their
+// revocation. It is idempotent, so every replica runs it without a Lease. All fields are required.
+type Cleaner struct {
+	Records        Client
+	Revocations    Revocations
+	RevocationsAPI typed.CertificateRevocationInterface
+	// Retention is how long after expiry they are kept.
+	Retention time.Duration
+	Clock     clock.PassiveClock
+}
+
+// Run cleans up periodically until ctx is done.
+func (c Cleaner) Run(ctx context.Context) {
+	period := min(max(c.Retention, minCleanupPeriod), maxCleanupPeriod)
+	for delay := min(period, firstCleanupDelay); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait.Jitter(delay, 0.1)):
+		}
+		start := time.Now()
+		if err := c.clean(ctx); err != nil && ctx.Err() == nil {
+			klog.FromContext(ctx).Error(err, "Failed to clean up certificate records; will retry")
+		}
+		delay = min(max(period, restFactor*time.Since(start)), maxCleanupPeriod)
+	}
+}
+
+// clean continues past objects that it cannot change, and returns the first error.
+func (c Cleaner) clean(ctx context.Context) (first error) {
+	report := func(name string, err error) {
+		if first == nil && err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
+			first = fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	cutoff, revocations := c.Clock.Now().Add(-c.Retention), c.Revocations.All()
+	revokedSerials := map[string]bool{}
+	for _, revocation := range revocations {
+		revokedSerials[revocation.Status.SerialNumber] = true
+	}
+	for record, err := range c.Records.scan(ctx, fields.Everything()) {
+		switch {
+		case err != nil:
+			return errors.Join(first, err)
+		case record.Spec.NotAfter.Time.Before(cutoff):
+			report(record.Name, c.Records.API.Delete(ctx, record.Name, *metav1.NewPreconditionDeleteOptions(string(record.UID))))
+		case record.Status.RevocationTime == nil && revokedSerials[record.Spec.SerialNumber]:
+			report(record.Name, c.markIfRevoked(ctx, record))
+		}
+	}
+	for _, revocation := range revocations {
+		if revocation.Status.NotAfter.Time.Before(cutoff) {
+			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
+		}
+	}
+	return first
+}
+
+func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
+	if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil {
+		if revocation := c.Revocations.Lookup(certificate); revocation != nil {
+			return c.Records.MarkRevoked(ctx, record.Name, revocation)
+		}
+	}
+	return nil
+}

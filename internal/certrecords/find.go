@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certrecords
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"encoding/json"
+	"iter"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/internal/certid"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// pageSize bounds the memory of a scan. Records have no watch cache, so each page is read from etcd.
+const pageSize = 500
+
+// Find returns the record of a certificate, or nil.
+func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
+	for _, name := range certid.RecordNames(certificate) {
+		record, err := c.API.Get(ctx, name, metav1.GetOptions{})
+		switch {
+		case apierrors.IsNotFound(err):
+		case err != nil:
+			return nil, err
+		case bytes.Equal(record.Spec.Certificate, certificate.Raw):
+			return record, nil
+		}
+	}
+	return nil, nil
+}
+
+// FindSerial returns the records with a serial number. For a random one, it returns only the first that was created,
+// which takes no scan.
+func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.IssuedCertificate, error) {
+	if certid.IsRecordName(serial) {
+		record, err := c.API.Get(ctx, serial, metav1.GetOptions{})
+		if apierrors.IsNotFound(err) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		return []pkiv1alpha1.IssuedCertificate{*record}, nil
+	}
+	var found []pkiv1alpha1.IssuedCertificate
+	for record, err := range c.scan(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial)) {
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, *record)
+	}
+	return found, nil
+}
+
+// LastExpiry returns when the last unrevoked certificate of a CA key expires, or the zero time if there is none.
+func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time.Time, _ error) {
+	issuer := Name(ca.RawSubject)
+	for record, err := range c.scan(ctx, fields.Everything()) {
+		if err != nil {
+			return time.Time{}, err
+		}
+		if record.Spec.Issuer == issuer && record.Status.RevocationTime == nil && record.Spec.NotAfter.After(last) {
+			last = record.Spec.NotAfter.Time
+		}
+	}
+	return last, nil
+}
+
+// scan yields the matching records in order of name. It ends after an error.
+func (c Client) scan(ctx context.Context, selector fields.Selector) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
+	return func(yield func(*pkiv1alpha1.IssuedCertificate, error) bool) {
+		options := metav1.ListOptions{FieldSelector: selector.String(), Limit: pageSize}
+		for {
+			page, err := c.API.List(ctx, options)
+			// A scan needs no snapshot, so it continues at a later revision if etcd has compacted the first one.
+			if status, ok := err.(apierrors.APIStatus); ok && status.Status().Continue != "" { //nolint:errorlint // the client does not wrap a status
+				options.Continue = status.Status().Continue
+				continue
+			}
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for i := range page.Items {
+				if !yield(&page.Items[i], nil) {
+					return
+				}
+			}
+			if options.Continue = page.Continue; options.Continue == "" {
+				return
+			}
+		}
+	}
+}
+
+// MarkRevoked copies a revocation to the status of a record.
+func (c Client) MarkRevoked(ctx context.Context, name string, revocation *pkiv1alpha1.CertificateRevocation) error {
+	patch, err := json.Marshal(map[string]pkiv1alpha1.IssuedCertificateStatus{
+		"status": {RevocationTime: &revocation.CreationTimestamp, RevocationReason: revocation.Spec.Reason},
+	})
+	if err == nil {
+		_, err = c.API.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}, "status")
+	}
+	return err
+}

@@ -1,0 +1,83 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllermanager
+
+import (
+	"context"
+	"time"
+
+	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/record"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/authorities"
+	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/pkiclient"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+// How long a change of a CA may take to reach every replica and its serving certificate.
+const (
+	singleReplicaPropagation = time.Second
+	replicaPropagation       = caPollPeriod * 3
+	secretPropagation        = secretPollPeriod * 3 / 2
+)
+
+// CAStore keeps the rings of generated CAs. Calls are serialized.
+type CAStore interface {
+	// Prepare is called before the signers load an authority, and Ring afterwards.
+	Prepare(ctx context.Context, authority string) error
+	Ring(ctx context.Context, authority string) (keyring.Ring, error)
+	// Commit records that the rings which were last returned for authorities are in use.
+	Commit(ctx context.Context, authorities []string)
+	// Sync reports whether a ring in use is outdated.
+	Sync(ctx context.Context) (changed bool, _ error)
+	// Update stores the next revision of a ring in use.
+	Update(ctx context.Context, authority string, ring keyring.Ring) error
+}
+
+// LocalCAs is the CAStore of a standalone server, which also has a CA of its own.
+type LocalCAs interface {
+	CAStore
+	// Own returns the key with which that CA signs.
+	Own() pki.KeyPair
+	// AdminExpiry returns when the administrator's certificate expires.
+	AdminExpiry() time.Time
+}
+
+// AuthoritiesConfig connects the signers to the pki.pinnace.dev API.
+type AuthoritiesConfig struct {
+	// Catalog receives the CAs whenever the signers are loaded.
+	Catalog *authorities.Catalog
+	// Client returns a loopback client.
+	Client func(userAgent string) (pkiclient.Interface, error)
+}
+
+// addAuthorities publishes and rotates the CAs on the replica that signs. controller has the mode's own fields.
+func (c *csrControllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller authorities.Controller) (err error) {
+	if controller.API, err = config.Client(authorities.Name); err != nil {
+		return err
+	}
+	certificates, err := csrClient(authorities.Name)
+	if err != nil {
+		return err
+	}
+	controller.TrustBundles = certificatesclient.New(certificates).ClusterTrustBundles()
+	controller.Catalog, controller.Store, controller.Changed = config.Catalog, c.signers, c.signers.subscribe()
+	if controller.Clock = c.signers.options.Clock; controller.Clock == nil {
+		controller.Clock = clock.RealClock{}
+	}
+	c.controllers = append(c.controllers, func(ctx context.Context, _ record.EventBroadcaster) { controller.Run(ctx) })
+	return nil
+}
+
+// addLocalAuthorities is addAuthorities for standalone mode.
+func (c Config) addLocalAuthorities(csr *csrControllers, config csrConfig) error {
+	controller := authorities.Controller{AdminExpiry: c.CAs.AdminExpiry, Propagation: singleReplicaPropagation}
+	if c.LeaderElection != nil {
+		controller.Propagation = replicaPropagation
+	}
+	return csr.addAuthorities(c.Authorities, config.csrClient, controller)
+}

@@ -1,0 +1,161 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package localpki
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"sync"
+
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// AuthoritiesDir is the subdirectory of Config.Dir that holds the generated CAs of signers.
+const AuthoritiesDir = "authorities"
+
+// ringStore keeps rings in the data directory and, with external etcd, in step with the other replicas. The higher
+// revision wins, so restoring etcd or one data directory from an older backup does not undo a rotation.
+type ringStore struct {
+	root string
+	// shared is nil with embedded etcd.
+	shared *sharedRings
+
+	// mu serializes the methods, and guards the maps.
+	mu sync.Mutex
+	// generating holds the authorities that had no key before they were last loaded.
+	generating map[string]bool
+	// unrelated holds the authorities that other replicas have with another key.
+	unrelated map[string]bool
+}
+
+func newRingStore(root string) *ringStore {
+	return &ringStore{root: root, generating: map[string]bool{}, unrelated: map[string]bool{}}
+}
+
+func (s *ringStore) dir(authority string) keyring.Dir {
+	if authority == signers.OwnAuthority {
+		return keyring.Dir(s.root)
+	}
+	return keyring.Dir(filepath.Join(s.root, AuthoritiesDir, authority))
+}
+
+// prepare brings a CA's directory up to date before pkg/pki reads it, or generates the CA there.
+func (s *ringStore) prepare(ctx context.Context, authority string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	dir := s.dir(authority)
+	if s.shared != nil && dir.IsEmpty() {
+		remote, revision, err := s.shared.get(ctx, authority)
+		if err != nil {
+			return err
+		}
+		if revision != 0 {
+			klog.FromContext(ctx).Info("Loading a CA that another replica generated", "authority", authority)
+			return dir.Save(ctx, remote)
+		}
+	}
+	_, _, err := dir.Load(ctx)
+	if !dir.HasKey() {
+		s.generating[authority] = true
+	}
+	return err
+}
+
+// load returns the current ring of a CA that exists. It may change the directory.
+func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	dir := s.dir(authority)
+	ring, found, err := dir.Load(ctx)
+	if err == nil && !found {
+		err = fmt.Errorf("%s has no usable ca.crt and ca.key", dir)
+	}
+	if err != nil {
+		return keyring.Ring{}, err
+	}
+	// With a state file, a later removal of the key reads as a replacement, and is not undone from etcd.
+	if generated := s.generating[authority]; generated || s.shared != nil && !dir.HasState() {
+		ring.Keys[0].Recorded = generated
+		if err := dir.SaveState(ring); err != nil {
+			return keyring.Ring{}, err
+		}
+	}
+	if s.shared != nil {
+		if ring, err = s.exchange(ctx, authority, ring); err != nil {
+			return keyring.Ring{}, err
+		}
+	}
+	delete(s.generating, authority)
+	return ring, nil
+}
+
+// exchange copies the newer of the local and the shared ring over the other, and returns it.
+func (s *ringStore) exchange(ctx context.Context, authority string, local keyring.Ring) (keyring.Ring, error) {
+	for {
+		remote, revision, err := s.shared.get(ctx, authority)
+		if err != nil {
+			return keyring.Ring{}, err
+		}
+		switch {
+		case revision == 0, local.Revision > remote.Revision && local.Knows(remote.Active().ID()):
+			if err := s.shared.put(ctx, authority, local, revision); !errors.Is(err, keyring.ErrConflict) {
+				return local, err
+			}
+			continue
+		case remote.Knows(local.Active().ID()) && remote.Revision <= local.Revision:
+			return local, nil
+		case remote.Knows(local.Active().ID()), s.generating[authority]: // a key that was just generated has signed nothing
+			return remote, s.dir(authority).Save(ctx, remote)
+		case !s.unrelated[authority]:
+			s.unrelated[authority] = true
+			klog.FromContext(ctx).Error(nil, "Another replica has a different key for this CA; remove the directory and restart to use that one",
+				"authority", authority, "directory", s.dir(authority))
+		}
+		return local, nil
+	}
+}
+
+// update stores the next revision of a ring: first in etcd, from where a restart would load it.
+func (s *ringStore) update(ctx context.Context, authority string, next keyring.Ring) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	follows := func(stored keyring.Ring) bool { return stored.Revision == next.Revision-1 && next.Knows(stored.Active().ID()) }
+	local, found, err := s.dir(authority).Load(ctx)
+	if err != nil {
+		return err
+	}
+	if !found || !follows(local) {
+		return fmt.Errorf("the files in %s have changed since they were loaded; restart the server if you changed them", s.dir(authority))
+	}
+	if s.shared != nil {
+		remote, revision, err := s.shared.get(ctx, authority)
+		if err != nil {
+			return err
+		}
+		if revision != 0 && !follows(remote) {
+			return keyring.ErrConflict
+		}
+		if err := s.shared.put(ctx, authority, next, revision); err != nil {
+			return err
+		}
+	}
+	return s.dir(authority).Save(ctx, next)
+}
+
+// isBehind reports whether another replica has changed a ring, or etcd has lost it.
+func (s *ringStore) isBehind(ctx context.Context, authority string, loaded keyring.Ring) (bool, error) {
+	if s.shared == nil {
+		return false, nil
+	}
+	remote, revision, err := s.shared.get(ctx, authority)
+	if err != nil || revision == 0 {
+		return err == nil, err
+	}
+	return remote.Revision != loaded.Revision && (remote.Knows(loaded.Active().ID()) || loaded.Knows(remote.Active().ID())), nil
+}

@@ -1,0 +1,187 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/pinnace-io/pinnace/internal/authorities"
+	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/certrecords"
+	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// target is the certificate that a revocation refers to.
+type target struct {
+	// chain starts with the certificate. It is nil if only the serial number is known, and record is nil if there is none.
+	chain  []*x509.Certificate
+	record *pkiv1alpha1.IssuedCertificate
+	// issuerKeyID completes the name of the revocation.
+	issuerKeyID string
+	// signers are all that can have issued the certificate. The user must be allowed to revoke for each.
+	signers []string
+	status  pkiv1alpha1.CertificateRevocationStatus
+}
+
+// resolve finds the certificate of a valid spec. If the spec is at fault, the error is a *field.Error.
+func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec) (target, error) {
+	path := field.NewPath("spec")
+	if spec.Certificate != "" {
+		chain, _, err := userfile.Certificates([]byte(spec.Certificate))
+		if err != nil {
+			return target{}, field.Invalid(path.Child("certificate"), field.OmitValueType{}, err.Error())
+		}
+		return c.resolveCertificate(ctx, chain, path.Child("certificate"))
+	}
+
+	authority, known := c.Catalog.Get(spec.Authority)
+	if spec.Authority != "" && !known {
+		return target{}, field.NotFound(path.Child("authority"), spec.Authority)
+	}
+	records, err := c.Records.FindSerial(ctx, spec.SerialNumber)
+	if err != nil {
+		return target{}, err
+	}
+	var found []*x509.Certificate
+	for _, record := range records {
+		certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+		if err == nil && (!known || issuerIn(authority, certificate) != nil) {
+			found = append(found, certificate)
+		}
+	}
+	path = path.Child("serialNumber")
+	switch {
+	case len(found) == 1:
+		return c.resolveCertificate(ctx, found, path)
+	case len(found) > 1:
+		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf("%d certificates have this serial number; give the certificate itself", len(found)))
+	case !known:
+		return target{}, field.Invalid(path, spec.SerialNumber, "no record has this serial number; give the certificate itself, or name the authority that issued it")
+	}
+	return unknownCertificate(authority, spec.SerialNumber), nil
+}
+
+// unknownCertificate revokes a serial number under every key that has signed, for as long as those keys are valid.
+func unknownCertificate(authority authorities.Authority, serial string) target {
+	t := target{
+		issuerKeyID: authority.Ring.Active().ID(), signers: signersOf(authority),
+		status: pkiv1alpha1.CertificateRevocationStatus{SerialNumber: serial, Authority: authority.Name},
+	}
+	for _, key := range authority.Ring.Keys {
+		if key.Phase != keyring.Pending {
+			t.status.Issuers = append(t.status.Issuers, key.Certificate().RawSubject)
+			if key.NotAfter().After(t.status.NotAfter.Time) {
+				t.status.NotAfter = metav1.NewTime(key.NotAfter())
+			}
+		}
+	}
+	return t
+}
+
+// resolveCertificate trusts nothing in the certificate until a known CA's signature is verified. Otherwise a forgery
+// with another certificate's issuer and serial number would revoke that one.
+func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificate, path *field.Path) (t target, err error) {
+	certificate := chain[0]
+	invalid := func(format string, args ...any) (target, error) {
+		return target{}, field.Invalid(path, field.OmitValueType{}, fmt.Sprintf(format, args...))
+	}
+	if c.Clock.Now().After(certificate.NotAfter) {
+		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
+	}
+	if bytes.Equal(certificate.RawSubject, certificate.RawIssuer) && certificate.IsCA {
+		return invalid("%q is a root CA, which cannot be revoked; rotate the CA and retire its key", certrecords.Name(certificate.RawSubject))
+	}
+	t = target{chain: chain, status: pkiv1alpha1.CertificateRevocationStatus{
+		SerialNumber: certid.Serial(certificate.SerialNumber), Subject: certrecords.Name(certificate.RawSubject),
+		Issuers: [][]byte{certificate.RawIssuer}, NotAfter: metav1.NewTime(certificate.NotAfter),
+	}}
+	if t.record, err = c.Records.Find(ctx, certificate); err != nil {
+		return target{}, err
+	}
+
+	// Several authorities can have the same key.
+	for _, authority := range c.Catalog.All() {
+		if issuer := issuerIn(authority, certificate); issuer != nil {
+			t.issuerKeyID, t.status.Authority = certid.Key(issuer), cmp.Or(t.status.Authority, authority.Name)
+			t.signers = append(t.signers, signersOf(authority)...)
+		}
+	}
+	if t.status.Authority == "" {
+		issuer := c.clientIssuer(chain)
+		if issuer == nil {
+			return invalid("the issuer %q is not one of this server's CAs, so a revocation here would have no effect; ask that CA to revoke the certificate",
+				certrecords.Name(certificate.RawIssuer))
+		}
+		t.issuerKeyID, t.signers = certid.Key(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
+		return t, nil
+	}
+	// An external signer can store anyone's certificate in a CSR, so only the server's own records prove the signer.
+	if t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
+		t.signers = []string{t.record.Spec.SignerName}
+	}
+	if t.status.Authority == signers.OwnAuthority && isAdmin(certificate) {
+		t.status.AdminKeyID = certid.Key(certificate)
+	}
+	return t, nil
+}
+
+// issuerIn returns the certificate of the authority's key that signed a certificate, or nil.
+func issuerIn(authority authorities.Authority, certificate *x509.Certificate) *x509.Certificate {
+	for _, key := range authority.Ring.Keys {
+		if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) && certificate.CheckSignatureFrom(ca) == nil {
+			return ca
+		}
+	}
+	return nil
+}
+
+// signersOf returns the signers that can have issued a certificate without a record. The server's own CA also issues
+// the administrator's. A CA that no signer uses yields "*", which only a rule for all signers covers.
+func signersOf(authority authorities.Authority) []string {
+	var names []string
+	for _, signer := range slices.Concat(authority.Signers, authority.PodSigners) {
+		names = append(names, signer.Name)
+	}
+	if authority.Name == signers.OwnAuthority {
+		names = append(names, certificatesv1.KubeAPIServerClientSignerName)
+	}
+	if len(names) == 0 {
+		return []string{"*"}
+	}
+	return names
+}
+
+// clientIssuer returns the issuer of a chain that can authenticate to this server, or nil.
+func (c Config) clientIssuer(chain []*x509.Certificate) *x509.Certificate {
+	if c.ClientCA == nil {
+		return nil
+	}
+	options, ok := c.ClientCA.VerifyOptions()
+	if !ok {
+		return nil
+	}
+	options.CurrentTime, options.Intermediates = c.Clock.Now(), x509.NewCertPool()
+	for _, intermediate := range chain[1:] {
+		options.Intermediates.AddCert(intermediate)
+	}
+	verified, err := chain[0].Verify(options)
+	if err != nil || len(verified[0]) < 2 {
+		return nil
+	}
+	return verified[0][1]
+}

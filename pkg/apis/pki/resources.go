@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package pki
+
+import "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+
+// IssuedCertificate records a certificate that was issued for a CSR.
+//
+// +pinnace:resource=issuedcertificates
+// +pinnace:scope=Cluster
+// +pinnace:verbs=create,delete,get,list,patch,update,watch
+// +pinnace:status
+// +pinnace:selectableField=spec.serialNumber
+// +pinnace:selectableField=spec.signerName
+// +pinnace:selectableField=spec.requester
+// +pinnace:garbageCollection=Unsupported
+// +pinnace:columns
+type IssuedCertificate = v1alpha1.IssuedCertificate
+
+// CertificateRevocation revokes a certificate. Only its metadata can be updated. kubectl needs the verb patch even to create
+// one, because it looks there for server-side field validation.
+//
+// +pinnace:resource=certificaterevocations
+// +pinnace:scope=Cluster
+// +pinnace:verbs=create,delete,get,list,patch,update,watch
+// +pinnace:garbageCollection=Unsupported
+// +pinnace:hook=Delete
+// +pinnace:printColumn=Subject,path=status.subject
+// +pinnace:printColumn=Authority,path=status.authority
+// +pinnace:printColumn=Reason,path=spec.reason
+// +pinnace:printColumn=Revoked-By,path=status.revokedBy
+type CertificateRevocation = v1alpha1.CertificateRevocation
+
+// CertificateAuthority represents one of the server's CAs.
+//
+// +pinnace:resource=certificateauthorities
+// +pinnace:scope=Cluster
+// +pinnace:verbs=create,delete,get,list,patch,update,watch
+// +pinnace:generation
+// +pinnace:status
+// +pinnace:garbageCollection=Unsupported
+// +pinnace:columns
+type CertificateAuthority = v1alpha1.CertificateAuthority

@@ -1,0 +1,57 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package issuedcertificate
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/registry/table"
+)
+
+// maxShownSANs keeps a row readable.
+const maxShownSANs = 3
+
+// Columns shows records in tables.
+type Columns struct{ clock clock.PassiveClock }
+
+// NewColumns returns the columns. The clock decides whether a certificate has expired.
+func NewColumns(clock clock.PassiveClock) Columns { return Columns{clock} }
+
+// Definitions implements table.Columns.
+func (Columns) Definitions() []metav1.TableColumnDefinition {
+	return []metav1.TableColumnDefinition{
+		{Name: "Name", Type: "string", Format: "name", Description: "The serial number, followed by a hash if it may not be unique."},
+		{Name: "Subject", Type: "string", Description: "The subject in RFC 4514 form."},
+		{Name: "SANs", Type: "string", Description: "The first subject alternative names."},
+		{Name: "Signer", Type: "string", Description: "The signer that the CSR named."},
+		{Name: "Requester", Type: "string", Description: "The user who created the CSR."},
+		{Name: "Expires", Type: "string", Description: "When the certificate expires."},
+		{Name: "State", Type: "string", Description: "Valid, Expired or Revoked."},
+		{Name: "Age", Type: "string", Description: "The time since issuance."},
+		{Name: "Issuer", Type: "string", Priority: 1, Description: "The issuer's name in RFC 4514 form."},
+		{Name: "CSR", Type: "string", Priority: 1, Description: "The name of the CSR."},
+	}
+}
+
+// Cells implements table.Columns.
+func (c Columns) Cells(record *pkiv1alpha1.IssuedCertificate) []any {
+	const none = "<none>"
+	spec := record.Spec
+	names := strings.Join(spec.SubjectAltNames[:min(len(spec.SubjectAltNames), maxShownSANs)], ",")
+	if more := len(spec.SubjectAltNames) - maxShownSANs; more > 0 {
+		names += fmt.Sprintf(" + %d more...", more)
+	}
+	return []any{
+		record.Name, cmp.Or(spec.Subject, none), cmp.Or(names, none), spec.SignerName, cmp.Or(spec.Requester, none),
+		spec.NotAfter.UTC().Format(time.RFC3339), string(record.State(c.clock.Now())), table.Age(c.clock, record.CreationTimestamp),
+		spec.Issuer, spec.Request.Name,
+	}
+}

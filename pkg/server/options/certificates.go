@@ -1,0 +1,44 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package options
+
+import (
+	"fmt"
+	"net"
+	"strconv"
+	"time"
+
+	"github.com/spf13/pflag"
+)
+
+// Certificates configures the records of issued certificates, and CRLs.
+type Certificates struct {
+	// RecordRetention is how long after a certificate expires its record and revocation are deleted.
+	RecordRetention time.Duration
+	// CRLAddress is the host:port on which CRLs are served over plain HTTP. Empty disables the listener.
+	CRLAddress string
+}
+
+func newCertificates() Certificates { return Certificates{RecordRetention: 30 * 24 * time.Hour} }
+
+func (c *Certificates) addFlags(flags *pflag.FlagSet) {
+	flags.DurationVar(&c.RecordRetention, "certificate-record-retention", c.RecordRetention,
+		"Amount of time to retain the record and the revocation of a certificate after it expires. 0 deletes them on expiry.")
+	flags.StringVar(&c.CRLAddress, "crl-address", c.CRLAddress,
+		"Address on which to serve CRLs over plain HTTP and without authentication, such as :8080. A signer's crlBaseURL should lead there.")
+}
+
+func (c *Certificates) validate() []error {
+	var errs []error
+	if c.RecordRetention < 0 {
+		errs = append(errs, fmt.Errorf("--certificate-record-retention must not be negative: %s", c.RecordRetention))
+	}
+	if c.CRLAddress != "" {
+		_, port, err := net.SplitHostPort(c.CRLAddress)
+		if number, portErr := strconv.ParseUint(port, 10, 16); err != nil || portErr != nil || number == 0 {
+			errs = append(errs, fmt.Errorf("--crl-address must be [host]:port with a port from 1 to 65535, such as :8080: %q", c.CRLAddress))
+		}
+	}
+	return errs
+}
