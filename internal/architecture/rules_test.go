@@ -36,6 +36,7 @@ func rooms() []room {
 		{"internal/storage", 5}, {"internal/casecrets", 5}, {"internal/podcertificates", 5},
 		{"internal/fieldmanager", 6},
 		{"internal/patch", 7},
+		{"internal/certfiles", 1}, {"internal/caclient", 5}, {"internal/enrollment", 6},
 		{"internal/endpoints", 8}, {"internal/controllermanager", 8}, {"internal/serving", 8}, {"internal/filters", 8},
 		{"internal/audit", 8}, {"internal/delegatedauth", 8}, {"internal/localpki", 8}, {"internal/backup", 8}, {"internal/projection", 8},
 		{"pkg/server", 9},

@@ -32,8 +32,7 @@ type block struct {
 // decodePEM returns all blocks of a file. It replaces pem.Decode, which skips a malformed block without an error.
 // Text between blocks is allowed, as in RFC 7468.
 func decodePEM(content []byte) ([]block, error) {
-	var der asn1.RawValue
-	if rest, err := asn1.Unmarshal(content, &der); err == nil && len(rest) == 0 && der.FullBytes[0] == 0x30 {
+	if isDER(content) {
 		return nil, errors.New("file is binary DER or PKCS #12, not PEM; convert it with openssl x509, openssl pkey or openssl pkcs12")
 	}
 	text, err := Text(content)
@@ -57,6 +56,13 @@ func decodePEM(content []byte) ([]block, error) {
 		return nil, s.truncated()
 	}
 	return s.blocks, nil
+}
+
+// isDER reports whether content is exactly one DER sequence.
+func isDER(content []byte) bool {
+	var der asn1.RawValue
+	rest, err := asn1.Unmarshal(content, &der)
+	return err == nil && len(rest) == 0 && der.FullBytes[0] == 0x30
 }
 
 type pemScanner struct {

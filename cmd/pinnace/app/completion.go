@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	auditlog "k8s.io/apiserver/plugin/pkg/audit/log"
+
+	"github.com/pinnace-io/pinnace/internal/enrollment"
 )
 
 // prepareCompletion configures the commands for a shell completion request.
@@ -19,11 +21,15 @@ func prepareCompletion(root *cobra.Command) error {
 		"audit-log-mode":     oneOf(genericoptions.AllowedModes...),
 		"audit-webhook-mode": oneOf(genericoptions.AllowedModes...),
 		"data-dir":           cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs),
+		"key-type":           oneOf(enrollment.KeyTypes()...),
+		"state":              oneOf("valid", "expired", "revoked"),
 		"logging-format":     oneOf("text", "json"),
 		"output":             oneOf("json"),
 		"tls-min-version":    oneOf("VersionTLS12", "VersionTLS13"),
 	}
-	for _, cmd := range root.Commands() {
+	var commands []*cobra.Command
+	visitCommands(root, func(cmd *cobra.Command) { commands = append(commands, cmd) })
+	for _, cmd := range commands[1:] {
 		// cobra completes flag values only for commands whose flags it parses.
 		cmd.DisableFlagParsing = false
 		if cmd.ValidArgsFunction == nil {

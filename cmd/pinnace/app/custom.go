@@ -48,8 +48,9 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 		return nil, err
 	}
 	root := newCommands(o)
-	// The domain, which comes first, is not renamed.
-	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
+	// The domain and the default CA, which come first, are not renamed.
+	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace-serving", "pinnace-serving",
+		"pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
 	visitCommands(root, func(cmd *cobra.Command) {
 		if o.OmitBuiltinAPIs {
 			hideBuiltinAPIFlags(cmd)

@@ -28,6 +28,18 @@ func localDataDirFlag(flags *pflag.FlagSet, dir *string) {
 	flags.Lookup("data-dir").Annotations = map[string][]string{localDataDirAnnotation: {"true"}}
 }
 
+// defaultLocalDataDir returns the data directory that a standalone server on this machine uses by default, or "".
+func defaultLocalDataDir(o Options) string {
+	if dir := os.Getenv(dataDirEnvOf(cmp.Or(o.Name, "pinnace"))); dir != "" {
+		return dir
+	}
+	defaults, err := extended(options.NewStandalone, o)
+	if err != nil {
+		return ""
+	}
+	return defaults.DataDir
+}
+
 // localDataDirAnnotation marks the flags that localDataDirFlag adds.
 const localDataDirAnnotation = "pinnace.dev/local-data-dir"
 

@@ -14,15 +14,11 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-func newKubeconfig() *cobra.Command {
-	command := &cobra.Command{
-		Use:                        "kubeconfig",
-		Short:                      "Print kubeconfigs",
-		SuggestionsMinimumDistance: 2,
-		Args:                       noArgs,
-		RunE:                       func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+func newKubeconfig(o Options) *cobra.Command {
+	command := newCommandGroup("kubeconfig", "Print kubeconfigs", newKubeconfigAdmin())
+	if !o.OmitBuiltinAPIs {
+		command.AddCommand(newKubeconfigCreate(o))
 	}
-	command.AddCommand(newKubeconfigAdmin())
 	return command
 }
 

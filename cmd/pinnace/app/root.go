@@ -61,7 +61,7 @@ func execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 
 func printError(stderr io.Writer, err error) {
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		_, _ = fmt.Fprintf(stderr, "error: %s\n", line)
+		_, _ = fmt.Fprintf(stderr, "error: %s\n", printable(strings.ReplaceAll(line, "\t", "  ")))
 	}
 }
 
@@ -91,7 +91,10 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 	// cobra's own flag would take -v, which is the log verbosity in the server commands.
 	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(), newRenumber(), newVersion(o))
+	root.AddCommand(newStandalone(o), newAggregated(o), newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newKubeconfig(o), newRenumber(), newVersion(o))
+	if !o.OmitBuiltinAPIs {
+		root.AddCommand(newCertificate(o), newCA(o))
+	}
 	return root
 }
 

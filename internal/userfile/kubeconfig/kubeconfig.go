@@ -31,11 +31,18 @@ import (
 type File struct {
 	Config   *clientcmdapi.Config
 	Warnings userfile.Warnings
+
+	overrides *clientcmd.ConfigOverrides
 }
 
 // Load reads kubeconfig files and merges them as kubectl does: the first file to define a name wins.
 func Load(paths ...string) (*File, error) {
-	f := &File{Config: clientcmdapi.NewConfig()}
+	return LoadWithOverrides(&clientcmd.ConfigOverrides{}, paths...)
+}
+
+// LoadWithOverrides is Load for a command with kubectl's connection flags.
+func LoadWithOverrides(overrides *clientcmd.ConfigOverrides, paths ...string) (*File, error) {
+	f := &File{Config: clientcmdapi.NewConfig(), overrides: overrides}
 	for _, path := range slices.Backward(paths) {
 		content, err := userfile.Read(path)
 		if err != nil {
@@ -49,7 +56,7 @@ func Load(paths ...string) (*File, error) {
 		return nil, err
 	}
 	// Other contexts may name files that do not exist. Webhook kubeconfigs often have no context and unnamed entries.
-	current := cmp.Or(f.Config.Contexts[f.Config.CurrentContext], clientcmdapi.NewContext())
+	current := f.Context()
 	if cluster := f.Config.Clusters[current.Cluster]; cluster != nil {
 		if err := f.loadCA(cluster); err != nil {
 			return nil, fmt.Errorf("cluster %q: %w", current.Cluster, err)
@@ -63,11 +70,32 @@ func Load(paths ...string) (*File, error) {
 	return f, nil
 }
 
+// Users returns the users of a kubeconfig, with absolute paths. Their credentials need not be complete or usable.
+func Users(path string) (map[string]*clientcmdapi.AuthInfo, error) {
+	content, err := userfile.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	f := &File{Config: clientcmdapi.NewConfig()}
+	if err := f.merge(path, content); err != nil {
+		return nil, err
+	}
+	return f.Config.AuthInfos, clientcmd.ResolveLocalPaths(f.Config)
+}
+
+// Context returns the selected context, which is empty if there is none.
+func (f *File) Context() clientcmdapi.Context {
+	context := *cmp.Or(f.Config.Contexts[cmp.Or(f.overrides.CurrentContext, f.Config.CurrentContext)], clientcmdapi.NewContext())
+	context.Cluster = cmp.Or(f.overrides.Context.Cluster, context.Cluster)
+	context.AuthInfo = cmp.Or(f.overrides.Context.AuthInfo, context.AuthInfo)
+	return context
+}
+
 // RESTConfig returns the client configuration of the current context.
 func (f *File) RESTConfig() (*rest.Config, error) {
 	// The deferred loader falls back to the pod's service account, as kubectl and kube-apiserver do.
 	loader := loaded{config: f.Config, ClientConfigLoader: &clientcmd.ClientConfigLoadingRules{}}
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(loader, nil).ClientConfig()
+	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(loader, f.overrides).ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
 		return nil, clientcmd.NewEmptyConfigError("kubeconfig is empty or has no current-context")
 	}

@@ -1,0 +1,133 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+	"github.com/pinnace-io/pinnace/internal/enrollment"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+func newCA(o Options) *cobra.Command {
+	return newCommandGroup("ca", "List and rotate CAs, and print their roots and CRLs",
+		newCAList(o), newCABundle(o), newCACRL(o), newCARotate(o), newCARetire(o))
+}
+
+func (c *clientCommand) authorities(ctx context.Context) (caclient.Authorities, error) {
+	client, err := c.connect(ctx)
+	if err != nil {
+		return caclient.Authorities{}, err
+	}
+	return client.Authorities()
+}
+
+func newCAList(o Options) *cobra.Command {
+	return newClientCommand(o, &cobra.Command{
+		Use:   "list",
+		Short: "List the CAs and their keys",
+		Long: `List the CAs, with one line for each key. During a rotation, a Pending key is
+trusted but does not sign yet, and a Retiring key is trusted but no longer signs.
+UNTIL is when a key leaves that phase.`,
+		Example: "  pinnace ca list",
+		Args:    noArgs,
+	}, 0, func(ctx context.Context, c *clientCommand, _ []string) error {
+		authorities, err := c.authorities(ctx)
+		if err != nil {
+			return err
+		}
+		list, err := authorities.List(ctx)
+		switch {
+		case err != nil:
+			return err
+		case c.json:
+			return printJSON(c.OutOrStdout(), list)
+		case len(list.Items) == 0:
+			c.report("No CAs found")
+			return nil
+		}
+		rows := []string{tableRow("NAME", "KEY", "PHASE", "UNTIL", "EXPIRES", "SIGNERS")}
+		for _, authority := range list.Items {
+			signers := strings.Join(authority.Status.SignerNames, ",")
+			for _, key := range authority.Status.Keys {
+				rows = append(rows, tableRow(authority.Name, key.ID, string(key.Phase), nextPhaseTime(key), formatTime(key.NotAfter.Time), signers))
+			}
+			if len(authority.Status.Keys) == 0 {
+				rows = append(rows, tableRow(authority.Name, "", "", "", "", signers))
+			}
+			if authority.Status.Message != "" {
+				c.report("Warning: CA %s: %s", authority.Name, authority.Status.Message)
+			}
+		}
+		return printTable(c.OutOrStdout(), rows)
+	})
+}
+
+func nextPhaseTime(key pkiv1alpha1.AuthorityKey) string {
+	if key.NextPhaseTime == nil {
+		return ""
+	}
+	return formatTime(key.NextPhaseTime.Time)
+}
+
+func newCABundle(o Options) *cobra.Command {
+	return newClientCommand(o, &cobra.Command{
+		Use:   "bundle [SIGNER|CA]",
+		Short: "Print the roots of a signer or a CA",
+		Long: `Print the roots that clients must trust, as PEM. During a rotation there are
+several. A name with a slash is a signer; the default is pinnace.dev/serving.`,
+		Example: "  pinnace ca bundle example.com/device > ca.crt",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return oneArg(cmd, args)
+		},
+	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
+		name := append(args, enrollment.DefaultSigner)[0]
+		client, err := c.connect(ctx)
+		if err != nil {
+			return err
+		}
+		roots, err := client.Roots(ctx, name)
+		if err != nil {
+			return err
+		}
+		return c.printPEM(name, userfile.EncodeCertificates(roots...))
+	})
+}
+
+func newCACRL(o Options) *cobra.Command {
+	return newClientCommand(o, &cobra.Command{
+		Use:   "crl NAME",
+		Short: "Print the revocation lists of a CA",
+		Long:  "Print a CA's certificate revocation lists (CRLs) as PEM, one for each key that\ncan have issued certificates.",
+		Example: `  pinnace ca crl pinnace-serving > ca.crl
+  openssl verify -crl_check -CRLfile ca.crl -CAfile web-ca.crt web.crt`,
+		Args: oneArg,
+	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
+		authorities, err := c.authorities(ctx)
+		if err != nil {
+			return err
+		}
+		crl, err := authorities.CRL(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		return c.printPEM(args[0], crl)
+	})
+}
+
+func (c *clientCommand) printPEM(name string, content []byte) error {
+	if c.json {
+		return printJSON(c.OutOrStdout(), map[string]string{"name": name, "pem": string(content)})
+	}
+	_, err := c.OutOrStdout().Write(content)
+	return err
+}

@@ -1,0 +1,159 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// maxListedNames keeps one certificate with many names from widening the whole table.
+const maxListedNames = 3
+
+type listFlags struct {
+	filter caclient.Filter
+	state  string
+}
+
+func newCertificateList(o Options) *cobra.Command {
+	f := &listFlags{}
+	command := newClientCommand(o, &cobra.Command{
+		Use:   "list",
+		Short: "List issued certificates",
+		Long: `List the records of the certificates that were issued for CSRs, oldest first.
+A certificate must match all the filters that you set.
+
+The table shows up to three alternative names. JSON output has the whole
+records, in the order of their names, each with an added field "state".`,
+		Example: `  pinnace certificate list --since=7d
+
+  pinnace certificate list --state=valid --expires-within=30d --signer=pinnace.dev/serving`,
+		Args: noArgs,
+	}, 0, f.run)
+	flags := command.Flags()
+	flags.StringVar(&f.filter.Signer, "signer", "", "Only certificates from this signer, or from a domain such as example.com/*.")
+	flags.StringVar(&f.filter.Requester, "requester", "", "Only certificates that this user requested.")
+	flags.StringVar(&f.filter.Name, "name", "", "Only certificates whose subject or alternative names contain this text.")
+	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired or revoked.")
+	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")
+	durationFlag(flags, &f.filter.ExpiresWithin, "expires-within", 0, "Only unexpired certificates that expire within this time.")
+	return command
+}
+
+// eachRecord calls its argument for each record to print.
+type eachRecord func(visit func(*pkiv1alpha1.IssuedCertificate) error) error
+
+func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error {
+	for _, state := range []pkiv1alpha1.CertificateState{pkiv1alpha1.StateValid, pkiv1alpha1.StateExpired, pkiv1alpha1.StateRevoked} {
+		if strings.EqualFold(f.state, string(state)) {
+			f.filter.State = state
+		}
+	}
+	if f.state != "" && f.filter.State == "" {
+		return usageError{fmt.Errorf("--state must be valid, expired or revoked, not %q", f.state)}
+	}
+	client, err := c.connect(ctx)
+	if err != nil {
+		return err
+	}
+	pki, err := client.PKI()
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	each := func(visit func(*pkiv1alpha1.IssuedCertificate) error) error {
+		return caclient.EachRecord(ctx, pki, f.filter, now, visit)
+	}
+	if c.json {
+		return printRecordsJSON(c.OutOrStdout(), each, now)
+	}
+	return printRecordsTable(c, each, now)
+}
+
+// printRecordsJSON streams the records. After an error the output is not valid JSON, so it cannot pass for complete.
+func printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
+	type item struct {
+		*pkiv1alpha1.IssuedCertificate
+		State pkiv1alpha1.CertificateState `json:"state"`
+	}
+	const start = "{\n  \"items\": ["
+	out, separator := bufio.NewWriter(w), start
+	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
+		record.ManagedFields = nil
+		text, err := json.MarshalIndent(item{record, record.State(now)}, "    ", "  ")
+		if err == nil {
+			_, err = fmt.Fprintf(out, "%s\n    %s", separator, text)
+		}
+		separator = ","
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	_, _ = out.WriteString(strings.TrimSuffix(separator, ",") + "\n  ]\n}\n")
+	return out.Flush()
+}
+
+func printRecordsTable(c *clientCommand, each eachRecord, now time.Time) error {
+	type row struct {
+		issued time.Time
+		text   string
+	}
+	var rows []row
+	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
+		spec, names := record.Spec, record.Spec.SubjectAltNames
+		if more := len(names) - maxListedNames; more > 0 {
+			names = append(names[:maxListedNames:maxListedNames], fmt.Sprintf("+%d", more))
+		}
+		rows = append(rows, row{record.CreationTimestamp.Time, tableRow(
+			spec.SerialNumber, spec.Subject, strings.Join(names, ","), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time), string(record.State(now)),
+		)})
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if len(rows) == 0 {
+		c.report("No certificates found")
+		return nil
+	}
+	slices.SortStableFunc(rows, func(a, b row) int { return a.issued.Compare(b.issued) })
+	lines := []string{tableRow("SERIAL", "SUBJECT", "SANS", "SIGNER", "REQUESTER", "EXPIRES", "STATE")}
+	for _, row := range rows {
+		lines = append(lines, row.text)
+	}
+	return printTable(c.OutOrStdout(), lines)
+}
+
+func tableRow(cells ...string) string {
+	for i, cell := range cells {
+		cells[i] = cmp.Or(printable(cell), "<none>")
+	}
+	return strings.Join(cells, "\t") + "\n"
+}
+
+func printTable(w io.Writer, rows []string) error {
+	out := bufio.NewWriter(w)
+	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	for _, row := range rows {
+		_, _ = io.WriteString(table, row)
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return out.Flush()
+}

@@ -1,0 +1,107 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"errors"
+	"os/exec"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/enrollment"
+)
+
+// reloadTimeout keeps a reload command that hangs from stopping all later renewals.
+const reloadTimeout = 5 * time.Minute
+
+type renewFlags struct {
+	renewal enrollment.Renewal
+	watch   bool
+	reload  string
+}
+
+func newCertificateRenew(o Options) *cobra.Command {
+	f := &renewFlags{}
+	command := newClientCommand(o, &cobra.Command{
+		Use:   "renew NAME",
+		Short: "Renew a certificate once, or keep it renewed",
+		Long: `Refresh NAME-ca.crt from the signer's trust bundle, and renew NAME.crt if it is
+due: when a third of its lifetime remains, or its root is no longer trusted.
+The new certificate has the same key, names, usages and lifetime. Its CSR needs
+approval like any other.
+
+Files are replaced atomically and keep their permissions. Even if the command is
+killed, the key matches the certificate.
+
+A revoked certificate is an error, unless you set both --force and --new-key.`,
+		Example: `  # From a timer or cron
+  pinnace certificate renew /etc/nginx/tls/web --reload-command="nginx -s reload"
+
+  # As a service
+  pinnace certificate renew web --watch --approve`,
+		Args:              oneArg,
+		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
+	}, approvalTimeout, f.run)
+	flags := command.Flags()
+	flags.BoolVar(&f.watch, "watch", false, "Keep running: renew whenever it is due, follow the trust bundle, and retry errors. --timeout does not apply.")
+	flags.BoolVar(&f.renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
+	flags.StringVar(&f.reload, "reload-command", "",
+		"Shell command to run after any file has changed. If it fails or takes over 5 minutes, it is run again the next time.")
+	flags.StringVar(&f.renewal.Signer, "signer", "", "The signer to ask. Defaults to the one in the certificate's record, or the one whose roots it chains to.")
+	durationFlag(flags, &f.renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime.")
+	durationFlag(flags, &f.renewal.Duration, "duration", 0, "Lifetime to ask for. Defaults to that of the current certificate.")
+	addApproveFlag(flags, &f.renewal.Options)
+	addKeyFlags(flags, &f.renewal.Key)
+	return command
+}
+
+func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) error {
+	renewal := f.renewal
+	var err error
+	renewal.Files, err = filesOf(args[0])
+	if err == nil && renewal.Key.Type != "" && !renewal.Key.New {
+		err = errors.New("--key-type requires --new-key")
+	}
+	if err := errors.Join(err, validateKeyFlags(renewal.Key), c.completeOptions(&renewal.Options)); err != nil {
+		return usageError{err}
+	}
+	if f.reload != "" {
+		renewal.Reload = func(ctx context.Context) error {
+			ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
+			defer cancel()
+			shell := exec.CommandContext(ctx, "/bin/sh", "-c", f.reload)
+			// Standard output is reserved for results.
+			shell.Stdout, shell.Stderr, shell.WaitDelay = c.ErrOrStderr(), c.ErrOrStderr(), time.Second
+			if err := shell.Run(); !errors.Is(err, exec.ErrWaitDelay) {
+				return err
+			}
+			return nil // it succeeded, and left a process running
+		}
+	}
+	if f.watch {
+		return renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = printRenewal(c, result) })
+	}
+	result, err := renewal.Run(ctx, c.connect)
+	if err == nil || result.Issued || result.CAUpdated {
+		err = errors.Join(err, printRenewal(c, result))
+	}
+	return err
+}
+
+func printRenewal(c *clientCommand, result enrollment.Result) error {
+	if c.json {
+		return printJSON(c.OutOrStdout(), result)
+	}
+	if result.CAUpdated {
+		c.printLine("Updated %s", result.CAFile)
+	}
+	if result.Issued {
+		c.printLine("Renewed %s: certificate %s, valid until %s", result.CertificateFile, result.SerialNumber, formatTime(result.NotAfter))
+	} else {
+		c.printLine("%s is due for renewal at %s", result.CertificateFile, formatTime(result.RenewAfter))
+	}
+	return nil
+}

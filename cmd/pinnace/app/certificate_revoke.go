@@ -1,0 +1,102 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+type revokeFlags struct{ reason, authority string }
+
+func newCertificateRevoke(o Options) *cobra.Command {
+	f := &revokeFlags{}
+	command := newClientCommand(o, &cobra.Command{
+		Use:   "revoke FILE|SERIAL",
+		Short: "Revoke a certificate",
+		Long: `Revoke a certificate. This cannot be undone, and repeating it is not an error.
+
+FILE is a certificate in PEM or DER form, or a kubeconfig with one client
+certificate. SERIAL is hexadecimal, as openssl prints it.
+
+A standalone server rejects the certificate from then on, and the CA lists it in
+its CRL. Other programs notice only if they check that CRL. kube-apiserver reads
+no CRL, so a certificate that logs in to a cluster keeps working there.`,
+		Example: `  pinnace certificate revoke ada.kubeconfig --reason=keyCompromise
+
+  pinnace certificate revoke "$(openssl x509 -in web.crt -noout -serial)"`,
+		Args:              oneArg,
+		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
+	}, 0, f.run)
+	command.Flags().StringVar(&f.reason, "reason", string(pkiv1alpha1.ReasonUnspecified), "Reason for the CRL: "+revocationReasons()+".")
+	command.Flags().StringVar(&f.authority, "authority", "", "The CA that issued SERIAL. Needed if the certificate has no record, or several have that serial number.")
+	return command
+}
+
+func revocationReasons() string {
+	var names []string
+	for _, reason := range pkiv1alpha1.RevocationReasons() {
+		names = append(names, string(reason))
+	}
+	return strings.Join(names, ", ")
+}
+
+func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) error {
+	reasons := pkiv1alpha1.RevocationReasons()
+	i := slices.IndexFunc(reasons, func(reason pkiv1alpha1.RevocationReason) bool {
+		return strings.EqualFold(string(reason), strings.ReplaceAll(f.reason, "-", ""))
+	})
+	if i < 0 {
+		return usageError{fmt.Errorf("--reason must be one of %s, not %q", revocationReasons(), f.reason)}
+	}
+	spec, err := caclient.RevocationTarget(args[0])
+	if err != nil {
+		return err
+	}
+	if spec.Certificate != "" && f.authority != "" {
+		return usageError{errors.New("--authority applies only to a serial number: a certificate names its issuer")}
+	}
+	spec.Reason, spec.Authority = reasons[i], f.authority
+	client, err := c.connect(ctx)
+	if err != nil {
+		return err
+	}
+	if client.InCluster {
+		c.report("Warning: kube-apiserver reads no CRL. A certificate that logs in to the cluster keeps working until it expires; remove its user's role bindings.")
+	}
+	pki, err := client.PKI()
+	if err != nil {
+		return err
+	}
+	revocation, created, err := caclient.Revoke(ctx, pki, spec)
+	if err != nil {
+		return err
+	}
+	if c.json {
+		return printJSON(c.OutOrStdout(), revocation)
+	}
+	name, _, _ := strings.Cut(revocation.Name, ".")
+	name = cmp.Or(revocation.Status.SerialNumber, name)
+	if subject := revocation.Status.Subject; subject != "" {
+		name += " (" + subject + ")"
+	}
+	if !created {
+		c.printLine("Certificate %s is already revoked", name)
+		return nil
+	}
+	c.printLine("Revoked certificate %s", name)
+	if revocation.Status.AdminKeyID != "" && !client.InCluster {
+		c.report("The server now also rejects every other certificate for this administrator's key.")
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+)
+
+// connectionAnnotation marks the connection flags, which help and the CLI reference list apart.
+const connectionAnnotation = "pinnace.dev/connection"
+
+// clientCommand is what the commands that call the certificate APIs have in common.
+type clientCommand struct {
+	*cobra.Command
+	connection caclient.Connection
+	json       bool
+	timeout    time.Duration
+}
+
+// newClientCommand adds the connection flags and --output to cmd. A positive timeout is the default of --timeout.
+func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run func(ctx context.Context, c *clientCommand, args []string) error) *cobra.Command {
+	c := &clientCommand{Command: cmd}
+	connection := pflag.NewFlagSet("", pflag.ContinueOnError)
+	c.connection.AddFlags(connection)
+	connection.VisitAll(func(flag *pflag.Flag) {
+		_ = connection.SetAnnotation(flag.Name, connectionAnnotation, []string{"true"})
+	})
+	cmd.Flags().AddFlagSet(connection)
+	output := cmd.Flags().StringP("output", "o", "", "Output format: json. Defaults to text.")
+	if timeout > 0 {
+		durationFlag(cmd.Flags(), &c.timeout, "timeout", timeout, "How long to wait for the result. 0 waits without limit.")
+	}
+	cmd.SetUsageFunc(printClientUsage)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if c.json = *output == "json"; !c.json && *output != "" {
+			return usageError{fmt.Errorf("--output %q is not supported: use json, or omit it for text", *output)}
+		}
+		if dir := defaultLocalDataDir(o); dir != "" {
+			c.connection.Fallback = filepath.Join(dir, "admin.kubeconfig")
+		}
+		// The causes read well at the start of "... while waiting for approval".
+		ctx, cancel := context.WithCancelCause(context.WithoutCancel(cmd.Context()))
+		defer cancel(nil)
+		defer context.AfterFunc(cmd.Context(), func() { cancel(errors.New("interrupted")) })()
+		if watch, _ := cmd.Flags().GetBool("watch"); c.timeout > 0 && !watch {
+			defer time.AfterFunc(c.timeout, func() { cancel(fmt.Errorf("timed out after %s", formatDuration(c.timeout))) }).Stop()
+		}
+		return run(ctx, c, args)
+	}
+	return cmd
+}
+
+func printClientUsage(cmd *cobra.Command) error {
+	own := pflag.NewFlagSet("", pflag.ContinueOnError)
+	var connection []string
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if flag.Annotations[connectionAnnotation] == nil || flag.Name == "kubeconfig" || flag.Name == "api-group" {
+			own.AddFlag(flag)
+		} else {
+			connection = append(connection, "--"+flag.Name)
+		}
+	})
+	cmd.Printf("Usage:\n  %s\n\nExamples:\n%s\n\nFlags:\n%s\nConnection flags, as in kubectl:\n", cmd.UseLine(), cmd.Example, own.FlagUsagesWrapped(120))
+	for len(connection) > 0 {
+		line := connection[:min(len(connection), 5)]
+		cmd.Printf("  %s\n", strings.Join(line, " "))
+		connection = connection[len(line):]
+	}
+	return nil
+}
+
+func (c *clientCommand) connect(ctx context.Context) (*caclient.Client, error) {
+	return c.connection.Connect(ctx, c.report)
+}
+
+// report prints a line of progress to standard error.
+func (c *clientCommand) report(format string, args ...any) {
+	_, _ = fmt.Fprintln(c.ErrOrStderr(), printable(fmt.Sprintf(format, args...)))
+}
+
+// printLine prints a line of the result to standard output.
+func (c *clientCommand) printLine(format string, args ...any) {
+	_, _ = fmt.Fprintln(c.OutOrStdout(), printable(fmt.Sprintf(format, args...)))
+}
+
+func printJSON[T any](out io.Writer, value T) error {
+	encoder := json.NewEncoder(out)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(value)
+}
+
+// printable escapes control characters, because names and messages from the server are other users' text.
+func printable(text string) string {
+	var out strings.Builder
+	for _, r := range text {
+		if strconv.IsGraphic(r) {
+			out.WriteRune(r)
+		} else {
+			out.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		}
+	}
+	return out.String()
+}
+
+func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+
+// newCommandGroup returns a command that only has subcommands.
+func newCommandGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
+	group := &cobra.Command{
+		Use:                        name,
+		Short:                      short,
+		SuggestionsMinimumDistance: 2,
+		Args:                       noArgs,
+		RunE:                       func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	group.AddCommand(commands...)
+	return group
+}
+
+// oneArg requires exactly one argument, which the command's Use names.
+func oneArg(cmd *cobra.Command, args []string) error {
+	if len(args) > 1 {
+		return usageError{fmt.Errorf("expected one %s, but got %q", strings.Fields(cmd.Use)[1], args)}
+	}
+	return someArgs(cmd, args)
+}
+
+// someArgs requires at least one argument.
+func someArgs(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 || args[0] == "" {
+		return usageError{fmt.Errorf("%s is required", strings.TrimSuffix(strings.Fields(cmd.Use)[1], "..."))}
+	}
+	return nil
+}

@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/enrollment"
+)
+
+func newKubeconfigCreate(o Options) *cobra.Command {
+	var user enrollment.User
+	command := newClientCommand(o, &cobra.Command{
+		Use:   "create USER",
+		Short: "Get a client certificate and print a kubeconfig with it",
+		Long: `Get a client certificate for a user, and print a kubeconfig that holds only that
+user's credentials, and the server address and CA of your current context. It
+contains a private key. The user has no permissions until you bind a role.
+
+If the wait is interrupted, run the same command again to resume it. Until then
+the key is kept in your cache directory.
+
+In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
+		Example: "  (umask 077; pinnace kubeconfig create ada --group=dev --approve > ada.kubeconfig)",
+		Args:    oneArg,
+	}, approvalTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
+		user.Name = args[0]
+		if err := c.completeOptions(&user.Options); err != nil {
+			return usageError{err}
+		}
+		if slices.Contains(user.Groups, "") || user.Signer == "" {
+			return usageError{errors.New("--group and --signer must not be empty")}
+		}
+		client, err := c.connect(ctx)
+		if err != nil {
+			return err
+		}
+		return user.Run(ctx, client, func(config *clientcmdapi.Config, certificate *x509.Certificate) error {
+			c.report("Issued certificate %s, valid until %s", certid.Serial(certificate.SerialNumber), formatTime(certificate.NotAfter))
+			return printKubeconfig(c, config)
+		})
+	})
+	flags := command.Flags()
+	flags.StringSliceVar(&user.Groups, "group", nil, "The user's groups. Separate them with commas, or repeat the flag.")
+	flags.StringVar(&user.Signer, "signer", certificatesv1.KubeAPIServerClientSignerName, "The signer to ask. The server must accept logins from its CA.")
+	durationFlag(flags, &user.Duration, "duration", 0, "Lifetime to ask for, such as 30d or 12h. Defaults to the signer's maximum.")
+	addApproveFlag(flags, &user.Options)
+	addKeyTypeFlag(flags, &user.KeyType)
+	return command
+}
+
+func printKubeconfig(c *clientCommand, config *clientcmdapi.Config) error {
+	content, err := clientcmd.Write(*config)
+	if err != nil {
+		return err
+	}
+	if !c.json {
+		_, err = c.OutOrStdout().Write(content)
+		return err
+	}
+	if content, err = yaml.YAMLToJSON(content); err != nil {
+		return err
+	}
+	return printJSON(c.OutOrStdout(), json.RawMessage(content))
+}

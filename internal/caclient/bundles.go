@@ -1,0 +1,123 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+const (
+	// wildcardPrefix starts the name of the bundle for all signers of a domain.
+	wildcardPrefix  = "wildcard."
+	publishingDelay = 2 * time.Second
+)
+
+// Bundles are the published roots of a group's signers.
+type Bundles struct {
+	// roots has the key "example.com/*" for a domain.
+	roots           map[string][]*x509.Certificate
+	resourceVersion string
+}
+
+// Bundles reads the group's ClusterTrustBundles. A server that does not serve that kind has none.
+func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
+	list, err := g.clientset.CertificatesV1().ClusterTrustBundles().List(ctx, metav1.ListOptions{})
+	if apierrors.IsNotFound(err) {
+		return Bundles{}, nil
+	}
+	if err != nil {
+		return Bundles{}, fmt.Errorf("reading trust bundles: %w", err)
+	}
+	bundles := Bundles{roots: map[string][]*x509.Certificate{}, resourceVersion: list.ResourceVersion}
+	for _, bundle := range list.Items {
+		signer := bundle.Spec.SignerName
+		// Publishing a bundle without a signer needs no "attest", so its name is meaningful only on Pinnace.
+		if domain, ok := strings.CutPrefix(bundle.Name, wildcardPrefix); ok && signer == "" && g.pki != nil {
+			signer = domain + "/*"
+		}
+		if signer == "" {
+			continue
+		}
+		roots, _, err := userfile.TrustBundle([]byte(bundle.Spec.TrustBundle))
+		if err != nil {
+			return Bundles{}, fmt.Errorf("ClusterTrustBundle %s: %w", bundle.Name, err)
+		}
+		for _, root := range roots {
+			if !slices.ContainsFunc(bundles.roots[signer], root.Equal) {
+				bundles.roots[signer] = append(bundles.roots[signer], root)
+			}
+		}
+	}
+	return bundles, nil
+}
+
+// AwaitBundle is Bundles, but allows a server that has just started a moment to publish the roots of a signer.
+func (g *Group) AwaitBundle(ctx context.Context, signer string) (Bundles, error) {
+	for deadline := time.Now().Add(publishingDelay); ; time.Sleep(publishingDelay / 10) {
+		bundles, err := g.Bundles(ctx)
+		if err != nil || g.pki == nil || len(bundles.Roots(signer)) > 0 || time.Now().After(deadline) {
+			return bundles, err
+		}
+	}
+}
+
+// WatchBundles returns the changes after bundles was read, or nil if the server has nothing to watch.
+func (g *Group) WatchBundles(ctx context.Context, bundles Bundles) (watch.Interface, error) {
+	if bundles.resourceVersion == "" {
+		return nil, nil
+	}
+	changes, err := g.clientset.CertificatesV1().ClusterTrustBundles().Watch(ctx, metav1.ListOptions{ResourceVersion: bundles.resourceVersion})
+	if err != nil {
+		return nil, fmt.Errorf("watching trust bundles: %w", err)
+	}
+	return changes, nil
+}
+
+// Roots returns the roots of a signer, or else those of its domain.
+func (b Bundles) Roots(signer string) []*x509.Certificate {
+	if roots := b.roots[signer]; len(roots) > 0 {
+		return roots
+	}
+	domain, _, _ := strings.Cut(signer, "/")
+	return b.roots[domain+"/*"]
+}
+
+// Signers returns the sorted names of the signers that have roots.
+func (b Bundles) Signers() []string { return slices.Sorted(maps.Keys(b.roots)) }
+
+// Missing returns the error for a signer without roots.
+func (b Bundles) Missing(signer string) error {
+	if len(b.roots) == 0 {
+		return fmt.Errorf("no trust bundle is published for signer %s, nor for any other", signer)
+	}
+	return fmt.Errorf("no trust bundle is published for signer %s; these signers have one: %s", signer, strings.Join(b.Signers(), ", "))
+}
+
+// RootOf returns the root that signed a certificate of a chain, or nil. It ignores validity periods.
+func RootOf(chain, roots []*x509.Certificate) *x509.Certificate {
+	for _, certificate := range chain {
+		for _, root := range roots {
+			if signed(root, certificate) {
+				return root
+			}
+		}
+	}
+	return nil
+}
+
+func signed(parent, child *x509.Certificate) bool {
+	return parent.CheckSignature(child.SignatureAlgorithm, child.RawTBSCertificate, child.Signature) == nil
+}

@@ -1,0 +1,155 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// fakeServer serves discovery for groups. certificates.down.test is unavailable, and certificates.other.test has no CSRs.
+func fakeServer(t *testing.T, groups string, others http.HandlerFunc) *rest.Config {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		switch path := r.URL.Path; {
+		case path == "/apis":
+			var list metav1.APIGroupList
+			for name := range strings.FieldsSeq(groups) {
+				list.Groups = append(list.Groups, metav1.APIGroup{Name: name})
+			}
+			_ = json.NewEncoder(w).Encode(list)
+		case strings.Contains(path, "down.test"):
+			w.WriteHeader(http.StatusServiceUnavailable)
+		case strings.Contains(path, "other.test"):
+			fmt.Fprint(w, `{"resources": [{"name": "widgets"}]}`)
+		case strings.HasSuffix(path, "/v1"):
+			fmt.Fprint(w, `{"resources": [{"name": "certificatesigningrequests"}]}`)
+		default:
+			others(w, r)
+		}
+	}))
+	t.Cleanup(server.Close)
+	return &rest.Config{Host: server.URL}
+}
+
+func TestGroupSelection(t *testing.T) {
+	t.Parallel()
+	const native, renamed, ambiguous = "certificates.k8s.io", "certificates.pinnace.dev", "ambiguous"
+	type choice struct{ Login, Custom, PKI string }
+	for name, test := range map[string]struct {
+		groups, only string
+		want         choice
+	}{
+		"standalone or takeover": {groups: "pki.pinnace.dev", want: choice{native, native, "pki.pinnace.dev"}},
+		"no Pinnace":             {groups: "certificates.other.test", want: choice{native, native, ""}},
+		"renamed":                {groups: renamed + " pki.pinnace.dev", want: choice{native, renamed, "pki.pinnace.dev"}},
+		"renamed, native chosen": {groups: renamed + " pki.pinnace.dev", only: native, want: choice{native, native, ""}},
+		"renamed and down":       {groups: "certificates.down.test pki.down.test", want: choice{native, "certificates.down.test", "pki.down.test"}},
+		"takeover and renamed":   {groups: "pki.pinnace.dev certificates.a.test pki.a.test", want: choice{native, ambiguous, ambiguous}},
+		"two renamed, one chosen": {
+			groups: renamed + " pki.pinnace.dev certificates.a.test pki.a.test", only: "certificates.a.test",
+			want: choice{"certificates.a.test", "certificates.a.test", "pki.a.test"},
+		},
+	} {
+		client, err := New(t.Context(), fakeServer(t, native+" "+test.groups, nil), test.only, t.Logf)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		groupFor := func(signer string) string {
+			if group, err := client.GroupFor(signer); err == nil {
+				return group.Name
+			}
+			return ambiguous
+		}
+		got := choice{Login: groupFor("kubernetes.io/kube-apiserver-client"), Custom: groupFor("example.com/a")}
+		if pki, err := client.PKI(); err == nil {
+			got.PKI = strings.Split(pki.RESTClient().Get().URL().Path, "/")[2]
+		} else if strings.Contains(err.Error(), "--api-group") {
+			got.PKI = ambiguous
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+func TestFindCSRDoesNotGuessWhileAGroupIsDown(t *testing.T) {
+	t.Parallel()
+	config := fakeServer(t, "certificates.k8s.io certificates.down.test", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"metadata": {"name": "web"}}`)
+	})
+	client, err := New(t.Context(), config, "", t.Logf)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := client.FindCSR(t.Context(), "web"); err == nil || !strings.Contains(err.Error(), "in certificates.down.test") {
+		t.Errorf("error is %v", err)
+	}
+}
+
+func TestEachRecordSurvivesCompaction(t *testing.T) {
+	t.Parallel()
+	config := fakeServer(t, "certificates.k8s.io pki.pinnace.dev", func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("limit") == "" {
+			t.Error("the list has no limit")
+		}
+		switch r.FormValue("continue") {
+		case "":
+			fmt.Fprint(w, `{"metadata": {"continue": "old"}, "items": [{"metadata": {"name": "a"}}]}`)
+		case "old":
+			w.WriteHeader(http.StatusGone)
+			fmt.Fprint(w, `{"apiVersion": "v1", "kind": "Status", "status": "Failure", "reason": "Expired", "code": 410, "metadata": {"continue": "new"}}`)
+		default:
+			fmt.Fprint(w, `{"items": [{"metadata": {"name": "b"}}]}`)
+		}
+	})
+	client, err := New(t.Context(), config, "", t.Logf)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names string
+	err = EachRecord(t.Context(), client.groups[0].pki, Filter{}, time.Now(), func(record *pkiv1alpha1.IssuedCertificate) error {
+		names += record.Name
+		return nil
+	})
+	if err != nil || names != "ab" {
+		t.Errorf("visited %q, want ab: %v", names, err)
+	}
+}
+
+func TestFilter(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	record := &pkiv1alpha1.IssuedCertificate{
+		ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-2 * time.Hour))},
+		Spec: pkiv1alpha1.IssuedCertificateSpec{
+			SignerName: "example.com/a", Requester: "ada", Subject: "CN=Web", SubjectAltNames: []string{"DNS:www.test"}, NotAfter: metav1.NewTime(now.Add(2 * time.Hour)),
+		},
+	}
+	for filter, want := range map[Filter]bool{
+		{}: true, {Signer: "example.com/a"}: true, {Signer: "example.com/*"}: true, {Signer: "example.com/b"}: false,
+		{Requester: "ada"}: true, {Requester: "ad"}: false, {Name: "web"}: true, {Name: "WWW."}: true, {Name: "mail"}: false,
+		{State: pkiv1alpha1.StateValid}: true, {State: pkiv1alpha1.StateExpired}: false,
+		{Since: 3 * time.Hour}: true, {Since: time.Hour}: false, {ExpiresWithin: 3 * time.Hour}: true, {ExpiresWithin: time.Hour}: false,
+	} {
+		if got := filter.matches(record, now); got != want {
+			t.Errorf("%+v matches: %t, want %t", filter, got, want)
+		}
+	}
+	if (Filter{ExpiresWithin: time.Hour}).matches(record, now.Add(3*time.Hour)) {
+		t.Error("an expired certificate matches ExpiresWithin")
+	}
+}

@@ -1,0 +1,70 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/client-go/kubernetes"
+	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/pkiclient"
+)
+
+// Group is certificates.k8s.io or a renamed copy of it.
+type Group struct {
+	// Name is the name under which the group is served.
+	Name string
+
+	// clientset sends every request to this group, so only its CertificatesV1 is useful.
+	clientset kubernetes.Interface
+	// pki is nil unless Pinnace serves the group.
+	pki pkiclient.Interface
+	// hasPeers is set if the server has other groups with CSRs.
+	hasPeers bool
+	report   Reporter
+}
+
+func newGroup(config *rest.Config, name, pkiGroup string, report Reporter) (*Group, error) {
+	served := schema.GroupVersion{Group: name, Version: "v1"}
+	scheme := runtime.NewScheme()
+	scheme.AddKnownTypes(served,
+		&certificatesv1.CertificateSigningRequest{}, &certificatesv1.CertificateSigningRequestList{},
+		&certificatesv1.ClusterTrustBundle{}, &certificatesv1.ClusterTrustBundleList{},
+	)
+	metav1.AddToGroupVersion(scheme, served)
+	httpClient, err := rest.HTTPClientFor(config)
+	if err != nil {
+		return nil, err
+	}
+	base, _, err := rest.DefaultServerUrlFor(config)
+	if err != nil {
+		return nil, err
+	}
+	client, err := rest.NewRESTClient(base, rest.DefaultVersionedAPIPath("/apis", served), rest.ClientContentConfig{
+		ContentType: runtime.ContentTypeJSON,
+		// Typed clients encode query parameters with client-go's scheme, which knows only the native name.
+		GroupVersion: certificatesv1.SchemeGroupVersion,
+		Negotiator:   runtime.NewClientNegotiator(serializer.NewCodecFactory(scheme).WithoutConversion(), served),
+	}, nil, httpClient)
+	if err != nil {
+		return nil, err
+	}
+	group := &Group{Name: name, clientset: kubernetes.New(client), report: report}
+	if pkiGroup != "" {
+		group.pki, err = pkiclient.New(config, pkiGroup)
+	}
+	return group, err
+}
+
+// CSRs returns the typed client for the group's CSRs.
+func (g *Group) CSRs() certificatesclient.CertificateSigningRequestInterface {
+	return g.clientset.CertificatesV1().CertificateSigningRequests()
+}
+
+func (g *Group) isNative() bool { return g.Name == certificatesv1.GroupName }

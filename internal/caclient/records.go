@@ -1,0 +1,96 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/pkiclient"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// pageSize bounds the memory that a list takes in the server, which reads records from etcd.
+const pageSize = 500
+
+// Filter selects records. A zero field matches all of them.
+type Filter struct {
+	// Signer may be "example.com/*".
+	Signer    string
+	Requester string
+	// Name is a part of the subject or of a SAN, in any case.
+	Name  string
+	State pkiv1alpha1.CertificateState
+	// Since selects certificates that were issued at most this long ago.
+	Since time.Duration
+	// ExpiresWithin selects unexpired certificates that have at most this long left.
+	ExpiresWithin time.Duration
+}
+
+func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bool {
+	spec, left := record.Spec, record.Spec.NotAfter.Sub(now)
+	domain, _, _ := strings.Cut(spec.SignerName, "/")
+	hasName := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Name)) }
+	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == domain+"/*") &&
+		(f.Requester == "" || f.Requester == spec.Requester) &&
+		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
+		(f.State == "" || f.State == record.State(now)) &&
+		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
+		(f.ExpiresWithin == 0 || left >= 0 && left <= f.ExpiresWithin)
+}
+
+// EachRecord calls visit for the matching records in the order of their names. It holds one page in memory.
+func EachRecord(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, visit func(*pkiv1alpha1.IssuedCertificate) error) error {
+	for options := (metav1.ListOptions{Limit: pageSize}); ; {
+		page, err := pki.IssuedCertificates().List(ctx, options)
+		// If the reader is slow, the list's revision is compacted. Records are independent, so a newer one will do.
+		if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsResourceExpired(err) && status.ErrStatus.Continue != "" {
+			options.Continue = status.ErrStatus.Continue
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		for i := range page.Items {
+			if record := &page.Items[i]; filter.matches(record, now) {
+				if err := visit(record); err != nil {
+					return err
+				}
+			}
+		}
+		if options.Continue = page.Continue; options.Continue == "" {
+			return nil
+		}
+	}
+}
+
+// ErrNoRecord means that a certificate has no record that the user may read.
+var ErrNoRecord = errors.New("the certificate has no record that you may read")
+
+// Record returns the record of a certificate.
+func (g *Group) Record(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
+	if g.pki == nil {
+		return nil, ErrNoRecord
+	}
+	for _, name := range certid.RecordNames(certificate) {
+		record, err := g.pki.IssuedCertificates().Get(ctx, name, metav1.GetOptions{})
+		switch {
+		case err == nil && bytes.Equal(record.Spec.Certificate, certificate.Raw):
+			return record, nil
+		case err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
+			return nil, fmt.Errorf("reading the certificate's record: %w", err)
+		}
+	}
+	return nil, ErrNoRecord
+}

@@ -1,0 +1,108 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	csrutil "k8s.io/client-go/util/certificate/csr"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
+)
+
+const (
+	// firstPoll is also how long automatic approval and signing may take before the user hears of a wait.
+	firstPoll = time.Second
+	maxPoll   = 30 * time.Second
+)
+
+// RefusedError means that a CSR was denied, or that its signer refused it.
+type RefusedError struct{ message string }
+
+func (e *RefusedError) Error() string { return e.message }
+
+// Refusal returns the reason why a CSR will never get a certificate, or nil.
+func Refusal(csr *certificatesv1.CertificateSigningRequest) *RefusedError {
+	for _, condition := range csr.Status.Conditions {
+		reason := strings.Join(strings.Fields(cmp.Or(condition.Message, condition.Reason, "no reason given")), " ")
+		switch condition.Type {
+		case certificatesv1.CertificateDenied:
+			return &RefusedError{fmt.Sprintf("CSR %s was denied: %s", csr.Name, reason)}
+		case certificatesv1.CertificateFailed:
+			return &RefusedError{fmt.Sprintf("signer %s refused CSR %s: %s", csr.Spec.SignerName, csr.Name, reason)}
+		}
+	}
+	return nil
+}
+
+// Wait returns the PEM certificate of a CSR once it is issued. It outlasts a restart of the server. program is the name
+// of this binary, for the message that says how to approve the CSR.
+func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, program string) ([]byte, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	// client-go's watch ends the wait promptly, but hides progress and errors, such as a missing permission. Polling shows them.
+	name, uid, finished := csr.Name, csr.UID, make(chan struct{}, 1)
+	go func() {
+		_, _ = csrutil.WaitForCertificate(klog.NewContext(ctx, logr.Discard()), g.clientset, name, uid)
+		finished <- struct{}{}
+	}()
+	var reported string
+	for delay := firstPoll; ; delay = min(2*delay, maxPoll) {
+		if refusal := Refusal(csr); refusal != nil {
+			return nil, refusal
+		}
+		if len(csr.Status.Certificate) > 0 {
+			return csr.Status.Certificate, nil
+		}
+		select {
+		case <-finished:
+		case <-time.After(delay):
+		case <-ctx.Done():
+		}
+		current, err := g.CSRs().Get(ctx, name, metav1.GetOptions{})
+		var status string
+		switch {
+		case ctx.Err() != nil:
+			return nil, fmt.Errorf("%w while waiting for %s", context.Cause(ctx), awaited(csr))
+		case apierrors.IsNotFound(err), err == nil && current.UID != uid:
+			return nil, fmt.Errorf("CSR %s was deleted before it got a certificate", name)
+		case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
+			return nil, fmt.Errorf("reading CSR %s: %w", name, err)
+		case err != nil:
+			status = fmt.Sprintf("Waiting for the server: %v", err)
+		default:
+			csr, status = current, g.progress(current, program)
+		}
+		if status != "" && status != reported {
+			g.report("%s", status)
+			reported, delay = status, firstPoll
+		}
+	}
+}
+
+func (g *Group) progress(csr *certificatesv1.CertificateSigningRequest, program string) string {
+	switch state, _ := certificaterequests.StateOf(csr); state {
+	case certificaterequests.Pending:
+		return fmt.Sprintf("Waiting for %s. To approve it, run: %s %s", awaited(csr), program, g.ApproveArguments(csr.Name))
+	case certificaterequests.Unissued:
+		return "Waiting for " + awaited(csr)
+	}
+	return ""
+}
+
+func awaited(csr *certificatesv1.CertificateSigningRequest) string {
+	if state, _ := certificaterequests.StateOf(csr); state == certificaterequests.Pending {
+		return "approval of CSR " + csr.Name
+	}
+	return fmt.Sprintf("signer %s to sign the approved CSR %s", csr.Spec.SignerName, csr.Name)
+}

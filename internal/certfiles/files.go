@@ -1,0 +1,215 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package certfiles reads and replaces the files NAME.key, NAME.crt and NAME-ca.crt. Wherever the process is killed, each
+// file is complete and the key matches the certificate.
+package certfiles
+
+import (
+	"bytes"
+	"context"
+	"crypto"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+const (
+	keyMode         = 0o600
+	certificateMode = 0o644
+	lockTimeout     = 30 * time.Second
+)
+
+// Set is the path of the files without their endings.
+type Set string
+
+// Key is the path of the private key.
+func (s Set) Key() string { return string(s) + ".key" }
+
+// NextKey is the path of a key that replaces Key once it has a certificate.
+func (s Set) NextKey() string { return string(s) + ".key.new" }
+
+// Certificate is the path of the certificate and its intermediate CAs.
+func (s Set) Certificate() string { return string(s) + ".crt" }
+
+// Roots is the path of the signer's roots.
+func (s Set) Roots() string { return string(s) + "-ca.crt" }
+
+func (s Set) hidden(ending string) string {
+	return filepath.Join(filepath.Dir(string(s)), "."+filepath.Base(string(s))+ending)
+}
+
+// Prepare finishes an interrupted replacement, and fails if writing the files would be impossible or destroy something.
+func (s Set) Prepare(ctx context.Context) error {
+	dir := filepath.Dir(string(s))
+	const writable = 2 // W_OK
+	if err := syscall.Access(dir, writable); err != nil {
+		return fmt.Errorf("cannot write to directory %s: %w", dir, err)
+	}
+	if other := (s + "-ca").Key(); datadir.Exists(other) {
+		return fmt.Errorf("%s would be overwritten, but belongs to the key %s: choose another name", s.Roots(), other)
+	}
+	for _, path := range []string{s.Certificate(), s.Roots()} {
+		content, err := os.ReadFile(path)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if text, _ := userfile.Text(content); strings.Contains(text, "PRIVATE KEY-----") {
+			return fmt.Errorf("%s would be overwritten, but holds a private key: move the key to its own file", path)
+		}
+	}
+	return s.locked(ctx, s.finishSwap)
+}
+
+// locked keeps other processes from changing the files meanwhile. Locking the directory leaves no file behind.
+func (s Set) locked(ctx context.Context, change func() error) error {
+	dir, err := os.Open(filepath.Dir(string(s)))
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	// Other errors are ignored, because NFS cannot lock a directory.
+	if err := datadir.Flock(ctx, dir, lockTimeout, nil); errors.Is(err, datadir.ErrLocked) {
+		return fmt.Errorf("directory %s is %w", dir.Name(), err)
+	}
+	return change()
+}
+
+// ReadKey reads a private key.
+func ReadKey(path string) (crypto.Signer, error) {
+	content, err := userfile.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	key, _, err := userfile.PrivateKey(content)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return key, nil
+}
+
+// ReadCertificates reads a PEM or DER file.
+func ReadCertificates(path string) ([]*x509.Certificate, error) {
+	content, err := userfile.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	certificates, _, err := userfile.CertificatesOrDER(content)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return certificates, nil
+}
+
+// EncodeKey returns a private key as PKCS #8 PEM.
+func EncodeKey(key crypto.Signer) ([]byte, error) {
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
+}
+
+// SameKey reports whether two public keys are equal.
+func SameKey(a, b crypto.PublicKey) bool {
+	key, ok := a.(interface{ Equal(crypto.PublicKey) bool })
+	return ok && key.Equal(b)
+}
+
+// CreateKey writes a key to path, which is Key or NextKey. It never overwrites a file.
+func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) error {
+	content, err := EncodeKey(key)
+	if err != nil {
+		return err
+	}
+	return s.locked(ctx, func() error {
+		if _, err := os.Lstat(path); err == nil {
+			return fmt.Errorf("%s already exists", path)
+		}
+		return atomicfile.Write(path, content, keyMode)
+	})
+}
+
+// WriteRoots replaces the roots, and reports whether they differ from those in the file. beforeChange may be nil.
+func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
+	content := userfile.EncodeCertificates(roots...)
+	if old, _ := os.ReadFile(s.Roots()); len(roots) == 0 || bytes.Equal(old, content) {
+		return false, nil
+	}
+	if beforeChange != nil {
+		if err := beforeChange(); err != nil {
+			return false, err
+		}
+	}
+	return true, replace(s.Roots(), content)
+}
+
+// WriteCertificate replaces the certificate. If it is for NextKey, that becomes Key at the same instant.
+func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
+	content := userfile.EncodeCertificates(chain...)
+	return s.locked(ctx, func() error {
+		if err := s.finishSwap(); err != nil {
+			return err
+		}
+		if next, err := ReadKey(s.NextKey()); err == nil && SameKey(next.Public(), chain[0].PublicKey) {
+			return s.swap(content)
+		}
+		if key, err := ReadKey(s.Key()); err == nil && !SameKey(key.Public(), chain[0].PublicKey) {
+			return fmt.Errorf("%s has changed, and does not match the issued certificate", s.Key())
+		}
+		return replace(s.Certificate(), content)
+	})
+}
+
+// replace writes a public file. It keeps the mode and owner of an existing one, and follows a symbolic link.
+func replace(path string, content []byte) error {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	return writeLike(path, content, path, certificateMode)
+}
+
+// writeLike writes a file with the permissions of model, so that the service that reads it keeps its access. mode
+// applies if there is no model.
+func writeLike(path string, content []byte, model string, mode fs.FileMode) error {
+	info, err := os.Stat(model)
+	if err != nil {
+		return atomicfile.Write(path, content, mode)
+	}
+	// The owner must be right before the file gets its name.
+	staged := filepath.Join(filepath.Dir(path), atomicfile.TempPrefix+filepath.Base(path))
+	if err := atomicfile.Write(staged, content, info.Mode().Perm()); err != nil {
+		return err
+	}
+	if owner, ok := info.Sys().(*syscall.Stat_t); ok {
+		// Only root can give a file away, but any member of a group can keep the group.
+		if os.Chown(staged, int(owner.Uid), int(owner.Gid)) != nil {
+			_ = os.Chown(staged, -1, int(owner.Gid))
+		}
+	}
+	return rename(staged, path)
+}
+
+func rename(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+	return datadir.Sync(filepath.Dir(to))
+}
+
+// MarkReload records that the files' reader has to be reloaded, so that a kill or a failed reload is made up for.
+func (s Set) MarkReload() error { return atomicfile.Write(s.hidden(".reload"), nil, keyMode) }
+
+// NeedsReload reports whether MarkReload was called since the last ClearReload.
+func (s Set) NeedsReload() bool { return datadir.Exists(s.hidden(".reload")) }
+
+// ClearReload records a successful reload.
+func (s Set) ClearReload() error { return os.RemoveAll(s.hidden(".reload")) }

@@ -1,0 +1,148 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certfiles
+
+import (
+	"crypto/x509"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+func newPair(t *testing.T) pki.KeyPair {
+	t.Helper()
+	pair, err := pki.NewCA(pki.Terms{Name: "test", NotAfter: time.Now().Add(time.Hour)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pair
+}
+
+func write(t *testing.T, path string, content []byte, mode os.FileMode) {
+	t.Helper()
+	if err := os.WriteFile(path, content, mode); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Chmod(path, mode); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func chainOf(t *testing.T, pair pki.KeyPair) []*x509.Certificate {
+	t.Helper()
+	chain, _, err := userfile.Certificates(pair.CertPEM)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return chain
+}
+
+// listing returns the mode of each entry in the directory of a set.
+func listing(t *testing.T, s Set) map[string]os.FileMode {
+	t.Helper()
+	entries, err := os.ReadDir(filepath.Dir(string(s)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	modes := map[string]os.FileMode{}
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err != nil {
+			t.Fatal(err)
+		}
+		modes[entry.Name()] = info.Mode()
+	}
+	return modes
+}
+
+func TestSwapInterruptedAtEachStep(t *testing.T) {
+	t.Parallel()
+	before, after := newPair(t), newPair(t)
+	for done := range len(Set("").swapSteps(nil)) + 1 {
+		s := Set(filepath.Join(t.TempDir(), "web"))
+		write(t, s.Key(), before.KeyPEM, 0o640)
+		write(t, s.Certificate(), before.CertPEM, 0o664)
+		write(t, s.NextKey(), after.KeyPEM, 0o600)
+		for _, step := range s.swapSteps(after.CertPEM)[:done] {
+			if err := step(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		interrupted, err := userfile.ReadKeyPair(s.Certificate(), s.Key())
+		if err != nil {
+			t.Fatalf("after %d steps: %v", done, err)
+		}
+		if err := s.Prepare(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		recovered, err := userfile.ReadKeyPair(s.Certificate(), s.Key())
+		if err != nil || !recovered.Leaf.Equal(interrupted.Leaf) {
+			t.Fatalf("after %d steps, recovery changed the pair: %v", done, err)
+		}
+		want := map[string]os.FileMode{"web.key": 0o640, "web.crt": 0o664}
+		if !recovered.Leaf.Equal(chainOf(t, after)[0]) {
+			want["web.key.new"] = 0o600
+		}
+		if diff := cmp.Diff(want, listing(t, s)); diff != "" {
+			t.Errorf("after %d steps and recovery (-want +got):\n%s", done, diff)
+		}
+	}
+}
+
+func TestWriteCertificate(t *testing.T) {
+	t.Parallel()
+	pair, s := newPair(t), Set(filepath.Join(t.TempDir(), "web"))
+	write(t, s.NextKey(), pair.KeyPEM, 0o600)
+	if err := s.WriteCertificate(t.Context(), chainOf(t, pair)); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(map[string]os.FileMode{"web.key": 0o600, "web.crt": 0o644}, listing(t, s)); diff != "" {
+		t.Errorf("files (-want +got):\n%s", diff)
+	}
+	if err := s.WriteCertificate(t.Context(), chainOf(t, newPair(t))); err == nil {
+		t.Error("wrote a certificate for another key")
+	}
+	key, err := ReadKey(s.Key())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.CreateKey(t.Context(), s.Key(), key); err == nil {
+		t.Error("overwrote a key")
+	}
+}
+
+func TestWriteRootsFollowsLink(t *testing.T) {
+	t.Parallel()
+	pair, s, target := newPair(t), Set(filepath.Join(t.TempDir(), "web")), filepath.Join(t.TempDir(), "roots")
+	write(t, target, nil, 0o644)
+	if err := os.Symlink(target, s.Roots()); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []bool{true, false} {
+		if changed, err := s.WriteRoots(chainOf(t, pair), nil); err != nil || changed != want {
+			t.Errorf("changed is %t, want %t: %v", changed, want, err)
+		}
+	}
+	if _, err := ReadCertificates(target); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestPrepareProtectsKeys(t *testing.T) {
+	t.Parallel()
+	for file, want := range map[string]string{"web.crt": "holds a private key", "web-ca.crt": "holds a private key", "web-ca.key": "belongs to the key"} {
+		dir := t.TempDir()
+		write(t, filepath.Join(dir, file), newPair(t).KeyPEM, 0o600)
+		if err := Set(filepath.Join(dir, "web")).Prepare(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: error is %v, want %q", file, err, want)
+		}
+	}
+}

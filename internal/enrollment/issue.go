@@ -1,0 +1,195 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package enrollment gets certificates through CSRs: it requests them, renews them, and builds kubeconfigs with them.
+//
+// It keeps no state besides the key. A CSR's name derives from its content, so a command that is run again finds the CSR
+// of the interrupted run.
+package enrollment
+
+import (
+	"bytes"
+	"context"
+	"crypto"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/cert"
+	csrutil "k8s.io/client-go/util/certificate/csr"
+	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+	"github.com/pinnace-io/pinnace/internal/certfiles"
+	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// DefaultSigner is the signer for TLS servers in the default configuration.
+const DefaultSigner = "pinnace.dev/serving"
+
+// Options are common to all ways of getting a certificate.
+type Options struct {
+	Signer string
+	// Duration is the lifetime to ask for. Zero leaves it to the signer.
+	Duration time.Duration
+	// Approve approves the CSR with the requester's own credentials.
+	Approve bool
+	// Program is the name of this binary, for messages.
+	Program string
+	Report  caclient.Reporter
+}
+
+// order is the content of one CSR.
+type order struct {
+	// name is what the user calls the certificate.
+	name    string
+	request *x509.CertificateRequest
+	usages  []certificatesv1.KeyUsage
+	// replaces is the previous certificate, or nil. It tells the CSR apart from the otherwise equal one before it.
+	replaces *x509.Certificate
+	// roots are the signer's, if they are known.
+	roots []*x509.Certificate
+}
+
+func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.CertificateRequest, error) {
+	der, err := x509.CreateCertificateRequest(rand.Reader, template, key)
+	if err != nil {
+		return nil, err
+	}
+	return x509.ParseCertificateRequest(der)
+}
+
+// issue submits or resumes a CSR, and returns its name and its certificate chain.
+func (o Options) issue(ctx context.Context, group *caclient.Group, order order) (string, []*x509.Certificate, error) {
+	csr, err := o.submit(ctx, group, order)
+	if err != nil {
+		return "", nil, err
+	}
+	issuedEarlier := len(csr.Status.Certificate) > 0
+	if o.Approve {
+		approved, err := group.Decide(ctx, csr, caclient.Decision{Type: certificatesv1.CertificateApproved, Reason: "ApprovedByRequester"})
+		if apierrors.IsForbidden(err) {
+			err = fmt.Errorf("%w\nan approver can run: %s %s", err, o.Program, group.ApproveArguments(csr.Name))
+		}
+		if err != nil {
+			return "", nil, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
+		}
+		csr = approved
+	}
+	issued, err := group.Wait(ctx, csr, o.Program)
+	if err != nil {
+		return "", nil, err
+	}
+	chain, err := cert.ParseCertsPEM(issued)
+	if err != nil {
+		return "", nil, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
+	}
+	if !certfiles.SameKey(order.request.PublicKey, chain[0].PublicKey) {
+		return "", nil, fmt.Errorf("signer %s put a certificate for a different key in CSR %s", o.Signer, csr.Name)
+	}
+	if issuedEarlier {
+		err = o.refuseRevoked(ctx, group, chain, order.roots)
+	}
+	return csr.Name, chain, err
+}
+
+// submit returns the usable CSR for an order, which it creates if there is none. A requester may not delete CSRs, so it
+// moves on to another name if one is taken.
+func (o Options) submit(ctx context.Context, group *caclient.Group, order order) (*certificatesv1.CertificateSigningRequest, error) {
+	want := &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
+		Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),
+		SignerName: o.Signer, Usages: order.usages,
+	}}
+	if o.Duration > 0 {
+		want.Spec.ExpirationSeconds = csrutil.DurationToExpirationSeconds(o.Duration)
+	}
+	var refusal *caclient.RefusedError
+	for attempt := 0; ; {
+		name := o.csrName(order, attempt)
+		csr, err := group.CSRs().Get(ctx, name, metav1.GetOptions{})
+		if apierrors.IsNotFound(err) && attempt == 0 && order.replaces == nil {
+			// The plain name is easier to approve. It is tried second, because it may have become free since an earlier run.
+			plain, plainErr := group.CSRs().Get(ctx, objectName(order.name), metav1.GetOptions{})
+			if plainErr != nil || sameOrder(plain, want, order.request) {
+				name, csr, err = objectName(order.name), plain, plainErr
+			}
+		}
+		if apierrors.IsNotFound(err) {
+			if refusal != nil {
+				o.Report("Submitting a new CSR, because %v", refusal)
+			}
+			want.Name = name
+			if csr, err = group.CSRs().Create(ctx, want, metav1.CreateOptions{}); apierrors.IsAlreadyExists(err) {
+				continue
+			}
+			return csr, err
+		}
+		if err != nil {
+			return nil, err
+		}
+		if sameOrder(csr, want, order.request) {
+			if refusal = caclient.Refusal(csr); refusal == nil && !isOutdated(csr, order.roots) {
+				o.Report("Resuming CSR %s", csr.Name)
+				return csr, nil
+			}
+		}
+		attempt++
+	}
+}
+
+func (o Options) csrName(order order, attempt int) string {
+	content := fmt.Appendf(nil, "%x %s %q %d %d", order.request.RawTBSCertificateRequest, o.Signer, order.usages, o.Duration, attempt)
+	if order.replaces != nil {
+		content = append(content, order.replaces.Raw...)
+	}
+	return objectName(order.name) + "-" + certid.Hash(content)[:8]
+}
+
+var unsafeInName = regexp.MustCompile(`[^a-z0-9.]+`)
+
+// objectName returns a name that is valid for a CSR and needs no quotes in a shell.
+func objectName(name string) string {
+	name = unsafeInName.ReplaceAllString(strings.ToLower(name), "-")
+	if name = strings.Trim(name[:min(len(name), 54)], "-."); name == "" {
+		return "certificate"
+	}
+	return name
+}
+
+// sameOrder keeps --approve from approving something else that was created under the expected name.
+func sameOrder(csr, want *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) bool {
+	stored, err := userfile.CertificateRequest(csr.Spec.Request)
+	return err == nil && bytes.Equal(stored.RawTBSCertificateRequest, request.RawTBSCertificateRequest) &&
+		csr.Spec.SignerName == want.Spec.SignerName && slices.Equal(csr.Spec.Usages, want.Spec.Usages) &&
+		ptr.Equal(csr.Spec.ExpirationSeconds, want.Spec.ExpirationSeconds)
+}
+
+// isOutdated reports whether a CSR has a certificate that has expired or is no longer trusted.
+func isOutdated(csr *certificatesv1.CertificateSigningRequest, roots []*x509.Certificate) bool {
+	chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
+	return err == nil && (time.Now().After(chain[0].NotAfter) || isDistrusted(chain, roots))
+}
+
+func isDistrusted(chain, roots []*x509.Certificate) bool {
+	return len(roots) > 0 && caclient.RootOf(chain, roots) == nil
+}
+
+// refuseRevoked fails if a certificate is known to be revoked, because its key may be compromised.
+func (o Options) refuseRevoked(ctx context.Context, group *caclient.Group, chain, roots []*x509.Certificate) error {
+	err := group.CheckRevocation(ctx, chain, roots)
+	if errors.Is(err, caclient.ErrRevocationUnknown) {
+		o.Report("Not checking whether the certificate is revoked: %v", err)
+		return nil
+	}
+	return err
+}

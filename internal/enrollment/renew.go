@@ -1,0 +1,273 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+	"github.com/pinnace-io/pinnace/internal/certfiles"
+)
+
+const (
+	// Kubernetes signers backdate a certificate, and add that time to a lifetime that is shorter than shortLifetime.
+	backdate      = 5 * time.Minute
+	shortLifetime = 8 * time.Hour
+	// MinDuration is the shortest lifetime that a CSR can ask for.
+	MinDuration = 10 * time.Minute
+	// MaxDuration is the longest one.
+	MaxDuration = math.MaxInt32 * time.Second
+)
+
+// Renewal replaces a certificate with one for the same names, usages and lifetime. An empty Signer means the signer
+// that issued it.
+//
+// It does not use client-go's certificate.Manager, which always replaces the key, stores it in one file with the
+// certificate, and can neither run once nor approve its CSR.
+type Renewal struct {
+	Options
+	Files certfiles.Set
+	Key   KeySource
+	// Before is how long before its expiry the certificate is due. Zero means a third of its lifetime.
+	Before time.Duration
+	// Force renews a certificate that is not due.
+	Force bool
+	// Reload is called after any file has changed. It may be nil.
+	Reload func(context.Context) error
+
+	// holdUntil postpones renewal.
+	holdUntil time.Time
+}
+
+// renewalState is what one pass has read from the files and the server.
+type renewalState struct {
+	chain   []*x509.Certificate
+	key     *heldKey
+	group   *caclient.Group
+	bundles caclient.Bundles
+}
+
+// Run refreshes the roots, and renews the certificate if it is due. The result is valid even if only the reload failed.
+func (r *Renewal) Run(ctx context.Context, connect Connector) (Result, error) {
+	state, err := r.readFiles(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	if err := r.readServer(ctx, connect, &state); err != nil {
+		return Result{}, err
+	}
+	return r.update(ctx, ctx, state)
+}
+
+func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error) {
+	if err := r.Key.prepare(ctx, r.Files); err != nil {
+		return state, err
+	}
+	if state.chain, err = certfiles.ReadCertificates(r.Files.Certificate()); err != nil {
+		return state, err
+	}
+	if state.key, err = r.Key.load(r.Files); err != nil || r.Key.New {
+		return state, err
+	}
+	if state.key == nil {
+		return state, fmt.Errorf("%s does not exist: set --key or --csr, or generate a key with --new-key", r.Files.Key())
+	}
+	if !certfiles.SameKey(state.key.public(), state.chain[0].PublicKey) {
+		return state, fmt.Errorf("%s is not for the key in %s", r.Files.Certificate(), state.key.path)
+	}
+	return state, nil
+}
+
+func (r *Renewal) readServer(ctx context.Context, connect Connector, state *renewalState) error {
+	client, err := connect(ctx)
+	if err != nil {
+		return err
+	}
+	if r.Signer == "" {
+		if r.Signer, err = r.findSigner(ctx, client, state.chain); err != nil {
+			return err
+		}
+	}
+	if state.group, err = client.GroupFor(r.Signer); err != nil {
+		return err
+	}
+	state.bundles, err = state.group.Bundles(ctx)
+	return err
+}
+
+var errUnknownSigner = errors.New("set --signer")
+
+// findSigner takes the signer from the certificate's record or, failing that, from the roots that it chains to.
+func (r *Renewal) findSigner(ctx context.Context, client *caclient.Client, chain []*x509.Certificate) (string, error) {
+	// After the certificate's own root is retired, the file may still have its successor.
+	trusted, _ := certfiles.ReadCertificates(r.Files.Roots())
+	var signers []string
+	for _, group := range client.Groups() {
+		record, err := group.Record(ctx, chain[0])
+		if err == nil {
+			return record.Spec.SignerName, nil
+		}
+		if !errors.Is(err, caclient.ErrNoRecord) {
+			return "", err
+		}
+		bundles, err := group.Bundles(ctx)
+		if err != nil {
+			return "", err
+		}
+		for _, signer := range bundles.Signers() {
+			roots := bundles.Roots(signer)
+			if caclient.RootOf(chain, roots) != nil || caclient.RootOf(chain, trusted) != nil && caclient.RootOf(trusted, roots) != nil {
+				signers = append(signers, signer)
+			}
+		}
+	}
+	switch {
+	case len(signers) == 0:
+		return "", fmt.Errorf("%s has no record that you may read, and chains to no trust bundle: %w", r.Files.Certificate(), errUnknownSigner)
+	case len(signers) > 1 || strings.HasSuffix(signers[0], "/*"):
+		return "", fmt.Errorf("%s may be from any of %s: %w", r.Files.Certificate(), strings.Join(signers, ", "), errUnknownSigner)
+	}
+	return signers[0], nil
+}
+
+// update changes the files. The end of waiting interrupts the wait for a certificate, but not a reload.
+func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Result, error) {
+	result := Result{SignerName: r.Signer}
+	roots := state.bundles.Roots(r.Signer)
+	var err error
+	if result.CAUpdated, err = r.Files.WriteRoots(roots, r.markReload); err != nil {
+		return result, err
+	}
+	result.describe(r.Files, r.Key, state.chain[0], r.Before)
+	due := r.isDue(state.chain, roots)
+	err = state.group.CheckRevocation(ctx, state.chain, roots)
+	_, revoked := errors.AsType[*caclient.RevokedError](err)
+	switch {
+	case revoked && r.Key.New && r.Force:
+		r.Report("Warning: %v; requesting one for a new key", err)
+	case revoked:
+		return result, errors.Join(r.revokedAdvice(err), r.reload(ctx))
+	case errors.Is(err, caclient.ErrRevocationUnknown):
+		if due {
+			r.Report("Not checking whether the certificate is revoked: %v", err)
+		}
+	case err != nil:
+		return result, errors.Join(err, r.reload(ctx))
+	}
+	if !due {
+		return result, r.reload(ctx)
+	}
+	var reloadErr error
+	if !r.Approve {
+		// Approval can take days, which new roots must not wait for.
+		reloadErr = r.reload(ctx)
+	}
+	if err := r.renew(waiting, state, &result); err != nil {
+		if r.Approve && ctx.Err() == nil {
+			reloadErr = r.reload(ctx)
+		}
+		return result, errors.Join(r.Key.advise(ctx, err, r.Files), reloadErr)
+	}
+	r.Force = false
+	return result, r.reload(ctx)
+}
+
+func (r *Renewal) isDue(chain, roots []*x509.Certificate) bool {
+	switch now := time.Now(); {
+	case now.Before(r.holdUntil):
+		return false
+	case r.Force, !now.Before(dueAt(chain[0], r.Before)):
+		return true
+	case isDistrusted(chain, roots):
+		r.Report("Renewing %s, because its root is not in the trust bundle of signer %s", r.Files.Certificate(), r.Signer)
+		return true
+	}
+	return false
+}
+
+// revokedAdvice needs two flags to be given, so that a routine renewal with --new-key does not undo a revocation.
+func (r *Renewal) revokedAdvice(err error) error {
+	if r.Key.RequestFile+r.Key.KeyFile != "" {
+		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, r.Files.Certificate())
+	}
+	return fmt.Errorf("%w\nits key may be compromised: to get a certificate for a new key, renew once with --force --new-key", err)
+}
+
+func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result) (err error) {
+	old, key, roots := state.chain[0], state.key, state.bundles.Roots(r.Signer)
+	if key == nil {
+		if key, err = r.Key.generate(ctx, r.Files, cmp.Or(r.Key.Type, keyTypeOf(old.PublicKey))); err != nil {
+			return err
+		}
+	}
+	request, err := key.sign(templateOf(old))
+	if err != nil {
+		return err
+	}
+	options := r.Options
+	options.Duration = cmp.Or(r.Duration, requestedLifetime(state.chain, roots))
+	name, chain, err := options.issue(ctx, state.group, order{
+		name: filepath.Base(string(r.Files)), request: request, usages: usagesOf(old), replaces: old, roots: roots,
+	})
+	if err != nil {
+		return err
+	}
+	if roots, err = r.currentRoots(ctx, state.group, chain); err != nil {
+		return err
+	}
+	if err := r.markReload(); err != nil {
+		return err
+	}
+	updated, err := r.Files.WriteRoots(roots, nil)
+	if err != nil {
+		return err
+	}
+	if err := r.Files.WriteCertificate(ctx, chain); err != nil {
+		return err
+	}
+	result.Issued, result.CSR, result.CAUpdated = true, name, result.CAUpdated || updated
+	result.describe(r.Files, r.Key, chain[0], r.Before)
+	result.distrusted = isDistrusted(chain, roots)
+	return nil
+}
+
+// requestedLifetime returns the duration that yields a certificate's lifetime again, so that it does not drift over
+// many renewals. It is zero if the expiry of a CA cut that lifetime short.
+func requestedLifetime(chain, roots []*x509.Certificate) time.Duration {
+	leaf := chain[0]
+	if slices.ContainsFunc(slices.Concat(chain[1:], roots), func(ca *x509.Certificate) bool { return ca.NotAfter.Equal(leaf.NotAfter) }) {
+		return 0
+	}
+	lifetime := leaf.NotAfter.Sub(leaf.NotBefore)
+	if lifetime < shortLifetime {
+		lifetime -= backdate
+	}
+	return min(max(lifetime, MinDuration), MaxDuration)
+}
+
+func (r *Renewal) markReload() error {
+	if r.Reload == nil {
+		return nil
+	}
+	return r.Files.MarkReload()
+}
+
+func (r *Renewal) reload(ctx context.Context) error {
+	if r.Reload == nil || !r.Files.NeedsReload() {
+		return nil
+	}
+	if err := r.Reload(ctx); err != nil {
+		return fmt.Errorf("the files are updated, but the reload command failed and will be tried again: %w", err)
+	}
+	return r.Files.ClearReload()
+}

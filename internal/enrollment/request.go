@@ -1,0 +1,148 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+	"github.com/pinnace-io/pinnace/internal/certfiles"
+)
+
+// Request gets a certificate and writes its files. An empty Signer means DefaultSigner.
+type Request struct {
+	Options
+	Files certfiles.Set
+	Key   KeySource
+	// Template has the names, unless Key has a RequestFile.
+	Template *x509.CertificateRequest
+	// Usages default to those of a TLS server or client.
+	Usages []certificatesv1.KeyUsage
+}
+
+// Run makes the request. It calls connect once the files are checked.
+func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
+	key, previous, err := r.readFiles(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	client, err := connect(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	chosen := r.Signer != ""
+	r.Signer = cmp.Or(r.Signer, DefaultSigner)
+	group, err := client.GroupFor(r.Signer)
+	if err != nil {
+		return Result{}, err
+	}
+	bundles, err := group.AwaitBundle(ctx, r.Signer)
+	if err != nil {
+		return Result{}, err
+	}
+	roots := bundles.Roots(r.Signer)
+	if len(roots) == 0 {
+		if !chosen {
+			return Result{}, fmt.Errorf("%w\nchoose a signer of %s with --signer, or another server with --kubeconfig",
+				bundles.Missing(r.Signer), client.Config.Host)
+		}
+		// An external signer need not publish its roots.
+		r.Report("Warning: not writing %s, because %v", r.Files.Roots(), bundles.Missing(r.Signer))
+	}
+	if key == nil {
+		keyType := r.Key.Type
+		if keyType == "" && previous != nil {
+			keyType = keyTypeOf(previous[0].PublicKey)
+		}
+		if key, err = r.Key.generate(ctx, r.Files, keyType); err != nil {
+			return Result{}, err
+		}
+	} else if r.Key.RequestFile+r.Key.KeyFile == "" {
+		r.Report("Using the existing key %s", key.path)
+	}
+	result, err := r.issueAndWrite(ctx, group, key, previous, roots)
+	return result, r.Key.advise(ctx, err, r.Files)
+}
+
+// readFiles returns the existing key and certificate, each of which may be nil.
+func (r Request) readFiles(ctx context.Context) (*heldKey, []*x509.Certificate, error) {
+	if err := r.Key.prepare(ctx, r.Files); err != nil {
+		return nil, nil, err
+	}
+	key, err := r.Key.load(r.Files)
+	if err != nil {
+		return nil, nil, err
+	}
+	previous, err := certfiles.ReadCertificates(r.Files.Certificate())
+	switch {
+	case errors.Is(err, fs.ErrNotExist), r.Key.New:
+		return key, previous, nil
+	case err != nil:
+		return nil, nil, fmt.Errorf("%w\nremove that file or choose another name", err)
+	case key == nil || !certfiles.SameKey(key.public(), previous[0].PublicKey):
+		return nil, nil, fmt.Errorf("%s already exists and is for a different key: remove it or choose another name", r.Files.Certificate())
+	}
+	return key, previous, nil
+}
+
+func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *heldKey, previous, roots []*x509.Certificate) (Result, error) {
+	request, err := key.sign(r.Template)
+	if err != nil {
+		return Result{}, err
+	}
+	order := order{name: filepath.Base(string(r.Files)), request: request, usages: r.Usages, roots: roots}
+	if len(order.usages) == 0 {
+		order.usages = defaultUsages(r.Signer, request)
+	}
+	if slices.Contains(order.usages, certificatesv1.UsageServerAuth) && !hasHost(request) && len(request.URIs) == 0 {
+		r.Report("Warning: most TLS clients reject a server certificate that has no DNS name or IP address among its alternative names")
+	}
+	if previous != nil {
+		order.replaces = previous[0]
+		if !r.Key.New {
+			if err := r.refuseRevoked(ctx, group, previous, roots); err != nil {
+				return Result{}, err
+			}
+		}
+	}
+	result := Result{Issued: true, SignerName: r.Signer}
+	var chain []*x509.Certificate
+	if result.CSR, chain, err = r.issue(ctx, group, order); err != nil {
+		return Result{}, err
+	}
+	if roots, err = r.currentRoots(ctx, group, chain); err != nil {
+		return Result{}, err
+	}
+	// The certificate comes last: until it is written, running the command again resumes the same CSR.
+	if result.CAUpdated, err = r.Files.WriteRoots(roots, nil); err != nil {
+		return Result{}, err
+	}
+	if err := r.Files.WriteCertificate(ctx, chain); err != nil {
+		return Result{}, err
+	}
+	result.describe(r.Files, r.Key, chain[0], 0)
+	return result, nil
+}
+
+// Connector connects to the server.
+type Connector func(context.Context) (*caclient.Client, error)
+
+// currentRoots reads the signer's roots again after issuance, because a rotation may have happened during the wait.
+func (o Options) currentRoots(ctx context.Context, group *caclient.Group, chain []*x509.Certificate) ([]*x509.Certificate, error) {
+	bundles, err := group.Bundles(ctx)
+	roots := bundles.Roots(o.Signer)
+	if isDistrusted(chain, roots) {
+		o.Report("Warning: the certificate does not chain to the trust bundle of signer %s", o.Signer)
+	}
+	return roots, err
+}
