@@ -170,7 +170,7 @@ func (l *lab) testRenamed(t *testing.T) {
 		return lines(append(append([]string{
 			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 			`ok       host          kube-apiserver is ready`,
-			`ok       registration  Service pinnace-system/pinnace is registered for v1\.apps\.pinnace\.dev and v1\.certificates\.pinnace\.dev`,
+			`ok       registration  Service pinnace-system/pinnace is registered for v1\.apps\.pinnace\.dev, v1\.certificates\.pinnace\.dev and v1alpha1\.pki\.pinnace\.dev`,
 			`ok       availability  kube-apiserver reaches Pinnace`,
 			`ok       readiness     (Pinnace is|1 of 1 pods are) ready`,
 			`ok       certificate   trusted for pinnace\.pinnace-system\.svc, expires in \d\d days`,
@@ -192,7 +192,7 @@ func (l *lab) testRenamed(t *testing.T) {
 		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, mutatingadmissionpolicybindings and 6 more: .* → .*`,
 		`warning  permissions   .* may not patch flowschemas/status: .* → .*`,
 		`problem  permissions   .* may not get, create, update, patch secrets/pinnace-serving: .*, and does not start → .*`,
-		`problem  permissions   .* may not get, patch apiservices/v1\.apps\.pinnace\.dev and apiservices/v1\.certificates\.pinnace\.dev: .* → .*`,
+		`problem  permissions   .* may not get, patch apiservices/v1\.apps\.pinnace\.dev, apiservices/v1\.certificates\.pinnace\.dev and apiservices/v1alpha1\.pki\.pinnace\.dev: .* → .*`,
 	))
 	if report.Problems != 5 || report.Warnings != 1 || report.Skipped != 0 {
 		t.Errorf("the report counts %d problems, %d warnings, %d skipped", report.Problems, report.Warnings, report.Skipped)
@@ -206,7 +206,7 @@ func (l *lab) testRenamed(t *testing.T) {
 		l.grant(t, "visitor",
 			rbacv1.PolicyRule{APIGroups: []string{"apiregistration.k8s.io"}, Resources: []string{"apiservices"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods"}, Verbs: []string{"list"}},
-			rbacv1.PolicyRule{APIGroups: []string{"apps.pinnace.dev", "certificates.pinnace.dev"}, Resources: []string{"*"}, Verbs: []string{"list"}},
+			rbacv1.PolicyRule{APIGroups: []string{"apps.pinnace.dev", "certificates.pinnace.dev", "pki.pinnace.dev"}, Resources: []string{"*"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"services", "secrets"}, ResourceNames: []string{"pinnace", "pinnace-serving"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"authorization.k8s.io"}, Resources: []string{"subjectaccessreviews"}, Verbs: []string{"create"}},
@@ -251,7 +251,7 @@ func (l *lab) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
 func (l *lab) testNative(t *testing.T) {
 	l.start(t, "--api-group-suffix=")
 	l.expect(t, question{}, `\n`+strings.Join([]string{
-		`ok       registration  Service pinnace-system/pinnace is registered for v1\.certificates\.k8s\.io`,
+		`ok       registration  Service pinnace-system/pinnace is registered for v1\.certificates\.k8s\.io and v1alpha1\.pki\.pinnace\.dev`,
 		`ok       availability  .*`,
 		`(?s).*`,
 		`ok       kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, and no pod uses them`,

@@ -179,6 +179,10 @@ func TestExamine(t *testing.T) {
 				`.*: kubectl apply -k artifacts/overlays/renamed\n`},
 		},
 
+		"a takeover with the manifests of an earlier release": {
+			scene: with([]any{own("apps"), works("certificates.k8s.io")}, nil),
+			want:  []string{`warning  registration  there is no APIService v1alpha1\.pki\.pinnace\.dev, so clients cannot list or revoke .* → .*/takeover\n`},
+		},
 		"an APIService that was kube-apiserver's own": {
 			scene: with([]any{labelled(works("certificates.k8s.io"), "onstart"), labelled(own("apps"), "onstart")}, nil),
 			want: []string{`warning  registration  kube-apiserver treats v1\.certificates\.k8s\.io as its own, and deletes or rewrites it when it starts: .* → remove the label: ` +

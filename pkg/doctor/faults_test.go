@@ -140,7 +140,10 @@ func (l *lab) testFaults(t *testing.T) {
 		// mended is found in it when the commands of the report have been run. Empty means that they are not.
 		mended string
 	}{
-		"none": {want: `\nok       registration  .*\nok       availability  .*\nok       readiness .*\nok       certificate   .*\n`},
+		"old manifests": {
+			want: `\nok       registration  .*\nwarning  registration  there is no APIService v1alpha1\.pki\.NAME\.example, so clients cannot .* → .*/renamed\n` +
+				`ok       availability  .*\nok       readiness .*\nok       certificate   .*\n`,
+		},
 
 		"no service": {
 			later: func(t *testing.T, p *patient) {

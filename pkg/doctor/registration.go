@@ -9,7 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
+
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // registration looks whether each group has an APIService that leads to Pinnace, and whether others claim it.
@@ -22,12 +25,14 @@ func registration(ctx context.Context, v *visit) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	var out []Finding
+	var out, withoutPKI []Finding
 	var here, missing, taken []string
 	for _, g := range groups {
 		name := g.apiService()
 		i := slices.IndexFunc(all, func(s apiService) bool { return s.Name == name })
 		switch {
+		case i < 0 && g.Name == pkiv1alpha1.GroupName:
+			withoutPKI = missingPKI(v, g, groups, all)
 		case i < 0:
 			missing = append(missing, name)
 		case v.leadsHere(&all[i]):
@@ -50,8 +55,24 @@ func registration(ctx context.Context, v *visit) ([]Finding, error) {
 			out = append(out, retired(v, g, all)...)
 		}
 	}
-	out = append(out, registered(v, here, missing, taken)...)
-	return append(out, borrowed(v, all)...), nil
+	return slices.Concat(out, registered(v, here, missing, taken), withoutPKI, borrowed(v, all)), nil
+}
+
+// missingPKI reports that the group pki has no APIService although CSRs reach Pinnace, as after an upgrade of only the image.
+func missingPKI(v *visit, pki group, groups []group, all []apiService) []Finding {
+	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
+	if i < 0 || !slices.ContainsFunc(all, func(s apiService) bool { return s.Name == groups[i].apiService() && v.leadsHere(&s) }) {
+		return nil
+	}
+	component := "renamed"
+	if groups[i].native() {
+		component = "takeover"
+	}
+	return []Finding{{
+		Status:  Warning,
+		Message: fmt.Sprintf("there is no APIService %s, so clients cannot list or revoke certificates, or rotate a CA", pki.apiService()),
+		Remedy:  "upgrade the Helm release, or apply your overlay again with the current artifacts/components/" + component,
+	}}
 }
 
 // borrowed looks for the label of the APIServices that kube-apiserver makes for what it serves itself. It stays on one that somebody

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -132,9 +133,12 @@ func (g group) serves(version string) bool {
 	return slices.ContainsFunc(g.ServedVersions(), func(v resource.Version) bool { return v.Name == version })
 }
 
+// renameable reports whether --api-group-suffix applies to a declared group. It leaves out-of-tree groups alone.
+func renameable(name string) bool { return kubegroups.Contains(name) || name == pkiv1alpha1.GroupName }
+
 // nameSetting is what a user changes to give the group another name.
 func (g group) nameSetting() string {
-	if kubegroups.Contains(g.Name) {
+	if renameable(g.Name) {
 		return "--api-group-suffix"
 	}
 	return "group name"
@@ -160,7 +164,7 @@ func (v *visit) groups(ctx context.Context) ([]group, error) {
 			continue
 		}
 		as := g.GroupVersion()
-		if suffix != "" && kubegroups.Contains(g.Name) {
+		if suffix != "" && renameable(g.Name) {
 			first, _, _ := strings.Cut(g.Name, ".")
 			as.Group = first + "." + suffix
 		}

@@ -21,6 +21,12 @@ imagePullSecrets: []
 signersConfig: {}
 # Existing namespaces in which renamed DaemonSets run pods.
 daemonSetNamespaces: []
+# How long the record of a certificate is kept after it expires, such as 2160h. "" means the server's default.
+certificateRecordRetention: ""
+# Serves CRLs over plain HTTP, without authentication, on port 80 of the Service.
+crl:
+  enabled: false
+  nodePort: 0
 
 etcd:
   # Without servers, aggregated mode gets a three-member etcd, and standalone mode embeds one.

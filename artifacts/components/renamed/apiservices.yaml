@@ -31,3 +31,18 @@ spec:
   service:
     namespace: pinnace-system
     name: pinnace
+---
+apiVersion: apiregistration.k8s.io/v1
+kind: APIService
+metadata:
+  name: v1alpha1.pki.pinnace.dev
+  labels:
+    app.kubernetes.io/name: pinnace
+spec:
+  group: pki.pinnace.dev
+  version: v1alpha1
+  groupPriorityMinimum: 1000
+  versionPriority: 15
+  service:
+    namespace: pinnace-system
+    name: pinnace

@@ -1,11 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Serves apps.pinnace.dev and certificates.pinnace.dev, beside the groups of the cluster.
+# Serves apps.pinnace.dev, certificates.pinnace.dev and pki.pinnace.dev, beside the groups of the cluster.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
 - apiservices.yaml
+- certificate-roles.yaml
 - rbac.yaml
 - users.yaml
 patches:

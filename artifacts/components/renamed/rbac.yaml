@@ -11,7 +11,7 @@ metadata:
 rules:
 - apiGroups: [apiregistration.k8s.io]
   resources: [apiservices]
-  resourceNames: [v1.apps.pinnace.dev, v1.certificates.pinnace.dev]
+  resourceNames: [v1.apps.pinnace.dev, v1.certificates.pinnace.dev, v1alpha1.pki.pinnace.dev]
   verbs: [get, patch, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -11,7 +11,7 @@ metadata:
 rules:
 - apiGroups: [apiregistration.k8s.io]
   resources: [apiservices]
-  resourceNames: [v1.certificates.k8s.io]
+  resourceNames: [v1.certificates.k8s.io, v1alpha1.pki.pinnace.dev]
   verbs: [get, patch, watch]
 # It also looks which of its groups the cluster serves itself.
 - apiGroups: [apiregistration.k8s.io]

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -77,10 +78,12 @@ func TestTakeoverHostStartsWithoutPinnace(t *testing.T) {
 		return err
 	})
 
-	err = client.RESTClient().Post().AbsPath("/apis/apiregistration.k8s.io/v1/apiservices").SetHeader("Content-Type", "application/yaml").
-		Body("../../../artifacts/components/takeover/apiservices.yaml").Do(t.Context()).Error()
+	manifests, err := os.ReadFile("../../../artifacts/components/takeover/apiservices.yaml")
 	if err != nil {
 		t.Fatal(err)
+	}
+	for apiService := range strings.SplitSeq(string(manifests), "\n---\n") {
+		mustSend(t, config, call{method: http.MethodPost, path: "/apis/apiregistration.k8s.io/v1/apiservices", body: apiService})
 	}
 	eventually(t, func(context.Context) error {
 		if got := send(t, config, call{path: "/apis/certificates.k8s.io/v1"}); got.code != http.StatusServiceUnavailable {

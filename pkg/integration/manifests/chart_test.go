@@ -114,6 +114,8 @@ func TestChartMatchesOverlays(t *testing.T) {
 		"takeover-external-etcd": {"--set=mode=takeover", external},
 		"standalone":             {"--namespace=pinnace-standalone", "--set=mode=standalone"},
 		"standalone-nodeport":    {"--namespace=pinnace-standalone", "--set=mode=standalone,service.type=NodePort,service.nodePort=30743"},
+		"crl":                    {"--set=crl.enabled=true"},
+		"standalone-crl":         {"--namespace=pinnace-standalone", "--set=mode=standalone,crl.enabled=true"},
 		"monitored":              {"--set=serviceMonitor.enabled=true"},
 		"signers":                {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
 	}
@@ -121,7 +123,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers")
+	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/crl", "testdata/standalone-crl")
 	if len(dirs) != len(values) {
 		t.Fatalf("got %d kustomizations, but chart values for %d: %v", len(dirs), len(values), dirs)
 	}
@@ -152,6 +154,8 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"signersConfig.podSigners[0].signerName=a.example/b": "trustDomain",
 		"mode=takeover,daemonSetNamespaces={demo}":           "requires mode=renamed",
 		"mode=standalone,serviceMonitor.enabled=true":        "requires aggregated mode",
+		"crl.enabled=true,crl.nodePort=30080":                "crl.nodePort requires",
+		"certificateRecordRetention=30d":                     "certificateRecordRetention",
 		"service.nodePort=30743":                             "requires service.type",
 	} {
 		t.Run(set, func(t *testing.T) {

@@ -29,8 +29,8 @@ patch flowschemas/status.flowcontrol.apiserver.k8s.io`
 // apiServiceRights are the others, by overlay.
 func apiServiceRights() map[string]string {
 	return map[string]string{
-		"renamed":  "\nget,patch,watch apiservices.apiregistration.k8s.io v1.apps.pinnace.dev,v1.certificates.pinnace.dev",
-		"takeover": "\nget,patch,watch apiservices.apiregistration.k8s.io v1.certificates.k8s.io\nget apiservices.apiregistration.k8s.io v1.apps",
+		"renamed":  "\nget,patch,watch apiservices.apiregistration.k8s.io v1.apps.pinnace.dev,v1.certificates.pinnace.dev,v1alpha1.pki.pinnace.dev",
+		"takeover": "\nget,patch,watch apiservices.apiregistration.k8s.io v1.certificates.k8s.io,v1alpha1.pki.pinnace.dev\nget apiservices.apiregistration.k8s.io v1.apps",
 	}
 }
 

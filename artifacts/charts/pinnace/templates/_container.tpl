@@ -38,6 +38,12 @@
 {{- with .Values.daemonSetNamespaces }}
 - --daemonset-namespaces={{ join "," . }}
 {{- end }}
+{{- with .Values.certificateRecordRetention }}
+- --certificate-record-retention={{ . }}
+{{- end }}
+{{- if (.Values.crl).enabled }}
+- --crl-address=:8080
+{{- end }}
 {{- range .Values.extraArgs }}
 - {{ quote . }}
 {{- end }}
@@ -109,6 +115,10 @@ containers:
   ports:
   - name: https
     containerPort: 7443
+  {{- if (.Values.crl).enabled }}
+  - name: crl
+    containerPort: 8080
+  {{- end }}
   startupProbe:
     httpGet:
       scheme: HTTPS

@@ -20,11 +20,20 @@
 {{- range $i := until 3 }}{{ if $i }} {{ end }}pinnace-etcd-{{ $i }}.pinnace-etcd.{{ $.Release.Namespace }}.svc{{ end }}
 {{- end }}
 
-{{/* The space-separated API groups of an aggregated server. */}}
-{{- define "pinnace.groups" -}}
-{{- if eq .Values.mode "renamed" }}apps.{{ .Values.apiGroupSuffix }} certificates.{{ .Values.apiGroupSuffix }}
-{{- else }}certificates.k8s.io
+{{/* The API group of CSRs and trust bundles. */}}
+{{- define "pinnace.certificatesGroup" -}}
+certificates.{{ eq .Values.mode "renamed" | ternary .Values.apiGroupSuffix "k8s.io" }}
 {{- end }}
+
+{{/* The API group of issuance records, revocations and CAs. */}}
+{{- define "pinnace.pkiGroup" -}}
+pki.{{ eq .Values.mode "renamed" | ternary .Values.apiGroupSuffix "pinnace.dev" }}
+{{- end }}
+
+{{/* The space-separated APIService names of an aggregated server, each <version>.<group>. */}}
+{{- define "pinnace.apiServices" -}}
+{{- if eq .Values.mode "renamed" }}v1.apps.{{ .Values.apiGroupSuffix }} {{ end -}}
+v1.{{ include "pinnace.certificatesGroup" . }} v1alpha1.{{ include "pinnace.pkiGroup" . }}
 {{- end }}
 
 {{/* The values that determine which stored objects Pinnace finds. */}}

@@ -4,16 +4,17 @@
 */ -}}
 
 {{- if ne .Values.mode "standalone" }}
-{{- range include "pinnace.groups" . | splitList " " }}
+{{- range include "pinnace.apiServices" . | splitList " " }}
+{{- $name := splitn "." 2 . }}
 ---
 # Pinnace sets the caBundle.
 apiVersion: apiregistration.k8s.io/v1
 kind: APIService
-{{ include "pinnace.metadata" (list (print "v1." .)) }}
+{{ include "pinnace.metadata" (list .) }}
 spec:
-  group: {{ . }}
-  version: v1
-  groupPriorityMinimum: {{ eq $.Values.mode "takeover" | ternary 17300 1000 }}
+  group: {{ $name._1 }}
+  version: {{ $name._0 }}
+  groupPriorityMinimum: {{ eq $name._1 "certificates.k8s.io" | ternary 17300 1000 }}
   versionPriority: 15
   service:
     namespace: {{ $.Release.Namespace | quote }}

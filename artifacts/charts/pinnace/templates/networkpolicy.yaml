@@ -19,4 +19,7 @@ spec:
   ingress:
   - ports:
     - port: https
+    {{- if (.Values.crl).enabled }}
+    - port: crl
+    {{- end }}
 {{- end }}

@@ -24,3 +24,11 @@ spec:
     {{- with .Values.service.nodePort }}
     nodePort: {{ . }}
     {{- end }}
+  {{- if (.Values.crl).enabled }}
+  - name: crl
+    port: 80
+    targetPort: crl
+    {{- with .Values.crl.nodePort }}
+    nodePort: {{ . }}
+    {{- end }}
+  {{- end }}

@@ -16,6 +16,9 @@
 {{- if and .Values.service.nodePort (eq .Values.service.type "ClusterIP") }}
 {{- fail "service.nodePort requires service.type=NodePort or LoadBalancer" }}
 {{- end }}
+{{- if and (.Values.crl).nodePort (or (not .Values.crl.enabled) (eq .Values.service.type "ClusterIP")) }}
+{{- fail "crl.nodePort requires crl.enabled=true, and service.type=NodePort or LoadBalancer" }}
+{{- end }}
 
 {{- /* "helm upgrade --set" resets the values that it is not given, which could point Pinnace at an empty store. */}}
 {{- $requested := include "pinnace.storage" . }}

@@ -26,6 +26,7 @@ spec:
     - --etcd-servers=http://a.example:2379,http://b.example:2379
     - --etcd-prefix=/ca
     - --signers-config=/etc/pinnace/signers/signers.yaml
+    - --certificate-record-retention=2160h
     - "--token-auth-file=/tokens/a: #b"
     env:
     - {name: PINNACE_DATA_DIR, value: /data/pinnace}

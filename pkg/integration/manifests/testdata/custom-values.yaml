@@ -10,6 +10,7 @@ standalone:
   servingNames: ["*.example.com", "2001:db8::"]
 signersConfig:
   retention: {issued: 2h}
+certificateRecordRetention: 2160h
 resources:
   limits: {memory: 512Mi}
 podAnnotations: {team: security}

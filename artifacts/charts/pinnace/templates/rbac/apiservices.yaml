@@ -11,8 +11,8 @@ rules:
 - apiGroups: [apiregistration.k8s.io]
   resources: [apiservices]
   resourceNames:
-  {{- range include "pinnace.groups" . | splitList " " }}
-  - v1.{{ . }}
+  {{- range include "pinnace.apiServices" . | splitList " " }}
+  - {{ . }}
   {{- end }}
   verbs: [get, patch, watch]
 {{- if eq .Values.mode "takeover" }}
