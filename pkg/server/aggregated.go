@@ -24,7 +24,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/tracing"
-	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
@@ -139,14 +138,11 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	}
 	namespace, service := m.options.Cluster.ServiceName()
 	name := service + "." + namespace
-	var apiServices []string
+	var apiServices, optional []string
 	for _, group := range m.Served {
-		// The manifests of earlier releases do not allow this APIService. One that cannot be read would block certificate rotation.
+		// The manifests of earlier releases do not grant access to this APIService.
 		if group.Name == pkiv1alpha1.GroupName {
-			if _, err := servedByCluster(ctx, dynamicClient, group.As); apierrors.IsForbidden(err) {
-				klog.FromContext(ctx).Error(err, "Clients cannot list or revoke certificates; apply this release's manifests and restart", "apiService", apiServiceName(group.As))
-				continue
-			}
+			optional = append(optional, apiServiceName(group.As))
 		}
 		for _, gv := range group.GroupVersions() {
 			apiServices = append(apiServices, apiServiceName(gv))
@@ -159,6 +155,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 		Name:         m.options.Cluster.ServingSecret,
 		Service:      service,
 		APIServices:  apiServices,
+		Optional:     optional,
 		ServingNames: append([]string{name, name + ".svc", name + ".svc.cluster.local"}, m.options.ServingNames...),
 		Clock:        clusterClock,
 	})

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,6 +47,8 @@ func (c *Controller) look(ctx context.Context) []apiService {
 		switch {
 		case apierrors.IsNotFound(err):
 			c.tellOf(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
+		case apierrors.IsForbidden(err) && slices.Contains(c.config.Optional, name):
+			c.tell(ctx, "APIService "+name, fmt.Errorf("clients cannot reach this API group: apply this release's manifests: %w", err))
 		case err != nil:
 			c.tellOf(ctx, name, err)
 			out = append(out, apiService{name: name})

@@ -55,6 +55,7 @@ func TestOnKubeAPIServer(t *testing.T) {
 		"later":       testAPIServiceLater,
 		"overtaken":   testOvertaken,
 		"permissions": testPermissions,
+		"optional":    testOptional,
 		"together":    testTogether,
 		"two secrets": testTwoSecrets,
 		"wrong clock": testWrongClock,

@@ -75,6 +75,9 @@ type Config struct {
 	// APIServices are the names of those whose caBundle is written, as long as they lead to Service. One that doesn't exist gets it
 	// when it does.
 	APIServices []string
+	// Optional names those of APIServices that an installation's RBAC rules may not cover yet. One that the server may not
+	// read counts as absent, so it does not hold up a rotation.
+	Optional []string
 
 	// Clock tells the time of certificates, and when to look again. Default: the real one.
 	Clock clock.Clock

@@ -317,6 +317,22 @@ func testPermissions(t *testing.T, i *installation) {
 	})
 }
 
+// testOptional upgrades the manifests after the image: the APIService and the permission for it appear while the server runs.
+func testOptional(t *testing.T, i *installation) {
+	i.allowSecret(t)
+	i.config.Optional = i.config.APIServices
+	replica := i.start(t)
+	if awaited := replica.look(t.Context()); len(awaited) > 0 {
+		t.Errorf("a rotation would wait for %v", awaited)
+	}
+	i.allowAPIServices(t)
+	i.register(t, 443)
+	eventually(t, "the APIService has its caBundle", func() bool {
+		must(t, replica.round(t.Context()))
+		return i.caBundle(t) == string(i.stored(t).Bundle())
+	})
+}
+
 // testAway: kube-apiserver can't be reached.
 func testAway(t *testing.T, i *installation) {
 	i.allowSecret(t)
