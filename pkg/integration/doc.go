@@ -12,6 +12,7 @@
 //   - docs: the commands shown in the documentation
 //   - certificates: the approval, signing and cleanup controllers
 //   - issuance: certificate issuance with client-go and a kubelet, compared with kube-controller-manager
+//   - revocation: records of issued certificates, revocation, CRLs and CA rotation
 //   - controllers: namespace deletion and garbage collection
 //   - aggregated: Pinnace as an extension API server
 //   - manifests: the deployment manifests in artifacts/
