@@ -132,8 +132,11 @@ func (a Authorities) Rotate(ctx context.Context, name string, publishFor *metav1
 	if err != nil {
 		return nil, err
 	}
+	atOnce := authority.Spec.PublishFor != nil && authority.Spec.PublishFor.Duration == 0
 	return a.await(ctx, authority, "publish the new root", func(authority *pkiv1alpha1.CertificateAuthority) bool {
-		return len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0 || !slices.Contains(KeyIDs(authority, pkiv1alpha1.KeyActive), replaced)
+		switched := !slices.Contains(KeyIDs(authority, pkiv1alpha1.KeyActive), replaced)
+		// A switch without delay is awaited too, so that the old key can be retired next.
+		return switched || !atOnce && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0
 	})
 }
 

@@ -30,13 +30,18 @@ type Bundles struct {
 	// roots has the key "example.com/*" for a domain.
 	roots           map[string][]*x509.Certificate
 	resourceVersion string
+	// forbidden is why the bundles could not be read. By default, a cluster shows its own only to service accounts.
+	forbidden error
 }
 
-// Bundles reads the group's ClusterTrustBundles. A server that does not serve that kind has none.
+// Bundles reads the group's ClusterTrustBundles. There are none if the server lacks that kind, or the user may not read it.
 func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 	list, err := g.clientset.CertificatesV1().ClusterTrustBundles().List(ctx, metav1.ListOptions{})
 	if apierrors.IsNotFound(err) {
 		return Bundles{}, nil
+	}
+	if apierrors.IsForbidden(err) {
+		return Bundles{forbidden: err}, nil
 	}
 	if err != nil {
 		return Bundles{}, fmt.Errorf("reading trust bundles: %w", err)
@@ -100,6 +105,9 @@ func (b Bundles) Signers() []string { return slices.Sorted(maps.Keys(b.roots)) }
 
 // Missing returns the error for a signer without roots.
 func (b Bundles) Missing(signer string) error {
+	if b.forbidden != nil {
+		return fmt.Errorf("the trust bundle of signer %s cannot be read: %w", signer, b.forbidden)
+	}
 	if len(b.roots) == 0 {
 		return fmt.Errorf("no trust bundle is published for signer %s, nor for any other", signer)
 	}

@@ -153,3 +153,16 @@ func TestFilter(t *testing.T) {
 		t.Error("an expired certificate matches ExpiresWithin")
 	}
 }
+
+func TestForbiddenBundlesAreMissing(t *testing.T) {
+	t.Parallel()
+	config := fakeServer(t, "certificates.k8s.io", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
+	client, err := New(t.Context(), config, "", t.Logf)
+	if err != nil {
+		t.Fatal(err)
+	}
+	bundles, err := client.groups[0].Bundles(t.Context())
+	if err != nil || !strings.Contains(bundles.Missing("example.com/a").Error(), "cannot be read") {
+		t.Errorf("got %+v, %v", bundles, err)
+	}
+}

@@ -149,6 +149,9 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Resu
 		return result, err
 	}
 	result.describe(r.Files, r.Key, state.chain[0], r.Before)
+	if len(roots) == 0 && result.CAFile != "" {
+		r.Report("Warning: not refreshing %s, because %v", result.CAFile, state.bundles.Missing(r.Signer))
+	}
 	due := r.isDue(state.chain, roots)
 	err = state.group.CheckRevocation(ctx, state.chain, roots)
 	_, revoked := errors.AsType[*caclient.RevokedError](err)
