@@ -10,13 +10,13 @@
 //   - auth: authentication, authorization, admission, audit logging and TLS
 //   - lifecycle: startup, shutdown, crashes, health checks, metrics, storage and resource limits
 //   - docs: the commands shown in the documentation
+//   - cli: the commands that request, renew and revoke certificates and rotate CAs
 //   - certificates: the approval, signing and cleanup controllers
 //   - issuance: certificate issuance with client-go and a kubelet, compared with kube-controller-manager
-//   - revocation: records of issued certificates, revocation, CRLs and CA rotation
 //   - controllers: namespace deletion and garbage collection
 //   - aggregated: Pinnace as an extension API server
 //   - manifests: the deployment manifests in artifacts/
 //   - upgrade: opening data that the previous release wrote
 //
-// The first six share the harness in internal/testserver. See docs/development/testing.md for how to run them.
+// The first seven share the harness in internal/testserver. See docs/development/testing.md for how to run them.
 package integration
