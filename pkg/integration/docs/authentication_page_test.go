@@ -23,7 +23,7 @@ func TestAuthenticationPage(t *testing.T) {
 	t.Parallel()
 	var token string
 	dir := page{
-		path: "docs/reference/authentication.md", tools: []string{"curl", "openssl"},
+		path: "docs/reference/authentication.md", tools: []string{"curl", "openssl"}, usesCLI: true,
 		before: func(dir string) {
 			provider := issuer.Start(t)
 			token = provider.Token(t, map[string]any{"aud": "pinnace", "email": "carol@example.com", "email_verified": true, "hd": "example.com", "groups": []string{"developers"}})

@@ -123,6 +123,12 @@ func normalize(text string) string {
 		{`/\S*/\.pinnace`, "/FOLDER/.pinnace"},
 		{`"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"`, `"TIME"`},
 		{`X509SHA256=[0-9a-f]{64}`, "X509SHA256=HASH"},
+		{`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`, "TIME"},
+		// A serial number is random, and so is its length, which sets the width of its column.
+		{`\b[0-9a-f]{28,40}\b *`, "SERIAL "},
+		{`(?m)^SERIAL +`, "SERIAL "},
+		{`key [0-9a-f]{16}\b`, "key ID"},
+		{`/\S*/\.local/share/`, "/HOME/.local/share/"},
 		// A kubelet's request is named after its key, and a bootstrap token is random.
 		{`node-csr-[0-9A-Za-z_-]{43}`, "node-csr-HASH"},
 		{`system:bootstrap:[0-9a-f]{6}`, "system:bootstrap:TOKEN"},

@@ -24,6 +24,10 @@ type page struct {
 	tools []string
 	// programs is a directory to add to PATH.
 	programs string
+	// usesCLI puts the pinnace binary in PATH.
+	usesCLI bool
+	// edit changes the text of the page. It may be nil.
+	edit func(string) string
 	// before is called in the directory before the server starts, and after when it is ready. Both may be nil.
 	before func(dir string)
 	after  func(*rest.Config)
@@ -39,17 +43,24 @@ func (p page) run(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if p.edit != nil {
+		text = []byte(p.edit(string(text)))
+	}
 	steps, err := parseConsole(string(text))
 	if err != nil {
 		t.Fatal(err)
 	}
 	serving := slices.IndexFunc(steps, func(step consoleStep) bool { return strings.HasPrefix(step.command, start+dataDir) })
-	if serving < 1 {
-		t.Fatalf("%s doesn't prepare and start a server", p.path)
+	if serving < 0 {
+		t.Fatalf("%s doesn't start a server", p.path)
 	}
 	dir := t.TempDir()
+	setup := "PATH=$PATH:" + p.programs
+	if p.usesCLI {
+		setup += "; " + cliSetup(t)
+	}
 	session := func(steps []consoleStep) {
-		steps = append([]consoleStep{{command: "PATH=$PATH:" + p.programs}}, steps...)
+		steps = append([]consoleStep{{command: setup}}, steps...)
 		for i, output := range runSession(t, dir, steps) {
 			checkStep(t, p.path, steps[i], output)
 		}
@@ -72,4 +83,14 @@ func (p page) run(t *testing.T) string {
 	}
 	session(steps[serving+1:])
 	return dir
+}
+
+// cliSetup returns shell commands that put the pinnace binary first in PATH, and keep its files below HOME.
+func cliSetup(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.Symlink(ts.Binary(t), filepath.Join(dir, "pinnace")); err != nil {
+		t.Fatal(err)
+	}
+	return "PATH=" + dir + ":$PATH; export no_proxy='*'; unset XDG_CACHE_HOME XDG_DATA_HOME PINNACE_DATA_DIR"
 }
