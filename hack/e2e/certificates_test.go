@@ -60,10 +60,12 @@ func verifyIssued(sh *shell, get, name, ca string) {
 	}
 }
 
-func signNative(sh *shell, kubectl string) {
+// signNative returns the name of the CSR.
+func signNative(sh *shell, kubectl string) string {
 	name := createCSR(sh, kubectl, "certificates.k8s.io", clientSigner)
 	sh.run(kubectl + ` certificate approve ` + name)
 	verifyIssued(sh, kubectl+` get csr`, name, sh.run(kubectl+` config view --raw -o 'jsonpath={..certificate-authority-data}'`))
+	return name
 }
 
 func signStandalone(sh *shell) { signNative(sh, "standalone") }
@@ -78,7 +80,7 @@ func devicesCA(sh *shell) string {
 }
 
 func signRenamed(sh *shell) {
-	name := createCSR(sh, "kubectl", "certificates.pinnace.dev", "example.com/device")
+	name := createCSR(sh, "kubectl", "certificates.pinnace.dev", deviceSigner)
 	sh.run(`kubectl patch ` + renamedCSRs + ` ` + name + ` --subresource=approval --type=merge \
 		--patch='{"status": {"conditions": [{"type": "Approved", "status": "True", "reason": "Checked"}]}}'`)
 	verifyIssued(sh, `kubectl get `+renamedCSRs, name, devicesCA(sh))
@@ -87,7 +89,7 @@ func signRenamed(sh *shell) {
 
 // signAutomatically needs the signer in testdata/approval.yaml.
 func signAutomatically(sh *shell, group string) {
-	name := createCSR(sh, "kubectl", group, "example.com/device")
+	name := createCSR(sh, "kubectl", group, deviceSigner)
 	verifyIssued(sh, `kubectl get certificatesigningrequests.`+group, name, devicesCA(sh))
 }
 

@@ -29,6 +29,12 @@ pinnace() {
   in_docker --network=kind --env=KUBECONFIG=internal.kubeconfig pinnace:dev "$@"
 }
 
+# pinnace_standalone is pinnace for the standalone server, which a container reaches through the node port.
+pinnace_standalone() {
+  in_docker --network=kind --env=KUBECONFIG=standalone.kubeconfig pinnace:dev "$@" \
+    --server="https://$CLUSTER-control-plane:30743" --tls-server-name=localhost
+}
+
 # in_volume NAMESPACE CLAIM SCRIPT runs a script in the directory that backs a PersistentVolumeClaim.
 in_volume() {
   local volume node path

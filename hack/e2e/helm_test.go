@@ -47,8 +47,9 @@ func installWithExternalEtcd(sh *shell) {
 
 func upgradeChart(sh *shell) {
 	sh.preserves(keysAndData, func() {
-		rollOut(sh, sh.docs(helmPage, "Upgrade", 1)+` --values=testdata/approval.yaml --set='extraArgs={--v=1}'`)
+		rollOut(sh, sh.docs(helmPage, "Upgrade", 1)+` --values=testdata/approval.yaml --set=crl.enabled=true`)
 	})
+	downloadCRL(sh)
 	signAutomatically(sh, "certificates.pinnace.dev")
 	// The old pods must trust a certificate from the new leader.
 	sh.run(`kubectl delete pods -n demo -l app=greeter --field-selector=spec.nodeName=$CLUSTER-worker`)
