@@ -23,11 +23,13 @@ import (
 const (
 	renamedApps         = "apps.pinnace.dev"
 	renamedCertificates = "certificates.pinnace.dev"
+	pkiGroup            = "pki.pinnace.dev"
 )
 
 // renamed is a text of kube-apiserver about its own groups, as it reads for ours.
 func renamed(text string) string {
 	return strings.NewReplacer(
+		"group=certificates.k8s.io", "group=certificates.k8s.io", // field descriptions keep upstream's text
 		"certificates.k8s.io", renamedCertificates,
 		`"apps"`, `"`+renamedApps+`"`, "apps/v1", renamedApps+"/v1",
 		"daemonsets.apps ", "daemonsets."+renamedApps+" ", "DaemonSet.apps ", "DaemonSet."+renamedApps+" ",
@@ -219,8 +221,8 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 	eventually(t, func(context.Context) error {
 		after = mustSend(t, config, call{path: "/openapi/v2"})
 		described := after.object["paths"].(map[string]any)
-		for _, group := range []string{renamedApps, renamedCertificates} {
-			if described["/apis/"+group+"/v1/"] == nil {
+		for _, group := range []string{renamedApps + "/v1", renamedCertificates + "/v1", pkiGroup + "/v1alpha1"} {
+			if described["/apis/"+group+"/"] == nil {
 				return fmt.Errorf("%s is not described", group)
 			}
 		}
@@ -245,6 +247,9 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 			t.Errorf("there are no %s of ours", part)
 		}
 		for name := range is {
+			if strings.HasPrefix(name, "/apis/"+pkiGroup+"/") || strings.HasPrefix(name, "dev.pinnace.pki.") || strings.HasSuffix(name, ".meta.v1.Duration") {
+				continue // only the group pki uses these, and kube-apiserver has no such group
+			}
 			if diff := cmp.Diff(native[name], is[name]); diff != "" {
 				t.Errorf("%s of %s (-kube-apiserver's own group +ours):\n%s", name, part, diff)
 			}
@@ -259,7 +264,7 @@ func withoutOurs(definition any) any {
 		return definition
 	}
 	out := maps.Clone(object)
-	out[groupVersionKinds] = only(out[groupVersionKinds], "group", func(group string) bool { return group != renamedApps && group != renamedCertificates })
+	out[groupVersionKinds] = only(out[groupVersionKinds], "group", func(group string) bool { return !strings.HasSuffix(group, ".pinnace.dev") })
 	return out
 }
 
