@@ -57,8 +57,9 @@ func isTestSupport(path string) bool {
 func exceptions() map[[2]string]string {
 	signers := "who may use a signer is for authz to say, and the plugins ask"
 	return map[[2]string]string{
-		{"pkg/admission/certificateapproval", "pkg/authz"}: signers,
-		{"pkg/admission/certificatesigning", "pkg/authz"}:  signers,
+		{"pkg/admission/certificateapproval", "pkg/authz"}:      signers,
+		{"pkg/admission/certificatesigning", "pkg/authz"}:       signers,
+		{"pkg/admission/clustertrustbundleattest", "pkg/authz"}: signers,
 	}
 }
 
