@@ -10,6 +10,8 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+
+	"github.com/pinnace-io/pinnace/internal/csrsignature"
 )
 
 // requestBlockType is the label of RFC 7468, section 7. The older "NEW CERTIFICATE REQUEST" is refused, as upstream
@@ -44,7 +46,7 @@ func (v Validation) checkRequest(data []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := request.CheckSignature(); err != nil {
+	if err := csrsignature.Check(request); err != nil {
 		return err
 	}
 	if v.signed != nil {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/csrsignature"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -80,7 +81,7 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 	if err := checkKubernetes(s.config.SignerName, request, csr.Spec.Usages); err != nil {
 		return Result{}, refuse("%v", err)
 	}
-	if err := request.CheckSignature(); err != nil {
+	if err := csrsignature.Recheck(request); err != nil {
 		return Result{}, refuse("spec.request is not signed by its own key: %v", err)
 	}
 	parsed, err := s.read(csr, request)
