@@ -30,8 +30,8 @@ const Name = "certificatesigningrequest-approving-controller"
 const (
 	// reason is upstream's, in the condition and in the event.
 	reason = "AutoApproved"
-	// workers are how many requests are looked at at the same time.
-	workers = 2
+	// workers is the number of concurrent approvals. Each mostly waits for etcd, where concurrent writes share an fsync.
+	workers = 8
 )
 
 // Config says what the controller works with. All is required.

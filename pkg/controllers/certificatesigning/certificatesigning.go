@@ -24,8 +24,8 @@ import (
 // Name is what kube-controller-manager calls the controller.
 const Name = "certificatesigningrequest-signing-controller"
 
-// workers are how many requests are signed at the same time: while one is written, another can be computed.
-const workers = 4
+// workers is the number of CSRs that are signed concurrently. Each waits for two writes, which share an fsync with the others.
+const workers = 8
 
 // Controller signs requests.
 type Controller struct{ config certificaterequests.Config }
