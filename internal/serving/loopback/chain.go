@@ -15,7 +15,7 @@ import (
 //
 //   - Flow control, from which the loopback user is exempt.
 //   - Browsers, proxies and connections: CORS, HSTS, Cache-Control and GOAWAY.
-//   - Startup, shutdown, watches and impersonation, which the transport handles or leaves to the network.
+//   - Startup, shutdown, timeouts, watches and impersonation, which the transport handles or leaves to the network.
 //   - Tracing and the latency metrics of the filters. A server that exports traces does not attach a Router.
 func buildChain(handler http.Handler, c *genericapiserver.Config) http.Handler {
 	handler = apifilters.WithAuthorization(handler, c.Authorization.Authorizer, c.Serializer)
@@ -23,8 +23,6 @@ func buildChain(handler http.Handler, c *genericapiserver.Config) http.Handler {
 	unauthorized := apifilters.WithFailedAuthenticationAudit(apifilters.Unauthorized(c.Serializer), c.AuditBackend, c.AuditPolicyRuleEvaluator)
 	handler = apifilters.WithAuthentication(handler, c.Authentication.Authenticator, unauthorized, c.Authentication.APIAudiences, c.Authentication.RequestHeaderConfig)
 	handler = apifilters.WithWarningRecorder(handler)
-	// This also returns to a canceled caller while the handler is blocked, for example by an audit backend.
-	handler = serverfilters.WithTimeoutForNonLongRunningRequests(handler, c.LongRunningFunc)
 	handler = apifilters.WithRequestDeadline(handler, c.AuditBackend, c.AuditPolicyRuleEvaluator, c.LongRunningFunc, c.Serializer, c.RequestTimeout)
 	handler = serverfilters.WithHTTPLogging(handler)
 	handler = apifilters.WithLatencyTrackers(handler)

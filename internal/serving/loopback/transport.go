@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"k8s.io/apiserver/pkg/endpoints/request"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -26,6 +27,8 @@ type Router struct {
 
 type server struct {
 	handler http.Handler
+	timeout time.Duration
+	workers workers
 	// inFlight holds the requests that shutdown waits for.
 	inFlight interface {
 		Add(delta int) error
@@ -35,7 +38,9 @@ type server struct {
 
 // Attach serves requests with authorized, which must be the handler that is passed to DefaultBuildHandlerChain.
 func (r *Router) Attach(authorized http.Handler, config *genericapiserver.Config) {
-	r.server.Store(&server{handler: buildChain(authorized, config), inFlight: config.NonLongRunningRequestWaitGroup})
+	r.server.Store(&server{
+		handler: buildChain(authorized, config), timeout: config.RequestTimeout, workers: make(workers), inFlight: config.NonLongRunningRequestWaitGroup,
+	})
 }
 
 // Wrap returns a transport that leaves watches to network. It must be the innermost wrapper of a loopback client. It buffers
@@ -85,35 +90,47 @@ func needsNetwork(r *http.Request) bool {
 	return r.URL.Query().Has("watch")
 }
 
-func (s *server) serve(r *http.Request) (_ *http.Response, err error) {
-	if r.Body != nil {
-		defer r.Body.Close()
-	}
+// serve returns when the caller gives up or the request times out, even if the handler is blocked, for example by an audit backend.
+func (s *server) serve(r *http.Request) (*http.Response, error) {
 	caller := r.Context()
-	if caller.Err() != nil {
-		return nil, context.Cause(caller)
-	}
-	ctx, cancel := context.WithCancel(context.Background()) //nolint:forbidigo // the caller's user, audit event and other values must not carry over
+	//nolint:forbidigo // the caller's user, audit event and other values must not carry over
+	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 	defer cancel()
-	defer context.AfterFunc(caller, cancel)()
-
 	received := r.Clone(ctx) // filters modify the headers
 	received.RequestURI, received.RemoteAddr = r.URL.RequestURI(), r.URL.Host
 	received.URL.Scheme, received.URL.Host = "", ""
 	if received.Body == nil {
 		received.Body = http.NoBody
 	}
-	// The filters log a panic and then leave it to the HTTP server, which would close the connection.
+	if caller.Err() != nil {
+		_ = received.Body.Close()
+		return nil, context.Cause(caller)
+	}
+
+	w, done := &responseBuffer{header: http.Header{}}, make(chan error, 1)
+	s.workers.start(func() { done <- s.handle(w, received) })
+	select {
+	case err := <-done:
+		if err != nil {
+			return nil, err
+		}
+		return w.response(r), nil
+	case <-caller.Done():
+		return nil, context.Cause(caller)
+	case <-ctx.Done():
+		return nil, fmt.Errorf("no response within %s (--request-timeout): %w", s.timeout, ctx.Err())
+	}
+}
+
+// handle does what an HTTP server does around a handler. The filters have already logged a panic that reaches it.
+func (s *server) handle(w http.ResponseWriter, r *http.Request) (err error) {
+	defer r.Body.Close()
 	defer func() {
 		if reason := recover(); reason != nil {
 			message, _, _ := strings.Cut(fmt.Sprint(reason), "\n") // without the stack trace
 			err = fmt.Errorf("the server aborted the request: %s", message)
 		}
 	}()
-	w := &responseBuffer{header: http.Header{}}
-	s.handler.ServeHTTP(w, received)
-	if caller.Err() != nil {
-		return nil, context.Cause(caller)
-	}
-	return w.response(r), nil
+	s.handler.ServeHTTP(w, r)
+	return nil
 }

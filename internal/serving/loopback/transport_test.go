@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apiserver/pkg/audit"
@@ -34,7 +35,7 @@ func (fakeNetwork) RoundTrip(*http.Request) (*http.Response, error) {
 }
 
 // newTransport serves handler for the user in the Authorization header, unless that user is "intruder".
-func newTransport(t *testing.T, handler http.HandlerFunc) (http.RoundTripper, *genericapiserver.Config) {
+func newTransport(t *testing.T, handler http.HandlerFunc, changes ...func(*genericapiserver.Config)) (http.RoundTripper, *genericapiserver.Config) {
 	t.Helper()
 	config := genericapiserver.NewConfig(scheme.Codecs)
 	config.RequestInfoResolver = genericapiserver.NewRequestInfoResolver(config)
@@ -48,6 +49,9 @@ func newTransport(t *testing.T, handler http.HandlerFunc) (http.RoundTripper, *g
 		}
 		return authorizer.DecisionAllow, "", nil
 	})
+	for _, change := range changes {
+		change(config)
+	}
 	router := new(Router)
 	router.Attach(handler, config)
 	transport := router.Wrap(fakeNetwork{})
@@ -175,6 +179,17 @@ func TestCancellationDoesNotWaitForHandler(t *testing.T) {
 		}
 	}
 	<-canceled
+}
+
+func TestTimeoutDoesNotWaitForHandler(t *testing.T) {
+	t.Parallel()
+	release := make(chan struct{})
+	defer close(release)
+	transport, _ := newTransport(t, func(http.ResponseWriter, *http.Request) { <-release },
+		func(c *genericapiserver.Config) { c.RequestTimeout = time.Millisecond })
+	if _, err := get(t.Context(), transport, namespaces, nil); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("got %v, want %v", err, context.DeadlineExceeded)
+	}
 }
 
 func TestPanicBecomesError(t *testing.T) {
