@@ -27,7 +27,8 @@ func TestDiscovery(t *testing.T) {
 	)
 	var names []string
 	for _, group := range discoveryGroups(native()) {
-		names = append(names, strings.ReplaceAll(`{"name":"X","versions":[{"groupVersion":"X/v1","version":"v1"}],"preferredVersion":{"groupVersion":"X/v1","version":"v1"}}`, "X", group.Name))
+		names = append(names, strings.NewReplacer("X", group.Name, "v1", group.Version).Replace(
+			`{"name":"X","versions":[{"groupVersion":"X/v1","version":"v1"}],"preferredVersion":{"groupVersion":"X/v1","version":"v1"}}`))
 	}
 	groups := `{"kind":"APIGroupList","apiVersion":"v1","groups":[` + strings.Join(names, ",") + "]}"
 	tests := map[string]struct {
