@@ -25,8 +25,8 @@ const (
 	minCleanupPeriod, maxCleanupPeriod = time.Second, time.Hour
 	// firstCleanupDelay lets a server that restarts often clean up too.
 	firstCleanupDelay = time.Minute
-	// restFactor limits cleanups to about 1% of the time, however short the retention.
-	restFactor = 100
+	// restPerRecord limits cleanups to about 1% of a CPU, however short the retention.
+	restPerRecord = 5 * time.Millisecond
 )
 
 // Revocations is the current set of revocations.
@@ -57,16 +57,16 @@ func (c Cleaner) Run(ctx context.Context) {
 			return
 		case <-time.After(wait.Jitter(delay, 0.1)):
 		}
-		start := time.Now()
-		if err := c.clean(ctx); err != nil && ctx.Err() == nil {
+		scanned, err := c.clean(ctx)
+		if err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to clean up certificate records; will retry")
 		}
-		delay = min(max(period, restFactor*time.Since(start)), maxCleanupPeriod)
+		delay = min(max(period, time.Duration(scanned)*restPerRecord), maxCleanupPeriod)
 	}
 }
 
 // clean continues past objects that it cannot change, and returns the first error.
-func (c Cleaner) clean(ctx context.Context) (first error) {
+func (c Cleaner) clean(ctx context.Context) (scanned int, first error) {
 	report := func(name string, err error) {
 		if first == nil && err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 			first = fmt.Errorf("%s: %w", name, err)
@@ -78,9 +78,9 @@ func (c Cleaner) clean(ctx context.Context) (first error) {
 		revokedSerials[revocation.Status.SerialNumber] = true
 	}
 	for record, err := range c.Records.scan(ctx, fields.Everything()) {
-		switch {
+		switch scanned++; {
 		case err != nil:
-			return errors.Join(first, err)
+			return scanned, errors.Join(first, err)
 		case record.Spec.NotAfter.Time.Before(cutoff):
 			report(record.Name, c.Records.API.Delete(ctx, record.Name, *metav1.NewPreconditionDeleteOptions(string(record.UID))))
 		case record.Status.RevocationTime == nil && revokedSerials[record.Spec.SerialNumber]:
@@ -92,7 +92,7 @@ func (c Cleaner) clean(ctx context.Context) (first error) {
 			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
 		}
 	}
-	return first
+	return scanned, first
 }
 
 func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {

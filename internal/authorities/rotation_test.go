@@ -1,0 +1,123 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package authorities
+
+import (
+	"crypto/x509"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/keyring"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const day = 24 * time.Hour
+
+var begin = time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
+
+// requestedRotation returns a rotation that was requested at begin, for a CA that expires 1000 days later.
+func requestedRotation(t *testing.T) rotation {
+	t.Helper()
+	ca, err := pki.NewCA(pki.Terms{Name: "web-ca", NotBefore: begin, NotAfter: begin.Add(1000 * day)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ring, err := keyring.New([]*x509.Certificate{ca.Certificate}, ca.Key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ring.Keys[0].Recorded = true
+	return rotation{
+		Authority: Authority{Name: "web", Ring: ring, Generated: true, Signers: []Signer{{"example.com/web", 90 * day}}},
+		object: &pkiv1alpha1.CertificateAuthority{
+			ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(begin)}, Spec: pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: ring.Active().ID()},
+		},
+		now: begin, propagation: time.Minute, lastRecorded: expiringAt(time.Time{}),
+	}
+}
+
+func expiringAt(last time.Time) func(*x509.Certificate) (time.Time, error) {
+	return func(*x509.Certificate) (time.Time, error) { return last, nil }
+}
+
+// advanceTo takes all steps that are due at a time after begin.
+func (r *rotation) advanceTo(t *testing.T, elapsed time.Duration) {
+	t.Helper()
+	for r.now = begin.Add(elapsed); ; {
+		next, change, err := r.step()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if change == "" {
+			return
+		}
+		r.Ring = next
+	}
+}
+
+func TestSchedule(t *testing.T) {
+	for name, c := range map[string]struct {
+		setUp                       func(*rotation)
+		stageAt, switchAt, retireAt time.Duration
+	}{
+		"no certificates":                 {func(*rotation) {}, 0, day, day + time.Minute},
+		"a recorded certificate":          {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(30 * day)) }, 0, day, 30 * day},
+		"a record beyond the CA's expiry": {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(2000 * day)) }, 0, day, 1000 * day},
+		"a CA that is older than records": {func(r *rotation) { r.Ring.Keys[0].Recorded = false }, 0, day, 90*day + time.Hour},
+		"pod certificates":                {func(r *rotation) { r.PodSigners = []Signer{{"example.com/pods", 2 * day}} }, 0, day, 3*day + time.Minute},
+		"the administrator's certificate": {func(r *rotation) { r.adminExpiry = begin.Add(200 * day) }, 0, day, 200 * day},
+		"no wait":                         {func(r *rotation) { r.object.Spec.PublishFor = &metav1.Duration{} }, 0, time.Minute, 2 * time.Minute},
+		"automatic":                       {func(r *rotation) { r.object.Spec.RotateKeyID = "" }, 800 * day, 900 * day, 900*day + time.Minute},
+		"early retirement": {func(r *rotation) {
+			r.lastRecorded, r.object.Spec.RetireKeyIDs = expiringAt(begin.Add(30*day)), []string{r.Ring.Active().ID()}
+		}, 0, day, day + time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := requestedRotation(t)
+			c.setUp(&r)
+			previous := "Active"
+			for _, want := range []struct {
+				at     time.Duration
+				phases string
+			}{{c.stageAt, "Active Pending"}, {c.switchAt, "Retiring Active"}, {c.retireAt, "Active"}} {
+				if want.at > 0 {
+					r.wantPhasesAt(t, want.at-time.Second, previous)
+				}
+				r.wantPhasesAt(t, want.at, want.phases)
+				previous = want.phases
+			}
+		})
+	}
+}
+
+func (r *rotation) wantPhasesAt(t *testing.T, elapsed time.Duration, want string) {
+	t.Helper()
+	r.advanceTo(t, elapsed)
+	var phases []string
+	for _, key := range r.Ring.Keys {
+		phases = append(phases, string(key.Phase))
+	}
+	if got := strings.Join(phases, " "); got != want {
+		t.Fatalf("phases after %s = %q, want %q", elapsed, got, want)
+	}
+}
+
+func TestLateCertificatePostponesRetirement(t *testing.T) {
+	r := requestedRotation(t)
+	r.advanceTo(t, 0)
+	r.wantPhasesAt(t, day, "Retiring Active")
+
+	r.now, r.lastRecorded = begin.Add(2*day), func(*x509.Certificate) (time.Time, error) { return time.Time{}, errors.New("etcd is unavailable") }
+	if _, _, err := r.step(); err == nil {
+		t.Error("the key was retired although the records could not be read")
+	}
+	r.lastRecorded = expiringAt(begin.Add(5 * day))
+	r.wantPhasesAt(t, 2*day, "Retiring Active")
+	r.wantPhasesAt(t, 5*day, "Active")
+}

@@ -1,0 +1,141 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package keyring
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// newRing returns the ring of a new CA named test-ca.
+func newRing(t *testing.T) Ring {
+	t.Helper()
+	public, private, err := ed25519.GenerateKey(nil)
+	check(t, err)
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: "test-ca"}, NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	check(t, err)
+	certificate, err := x509.ParseCertificate(der)
+	check(t, err)
+	ring, err := New([]*x509.Certificate{certificate}, private)
+	check(t, err)
+	return ring
+}
+
+// rotate returns a ring in each phase of a rotation.
+func rotate(t *testing.T) []Ring {
+	t.Helper()
+	first := newRing(t)
+	staged, err := first.Staged("test", time.Now())
+	check(t, err)
+	switched := staged.Switched(time.Now())
+	return []Ring{first, staged, switched, switched.Without(first.Active().ID())}
+}
+
+func wantLoaded(t *testing.T, dir Dir, want Ring) {
+	t.Helper()
+	got, found, err := dir.Load(t.Context())
+	if err != nil || !found {
+		t.Fatalf("Load = %t, %v", found, err)
+	}
+	wantJSON, err := want.Marshal()
+	check(t, err)
+	gotJSON, err := got.Marshal()
+	check(t, err)
+	if diff := cmp.Diff(string(wantJSON), string(gotJSON)); diff != "" {
+		t.Errorf("ring (-want +got):\n%s", diff)
+	}
+	roots, err := readPEM(dir.path(certificateName), userfile.Certificates)
+	if err != nil || len(roots) != len(want.Keys) || !roots[0].Equal(want.Active().Certificate()) {
+		t.Errorf("ca.crt has %d certificates (%v), want %d, the Active one first", len(roots), err, len(want.Keys))
+	}
+}
+
+// TestSaveSurvivesACrash stops after each write of Save. A replica that was offline skips phases.
+func TestSaveSurvivesACrash(t *testing.T) {
+	rings := rotate(t)
+	for from := -1; from < len(rings); from++ {
+		for _, next := range rings[from+1:] {
+			for writes := 1; writes <= 3; writes++ {
+				dir := Dir(t.TempDir())
+				if from >= 0 {
+					check(t, dir.Save(t.Context(), rings[from]))
+				}
+				journal, err := next.Marshal()
+				check(t, err)
+				check(t, os.WriteFile(dir.path(StateName), journal, 0o600))
+				if writes >= 2 {
+					check(t, dir.writeCertificates(next))
+				}
+				if writes >= 3 {
+					key, err := next.Active().PrivateKeyPEM()
+					check(t, err)
+					check(t, os.WriteFile(dir.path(keyName), key, 0o600))
+				}
+				wantLoaded(t, dir, next)
+			}
+		}
+	}
+}
+
+func TestReplacedFilesEndTheRotation(t *testing.T) {
+	dir, switched, replacement := Dir(t.TempDir()), rotate(t)[2], newRing(t)
+	check(t, dir.Save(t.Context(), switched))
+	check(t, os.Remove(dir.path(certificateName)))
+	wantLoaded(t, dir, switched)
+
+	key, err := replacement.Active().PrivateKeyPEM()
+	check(t, err)
+	check(t, os.WriteFile(dir.path(keyName), key, 0o600))
+	check(t, dir.writeCertificates(replacement))
+	replacement.Revision, replacement.Former = switched.Revision+1, []string{switched.Keys[0].ID(), switched.Keys[1].ID()}
+	wantLoaded(t, dir, replacement)
+	if others, err := dir.OtherKeys(replacement.Active().Certificate()); err != nil || len(others) > 0 {
+		t.Errorf("OtherKeys = %v, %v; want none", others, err)
+	}
+}
+
+func TestDamagedState(t *testing.T) {
+	staged := rotate(t)[1]
+	state, err := staged.MarshalState()
+	check(t, err)
+	for want, content := range map[string]string{
+		"unexpected end of JSON":      string(state[:len(state)/2]),
+		"unsupported formatVersion 2": strings.Replace(string(state), `"formatVersion": 1`, `"formatVersion": 2`, 1),
+		"there must be one Active":    strings.Replace(string(state), `"Pending"`, `"Active"`, 1),
+		"keys[1]: privateKey":         strings.Replace(string(state), `"privateKey"`, `"other"`, 1),
+	} {
+		dir := Dir(t.TempDir())
+		check(t, dir.Save(t.Context(), staged))
+		check(t, os.WriteFile(dir.path(StateName), []byte(content), 0o600))
+		if _, _, err := dir.Load(t.Context()); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), dir.path(StateName)) {
+			t.Errorf("got %v, want an error with the file and %q", err, want)
+		}
+	}
+}
+
+func TestIsGeneratedName(t *testing.T) {
+	for name, want := range map[string]bool{"web-ca": true, "web-ca-2": true, "web-ca2": false, "web-ca-": false, "web-ca-prod": false, "Corporate": false} {
+		if got := IsGeneratedName(pkix.Name{CommonName: name, Names: make([]pkix.AttributeTypeAndValue, 1)}, "web"); got != want {
+			t.Errorf("IsGeneratedName(%q) = %t, want %t", name, got, want)
+		}
+	}
+}
