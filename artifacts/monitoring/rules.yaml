@@ -77,7 +77,7 @@ groups:
       summary: The CA {{ $labels.authority }} expires in {{ $value | humanizeDuration }} ({{ $labels.job }}).
       description: >-
         Create a new CA, and make clients trust both before it starts signing. Until then, new certificates are shortened so that
-        they expire with the current CA. See docs/reference/signers.md#authorities.
+        they expire with the current CA. See docs/operations/ca-rotation.md.
 
   # Pinnace renews 122 days before expiry (30 in aggregated mode), and external tools typically 30. With a week left, renewal has
   # failed but there is time to do it manually. This is also the final alert for a CA.
@@ -93,7 +93,7 @@ groups:
       description: >-
         Clients cannot connect once "serving" expires. If you use --tls-cert-file, replace that file. Otherwise automatic renewal
         has failed; check the server log. "admin" is the certificate in admin.kubeconfig. See
-        docs/reference/authentication.md#certificates-and-tls, or for a CA docs/reference/signers.md#authorities.
+        docs/reference/authentication.md#certificates-and-tls, or for a CA docs/operations/ca-rotation.md.
 
   # Failover takes at most 13 s. A standalone server with embedded etcd has no election and no such metric.
   - alert: PinnaceWithoutLeader

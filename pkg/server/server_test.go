@@ -217,7 +217,7 @@ func TestCountIssuedHidesNothing(t *testing.T) {
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
-	countIssued(storage)
+	(&Config{certificates: &certificateServices{}}).extendCertificateEndpoints(storage)
 	counting := reflect.TypeOf(storage[status])
 	if counting == reflect.TypeOf(generated) {
 		t.Fatal("nothing is counted")

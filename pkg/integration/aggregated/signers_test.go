@@ -224,6 +224,7 @@ podSigners:
 			t.Errorf("got %v, want %q", err, want)
 		}
 	})
+	t.Run("records and revokes", s.wantRevocation)
 	t.Run("denies a pod", func(t *testing.T) {
 		a := awaitText(t, s.host, requestPodCertificate(t, ns, "other"), "status.conditions.0.type", "Denied")
 		if a.text("status.conditions.0.message") != `rule "web": only for web` || a.text("status.certificateChain") != "" {
@@ -242,6 +243,7 @@ podSigners:
 			t.Errorf("got URIs %s, want %s", got, want)
 		}
 	})
+	t.Run("rotates its CAs", s.wantRotation)
 }
 
 // requestPodCertificate creates a node with a pod, requests the shortest certificate as its kubelet, and returns the path.

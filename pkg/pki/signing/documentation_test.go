@@ -66,7 +66,7 @@ func TestDocumentedFiles(t *testing.T) {
 
 	written, err := signers.Read([]byte(examples[1]))
 	must(t, err)
-	if diff := cmp.Diff(signers.Default(), written, cmpopts.IgnoreUnexported(signers.Duration{})); diff != "" {
+	if diff := cmp.Diff(signers.Standalone(), written, cmpopts.IgnoreUnexported(signers.Duration{})); diff != "" {
 		t.Errorf("without a file something else holds than the page says: %s", diff)
 	}
 }
