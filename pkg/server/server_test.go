@@ -328,7 +328,7 @@ func TestStorageName(t *testing.T) {
 	}
 }
 
-// Built-in resources use kube-apiserver's keys. Out-of-tree keys include the group, so equal names do not collide.
+// Kubernetes resources use kube-apiserver's keys. Other keys include the group, so equal names do not collide.
 func TestKeysOfResources(t *testing.T) {
 	t.Parallel()
 	navy := fleet() // with the same Go types
@@ -341,8 +341,8 @@ func TestKeysOfResources(t *testing.T) {
 			options, err := c.Generic.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: group.Name, Resource: r.Plural}, r.New())
 			must(t, err)
 			want := r.Plural
-			if r.Plural == "ships" {
-				want = group.Name + "/ships"
+			if r.Plural == "ships" || group.Name == "pki.pinnace.dev" {
+				want = group.Name + "/" + r.Plural
 			}
 			if options.ResourcePrefix != want {
 				t.Errorf("%s of %q are stored under %s, want %s", r.Plural, group.Name, options.ResourcePrefix, want)

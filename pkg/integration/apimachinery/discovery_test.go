@@ -60,7 +60,7 @@ func TestDiscoveryGroups(t *testing.T) {
 		found[list.Text(fmt.Sprintf("groups.%d.name", i))] = groups[i]
 	}
 	for _, group := range servedGroups {
-		version := map[string]any{"groupVersion": group + "/v1", "version": "v1"}
+		version := map[string]any{"groupVersion": group + "/" + versionOf(group), "version": versionOf(group)}
 		want := map[string]any{"name": group, "versions": []any{version}, "preferredVersion": version}
 		if diff := cmp.Diff(any(want), found[group]); diff != "" {
 			t.Errorf("%s in the list (-want +got):\n%s", group, diff)
@@ -169,7 +169,7 @@ func discovered(r resource.Resource) map[string]any {
 		out["categories"] = asAny(r.Categories)
 	}
 	var subresources []any
-	for _, sub := range slices.SortedFunc(slices.Values(r.Subresources), func(a, b resource.Subresource) int { return strings.Compare(a.Name, b.Name) }) {
+	for _, sub := range slices.SortedFunc(slices.Values(subresourcesOf(r)), func(a, b resource.Subresource) int { return strings.Compare(a.Name, b.Name) }) {
 		subresources = append(subresources, map[string]any{"subresource": sub.Name, "responseKind": kind, "verbs": asAny(sub.Verbs)})
 	}
 	if subresources != nil {
@@ -203,7 +203,7 @@ func TestDiscoveryAggregated(t *testing.T) {
 			if ts.External() && want[name] == nil {
 				continue
 			}
-			if a.Text(fmt.Sprintf("items.%d.versions.0.version", i)) != "v1" || a.Text(fmt.Sprintf("items.%d.versions.0.freshness", i)) != "Current" {
+			if a.Text(fmt.Sprintf("items.%d.versions.0.version", i)) != versionOf(name) || a.Text(fmt.Sprintf("items.%d.versions.0.freshness", i)) != "Current" {
 				t.Errorf("%s of %s: %v", name, path, items[i])
 			}
 			got[name] = map[string]map[string]any{}

@@ -164,7 +164,7 @@ func TestOpenAPIIndex(t *testing.T) {
 	}
 	want := []string{"api", "api/v1", "apis", "version"}
 	for _, group := range servedGroups {
-		want = append(want, "apis/"+group, "apis/"+group+"/v1")
+		want = append(want, "apis/"+group, "apis/"+group+"/"+versionOf(group))
 	}
 	slices.Sort(want)
 	for _, root := range want {
@@ -400,7 +400,7 @@ func kindsOf(schema map[string]any) []any {
 func isKindOf(groups []string, kind any) bool {
 	k, _ := kind.(map[string]any)
 	group, ok := k["group"].(string)
-	return ok && k["version"] == "v1" && (group == "" || slices.Contains(groups, group))
+	return ok && k["version"] == versionOf(group) && (group == "" || slices.Contains(groups, group))
 }
 
 // withoutForeignKinds leaves those kinds out that a server of other groups has: options and events are kinds of every

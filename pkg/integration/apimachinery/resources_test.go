@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"go.etcd.io/etcd/client/v3"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -158,6 +157,28 @@ func examples() map[string]example {
 			},
 			key: "/registry/leases/default/x",
 		},
+		"issuedcertificates.pki.pinnace.dev": {
+			stub: map[string]any{"spec": map[string]any{"serialNumber": "01", "signerName": "example.com/x", "request": map[string]any{"name": "x"}}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"status":   map[string]any{"revocationReason": "superseded"},
+			},
+			key: "/registry/pki.pinnace.dev/issuedcertificates/x",
+		},
+		"certificaterevocations.pki.pinnace.dev": {
+			stub:    map[string]any{"spec": map[string]any{"serialNumber": "01", "authority": "pinnace"}},
+			changes: map[string]any{"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}}},
+			key:     "/registry/pki.pinnace.dev/certificaterevocations/01.pinnace",
+		},
+		"certificateauthorities.pki.pinnace.dev": {
+			stub: map[string]any{},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"publishFor": "1h0m0s"},
+				"status":   map[string]any{"message": "odd"},
+			},
+			key: "/registry/pki.pinnace.dev/certificateauthorities/x",
+		},
 		"namespaces": {
 			stub: map[string]any{},
 			changes: map[string]any{
@@ -184,6 +205,24 @@ func namedGroups() (served, upstream []string) {
 		}
 	}
 	return served, upstream
+}
+
+// versionOf returns the one version of a built-in group.
+func versionOf(name string) string {
+	for _, group := range registry.Groups() {
+		if group.Name == name {
+			return group.Version
+		}
+	}
+	return ""
+}
+
+// subresourcesOf adds the hand-written subresource to the declared ones.
+func subresourcesOf(r resource.Resource) []resource.Subresource {
+	if r.Plural == "certificateauthorities" {
+		return append(slices.Clone(r.Subresources), resource.Subresource{Name: "crl", Verbs: []string{"get"}})
+	}
+	return r.Subresources
 }
 
 // served is a resource with its group.
@@ -276,7 +315,9 @@ func TestResourceStorage(t *testing.T) {
 	}
 	var got []string
 	for _, kv := range all.Kvs {
-		got = append(got, string(kv.Key))
+		if !strings.HasPrefix(string(kv.Key), "/registry/keyrings.pinnace.dev/") { // how replicas share CAs
+			got = append(got, string(kv.Key))
+		}
 	}
 	for _, name := range systemnamespaces.Names() {
 		keys = append(keys, "/registry/namespaces/"+name)
@@ -354,7 +395,7 @@ func TestResourceDiscovery(t *testing.T) {
 			}
 		}
 		want := map[string]any{s.Plural: asAny(s.Verbs)}
-		for _, sub := range s.Subresources {
+		for _, sub := range subresourcesOf(s.Resource) {
 			want[s.Plural+"/"+sub.Name] = asAny(sub.Verbs)
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
@@ -391,8 +432,12 @@ func checkReset(t *testing.T, c resetCase) {
 	if c.namespaced {
 		c.namespace = "default"
 	}
-	object := c.path(c.namespace) + "/" + name
+	if c.Plural == "certificaterevocations" { // named after the serial number, which can be revoked only once
+		c.stub = overlaid(c.stub, map[string]any{"spec": map[string]any{"serialNumber": fmt.Sprintf("%x", name)}})
+	}
 	before := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: c.path(c.namespace), Body: c.served.object(name, c.stub)})
+	name = before.Text("metadata.name")
+	object := c.path(c.namespace) + "/" + name
 	write := ts.Request{
 		Method: http.MethodPatch, ContentType: ts.ApplyPatch,
 		Path: strings.TrimSuffix(object+"/"+c.endpoint.Name, "/") + "?fieldManager=writer&force=true",
@@ -406,7 +451,9 @@ func checkReset(t *testing.T, c resetCase) {
 	ts.MustSend(t, write)
 	after := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: object})
 
-	if after.Text("metadata.labels.changed") != "yes" {
+	// A generated /status endpoint ignores metadata.
+	changedStatus := c.endpoint.Name == "status" && c.group.Name == "pki.pinnace.dev" && cmp.Equal(after.Field("status"), c.changes["status"])
+	if after.Text("metadata.labels.changed") != "yes" && !changedStatus {
 		t.Errorf("the write had no effect: %s", after.Raw)
 	}
 	owned := ownedBy(t, after, "writer")

@@ -47,7 +47,7 @@ func defaults() map[string]func(*testing.T, *ts.Process) string {
 			for i := range items {
 				bound = append(bound, list.Text(fmt.Sprintf("items.%d.metadata.name", i)))
 			}
-			return cmp.Diff([]string{"cluster-admin", "system:basic-user", "system:discovery", "system:monitoring", "system:public-info-viewer"}, bound)
+			return cmp.Diff([]string{"cluster-admin", "pinnace:trust-viewer", "system:basic-user", "system:discovery", "system:monitoring", "system:public-info-viewer"}, bound)
 		},
 		"Client CSRs for system:masters are rejected": func(t *testing.T, p *ts.Process) string {
 			a := ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodPost, Path: ts.CSRsPath, Body: map[string]any{

@@ -53,24 +53,24 @@ var checks = map[string][]string{
 		"ping", "log", "loopback-serving-certificate", "etcd", "poststarthook/start-apiserver-admission-initializer",
 		"poststarthook/generic-apiserver-start-informers", "poststarthook/priority-and-fairness-config-consumer",
 		"poststarthook/priority-and-fairness-filter", "poststarthook/storage-object-count-tracker-hook",
-		"poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
+		"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
 	},
 	"healthz": {
 		"ping", "log", "loopback-serving-certificate", "etcd", "poststarthook/start-apiserver-admission-initializer",
 		"poststarthook/generic-apiserver-start-informers", "poststarthook/priority-and-fairness-config-consumer",
 		"poststarthook/priority-and-fairness-filter", "poststarthook/storage-object-count-tracker-hook",
-		"poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
+		"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
 	},
 	"readyz": {
 		"ping", "log", "serving-certificate", "etcd", "etcd-readiness", "poststarthook/start-apiserver-admission-initializer",
 		"poststarthook/generic-apiserver-start-informers", "informer-sync", "poststarthook/priority-and-fairness-config-consumer",
 		"poststarthook/priority-and-fairness-filter",
-		"poststarthook/storage-object-count-tracker-hook", "poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness", "shutdown",
+		"poststarthook/storage-object-count-tracker-hook", "poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness", "shutdown",
 	},
 }
 
 // ours lists the health checks that only Pinnace has.
-var ours = []string{"poststarthook/max-in-flight-filter", "serving-certificate"}
+var ours = []string{"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "serving-certificate"}
 
 func TestHealthVerbose(t *testing.T) {
 	t.Parallel()
