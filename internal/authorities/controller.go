@@ -180,10 +180,10 @@ func (c Controller) advance(ctx context.Context, authority Authority, object *pk
 		r.adminExpiry = c.AdminExpiry()
 	}
 	for {
-		if err := c.publish(ctx, r.Authority); err != nil || !r.Generated {
+		err := c.publish(ctx, r.Authority)
+		if r.now = c.Clock.Now(); err != nil || !r.Generated {
 			return r, err
 		}
-		r.now = c.Clock.Now()
 		next, change, err := r.step()
 		if err != nil || change == "" {
 			return r, err
@@ -197,10 +197,7 @@ func (c Controller) advance(ctx context.Context, authority Authority, object *pk
 }
 
 func (c Controller) publish(ctx context.Context, authority Authority) error {
-	var errs []error
-	for _, signer := range authority.Signers {
-		errs = append(errs, publish(ctx, c.TrustBundles, trustBundle(signer.Name, authority)))
-	}
+	errs := []error{publishBundles(ctx, c.TrustBundles, authority)}
 	// The pod certificate controller keeps its own bundles. Only a rotation has to wait for them.
 	if pending, staged := authority.Ring.Pending(); staged && pending.PublishedAt.IsZero() && len(authority.PodSigners) > 0 {
 		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))

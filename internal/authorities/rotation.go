@@ -4,10 +4,14 @@
 package authorities
 
 import (
+	"cmp"
 	"crypto/x509"
 	"fmt"
 	"slices"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/keyring"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -39,12 +43,13 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 	active := r.Ring.Active()
 	pending, staged := r.Ring.Pending()
 	switch {
+	case r.expired():
 	case !staged && (r.requested() || !r.now.Before(automaticStart(active))):
 		next, err = r.Ring.Staged(r.Name, r.now)
 		return next, "Generated a new CA key", err
-	case staged && pending.PublishedAt.IsZero():
-		pending.PublishedAt = r.now
-		return r.Ring.With(pending), "Published the new CA key", nil
+	case staged && (pending.PublishedAt.IsZero() || !ptr.Equal(pending.PublishFor, r.publishFor(pending))):
+		pending.PublishedAt, pending.PublishFor = cmp.Or(pending.PublishedAt, r.now), r.publishFor(pending)
+		return r.Ring.With(pending), "Scheduled the switch to the new CA key", nil
 	case staged && !r.now.Before(r.switchTime(pending)):
 		last, err := r.lastRecorded(active.Certificate())
 		retireAt := earliest(latest(last, r.lastUnrecorded(active)), active.NotAfter())
@@ -82,6 +87,18 @@ func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err
 
 func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.Active().ID() }
 
+// expired reports whether the Active key has expired and nobody has asked to replace it. The cause may be a wrong
+// clock, and a rotation would discard the key within seconds.
+func (r rotation) expired() bool { return !r.requested() && !r.now.Before(r.Ring.Active().NotAfter()) }
+
+// publishFor returns the requested wait. The key keeps it, in case the API object is deleted or restored.
+func (r rotation) publishFor(pending keyring.Key) *time.Duration {
+	if !r.requested() {
+		return pending.PublishFor
+	}
+	return new(ptr.Deref(r.object.Spec.PublishFor, metav1.Duration{Duration: defaultPublishFor}).Duration)
+}
+
 // automaticStart is the beginning of the last fifth of a key's lifetime.
 func automaticStart(key keyring.Key) time.Time {
 	certificate := key.Certificate()
@@ -92,13 +109,7 @@ func automaticStart(key keyring.Key) time.Time {
 // that must load the new root, and half to the old key's last certificates.
 func (r rotation) switchTime(pending keyring.Key) time.Time {
 	remaining := r.Ring.Active().NotAfter().Sub(pending.PublishedAt)
-	wait := remaining / 2
-	if r.requested() {
-		wait = defaultPublishFor
-		if publishFor := r.object.Spec.PublishFor; publishFor != nil {
-			wait = publishFor.Duration
-		}
-	}
+	wait := ptr.Deref(pending.PublishFor, remaining/2)
 	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
 }
 
@@ -123,7 +134,7 @@ func (r rotation) lastUnrecorded(key keyring.Key) time.Time {
 
 // nextPhaseTime returns when a key leaves its phase, or the zero time if that is not scheduled.
 func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
-	if key.Phase == keyring.Pending && !key.PublishedAt.IsZero() {
+	if key.Phase == keyring.Pending && !key.PublishedAt.IsZero() && !r.expired() {
 		return r.switchTime(key)
 	}
 	return key.RetireAt
@@ -134,6 +145,9 @@ func (r rotation) problem() string {
 	spec := r.object.Spec
 	if r.requested() && !r.Generated {
 		return "the server did not generate this CA, so it cannot rotate it; add another authority and move the signers to it"
+	}
+	if r.Generated && r.expired() {
+		return "the CA has expired; check the clock, and then rotate it"
 	}
 	for _, key := range r.Ring.Keys {
 		if key.Phase != keyring.Retiring && slices.Contains(spec.RetireKeyIDs, key.ID()) {

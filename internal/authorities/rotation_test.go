@@ -121,3 +121,23 @@ func TestLateCertificatePostponesRetirement(t *testing.T) {
 	r.wantPhasesAt(t, 2*day, "Retiring Active")
 	r.wantPhasesAt(t, 5*day, "Active")
 }
+
+func TestExpiredCAWaitsForARequest(t *testing.T) {
+	r := requestedRotation(t)
+	request := r.object.Spec
+	r.object.Spec = pkiv1alpha1.CertificateAuthoritySpec{}
+	r.wantPhasesAt(t, 1001*day, "Active")
+	if !strings.Contains(r.problem(), "check the clock") {
+		t.Errorf("message = %q, want it to mention the clock", r.problem())
+	}
+	r.object.Spec = request
+	r.wantPhasesAt(t, 1001*day, "Active Pending")
+	r.wantPhasesAt(t, 1001*day+time.Minute, "Retiring Active")
+}
+
+func TestScheduleOutlivesTheRequest(t *testing.T) {
+	r := requestedRotation(t)
+	r.advanceTo(t, 0)
+	r.object.Spec = pkiv1alpha1.CertificateAuthoritySpec{}
+	r.wantPhasesAt(t, day, "Retiring Active")
+}

@@ -5,16 +5,23 @@ package authorities
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
+
+// authorityLabel names the CA whose roots a bundle has.
+const authorityLabel = "pki.pinnace.dev/authority"
 
 // trustBundle returns the ClusterTrustBundle of a signer. Its name includes the authority, so that a signer's previous
 // CA stays trusted until its bundle is deleted. A wildcard is not a valid spec.signerName, so its bundle has a fixed name.
@@ -22,7 +29,7 @@ func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 	bundle := &certificatesv1.ClusterTrustBundle{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:   strings.ReplaceAll(signer, "/", ":") + ":" + authority.Name,
-			Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace"},
+			Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace", authorityLabel: authority.Name},
 		},
 		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(userfile.EncodeCertificates(authority.Ring.Roots()...))},
 	}
@@ -32,18 +39,42 @@ func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 	return bundle
 }
 
-// publish writes only if the stored roots differ.
-func publish(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, bundle *certificatesv1.ClusterTrustBundle) error {
+// publishBundles gives each signer a bundle with the CA's roots. It also updates the bundles of signers that have moved
+// to another CA, so that retiring a key still takes effect there.
+func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority) error {
+	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: authorityLabel + "=" + authority.Name})
+	if err != nil {
+		return fmt.Errorf("listing ClusterTrustBundles: %w", err)
+	}
+	wanted := map[string]*certificatesv1.ClusterTrustBundle{}
+	for _, signer := range authority.Signers {
+		bundle := trustBundle(signer.Name, authority)
+		wanted[bundle.Name] = bundle
+	}
+	for _, bundle := range stored.Items {
+		if former := trustBundle(bundle.Spec.SignerName, authority); former.Name == bundle.Name {
+			wanted[bundle.Name] = former
+		}
+		if want := wanted[bundle.Name]; want != nil && want.Spec == bundle.Spec {
+			delete(wanted, bundle.Name)
+		}
+	}
+	var errs []error
+	for _, name := range slices.Sorted(maps.Keys(wanted)) {
+		if err := write(ctx, client, wanted[name]); err != nil {
+			errs = append(errs, fmt.Errorf("publishing ClusterTrustBundle %s: %w", name, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func write(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, bundle *certificatesv1.ClusterTrustBundle) error {
 	stored, err := client.Get(ctx, bundle.Name, metav1.GetOptions{})
-	switch {
-	case apierrors.IsNotFound(err):
+	if apierrors.IsNotFound(err) {
 		_, err = client.Create(ctx, bundle, metav1.CreateOptions{})
-	case err == nil && stored.Spec != bundle.Spec:
-		stored.Spec = bundle.Spec
+	} else if err == nil {
+		stored.Spec, stored.Labels = bundle.Spec, labels.Merge(stored.Labels, bundle.Labels)
 		_, err = client.Update(ctx, stored, metav1.UpdateOptions{})
 	}
-	if err != nil {
-		return fmt.Errorf("publishing ClusterTrustBundle %s: %w", bundle.Name, err)
-	}
-	return nil
+	return err
 }

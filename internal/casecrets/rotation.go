@@ -101,7 +101,7 @@ func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring)
 	if err != nil {
 		return fmt.Errorf("reading Secret %s/%s: %w", s.namespace, name, err)
 	}
-	if previous, err := loaded.ring(); err != nil || !contentOf(secret).equal(loaded) || previous.Revision != ring.Revision-1 || !ring.Knows(previous.Active().ID()) {
+	if previous, err := loaded.ring(); err != nil || !contentOf(secret).equal(loaded) || previous.Revision != ring.Revision-1 || !ring.Supersedes(previous) {
 		return keyring.ErrConflict
 	}
 

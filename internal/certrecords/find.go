@@ -67,7 +67,11 @@ func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time
 		if err != nil {
 			return time.Time{}, err
 		}
-		if record.Spec.Issuer == issuer && record.Status.RevocationTime == nil && record.Spec.NotAfter.After(last) {
+		if record.Spec.Issuer != issuer || record.Status.RevocationTime != nil || !record.Spec.NotAfter.After(last) {
+			continue
+		}
+		// An external signer can store a certificate with any issuer name.
+		if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil && certificate.CheckSignatureFrom(ca) == nil {
 			last = record.Spec.NotAfter.Time
 		}
 	}

@@ -90,7 +90,9 @@ func Name(der []byte) string {
 	return truncate(name.String())
 }
 
-func truncate(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], "") }
+func truncate(text string) string {
+	return strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], "")
+}
 
 // encodableTime limits a time to the years that RFC 3339 allows. A time zone can move a certificate's time beyond them.
 func encodableTime(t time.Time) metav1.Time {

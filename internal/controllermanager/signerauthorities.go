@@ -36,7 +36,7 @@ func generatedAuthorities(config *apissigners.Configuration) (names []string) {
 
 // open loads the signers of a configuration and the ring of each authority. It returns keyring.ErrConflict if a CA
 // changed in between.
-func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration) (*signing.Signers, map[string]keyring.Ring, error) {
+func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration, loaded *signing.Signers) (*signing.Signers, map[string]keyring.Ring, error) {
 	// Names become paths, so they must be valid. signing.New reports all errors.
 	if len(apissigners.Validate(apissigners.WithDefaults(config))) == 0 {
 		for _, name := range generatedAuthorities(config) {
@@ -46,6 +46,7 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 		}
 	}
 	options := s.options
+	options.Loaded = loaded
 	if local, ok := s.store.(LocalCAs); ok {
 		options.Own = local.Own()
 	}
@@ -97,9 +98,10 @@ func (s *signerLoader) Update(ctx context.Context, authority string, ring keyrin
 	return s.reloadCAs(ctx)
 }
 
-// reloadCAs applies the configuration in use again. The caller holds mu.
+// reloadCAs reloads only the generated CAs, so that a broken file of another CA cannot hold up a rotation. The caller
+// holds mu.
 func (s *signerLoader) reloadCAs(ctx context.Context) error {
-	err := s.apply(ctx, s.config, s.files[s.file])
+	err := s.apply(ctx, s.config, s.files, s.current.Load())
 	s.stale = err != nil
 	return err
 }

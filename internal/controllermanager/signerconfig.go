@@ -64,7 +64,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.file == "" {
-		return s.apply(ctx, apissigners.Standalone(), nil)
+		return s.apply(ctx, apissigners.Standalone(), nil, nil)
 	}
 	content, err := userfile.Read(s.file)
 	if err != nil {
@@ -78,15 +78,7 @@ func (s *signerLoader) load(ctx context.Context) error {
 		return invalidConfigError{errs.ToAggregate()}
 	}
 	userfile.Warnings(warnings).Log(ctx, s.file)
-	return s.apply(ctx, config, content)
-}
-
-// apply loads the CAs of a configuration, whose file has the given content. The caller holds mu.
-func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, content []byte) error {
-	files := map[string][]byte{}
-	if s.file != "" {
-		files[s.file] = content
-	}
+	files := map[string][]byte{s.file: content}
 	// Read the CA files before signing.New does, so that a change in between triggers a reload.
 	for _, authority := range config.Authorities {
 		for _, path := range []string{authority.CertificateFile, authority.KeyFile} {
@@ -96,9 +88,14 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 			}
 		}
 	}
-	signers, rings, err := s.open(ctx, config)
+	return s.apply(ctx, config, files, nil)
+}
+
+// apply loads the CAs of a configuration, reusing those from files in loaded if that is set. The caller holds mu.
+func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, files map[string][]byte, loaded *signing.Signers) error {
+	signers, rings, err := s.open(ctx, config, loaded)
 	if errors.Is(err, keyring.ErrConflict) {
-		signers, rings, err = s.open(ctx, config)
+		signers, rings, err = s.open(ctx, config, loaded)
 	}
 	if err != nil {
 		return err

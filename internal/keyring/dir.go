@@ -33,24 +33,13 @@ type Dir string
 
 func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
 
-// IsEmpty reports whether the directory has never held a CA.
-func (d Dir) IsEmpty() bool {
-	return !slices.ContainsFunc([]string{StateName, keyName, certificateName}, func(name string) bool { return datadir.Exists(d.path(name)) })
-}
-
 // HasKey reports whether ca.key exists.
 func (d Dir) HasKey() bool { return datadir.Exists(d.path(keyName)) }
-
-// HasState reports whether Save has been called for the directory.
-func (d Dir) HasState() bool { return datadir.Exists(d.path(StateName)) }
 
 // Load completes an interrupted Save and returns the ring. found is false if ca.crt or ca.key is missing or unusable,
 // which pkg/pki then fixes or explains.
 func (d Dir) Load(ctx context.Context) (ring Ring, found bool, err error) {
-	if d.IsEmpty() {
-		return Ring{}, false, nil
-	}
-	if d.HasState() {
+	if datadir.Exists(d.path(StateName)) {
 		if err := d.locked(ctx, d.recover); err != nil {
 			return Ring{}, false, err
 		}

@@ -44,6 +44,8 @@ type Key struct {
 	Recorded bool `json:"recorded,omitempty"`
 	// PublishedAt is when all trust bundles first had the root of a Pending key.
 	PublishedAt time.Time `json:"publishedAt,omitzero"`
+	// PublishFor is how long after that it starts signing. It is nil in an automatic rotation.
+	PublishFor *time.Duration `json:"publishFor,omitempty"`
 	// RetireAt is when a Retiring key is removed. Unless Forced is set, it moves if a later certificate turns up.
 	RetireAt time.Time `json:"retireAt,omitzero"`
 	Forced   bool      `json:"forced,omitempty"`
@@ -123,6 +125,11 @@ func (r Ring) Knows(id string) bool {
 	return slices.Contains(r.Former, id) || slices.ContainsFunc(r.Keys, func(key Key) bool { return key.ID() == id })
 }
 
+// Supersedes reports whether r is a later revision of the same CA.
+func (r Ring) Supersedes(other Ring) bool {
+	return r.Revision > other.Revision && r.Knows(other.Active().ID())
+}
+
 // With returns the next revision, in which each given key replaces the one with its ID, or is added.
 func (r Ring) With(keys ...Key) Ring {
 	r.Revision++
@@ -142,7 +149,7 @@ func (r Ring) Switched(retireAt time.Time) Ring {
 	previous := r.Active()
 	previous.Phase, previous.RetireAt = Retiring, retireAt
 	next, _ := r.Pending()
-	next.Phase, next.PublishedAt = Active, time.Time{}
+	next.Phase, next.PublishedAt, next.PublishFor = Active, time.Time{}, nil
 	return r.With(previous, next)
 }
 

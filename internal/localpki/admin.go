@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"k8s.io/klog/v2"
 
@@ -35,14 +36,17 @@ type Revocations interface {
 func (m *Manager) ReplaceRevokedAdmin(ctx context.Context, revocations Revocations) {
 	for {
 		changed := revocations.Changed()
+		var retry <-chan time.Time
 		if err := m.replaceAdminIfRevoked(ctx, revocations); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to replace the revoked admin certificate; will retry")
-			m.Enqueue()
+			m.Enqueue() // in case only the kubeconfig is missing
+			retry = time.After(renewRetry)
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-changed:
+		case <-retry:
 		}
 	}
 }

@@ -50,21 +50,22 @@ func (s *ringStore) prepare(ctx context.Context, authority string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	dir := s.dir(authority)
-	if s.shared != nil && dir.IsEmpty() {
+	if _, _, err := dir.Load(ctx); err != nil || dir.HasKey() {
+		return err
+	}
+	// Losing the key on one replica must not replace it on all.
+	if s.shared != nil {
 		remote, revision, err := s.shared.get(ctx, authority)
 		if err != nil {
 			return err
 		}
 		if revision != 0 {
-			klog.FromContext(ctx).Info("Loading a CA that another replica generated", "authority", authority)
+			klog.FromContext(ctx).Info("Loading a CA from the replicas that share this etcd", "authority", authority)
 			return dir.Save(ctx, remote)
 		}
 	}
-	_, _, err := dir.Load(ctx)
-	if !dir.HasKey() {
-		s.generating[authority] = true
-	}
-	return err
+	s.generating[authority] = true
+	return nil
 }
 
 // load returns the current ring of a CA that exists. It may change the directory.
@@ -79,9 +80,8 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 	if err != nil {
 		return keyring.Ring{}, err
 	}
-	// With a state file, a later removal of the key reads as a replacement, and is not undone from etcd.
-	if generated := s.generating[authority]; generated || s.shared != nil && !dir.HasState() {
-		ring.Keys[0].Recorded = generated
+	if s.generating[authority] {
+		ring.Keys[0].Recorded = true
 		if err := dir.SaveState(ring); err != nil {
 			return keyring.Ring{}, err
 		}
@@ -103,18 +103,19 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 			return keyring.Ring{}, err
 		}
 		switch {
-		case revision == 0, local.Revision > remote.Revision && local.Knows(remote.Active().ID()):
+		case revision == 0, local.Supersedes(remote):
 			if err := s.shared.put(ctx, authority, local, revision); !errors.Is(err, keyring.ErrConflict) {
 				return local, err
 			}
 			continue
-		case remote.Knows(local.Active().ID()) && remote.Revision <= local.Revision:
-			return local, nil
-		case remote.Knows(local.Active().ID()), s.generating[authority]: // a key that was just generated has signed nothing
+		case remote.Supersedes(local):
+			return remote, s.dir(authority).Save(ctx, remote)
+		case remote.Active().ID() == local.Active().ID():
+		case s.generating[authority]: // a key that was just generated has signed nothing
 			return remote, s.dir(authority).Save(ctx, remote)
 		case !s.unrelated[authority]:
 			s.unrelated[authority] = true
-			klog.FromContext(ctx).Error(nil, "Another replica has a different key for this CA; remove the directory and restart to use that one",
+			klog.FromContext(ctx).Error(nil, "Another replica has a different key for this CA; move the directory away and restart to use that one",
 				"authority", authority, "directory", s.dir(authority))
 		}
 		return local, nil
@@ -125,7 +126,7 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 func (s *ringStore) update(ctx context.Context, authority string, next keyring.Ring) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	follows := func(stored keyring.Ring) bool { return stored.Revision == next.Revision-1 && next.Knows(stored.Active().ID()) }
+	follows := func(stored keyring.Ring) bool { return stored.Revision == next.Revision-1 && next.Supersedes(stored) }
 	local, found, err := s.dir(authority).Load(ctx)
 	if err != nil {
 		return err
@@ -157,5 +158,5 @@ func (s *ringStore) isBehind(ctx context.Context, authority string, loaded keyri
 	if err != nil || revision == 0 {
 		return err == nil, err
 	}
-	return remote.Revision != loaded.Revision && (remote.Knows(loaded.Active().ID()) || loaded.Knows(remote.Active().ID())), nil
+	return remote.Supersedes(loaded) || loaded.Supersedes(remote), nil
 }

@@ -143,18 +143,15 @@ func TestRestoredEtcdDoesNotUndoARotation(t *testing.T) {
 	wantSameRing(t, switched, open(t, b))
 }
 
-func TestRemovingTheFilesReplacesTheCAEverywhere(t *testing.T) {
+func TestLostFilesAreRestoredFromOtherReplicas(t *testing.T) {
 	a, b, _ := newReplicas(t)
 	first := open(t, a)
 	open(t, b)
 	for _, name := range []string{"ca.crt", "ca.key"} {
 		noError(t, os.Remove(filepath.Join(string(a.dir("web")), name)))
 	}
-	replaced := open(t, a)
-	if replaced.Active().ID() == first.Active().ID() {
-		t.Fatal("the removed key was restored from etcd")
-	}
-	wantSameRing(t, replaced, open(t, b))
+	wantSameRing(t, first, open(t, a))
+	wantSameRing(t, first, open(t, b))
 }
 
 func TestAnExistingCAIsNeverOverwritten(t *testing.T) {

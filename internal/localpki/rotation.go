@@ -183,14 +183,16 @@ func (m *Manager) renew(ctx context.Context) error {
 
 func (m *Manager) renewLocked(ctx context.Context) error {
 	bundle, err := m.ensure(ctx)
-	if err == nil && m.clientCA != nil {
-		err = m.clientCA.Reload(ctx)
-	}
 	if err != nil {
 		return err
 	}
 	old := m.bundle
 	m.bundle = bundle
+	if m.clientCA != nil {
+		if err := m.clientCA.Reload(ctx); err != nil {
+			return err
+		}
+	}
 	logger := klog.FromContext(ctx)
 	if !bytes.Equal(old.Serving.CertPEM, bundle.Serving.CertPEM) {
 		logger.Info("Renewed the serving certificate", "file", bundle.ServingCertFile, "notAfter", bundle.Serving.Certificate.NotAfter)

@@ -96,7 +96,7 @@ func signCRL(key keyring.Key, revocations []*pkiv1alpha1.CertificateRevocation, 
 
 	var entries []x509.RevocationListEntry
 	for _, revocation := range revocations {
-		if serial, ok := new(big.Int).SetString(revocation.Status.SerialNumber, 16); ok && hasIssuer(revocation, issuer.RawSubject) {
+		if serial, ok := new(big.Int).SetString(revocation.Status.SerialNumber, 16); ok && hasIssuer(revocation.Status, issuer.RawSubject) {
 			entries = append(entries, x509.RevocationListEntry{
 				SerialNumber: serial, RevocationTime: revocation.CreationTimestamp.Time, ReasonCode: reasonCode(revocation.Spec.Reason),
 			})

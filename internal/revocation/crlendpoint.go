@@ -36,12 +36,12 @@ var _ interface {
 	rest.StorageMetadata
 } = crlEndpoint{}
 
-func (crlEndpoint) New() runtime.Object                                { return &pkiv1alpha1.CertificateAuthority{} }
-func (crlEndpoint) Destroy()                                           {}
-func (crlEndpoint) ConnectMethods() []string                           { return []string{http.MethodGet} }
+func (crlEndpoint) New() runtime.Object                               { return &pkiv1alpha1.CertificateAuthority{} }
+func (crlEndpoint) Destroy()                                          {}
+func (crlEndpoint) ConnectMethods() []string                          { return []string{http.MethodGet} }
 func (crlEndpoint) NewConnectOptions() (runtime.Object, bool, string) { return nil, false, "" }
-func (crlEndpoint) ProducesMIMETypes(string) []string                  { return []string{pemContentType} }
-func (crlEndpoint) ProducesObject(string) any                          { return "" }
+func (crlEndpoint) ProducesMIMETypes(string) []string                 { return []string{pemContentType} }
+func (crlEndpoint) ProducesObject(string) any                         { return "" }
 
 func (e crlEndpoint) Connect(_ context.Context, name string, _ runtime.Object, _ rest.Responder) (http.Handler, error) {
 	authority, found := e.crls.Catalog.Get(name)

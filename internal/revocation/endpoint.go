@@ -107,7 +107,7 @@ func (c Config) complete(ctx context.Context, revocation *pkiv1alpha1.Certificat
 		return target{}, apierrors.NewServiceUnavailable(fmt.Sprintf("looking up the certificate's record: %v", err))
 	}
 
-	name := t.status.SerialNumber + "." + t.issuerKeyID
+	name := t.status.SerialNumber + "." + t.nameSuffix
 	user, _ := request.UserFrom(ctx) // every request has one after authentication
 	for _, signer := range t.signers {
 		if !authz.MayUseSigner(ctx, c.Authorizer, user, verbRevoke, authz.Signer{Group: c.CSRGroup, Name: signer}) {

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 )
 
 // syncTimeout is how long a request waits for the revocations at startup.
@@ -26,6 +27,9 @@ const syncTimeout = 5 * time.Second
 // Enforcer rejects revoked client certificates on every request, whatever the connection or an authenticator has cached.
 type Enforcer struct {
 	set *Set
+	// clientCAs authenticate clients. casChanged is signaled when they are reloaded.
+	clientCAs  dynamiccertificates.CAContentProvider
+	casChanged chan struct{}
 	// watches is the set of open *openWatch.
 	watches sync.Map
 }
@@ -36,7 +40,19 @@ type openWatch struct {
 }
 
 // NewEnforcer returns an Enforcer. It needs Authenticator, Filter and Run to take full effect.
-func NewEnforcer(set *Set) *Enforcer { return &Enforcer{set: set} }
+func NewEnforcer(set *Set, clientCAs dynamiccertificates.CAContentProvider) *Enforcer {
+	e := &Enforcer{set: set, clientCAs: clientCAs, casChanged: make(chan struct{}, 1)}
+	clientCAs.AddListener(e)
+	return e
+}
+
+// Enqueue implements dynamiccertificates.Listener.
+func (e *Enforcer) Enqueue() {
+	select {
+	case e.casChanged <- struct{}{}:
+	default: // already signaled
+	}
+}
 
 // check also covers intermediates, because a signer can issue CA certificates.
 func (e *Enforcer) check(chain []*x509.Certificate) error {
@@ -118,20 +134,29 @@ func (e *Enforcer) waitForSync(ctx context.Context) bool {
 	return false
 }
 
-// Run ends the watches of revoked certificates until ctx is done. Their clients get 401 when they reconnect.
+// Run ends the watches of certificates that are revoked, or whose CA is retired, until ctx is done. Their clients get
+// 401 when they reconnect.
 func (e *Enforcer) Run(ctx context.Context) {
 	for {
 		changed := e.set.Changed()
-		e.watches.Range(func(key, _ any) bool {
-			if watch := key.(*openWatch); e.check(watch.chain) != nil {
-				watch.end()
-			}
-			return true
-		})
+		e.endWatches(func(chain []*x509.Certificate) bool { return e.check(chain) != nil })
 		select {
 		case <-ctx.Done():
 			return
 		case <-changed:
+		case <-e.casChanged:
+			if options, ok := e.clientCAs.VerifyOptions(); ok {
+				e.endWatches(func(chain []*x509.Certificate) bool { return verifiedIssuer(chain, options) == nil })
+			}
 		}
 	}
+}
+
+func (e *Enforcer) endWatches(rejected func(chain []*x509.Certificate) bool) {
+	e.watches.Range(func(key, _ any) bool {
+		if watch := key.(*openWatch); rejected(watch.chain) {
+			watch.end()
+		}
+		return true
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/client-go/kubernetes/scheme"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -21,7 +22,7 @@ import (
 func TestFilterWaitsForRevocationsAtStartup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		set := NewSet()
-		filter := NewEnforcer(set).Filter(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), scheme.Codecs)
+		filter := NewEnforcer(set, dynamiccertificates.NewUnionCAContentProvider()).Filter(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), scheme.Codecs)
 		want := func(code int, path string, chain ...*x509.Certificate) {
 			t.Helper()
 			r, w := httptest.NewRequest(http.MethodGet, path, nil), httptest.NewRecorder()

@@ -118,7 +118,7 @@ func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevo
 		return nil
 	}
 	for _, revocation := range s.bySerial[certid.Serial(certificate.SerialNumber)] {
-		if hasIssuer(revocation, certificate.RawIssuer) {
+		if hasIssuer(revocation.Status, certificate.RawIssuer) {
 			return revocation
 		}
 	}
@@ -130,8 +130,8 @@ func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevo
 	return nil
 }
 
-func hasIssuer(revocation *pkiv1alpha1.CertificateRevocation, name []byte) bool {
-	return slices.ContainsFunc(revocation.Status.Issuers, func(issuer []byte) bool { return bytes.Equal(issuer, name) })
+func hasIssuer(status pkiv1alpha1.CertificateRevocationStatus, name []byte) bool {
+	return slices.ContainsFunc(status.Issuers, func(issuer []byte) bool { return bytes.Equal(issuer, name) })
 }
 
 func isAdmin(certificate *x509.Certificate) bool {

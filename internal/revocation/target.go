@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/authorities"
 	"github.com/pinnace-io/pinnace/internal/certid"
@@ -26,13 +27,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
+// adminLifetime exceeds the lifetime of the administrator's certificates.
+const adminLifetime = 366 * 24 * time.Hour
+
 // target is the certificate that a revocation refers to.
 type target struct {
 	// chain starts with the certificate. It is nil if only the serial number is known, and record is nil if there is none.
 	chain  []*x509.Certificate
 	record *pkiv1alpha1.IssuedCertificate
-	// issuerKeyID completes the name of the revocation.
-	issuerKeyID string
+	// nameSuffix completes the name of the revocation. It differs with and without the certificate, so that a
+	// revocation by serial number does not prevent one that also blocks an administrator's key.
+	nameSuffix string
 	// signers are all that can have issued the certificate. The user must be allowed to revoke for each.
 	signers []string
 	status  pkiv1alpha1.CertificateRevocationStatus
@@ -73,14 +78,14 @@ func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocat
 	case !known:
 		return target{}, field.Invalid(path, spec.SerialNumber, "no record has this serial number; give the certificate itself, or name the authority that issued it")
 	}
-	return unknownCertificate(authority, spec.SerialNumber), nil
+	return c.unknownCertificate(authority, spec.SerialNumber), nil
 }
 
 // unknownCertificate revokes a serial number under every key that has signed, for as long as those keys are valid.
-func unknownCertificate(authority authorities.Authority, serial string) target {
+func (c Config) unknownCertificate(authority authorities.Authority, serial string) target {
 	t := target{
-		issuerKeyID: authority.Ring.Active().ID(), signers: signersOf(authority),
-		status: pkiv1alpha1.CertificateRevocationStatus{SerialNumber: serial, Authority: authority.Name},
+		nameSuffix: authority.Name,
+		status:     pkiv1alpha1.CertificateRevocationStatus{SerialNumber: serial, Authority: authority.Name},
 	}
 	for _, key := range authority.Ring.Keys {
 		if key.Phase != keyring.Pending {
@@ -88,6 +93,19 @@ func unknownCertificate(authority authorities.Authority, serial string) target {
 			if key.NotAfter().After(t.status.NotAfter.Time) {
 				t.status.NotAfter = metav1.NewTime(key.NotAfter())
 			}
+		}
+	}
+	// A revocation applies to every CA with that name, so the user must be allowed to revoke for all of them.
+	named := func(ca *x509.Certificate) bool { return hasIssuer(t.status, ca.RawSubject) }
+	for _, other := range c.Catalog.All() {
+		if slices.ContainsFunc(other.Ring.Keys, func(key keyring.Key) bool { return named(key.Certificate()) }) {
+			t.signers = append(t.signers, signersOf(other)...)
+		}
+	}
+	if c.ClientCA != nil {
+		cas, _ := cert.ParseCertsPEM(c.ClientCA.CurrentCABundleContent()) // the provider has validated it
+		if slices.ContainsFunc(cas, named) {
+			t.signers = append(t.signers, certificatesv1.KubeAPIServerClientSignerName)
 		}
 	}
 	return t
@@ -99,9 +117,6 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 	certificate := chain[0]
 	invalid := func(format string, args ...any) (target, error) {
 		return target{}, field.Invalid(path, field.OmitValueType{}, fmt.Sprintf(format, args...))
-	}
-	if c.Clock.Now().After(certificate.NotAfter) {
-		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
 	}
 	if bytes.Equal(certificate.RawSubject, certificate.RawIssuer) && certificate.IsCA {
 		return invalid("%q is a root CA, which cannot be revoked; rotate the CA and retire its key", certrecords.Name(certificate.RawSubject))
@@ -117,9 +132,20 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 	// Several authorities can have the same key.
 	for _, authority := range c.Catalog.All() {
 		if issuer := issuerIn(authority, certificate); issuer != nil {
-			t.issuerKeyID, t.status.Authority = certid.Key(issuer), cmp.Or(t.status.Authority, authority.Name)
+			t.nameSuffix, t.status.Authority = certid.Key(issuer), cmp.Or(t.status.Authority, authority.Name)
 			t.signers = append(t.signers, signersOf(authority)...)
 		}
+	}
+	now := c.Clock.Now()
+	if t.status.Authority == signers.OwnAuthority && isAdmin(certificate) {
+		// Even if this certificate has expired, a renewed one for its key may be valid.
+		t.status.AdminKeyID = certid.Key(certificate)
+		if last := now.Add(adminLifetime); last.After(certificate.NotAfter) {
+			t.status.NotAfter = metav1.NewTime(last)
+		}
+	}
+	if now.After(t.status.NotAfter.Time) {
+		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
 	}
 	if t.status.Authority == "" {
 		issuer := c.clientIssuer(chain)
@@ -127,15 +153,12 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 			return invalid("the issuer %q is not one of this server's CAs, so a revocation here would have no effect; ask that CA to revoke the certificate",
 				certrecords.Name(certificate.RawIssuer))
 		}
-		t.issuerKeyID, t.signers = certid.Key(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
+		t.nameSuffix, t.signers = certid.Key(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
 		return t, nil
 	}
 	// An external signer can store anyone's certificate in a CSR, so only the server's own records prove the signer.
 	if t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
 		t.signers = []string{t.record.Spec.SignerName}
-	}
-	if t.status.Authority == signers.OwnAuthority && isAdmin(certificate) {
-		t.status.AdminKeyID = certid.Key(certificate)
 	}
 	return t, nil
 }
@@ -175,7 +198,13 @@ func (c Config) clientIssuer(chain []*x509.Certificate) *x509.Certificate {
 	if !ok {
 		return nil
 	}
-	options.CurrentTime, options.Intermediates = c.Clock.Now(), x509.NewCertPool()
+	options.CurrentTime = c.Clock.Now()
+	return verifiedIssuer(chain, options)
+}
+
+// verifiedIssuer returns the issuer of a chain's first certificate, or nil if the chain is not trusted.
+func verifiedIssuer(chain []*x509.Certificate, options x509.VerifyOptions) *x509.Certificate {
+	options.Intermediates = x509.NewCertPool()
 	for _, intermediate := range chain[1:] {
 		options.Intermediates.AddCert(intermediate)
 	}

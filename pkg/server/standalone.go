@@ -173,7 +173,7 @@ func (m standaloneMode) applyRevocation(extraCA dynamiccertificates.CAContentPro
 	if s == nil {
 		return
 	}
-	s.catalog.Own, s.clientCA, s.enforcer = m.pki.Ring, extraCA, revocation.NewEnforcer(s.revocations)
+	s.catalog.Own, s.clientCA, s.enforcer = m.pki.Ring, extraCA, revocation.NewEnforcer(s.revocations, m.Generic.SecureServing.ClientCA)
 	m.Generic.Authentication.Authenticator = s.enforcer.Authenticator(m.Generic.Authentication.Authenticator)
 	m.tasks = append(m.tasks, func(ctx context.Context) { m.pki.ReplaceRevokedAdmin(ctx, s.revocations) })
 }

@@ -539,7 +539,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocation(ref common.ReferenceCall
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
 			SchemaProps: spec.SchemaProps{
-				Description: "CertificateRevocation revokes a certificate. Its spec and status are immutable, and it cannot be deleted until the certificate has expired.\n\nCreating one also requires the verb \"revoke\" on the certificate's signer: the resource \"signers\" in the API group of the CertificateSigningRequests. Leave the name empty. The server sets it to \"<serial number>.<key ID of the CA>\", so revoking a certificate again fails with AlreadyExists.",
+				Description: "CertificateRevocation revokes a certificate. Its spec and status are immutable, and it cannot be deleted until the certificate has expired.\n\nCreating one also requires the verb \"revoke\" on the certificate's signer: the resource \"signers\" in the API group of the CertificateSigningRequests. Leave the name empty. The server sets it to \"<serial number>.<key ID of the CA>\", or to \"<serial number>.<authority>\" without a certificate, so repeating a revocation fails with AlreadyExists.",
 				Type:        []string{"object"},
 				Properties: map[string]spec.Schema{
 					"kind": {
@@ -734,7 +734,7 @@ func schema_pkg_apis_pki_v1alpha1_CertificateRevocationStatus(ref common.Referen
 					},
 					"notAfter": {
 						SchemaProps: spec.SchemaProps{
-							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does.",
+							Description: "notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the last certificate for that key can expire.",
 							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
 						},
 					},

@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -175,6 +176,24 @@ func (s server) as(c credential) server {
 // login makes a request that every authenticated user may make.
 func (s server) login(ctx context.Context) error {
 	return s.kube.Discovery().RESTClient().Get().AbsPath("/api").Do(ctx).Error()
+}
+
+// openWatch starts a watch, and returns a function that waits for the server to end it.
+func (s server) openWatch(t *testing.T) (awaitEnd func()) {
+	t.Helper()
+	watch, err := s.kube.CertificatesV1().ClusterTrustBundles().Watch(t.Context(), metav1.ListOptions{})
+	check(t, err)
+	t.Cleanup(watch.Stop)
+	return func() {
+		t.Helper()
+		for open, timeout := true, time.After(ts.Timeout); open; {
+			select {
+			case _, open = <-watch.ResultChan():
+			case <-timeout:
+				t.Fatal("the watch is still open")
+			}
+		}
+	}
 }
 
 func (s server) wantUnauthorized(t *testing.T) {

@@ -69,20 +69,11 @@ func TestRevocationReachesEveryReplica(t *testing.T) {
 	altered := withOtherSignature(t, ada)
 
 	var connections []server
-	var watches []<-chan struct{}
+	var watchEnded []func()
 	for _, replica := range replicas {
 		for _, c := range []credential{ada, altered} {
 			connection := replica.as(c)
-			watch, err := connection.kube.CertificatesV1().ClusterTrustBundles().Watch(t.Context(), metav1.ListOptions{})
-			check(t, err)
-			defer watch.Stop()
-			ended := make(chan struct{})
-			go func() {
-				defer close(ended)
-				for range watch.ResultChan() {
-				}
-			}()
-			connections, watches = append(connections, connection), append(watches, ended)
+			connections, watchEnded = append(connections, connection), append(watchEnded, connection.openWatch(t))
 		}
 	}
 
@@ -91,11 +82,7 @@ func TestRevocationReachesEveryReplica(t *testing.T) {
 	start := time.Now()
 	for i, connection := range connections {
 		connection.awaitUnauthorized(t)
-		select {
-		case <-watches[i]:
-		case <-time.After(ts.Timeout):
-			t.Errorf("watch %d is still open", i)
-		}
+		watchEnded[i]()
 	}
 	t.Logf("all connections and watches were rejected after %s", time.Since(start))
 	for _, replica := range replicas {
@@ -213,9 +200,17 @@ func TestRevokeAdministrator(t *testing.T) {
 	s := connect(ts.StartProcess(t, dir).Config)
 	check(t, s.as(earlier).login(t.Context()))
 
-	s.mustRevoke(t, newCredential(t, s.config.CertData, s.config.KeyData))
+	// A serial number alone revokes just that certificate.
+	_, err := s.revoke(t, spec{SerialNumber: earlier.serial(), Authority: "pinnace"})
+	check(t, err)
+	s.as(earlier).awaitUnauthorized(t)
+	check(t, s.login(t.Context()))
+
+	current := newCredential(t, s.config.CertData, s.config.KeyData)
+	if until := s.mustRevoke(t, earlier).Status.NotAfter; !until.After(current.NotAfter) {
+		t.Errorf("the revocation ends at %s, while the key has a certificate until %s", until, current.NotAfter)
+	}
 	s.awaitUnauthorized(t)
-	s.as(earlier).wantUnauthorized(t)
 	ts.Eventually(t, func() error {
 		config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(dir, "admin.kubeconfig"))
 		check(t, err)
@@ -240,4 +235,20 @@ func TestRevokeCertificateOfClientCA(t *testing.T) {
 		t.Errorf("authority = %q, want none", revocation.Status.Authority)
 	}
 	s.as(ada).awaitUnauthorized(t)
+}
+
+func TestRevocationBySerialCoversCAsWithTheSameName(t *testing.T) {
+	t.Parallel()
+	files := func() string {
+		ca, err := pki.NewCA(pki.Terms{Name: "same", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+		check(t, err)
+		return "certificateFile: " + writeFile(t, ca.CertPEM) + ", keyFile: " + writeFile(t, ca.KeyPEM)
+	}
+	s := start(t, &envtest.Environment{Args: []string{signersFlag(t, `
+authorities: [{name: a, `+files()+`}, {name: b, `+files()+`}]
+signers: [{signerName: example.com/a, authority: a}, {signerName: example.com/b, authority: b}]`)}})
+	other := s.issue(t, "example.com/b", "b.test")
+	if _, err := s.revoker(t, "example.com/a").revoke(t, spec{SerialNumber: other.serial(), Authority: "a"}); !apierrors.IsForbidden(err) {
+		t.Errorf("got %v, want Forbidden", err)
+	}
 }

@@ -6,9 +6,12 @@ package revocation
 import (
 	"bytes"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"errors"
+	"math/big"
 	"net"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -104,6 +107,9 @@ func TestRootRetiresAfterItsLastCertificate(t *testing.T) {
 	const authority = "pinnace-serving"
 	s := start(t, &envtest.Environment{})
 	s.mustRevoke(t, s.issue(t, servingSigner, "revoked.test"))
+	forged := foreignCertificate(t, &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().AddDate(1, 0, 0)},
+		&x509.Certificate{Subject: pkix.Name{CommonName: "pinnace-serving-ca"}})
+	check(t, s.storeExternally(t, forged, metav1.UpdateOptions{}))
 	oldKey := s.awaitKeys(t, authority, active)[0].ID
 	s.patchAuthority(t, authority, rotateNow, oldKey)
 	ts.Eventually(t, func() error {
@@ -156,6 +162,7 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 	s = s.as(awaitAdmin(t, dirs[0], "pinnace-ca-2"))
 	s.config.CAData = s.trustBundle(t, loginSigner)
 	s = connect(s.config)
+	watchEnded := replicas[1].as(ada).openWatch(t)
 	s.patchAuthority(t, authority, retireNow, oldKey)
 	for deadline := time.Now().Add(2 * ts.Timeout); ; time.Sleep(200 * time.Millisecond) {
 		roots := s.trustBundle(t, loginSigner)
@@ -167,6 +174,7 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 			t.Fatal("the old root was never retired")
 		}
 	}
+	watchEnded()
 	for i, replica := range replicas {
 		replica.config.CAData = s.config.CAData
 		check(t, replica.as(awaitAdmin(t, dirs[i], "pinnace-ca-2")).login(t.Context()))
@@ -229,4 +237,31 @@ func TestCAFromFilesDoesNotRotate(t *testing.T) {
 	if object.Status.Generated || !strings.Contains(object.Status.Message, "cannot rotate") {
 		t.Errorf("status = %+v, want it to explain that the CA cannot be rotated", object.Status)
 	}
+}
+
+func TestRotationIgnoresTheBrokenFilesOfAnotherCA(t *testing.T) {
+	t.Parallel()
+	ca, err := pki.NewCA(pki.Terms{Name: "files-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	check(t, err)
+	keyFile := writeFile(t, ca.KeyPEM)
+	s := start(t, &envtest.Environment{Args: []string{signersFlag(t, `
+authorities: [{name: web}, {name: files, certificateFile: `+writeFile(t, ca.CertPEM)+`, keyFile: `+keyFile+`}]
+signers: [{signerName: example.com/web, authority: web}]`)}})
+	s.issue(t, "example.com/web", "old.test")
+	check(t, os.Remove(keyFile))
+	s.patchAuthority(t, "web", rotateNow, s.awaitKeys(t, "web", active)[0].ID)
+	s.awaitKeys(t, "web", retiring, active)
+	wantIssuer(t, s.issue(t, "example.com/web", "new.test"), "web-ca-2")
+}
+
+func TestFormerSignersBundleFollowsTheCA(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	process := ts.StartProcess(t, dir)
+	before := connect(process.Config).trustBundle(t, servingSigner)
+	check(t, process.Stop(t, syscall.SIGTERM))
+
+	s := connect(ts.StartProcess(t, dir, signersFlag(t, "authorities: [{name: pinnace-serving}]")).Config)
+	s.patchAuthority(t, "pinnace-serving", rotateNow, s.awaitKeys(t, "pinnace-serving", active)[0].ID)
+	ts.Eventually(t, func() error { return ts.DiffError(false, bytes.Contains(s.trustBundle(t, servingSigner), before)) })
 }

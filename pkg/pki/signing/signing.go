@@ -34,6 +34,8 @@ type Options struct {
 	Own pki.KeyPair
 	// Believed returns the CAs by whose signature this server knows who somebody is, besides Own. Default: none.
 	Believed func() []*x509.Certificate
+	// Loaded, if set, was made from the same configuration. Its CAs from files are reused instead of being read again.
+	Loaded *Signers
 	// Clock tells the time. Default: the real one.
 	Clock clock.PassiveClock
 }
@@ -149,6 +151,9 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 	for i, configured := range config.Authorities {
 		path := field.NewPath("authorities").Index(i)
 		if configured.CertificateFile != "" && configured.KeyFile != "" {
+			if all[configured.Name] = o.Loaded.authority(configured.Name); all[configured.Name] != nil {
+				continue
+			}
 			all[configured.Name], problems = readAuthority(ctx, configured, path)
 			errs = append(errs, problems...)
 		}
@@ -210,12 +215,22 @@ func (s *Signers) Authorities() []Authority {
 
 // AuthorityKey returns the certificate chain and the key of one of Authorities, or nil for another name.
 func (s *Signers) AuthorityKey(name string) ([]*x509.Certificate, crypto.Signer) {
-	for _, a := range s.authorities {
-		if a.name == name {
-			return slices.Clone(a.certificates), a.key
-		}
+	if a := s.authority(name); a != nil {
+		return slices.Clone(a.certificates), a.key
 	}
 	return nil, nil
+}
+
+// authority returns nil if s is nil or has no such CA.
+func (s *Signers) authority(name string) *authority {
+	if s != nil {
+		for _, a := range s.authorities {
+			if a.name == name {
+				return a
+			}
+		}
+	}
+	return nil
 }
 
 // TellExpiry logs each CA that can't sign, or won't before long. New does so as well; a server that runs for months calls it now and then.

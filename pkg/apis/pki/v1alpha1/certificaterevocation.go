@@ -14,8 +14,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // certificate has expired.
 //
 // Creating one also requires the verb "revoke" on the certificate's signer: the resource "signers" in the API group of
-// the CertificateSigningRequests. Leave the name empty. The server sets it to "<serial number>.<key ID of the CA>", so
-// revoking a certificate again fails with AlreadyExists.
+// the CertificateSigningRequests. Leave the name empty. The server sets it to "<serial number>.<key ID of the CA>", or
+// to "<serial number>.<authority>" without a certificate, so repeating a revocation fails with AlreadyExists.
 type CertificateRevocation struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata. The creation timestamp is the time of revocation.
@@ -90,7 +90,8 @@ type CertificateRevocationStatus struct {
 	// certificates for this key, because renewing the administrator's certificate keeps its key.
 	// +optional
 	AdminKeyID string `json:"adminKeyID,omitempty"`
-	// notAfter is when the certificate expires or, if that is unknown, when its CA does.
+	// notAfter is when the certificate expires or, if that is unknown, when its CA does. With adminKeyID, it is when the
+	// last certificate for that key can expire.
 	// +optional
 	NotAfter metav1.Time `json:"notAfter,omitzero"`
 	// revokedBy is the user who revoked the certificate.
