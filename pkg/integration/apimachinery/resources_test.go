@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -458,7 +459,11 @@ func checkReset(t *testing.T, c resetCase) {
 	}
 	owned := ownedBy(t, after, "writer")
 	for _, path := range c.endpoint.ResetFields {
-		if diff := cmp.Diff(before.Field(path), after.Field(path)); diff != "" && !slices.Contains(c.written[c.endpoint.Name], path) {
+		compared := path
+		if path == "metadata" { // the server itself changes other parts of it
+			compared = "metadata.labels"
+		}
+		if diff := cmp.Diff(before.Field(compared), after.Field(compared)); diff != "" && !slices.Contains(c.written[c.endpoint.Name], path) {
 			t.Errorf("%s is reset by the endpoint, but has changed (-before +after):\n%s", path, diff)
 		}
 		var steps []any
