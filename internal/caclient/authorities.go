@@ -82,7 +82,8 @@ func (a Authorities) Get(ctx context.Context, name string) (*pkiv1alpha1.Certifi
 }
 
 func (a Authorities) explainNotFound(ctx context.Context, name string, err error) error {
-	if !apierrors.IsNotFound(err) {
+	// The client rejects a name with a slash, which is usually a signer's.
+	if err == nil || !apierrors.IsNotFound(err) && !strings.Contains(name, "/") {
 		return err
 	}
 	list, listErr := a.List(ctx)
@@ -91,6 +92,9 @@ func (a Authorities) explainNotFound(ctx context.Context, name string, err error
 	}
 	var names []string
 	for _, authority := range list.Items {
+		if slices.Contains(authority.Status.SignerNames, name) {
+			return fmt.Errorf("%s is a signer; its CA is %s", name, authority.Name)
+		}
 		names = append(names, authority.Name)
 	}
 	return fmt.Errorf("CA %q not found; the CAs are: %s", name, strings.Join(names, ", "))
@@ -116,7 +120,7 @@ func (a Authorities) Rotate(ctx context.Context, name string, publishFor *metav1
 		case len(active) == 0:
 			return fmt.Errorf("CA %s has no active key. %s", name, authority.Status.Message)
 		case !authority.Status.Generated:
-			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: replace the files instead", name)
+			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: add another authority and move the signers to it", name)
 		}
 		replaced = active[0]
 		underWay := authority.Spec.RotateKeyID == replaced || len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0

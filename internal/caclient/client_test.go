@@ -139,7 +139,7 @@ func TestFilter(t *testing.T) {
 			SignerName: "example.com/a", Requester: "ada", Subject: "CN=Web", SubjectAltNames: []string{"DNS:www.test"}, NotAfter: metav1.NewTime(now.Add(2 * time.Hour)),
 		},
 	}
-	for filter, want := range map[Filter]bool{
+	for filter, want := range map[*Filter]bool{
 		{}: true, {Signer: "example.com/a"}: true, {Signer: "example.com/*"}: true, {Signer: "example.com/b"}: false,
 		{Requester: "ada"}: true, {Requester: "ad"}: false, {Name: "web"}: true, {Name: "WWW."}: true, {Name: "mail"}: false,
 		{State: pkiv1alpha1.StateValid}: true, {State: pkiv1alpha1.StateExpired}: false,

@@ -15,6 +15,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/pinnace-io/pinnace/internal/certid"
 	"github.com/pinnace-io/pinnace/internal/pkiclient"
@@ -36,6 +37,36 @@ type Filter struct {
 	Since time.Duration
 	// ExpiresWithin selects unexpired certificates that have at most this long left.
 	ExpiresWithin time.Duration
+	// Issuers are the subjects of the server's CA keys. If there are none, no certificate counts as StateRetired.
+	Issuers []string
+}
+
+// StateRetired refines Valid: one of the server's signers issued the certificate with a key that the server no longer has.
+const StateRetired pkiv1alpha1.CertificateState = "Retired"
+
+// Issuers returns the subjects of the server's CA keys, or none if the user may not list them.
+func Issuers(ctx context.Context, pki pkiclient.Interface) (subjects []string, _ error) {
+	list, err := pki.CertificateAuthorities().List(ctx, metav1.ListOptions{})
+	if apierrors.IsForbidden(err) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	for _, authority := range list.Items {
+		for _, key := range authority.Status.Keys {
+			subjects = append(subjects, key.Subject)
+		}
+	}
+	return subjects, nil
+}
+
+// StateOf returns the state of a record.
+func (f Filter) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pkiv1alpha1.CertificateState {
+	state := record.State(now)
+	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(f.Issuers) > 0 && !slices.Contains(f.Issuers, record.Spec.Issuer) {
+		return StateRetired
+	}
+	return state
 }
 
 func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bool {
@@ -45,7 +76,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == domain+"/*") &&
 		(f.Requester == "" || f.Requester == spec.Requester) &&
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
-		(f.State == "" || f.State == record.State(now)) &&
+		(f.State == "" || f.State == f.StateOf(record, now)) &&
 		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
 		(f.ExpiresWithin == 0 || left >= 0 && left <= f.ExpiresWithin)
 }

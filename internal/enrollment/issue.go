@@ -24,6 +24,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/client-go/util/cert"
 	csrutil "k8s.io/client-go/util/certificate/csr"
 	"k8s.io/utils/ptr"
@@ -96,6 +97,9 @@ func (o Options) issue(ctx context.Context, group *caclient.Group, order order) 
 	}
 	if !certfiles.SameKey(order.request.PublicKey, chain[0].PublicKey) {
 		return "", nil, fmt.Errorf("signer %s put a certificate for a different key in CSR %s", o.Signer, csr.Name)
+	}
+	if lifetime := chain[0].NotAfter.Sub(chain[0].NotBefore); lifetime < o.Duration-backdate {
+		o.Report("Warning: signer %s shortened the lifetime to %s", o.Signer, duration.HumanDuration(lifetime))
 	}
 	if issuedEarlier {
 		err = o.refuseRevoked(ctx, group, chain, order.roots)

@@ -149,7 +149,10 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 	}
 	if t.status.Authority == "" {
 		issuer := c.clientIssuer(chain)
-		if issuer == nil {
+		if issuer == nil && t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
+			return invalid("the key of its issuer %q was retired or removed from the configuration, so the server no longer trusts it or signs its CRL",
+				certrecords.Name(certificate.RawIssuer))
+		} else if issuer == nil {
 			return invalid("the issuer %q is not one of this server's CAs, so a revocation here would have no effect; ask that CA to revoke the certificate",
 				certrecords.Name(certificate.RawIssuer))
 		}

@@ -73,7 +73,7 @@ func newDecisionCommand(o Options, kind certificatesv1.RequestConditionType, com
 			}
 		}
 		if c.json {
-			errs = append(errs, printJSON(c.OutOrStdout(), decided))
+			errs = append(errs, printJSON(c.OutOrStdout(), map[string][]decidedCSR{"items": decided}))
 		}
 		return errors.Join(errs...)
 	})

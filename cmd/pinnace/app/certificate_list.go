@@ -35,7 +35,8 @@ func newCertificateList(o Options) *cobra.Command {
 		Use:   "list",
 		Short: "List issued certificates",
 		Long: `List the records of the certificates that were issued for CSRs, oldest first.
-A certificate must match all the filters that you set.
+A certificate must match all the filters that you set. The state Retired means
+that the server no longer has its CA key, so it must be issued again.
 
 The table shows up to three alternative names. JSON output has the whole
 records, in the order of their names, each with an added field "state".`,
@@ -48,7 +49,7 @@ records, in the order of their names, each with an added field "state".`,
 	flags.StringVar(&f.filter.Signer, "signer", "", "Only certificates from this signer, or from a domain such as example.com/*.")
 	flags.StringVar(&f.filter.Requester, "requester", "", "Only certificates that this user requested.")
 	flags.StringVar(&f.filter.Name, "name", "", "Only certificates whose subject or alternative names contain this text.")
-	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired or revoked.")
+	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired, revoked or retired.")
 	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")
 	durationFlag(flags, &f.filter.ExpiresWithin, "expires-within", 0, "Only unexpired certificates that expire within this time.")
 	return command
@@ -58,13 +59,16 @@ records, in the order of their names, each with an added field "state".`,
 type eachRecord func(visit func(*pkiv1alpha1.IssuedCertificate) error) error
 
 func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error {
-	for _, state := range []pkiv1alpha1.CertificateState{pkiv1alpha1.StateValid, pkiv1alpha1.StateExpired, pkiv1alpha1.StateRevoked} {
+	for _, state := range []pkiv1alpha1.CertificateState{pkiv1alpha1.StateValid, pkiv1alpha1.StateExpired, pkiv1alpha1.StateRevoked, caclient.StateRetired} {
 		if strings.EqualFold(f.state, string(state)) {
 			f.filter.State = state
 		}
 	}
 	if f.state != "" && f.filter.State == "" {
-		return usageError{fmt.Errorf("--state must be valid, expired or revoked, not %q", f.state)}
+		return usageError{fmt.Errorf("--state must be valid, expired, revoked or retired, not %q", f.state)}
+	}
+	if f.filter.Signer != "" && !strings.Contains(f.filter.Signer, "/") {
+		return usageError{fmt.Errorf("--signer must have the form example.com/name, not %q", f.filter.Signer)}
 	}
 	client, err := c.connect(ctx)
 	if err != nil {
@@ -74,18 +78,21 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	if err != nil {
 		return err
 	}
+	if f.filter.Issuers, err = caclient.Issuers(ctx, pki); err != nil {
+		return err
+	}
 	now := time.Now()
 	each := func(visit func(*pkiv1alpha1.IssuedCertificate) error) error {
 		return caclient.EachRecord(ctx, pki, f.filter, now, visit)
 	}
 	if c.json {
-		return printRecordsJSON(c.OutOrStdout(), each, now)
+		return f.printRecordsJSON(c.OutOrStdout(), each, now)
 	}
-	return printRecordsTable(c, each, now)
+	return f.printRecordsTable(c, each, now)
 }
 
 // printRecordsJSON streams the records. After an error the output is not valid JSON, so it cannot pass for complete.
-func printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
+func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
 	type item struct {
 		*pkiv1alpha1.IssuedCertificate
 		State pkiv1alpha1.CertificateState `json:"state"`
@@ -94,7 +101,7 @@ func printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
 	out, separator := bufio.NewWriter(w), start
 	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
 		record.ManagedFields = nil
-		text, err := json.MarshalIndent(item{record, record.State(now)}, "    ", "  ")
+		text, err := json.MarshalIndent(item{record, f.filter.StateOf(record, now)}, "    ", "  ")
 		if err == nil {
 			_, err = fmt.Fprintf(out, "%s\n    %s", separator, text)
 		}
@@ -108,7 +115,7 @@ func printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
 	return out.Flush()
 }
 
-func printRecordsTable(c *clientCommand, each eachRecord, now time.Time) error {
+func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now time.Time) error {
 	type row struct {
 		issued time.Time
 		text   string
@@ -120,7 +127,8 @@ func printRecordsTable(c *clientCommand, each eachRecord, now time.Time) error {
 			names = append(names[:maxListedNames:maxListedNames], fmt.Sprintf("+%d", more))
 		}
 		rows = append(rows, row{record.CreationTimestamp.Time, tableRow(
-			spec.SerialNumber, spec.Subject, strings.Join(names, ","), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time), string(record.State(now)),
+			spec.SerialNumber, spec.Subject, strings.Join(names, ","), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time),
+			string(f.filter.StateOf(record, now)),
 		)})
 		return nil
 	})

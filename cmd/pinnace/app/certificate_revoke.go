@@ -92,6 +92,9 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	}
 	if !created {
 		c.printLine("Certificate %s is already revoked", name)
+		if stored := revocation.Spec.Reason; stored != "" && stored != spec.Reason && c.Flags().Changed("reason") {
+			c.report("Warning: the reason stays %s, because a revocation cannot be changed", stored)
+		}
 		return nil
 	}
 	c.printLine("Revoked certificate %s", name)

@@ -8,6 +8,9 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -27,13 +30,14 @@ func newKubeconfigCreate(o Options) *cobra.Command {
 		Short: "Get a client certificate and print a kubeconfig with it",
 		Long: `Get a client certificate for a user, and print a kubeconfig that holds only that
 user's credentials, and the server address and CA of your current context. It
-contains a private key. The user has no permissions until you bind a role.
+contains a private key, so a file that it is redirected to gets mode 0600. The
+user has no permissions until you bind a role.
 
 If the wait is interrupted, run the same command again to resume it. Until then
 the key is kept in your cache directory.
 
 In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
-		Example: "  (umask 077; pinnace kubeconfig create ada --group=dev --approve > ada.kubeconfig)",
+		Example: "  pinnace kubeconfig create ada --group=dev --approve > ada.kubeconfig",
 		Args:    oneArg,
 	}, approvalTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		user.Name = args[0]
@@ -43,8 +47,14 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 		if slices.Contains(user.Groups, "") || user.Signer == "" {
 			return usageError{errors.New("--group and --signer must not be empty")}
 		}
+		if user.Signer == enrollment.DefaultSigner {
+			return usageError{fmt.Errorf("certificates from --signer=%s cannot log in", user.Signer)}
+		}
 		client, err := c.connect(ctx)
 		if err != nil {
+			return err
+		}
+		if err := restrictOutput(c.OutOrStdout()); err != nil {
 			return err
 		}
 		return user.Run(ctx, client, func(config *clientcmdapi.Config, certificate *x509.Certificate) error {
@@ -59,6 +69,22 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 	addApproveFlag(flags, &user.Options)
 	addKeyTypeFlag(flags, &user.KeyType)
 	return command
+}
+
+// restrictOutput keeps other users from reading a file that the shell has created with the default umask.
+func restrictOutput(out io.Writer) error {
+	file, ok := out.(*os.File)
+	if !ok {
+		return nil
+	}
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() || info.Mode().Perm()&0o077 == 0 {
+		return err
+	}
+	if err := file.Chmod(0o600); err != nil {
+		return fmt.Errorf("other users could read the key in the output file: %w", err)
+	}
+	return nil
 }
 
 func printKubeconfig(c *clientCommand, config *clientcmdapi.Config) error {

@@ -204,7 +204,8 @@ func testRevoke(t *testing.T, s session) {
 	serial := certid.Serial(leaked.SerialNumber)
 	s.ok("certificate list --name=leaked --since=1h", `^SERIAL .*\n`+serial+` +CN=leaked.test +DNS:leaked.test +pinnace.dev/serving +kubernetes-admin +\S+ +Valid\n$`)
 	s.ok("certificate revoke --reason=key-compromise serial="+strings.ToUpper(serial), "^Revoked certificate "+serial+` \(CN=leaked.test\)\n$`)
-	s.ok("certificate revoke @leaked.crt", "is already revoked")
+	s.ok("certificate revoke @leaked.crt --reason=superseded", "the reason stays keyCompromise.*is already revoked")
+	s.fails("ca crl pinnace.dev/serving", "is a signer; its CA is serving")
 	s.fails("certificate revoke 0123456789abcdef", "0123456789abcdef")
 	ts.Eventually(t, func() error {
 		var list pkiv1alpha1.IssuedCertificateList
@@ -269,7 +270,10 @@ func testRotate(t *testing.T, s session) {
 		t.Error("the certificate was renewed while its root was still trusted")
 	}
 
+	s.ok("certificate request @stale --dns=stale.test --signer=example.com/rotating --duration=3650d", "shortened the lifetime")
 	s.ok("ca retire rotating", `no longer trusts key \w+\n$`)
+	s.ok("certificate list --signer=example.com/rotating --state=retired", `^SERIAL .*\n`+certid.Serial(old.SerialNumber)+` [^\n]* Retired\n$`)
+	s.fails("certificate revoke "+certid.Serial(old.SerialNumber), "was retired")
 	watch.await("Renewed")
 	if s.verify("node").Equal(old) || strings.Count(s.read("node-ca.crt"), "BEGIN") != 1 {
 		t.Error("the files still depend on the retired root")
