@@ -129,8 +129,12 @@ bench-tool: build
 	go -C hack/bench build -o ../../bin/bench .
 
 .PHONY: bench
-bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the performance page (up to 11 minutes)
-	bin/bench summary --write=docs/reference/performance.md $(BENCH_FLAGS)
+bench: bench-tool kube-binaries ## Compare with kube-apiserver and update the performance page (up to 18 minutes)
+	bin/bench summary --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
+
+.PHONY: bench-issuance
+bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca, and update that page (12 minutes)
+	bin/bench issuance --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
 
 .PHONY: bench-full
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)

@@ -70,11 +70,20 @@ func guardAllocs(ctx context.Context, args []string) error {
 	return err
 }
 
-// countAllocs runs all workloads on a Pinnace of its own. What isn't a request has no count.
-func countAllocs(ctx context.Context) (_ *allocs, err error) {
+// countAllocs counts the requests on a server without controllers, and issuance on one with them.
+func countAllocs(ctx context.Context) (*allocs, error) {
+	found := &allocs{built: runtime.Version() + " " + runtime.GOARCH}
+	if err := found.add(ctx, pinnace("Pinnace", program), all()); err != nil {
+		return nil, err
+	}
+	return found, found.add(ctx, issuingPinnace("Pinnace", program), [][]workload{{steadyIssuance()}})
+}
+
+// add runs workloads and appends their counts. A workload that is not a request has none.
+func (a *allocs) add(ctx context.Context, c contender, parts [][]workload) (err error) {
 	began := time.Now()
 	r := run{
-		contenders: []contender{pinnace("Pinnace", filepath.Join("bin", "pinnace"))}, parts: all(),
+		contenders: []contender{c}, parts: parts,
 		rounds: 1, share: steadyShare, steady: true, limit: 10 * time.Minute,
 		// The pace of the disk makes no difference to the counts.
 		probe: func(string) (time.Duration, error) { return 0, nil },
@@ -83,20 +92,19 @@ func countAllocs(ctx context.Context) (_ *allocs, err error) {
 		},
 	}
 	if r.dir, err = os.MkdirTemp("", "bench-"); err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(r.dir)) }()
 	out, err := r.play(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	found := &allocs{built: runtime.Version() + " " + runtime.GOARCH}
 	for _, w := range r.workloads() {
 		if values := out.samples[point{w.name, allocsPerRequest}]; values != nil {
-			found.rows = append(found.rows, allocsRow{w.name, values[r.contenders[0].name][0]})
+			a.rows = append(a.rows, allocsRow{w.name, values[c.name][0]})
 		}
 	}
-	return found, nil
+	return nil
 }
 
 // mean has that of two counts of each workload. The lower one would let growth pass.

@@ -28,7 +28,10 @@ type request struct {
 	until string
 }
 
-var errThrottled = errors.New("429 Too Many Requests")
+var (
+	errThrottled = errors.New("429 Too Many Requests")
+	errConflict  = errors.New("409 Conflict")
+)
 
 // client sends requests over a connection of its own.
 type client struct {
@@ -69,10 +72,14 @@ func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {
 	if answer.StatusCode/100 != 2 {
 		defer func() { _ = answer.Body.Close() }()
 		text, _ := io.ReadAll(io.LimitReader(answer.Body, 500))
-		if answer.StatusCode == http.StatusTooManyRequests {
-			return nil, fmt.Errorf("%s %s: %w: %s", r.method, r.path, errThrottled, bytes.TrimSpace(text))
+		status := errors.New(answer.Status)
+		switch answer.StatusCode {
+		case http.StatusTooManyRequests:
+			status = errThrottled
+		case http.StatusConflict:
+			status = errConflict
 		}
-		return nil, fmt.Errorf("%s %s: %s: %s", r.method, r.path, answer.Status, bytes.TrimSpace(text))
+		return nil, fmt.Errorf("%s %s: %w: %s", r.method, r.path, status, bytes.TrimSpace(text))
 	}
 	return answer.Body, nil
 }

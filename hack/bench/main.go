@@ -30,6 +30,13 @@ type flags struct {
 	before, document string
 	// condense, if set, returns the text for the document in place of the full report.
 	condense func(*result) (string, error)
+	// headline returns the text for readme, if that is set.
+	readme   string
+	headline func(*result) string
+	// peerVersions are lines for the report's header, about programs other than kube-apiserver and etcd.
+	peerVersions string
+	// followUp, if set, measures more after the rounds, and returns Markdown for the full report.
+	followUp func(context.Context) (string, error)
 }
 
 func main() {
@@ -57,6 +64,8 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"growth":      measureGrowth,
 		"csrs":        changeRequests,
 		"flowcontrol": measureFlowControl,
+		"issuance":    measureIssuance,
+		"profile":     profileIssuance,
 		"memory":      measureMemory,
 		"replicas":    replicas,
 		"soak":        soak,
@@ -122,6 +131,8 @@ func selectWorkloads(match func(name string) bool) (parts [][]workload) {
 // program is what is measured, in the root of the repository.
 const program = "bin/pinnace"
 
+var errNoRound = errors.New("no round completed: raise --limit, use an idle machine, or pass --noisy")
+
 // publish measures, prints the figures, and writes them into the document as those of a command.
 func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if f.rounds < 1 || f.share <= 0 {
@@ -131,14 +142,12 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if err != nil {
 		return err
 	}
-	// On the disk of the repository: a temporary directory may lie in memory.
-	if f.dir, err = os.MkdirTemp("bin", "bench-"); err != nil {
+	dir, remove, err := dataDir()
+	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(f.dir)) }()
-	if f.dir, err = filepath.Abs(f.dir); err != nil {
-		return err
-	}
+	defer func() { err = errors.Join(err, remove()) }()
+	f.dir = dir
 	f.probe = probeDisk
 	began := time.Now()
 	f.log = func(format string, args ...any) {
@@ -154,12 +163,24 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		return err
 	}
 	if out.rounds == 0 {
-		return errors.New("no round completed: raise --limit, use an idle machine, or pass --noisy")
+		return errNoRound
 	}
-	header := circumstances + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
 	body := out.table(f.contenders, f.workloads()) + "\n" + legend(f.workloads())
+	if f.followUp != nil {
+		more, err := f.followUp(ctx)
+		if err != nil {
+			return errors.Join(err, saveReport(command, body))
+		}
+		body += "\n" + more
+	}
+	header := circumstances + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
 	if err := errors.Join(saveReport(command, header+body), writeSamples(resultPath(command, ".txt"), out, f.run)); err != nil {
 		return err
+	}
+	if f.readme != "" {
+		if err := writeDocument(f.readme, command, f.headline(out)); err != nil {
+			return err
+		}
 	}
 	if f.document == "" {
 		return nil
@@ -172,6 +193,17 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		return err
 	}
 	return writeDocument(f.document, command, summary+"\n"+strings.TrimSuffix(header, "\n"))
+}
+
+// dataDir creates a directory for servers' data. It is on the disk of the repository, because a temporary directory may be
+// in memory.
+func dataDir() (dir string, remove func() error, err error) {
+	bin, err := filepath.Abs("bin")
+	if err != nil {
+		return "", nil, err
+	}
+	dir, err = os.MkdirTemp(bin, "bench-")
+	return dir, func() error { return os.RemoveAll(dir) }, err
 }
 
 // resultPath returns the file in bin for the results of a make command.

@@ -87,6 +87,7 @@ func grants() []request {
 	post(rbac+"clusterroles", `{"metadata": {"name": "bench"}, "rules": [
 		{"apiGroups": ["certificates.k8s.io"], "resources": ["certificatesigningrequests", "certificatesigningrequests/approval", "certificatesigningrequests/status", "signers"],
 			"verbs": ["*"]},
+		{"apiGroups": ["certificates.k8s.io"], "resources": ["certificatesigningrequests/nodeclient"], "verbs": ["create"]},
 		{"apiGroups": ["apps"], "resources": ["daemonsets", "daemonsets/status"], "verbs": ["*"]}]}`)
 	post(rbac+"clusterrolebindings", fmt.Sprintf(`{"metadata": {"name": "bench"},
 		"roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "bench"},

@@ -34,7 +34,9 @@ type server struct {
 	processes []int
 	// around are processes that it needs and that aren't measured.
 	around []int
-	// user makes a client configuration with a certificate.
+	// issuer is nil if the server issues no certificates.
+	issuer issuer
+	// user makes a client configuration with a certificate. It is nil if the server has no Kubernetes API.
 	user func(name string, groups ...string) (*rest.Config, error)
 	// twin is user for another server of the same objects, if there is one.
 	twin func(name string, groups ...string) (*rest.Config, error)
@@ -47,8 +49,13 @@ type server struct {
 
 // kubeAPIServer is kube-apiserver with an etcd beside it. There is no kube-controller-manager.
 func kubeAPIServer(assets string) contender {
-	return contender{"kube-apiserver + etcd", func(ctx context.Context, dir string) (*server, error) {
-		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true}
+	return kubeAPIServerWithEnv("kube-apiserver + etcd", assets)
+}
+
+// kubeAPIServerWithEnv is kubeAPIServer with additional environment variables for both programs.
+func kubeAPIServerWithEnv(name, assets string, env ...string) contender {
+	return contender{name, func(ctx context.Context, dir string) (*server, error) {
+		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Env: env}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}
@@ -89,37 +96,18 @@ func startPinnace(ctx context.Context, program, dir string, args ...string) (*se
 	if err != nil {
 		return nil, err
 	}
-	running, stop := context.WithCancel(context.WithoutCancel(ctx))
+	// The file is written when the server is ready, so that of an earlier start must go.
+	kubeconfig, log := filepath.Join(dir, "admin.kubeconfig"), filepath.Join(dir, "pinnace.log")
+	if err := os.RemoveAll(kubeconfig); err != nil {
+		return nil, errors.Join(err, port.Close())
+	}
 	args = append([]string{"standalone", "--data-dir=" + dir, "--secure-port=" + strconv.Itoa(port.Number), "--controllers=", "--profiling"}, args...)
-	command := exec.CommandContext(running, program, args...)
-	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
-	command.WaitDelay = 20 * time.Second
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	log, err := os.Create(filepath.Join(dir, "pinnace.log"))
+	s, ended, err := startServer(ctx, port, log, nil, program, args...)
 	if err != nil {
-		stop()
-		return nil, errors.Join(err, port.Close())
+		return nil, err
 	}
-	defer func() { _ = log.Close() }()
-	command.Stdout, command.Stderr = log, log
-	if err := command.Start(); err != nil {
-		stop()
-		return nil, errors.Join(err, port.Close())
-	}
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		_ = command.Wait() // the log tells
-	}()
-	s := &server{processes: []int{command.Process.Pid}, close: func(context.Context) error {
-		stop()
-		<-ended
-		return port.Close()
-	}}
-	// It's written when the server has found itself ready.
-	kubeconfig := filepath.Join(dir, "admin.kubeconfig")
 	if err := awaitFile(ctx, kubeconfig, ended); err != nil {
-		text, _ := os.ReadFile(log.Name())
+		text, _ := os.ReadFile(log)
 		return nil, errors.Join(fmt.Errorf("starting %s: %w: %s", program, err, text), s.close(ctx))
 	}
 	admin, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
@@ -139,6 +127,38 @@ func startPinnace(ctx context.Context, program, dir string, args ...string) (*se
 	return s, nil
 }
 
+// startServer starts a program with additional environment variables, and takes ownership of its port. The channel is
+// closed when the program has exited.
+func startServer(ctx context.Context, port *kube.Port, logPath string, env []string, program string, args ...string) (*server, <-chan struct{}, error) {
+	log, err := os.Create(logPath)
+	if err != nil {
+		return nil, nil, errors.Join(err, port.Close())
+	}
+	defer func() { _ = log.Close() }()
+	running, stop := context.WithCancel(context.WithoutCancel(ctx))
+	command := exec.CommandContext(running, program, args...)
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
+	command.WaitDelay = 20 * time.Second
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.Env, command.Stdout, command.Stderr = append(os.Environ(), env...), log, log
+	if err := command.Start(); err != nil {
+		stop()
+		return nil, nil, errors.Join(err, port.Close())
+	}
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		_ = command.Wait() // the log has the cause
+	}()
+	return &server{processes: []int{command.Process.Pid}, close: func(context.Context) error {
+		stop()
+		<-ended
+		return port.Close()
+	}}, ended, nil
+}
+
+var errExited = errors.New("the process exited")
+
 func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -148,7 +168,7 @@ func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
 		}
 		select {
 		case <-ended:
-			return errors.New("the process exited")
+			return errExited
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-time.After(2 * time.Millisecond):

@@ -22,6 +22,8 @@ const (
 	allocsPerRequest
 	latencyMedian
 	latencyTail
+	issuanceMedian
+	issuanceTail
 	requestRate
 	requestCount
 	readyAfter
@@ -50,6 +52,10 @@ func (f figure) heading() (title, unit string) {
 		return "Latency at a fixed rate, median, ms", "p50-ms"
 	case latencyTail:
 		return "Latency at a fixed rate, 99th percentile, ms", "p99-ms"
+	case issuanceMedian:
+		return "Time to a certificate, median, ms", "issue-p50-ms"
+	case issuanceTail:
+		return "Time to a certificate, 99th percentile, ms", "issue-p99-ms"
 	case requestRate:
 		return "Requests per second (higher is better)", "ops/s"
 	case requestCount:
@@ -108,6 +114,8 @@ type session struct {
 	// made has how many objects there are of a collection, and turns how often one was changed.
 	made  map[string]int
 	turns int
+	// issued is the number of certificates that were requested.
+	issued int
 }
 
 // newSession starts a contender.
@@ -142,11 +150,15 @@ func (s *session) connect() (err error) {
 }
 
 func (s *session) prepare(ctx context.Context) error {
+	if s.server.user == nil {
+		return nil
+	}
 	if err := s.connect(); err != nil {
 		return err
 	}
 	for _, r := range grants() {
-		if err := s.admin.do(ctx, r); err != nil {
+		// A prefilled server has them already.
+		if err := s.admin.do(ctx, r); err != nil && !errors.Is(err, errConflict) {
 			return err
 		}
 	}
@@ -184,11 +196,17 @@ func (s *session) record(f figure, value float64) { s.measured[point{s.workload,
 
 // latencies records how long things took.
 func (s *session) latencies(took []time.Duration) {
-	slices.Sort(took)
-	s.record(latencyMedian, took[len(took)/2].Seconds()*1e3)
+	median, tail := percentiles(took)
+	s.record(latencyMedian, median)
 	if len(took) >= 100 {
-		s.record(latencyTail, took[len(took)*99/100].Seconds()*1e3)
+		s.record(latencyTail, tail)
 	}
+}
+
+// percentiles sorts took and returns its median and 99th percentile, in milliseconds.
+func percentiles(took []time.Duration) (median, tail float64) {
+	slices.Sort(took)
+	return took[len(took)/2].Seconds() * 1e3, took[len(took)*99/100].Seconds() * 1e3
 }
 
 // cost records what n requests cost the server, and how fast they were.
@@ -202,6 +220,20 @@ func (s *session) cost(ctx context.Context, n int, send func() error) error {
 			return err
 		}
 	}
+	if err := s.cpuCost(n, send); err != nil {
+		return err
+	}
+	if read[2], err = s.heap(ctx); err != nil {
+		return err
+	}
+	allocated := read[2].minus(read[1]).minus(read[1].minus(read[0]))
+	s.record(bytesPerRequest, allocated.bytes/1024/float64(n))
+	s.record(allocsPerRequest, allocated.objects/float64(n))
+	return nil
+}
+
+// cpuCost is cost without the allocations, so it needs no metrics from the server.
+func (s *session) cpuCost(n int, send func() error) error {
 	before, err := cpuTime(s.server.processes)
 	if err != nil {
 		return err
@@ -215,14 +247,7 @@ func (s *session) cost(ctx context.Context, n int, send func() error) error {
 	if err != nil {
 		return err
 	}
-	if read[2], err = s.heap(ctx); err != nil {
-		return err
-	}
-	allocated := read[2].minus(read[1]).minus(read[1].minus(read[0]))
-	each := 1 / float64(n)
-	s.record(cpuPerRequest, (after-before).Seconds()*1e6*each)
-	s.record(bytesPerRequest, allocated.bytes/1024*each)
-	s.record(allocsPerRequest, allocated.objects*each)
+	s.record(cpuPerRequest, (after-before).Seconds()*1e6/float64(n))
 	s.record(requestCount, float64(n))
 	s.record(requestRate, float64(n)/took.Seconds())
 	return nil

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/perf/benchmath"
@@ -18,17 +19,27 @@ import (
 // chartFile is written next to the performance page.
 const chartFile = "performance.svg"
 
+// comparableGC adds the size of the live heap to the heap goal of kube-apiserver and etcd. Pinnace adds 96 MiB to its own.
+const comparableGC = "GOGC=200"
+
+// summaryNames are the contenders of the summary. tuned is baseline with comparableGC.
+type summaryNames struct{ baseline, tuned, server string }
+
 // summaryRow is a row of the performance page. Lower is better for all of them.
 type summaryRow struct {
 	point
 	label, unit string
 }
 
-func summaryRows() (rows []summaryRow) {
-	for _, name := range []string{
+func singleObjectWorkloads() []string {
+	return []string{
 		"GET CSR", "create CSR", "create DaemonSet", "PUT DaemonSet", "PATCH DaemonSet, merge", "PATCH DaemonSet, strategic",
-		"apply DaemonSet", "delete DaemonSet", "LIST 1,000 DaemonSets, JSON", "LIST 10,000 CSRs, protobuf",
-	} {
+		"apply DaemonSet", "delete DaemonSet",
+	}
+}
+
+func summaryRows() (rows []summaryRow) {
+	for _, name := range append(singleObjectWorkloads(), "LIST 1,000 DaemonSets, JSON", "LIST 10,000 CSRs, protobuf") {
 		rows = append(rows, summaryRow{point{name, cpuPerRequest}, "CPU: " + name, "µs"})
 	}
 	return append(rows,
@@ -43,43 +54,66 @@ func summaryRows() (rows []summaryRow) {
 // summarize runs only the workloads of the performance page.
 func summarize(ctx context.Context, args []string) error {
 	// The page has neither latency nor throughput, so a change in fsync latency is no reason to repeat a measurement.
-	set, f := newFlags("bench summary", run{rounds: 5, enough: 5, limit: 11 * time.Minute, keep: true, skipLatency: true})
+	set, f := newFlags("bench summary", run{rounds: 5, enough: 5, limit: 18 * time.Minute, keep: true, skipLatency: true})
+	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	_ = set.Parse(args) // exits on error
 	assets, err := kube.Assets()
 	if err != nil {
 		return err
 	}
 	rows := summaryRows()
-	f.contenders = []contender{kubeAPIServer(assets), pinnace("Pinnace", program)}
+	f.contenders = []contender{kubeAPIServer(assets), kubeAPIServerWithEnv("With "+comparableGC, assets, comparableGC), pinnace("Pinnace", program)}
 	f.parts = selectWorkloads(func(name string) bool {
 		return slices.ContainsFunc(rows, func(row summaryRow) bool { return row.workload == name })
 	})
-	f.condense = func(out *result) (string, error) {
-		return out.summary(rows, f.contenders[0].name, f.contenders[1].name, filepath.Dir(f.document))
-	}
+	names := summaryNames{baseline: f.contenders[0].name, tuned: f.contenders[1].name, server: f.contenders[2].name}
+	f.condense = func(out *result) (string, error) { return out.summary(rows, names, filepath.Dir(f.document)) }
+	f.headline = func(out *result) string { return out.summaryRatios(names) }
 	return f.publish(ctx, "make bench")
 }
 
-// summary draws the chart into dir and returns the Markdown that compares server with baseline.
-func (out *result) summary(rows []summaryRow, baseline, server, dir string) (string, error) {
-	table := [][]string{{"Measurement", "Requests per round", baseline, server, "Ratio"}, nil}
+// summary draws the chart into dir and returns the Markdown that compares the server with its peers.
+func (out *result) summary(rows []summaryRow, names summaryNames, dir string) (string, error) {
+	baseline, server := names.baseline, names.server
+	table := [][]string{{"Measurement", "Requests per round", baseline, names.tuned, server, "Ratio", "Ratio, " + comparableGC}, nil}
 	var bars []bar
 	for _, row := range rows {
-		base, values := out.samples[row.point][baseline], out.samples[row.point][server]
-		if len(base) == 0 || len(values) == 0 {
+		base, tuned, values := out.samples[row.point][baseline], out.samples[row.point][names.tuned], out.samples[row.point][server]
+		if len(base) == 0 || len(tuned) == 0 || len(values) == 0 {
 			return "", fmt.Errorf("no samples for %q", row.label)
 		}
 		requests := ""
 		if counts := out.samples[point{row.workload, requestCount}][server]; len(counts) > 0 {
 			requests = fmt.Sprintf("%.0f", counts[0])
 		}
-		table = append(table, []string{row.label + " (" + row.unit + ")", requests, center(base), center(values), ratio(base, values)})
+		table = append(table, []string{row.label + " (" + row.unit + ")", requests, center(base), center(tuned), center(values), ratio(base, values), ratio(tuned, values)})
 		if median(base) > 0 && median(values) > 0 {
 			bars = append(bars, bar{row.label, median(values) / median(base)})
 		}
 	}
 	title := server + " relative to " + baseline + " (lower is better)"
 	return fmt.Sprintf("![%s](%s)\n\n%s", title, chartFile, markdown(table)), drawRatios(filepath.Join(dir, chartFile), title, bars)
+}
+
+// summaryRatios returns the README's table.
+func (out *result) summaryRatios(names summaryNames) string {
+	table := [][]string{{"API requests", "Ratio to " + names.baseline, names.tuned}, nil}
+	add := func(label string, f figure, workloads ...string) {
+		row := []string{label}
+		for _, peer := range []string{names.baseline, names.tuned} {
+			var ratios []float64
+			for _, name := range workloads {
+				samples := out.samples[point{name, f}]
+				ratios = append(ratios, median(samples[names.server])/median(samples[peer]))
+			}
+			row = append(row, strings.Join(slices.Compact([]string{digits(slices.Min(ratios)), digits(slices.Max(ratios))}), " to "))
+		}
+		table = append(table, row)
+	}
+	add("CPU time per single-object request", cpuPerRequest, singleObjectWorkloads()...)
+	add("CPU time to list 1,000 DaemonSets as JSON", cpuPerRequest, "LIST 1,000 DaemonSets, JSON")
+	add("Anonymous memory when idle", anonymousMiB, "idle")
+	return markdown(table)
 }
 
 func median(values []float64) float64 {

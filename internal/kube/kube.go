@@ -79,6 +79,8 @@ type Cluster struct {
 	// Args are further flags of kube-apiserver, "--name=value". One that is set here replaces the Cluster's own of that name.
 	// They may be changed between StopServer and StartServer.
 	Args []string
+	// Env holds additional environment variables, "NAME=value", for all programs.
+	Env []string
 	// EtcdOnly leaves kube-apiserver out.
 	EtcdOnly bool
 	// Durable has etcd sync its log to the disk, as it does in production. What a test writes need not outlive the machine, and on a
@@ -241,7 +243,7 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 		return nil, err
 	}
 	defer func() { _ = log.Close() }()
-	p.cmd.Stdout, p.cmd.Stderr = log, log
+	p.cmd.Env, p.cmd.Stdout, p.cmd.Stderr = append(os.Environ(), c.Env...), log, log
 	p.cmd.SysProcAttr = dieWithParent()
 	if err := p.cmd.Start(); err != nil {
 		return nil, err

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"errors"
+	"fmt"
+)
+
+// applicant is a node that needs a client certificate. kube-controller-manager approves no other kind automatically.
+type applicant struct {
+	// name has the same length for all applicants.
+	name, commonName string
+	key              *ecdsa.PublicKey
+	// request is a PKCS #10 request in PEM.
+	request []byte
+}
+
+// applicants caches applicants, so that all servers get the same requests. The zero value is ready to use.
+type applicants struct{ made []applicant }
+
+// get returns n applicants, starting at number first. Each has its own P-256 key.
+func (a *applicants) get(first, n int) ([]applicant, error) {
+	for len(a.made) < first+n {
+		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+		if err != nil {
+			return nil, err
+		}
+		name := fmt.Sprintf("node-%07d", len(a.made))
+		subject := pkix.Name{CommonName: "system:node:" + name, Organization: []string{"system:nodes"}}
+		der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
+		if err != nil {
+			return nil, err
+		}
+		a.made = append(a.made, applicant{name, subject.CommonName, &key.PublicKey, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})})
+	}
+	return a.made[first : first+n], nil
+}
+
+// check returns an error unless chain starts with a certificate for the applicant's name and key.
+func (a applicant) check(chain []byte) error {
+	block, _ := pem.Decode(chain)
+	if block == nil {
+		return errors.New("the certificate is not PEM")
+	}
+	certificate, err := x509.ParseCertificate(block.Bytes)
+	switch {
+	case err != nil:
+		return err
+	case !a.key.Equal(certificate.PublicKey):
+		return errors.New("the certificate has another key")
+	case certificate.Subject.CommonName != a.commonName:
+		return fmt.Errorf("the certificate has the common name %q", certificate.Subject.CommonName)
+	}
+	return nil
+}

@@ -1,0 +1,183 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/kube"
+)
+
+// kubernetesStack is kube-apiserver, etcd, and kube-controller-manager with the controllers that Pinnace runs.
+func kubernetesStack(assets string) contender {
+	return contender{"Kubernetes", func(ctx context.Context, dir string) (*server, error) {
+		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true}
+		if err := cluster.Start(ctx); err != nil {
+			return nil, err
+		}
+		err := cluster.StartControllerManager(ctx, "--kube-api-qps=1000000", "--kube-api-burst=1000000",
+			"--controllers=csrapproving,csrsigning,csrcleaner,garbagecollector,namespace,clusterrole-aggregation")
+		if err != nil {
+			return nil, errors.Join(err, cluster.Stop(context.WithoutCancel(ctx)))
+		}
+		return withCSRIssuer(ctx, &server{processes: cluster.Processes(), user: cluster.User, etcd: cluster.EtcdEndpoint(), close: cluster.Stop})
+	}}
+}
+
+// nodeSigners approves what kube-controller-manager approves: the client certificate of a new node, after a SubjectAccessReview.
+const nodeSigners = `apiVersion: pinnace.dev/v1alpha1
+kind: SignersConfiguration
+signers:
+- signerName: kubernetes.io/kube-apiserver-client-kubelet
+  authority: pinnace
+  approval:
+  - {name: nodes, subresource: nodeclient}
+`
+
+// issuingPinnace is a built program with embedded etcd and all controllers.
+func issuingPinnace(name, program string) contender {
+	return contender{name, func(ctx context.Context, dir string) (*server, error) {
+		signers := filepath.Join(dir, "signers.yaml")
+		if err := os.WriteFile(signers, []byte(nodeSigners), 0o600); err != nil {
+			return nil, err
+		}
+		s, err := startPinnace(ctx, program, dir, "--controllers=*", "--signers-config="+signers)
+		if err != nil {
+			return nil, err
+		}
+		return withCSRIssuer(ctx, s)
+	}}
+}
+
+// withCSRIssuer sets the issuer of a server that serves CSRs. It closes the server on error.
+func withCSRIssuer(ctx context.Context, s *server) (*server, error) {
+	config, err := s.user(userName)
+	if err != nil {
+		return nil, errors.Join(err, s.close(context.WithoutCancel(ctx)))
+	}
+	s.issuer = csrIssuer{config, protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)}
+	return s, nil
+}
+
+// csrIssuer creates a CSR and watches it by name. Like the kubelet, it uses protobuf.
+type csrIssuer struct {
+	config *rest.Config
+	codec  *protobuf.Serializer
+}
+
+func (i csrIssuer) connect(ctx context.Context) (*client, error) {
+	c, err := newClient(i.config)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.do(ctx, request{method: http.MethodGet, path: "/version"})
+}
+
+func (i csrIssuer) encode(a applicant) (request, error) {
+	body, err := runtime.Encode(i.codec, &certificatesv1.CertificateSigningRequest{
+		TypeMeta:   metav1.TypeMeta{APIVersion: certificatesv1.SchemeGroupVersion.String(), Kind: "CertificateSigningRequest"},
+		ObjectMeta: metav1.ObjectMeta{Name: a.name},
+		Spec: certificatesv1.CertificateSigningRequestSpec{
+			SignerName: certificatesv1.KubeAPIServerClientKubeletSignerName,
+			Usages:     []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth},
+			Request:    a.request,
+		},
+	})
+	return request{method: http.MethodPost, path: requests().path, contentType: protobufType, accept: protobufType, body: body}, err
+}
+
+func (i csrIssuer) obtain(ctx context.Context, c *client, create request) ([]byte, error) {
+	response, err := openPatiently(ctx, c, create)
+	if err != nil {
+		return nil, err
+	}
+	body, err := io.ReadAll(response)
+	if err := errors.Join(err, response.Close()); err != nil {
+		return nil, err
+	}
+	var csr certificatesv1.CertificateSigningRequest
+	if err := runtime.DecodeInto(i.codec, body, &csr); err != nil {
+		return nil, err
+	}
+	// A server may end a watch at any time. The next one continues from the last event.
+	for len(csr.Status.Certificate) == 0 {
+		events, err := openPatiently(ctx, c, request{method: http.MethodGet, accept: protobufType,
+			path: create.path + "?watch=true&fieldSelector=metadata.name%3D" + csr.Name + "&resourceVersion=" + csr.ResourceVersion})
+		if err != nil {
+			return nil, err
+		}
+		if err := errors.Join(i.follow(events, &csr), events.Close()); err != nil {
+			return nil, err
+		}
+	}
+	return csr.Status.Certificate, nil
+}
+
+// follow applies watch events to csr until it has a certificate or the watch ends. The approval must arrive first, in its own event.
+func (i csrIssuer) follow(events io.ReadCloser, csr *certificatesv1.CertificateSigningRequest) error {
+	frames, buffer := protobuf.LengthDelimitedFramer.NewFrameReader(events), make([]byte, 8<<10)
+	for len(csr.Status.Certificate) == 0 {
+		n, err := frames.Read(buffer)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		var event metav1.WatchEvent
+		if err := event.Unmarshal(buffer[:n]); err != nil {
+			return err
+		}
+		if event.Type != string(watch.Modified) {
+			return fmt.Errorf("unexpected watch event %s: %q", event.Type, event.Object.Raw)
+		}
+		wasApproved := hasCondition(csr, certificatesv1.CertificateApproved)
+		*csr = certificatesv1.CertificateSigningRequest{}
+		if err := runtime.DecodeInto(i.codec, event.Object.Raw, csr); err != nil {
+			return err
+		}
+		switch {
+		case hasCondition(csr, certificatesv1.CertificateFailed), hasCondition(csr, certificatesv1.CertificateDenied):
+			return fmt.Errorf("the CSR was refused: %v", csr.Status.Conditions)
+		case len(csr.Status.Certificate) > 0 && !wasApproved:
+			return errors.New("the certificate arrived before the approval")
+		}
+	}
+	return nil
+}
+
+func hasCondition(csr *certificatesv1.CertificateSigningRequest, kind certificatesv1.RequestConditionType) bool {
+	return slices.ContainsFunc(csr.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool { return c.Type == kind })
+}
+
+// openPatiently repeats a request one second after each 429, until ctx is done.
+func openPatiently(ctx context.Context, c *client, r request) (io.ReadCloser, error) {
+	for {
+		body, err := c.open(ctx, r)
+		if !errors.Is(err, errThrottled) {
+			return body, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, errors.Join(context.Cause(ctx), err)
+		case <-time.After(time.Second):
+		}
+	}
+}

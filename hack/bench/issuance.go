@@ -1,0 +1,159 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/kube"
+)
+
+const (
+	issuanceCommand = "make bench-issuance"
+	// warmUpCount certificates fill caches and use up Pinnace's initial burst of Events.
+	warmUpCount = 300
+
+	// usualIssuance is the workload that the README quotes.
+	usualIssuance = "16 clients"
+)
+
+// issuanceWorkloads run in this order on one server.
+func issuanceWorkloads(nodes *applicants) []workload {
+	return []workload{
+		{"warm-up", "Not measured.", func(ctx context.Context, s *session) error {
+			return enrollment{nodes, 16, warmUpCount}.scaled(s.share).warmUp(ctx, s)
+		}},
+		{"1 client", "300 certificates, one at a time.", enrollment{nodes, 1, 300}.measure},
+		{usualIssuance, "2,000 certificates. Each client requests its next one when it has the last.", enrollment{nodes, 16, 2000}.measure},
+		{"256 clients", "1,500 certificates, as above.", enrollment{nodes, 256, 1500}.measure},
+		{"burst of 5,000 clients", "All clients start at once, and each waits for one certificate.", enrollment{nodes, 5000, 5000}.measure},
+	}
+}
+
+// measureIssuance compares the cost of a certificate with the Kubernetes stack's and step-ca's, and then with
+// Pinnace's own when it stores many certificates.
+func measureIssuance(ctx context.Context, args []string) (err error) {
+	set, f := newFlags("bench issuance", run{rounds: 3, enough: 3, limit: 15 * time.Minute, keep: true, lasts: 2 * time.Minute})
+	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
+	set.StringVar(&f.before, "before", "", "compare bin/pinnace only with this pinnace binary, such as one built before a change")
+	_ = set.Parse(args) // exits on error
+	nodes := new(applicants)
+	f.parts = [][]workload{issuanceWorkloads(nodes)}
+	if f.before != "" {
+		if f.document != "" || f.readme != "" {
+			return errors.New("--before cannot be combined with --write or --readme")
+		}
+		f.contenders = []contender{issuingPinnace("Pinnace before", f.before), issuingPinnace("Pinnace", program)}
+		return f.publish(ctx, issuanceCommand)
+	}
+	assets, err := kube.Assets()
+	if err != nil {
+		return err
+	}
+	stepCAProgram, err := buildStepCA(ctx)
+	if err != nil {
+		return err
+	}
+	f.contenders = []contender{kubernetesStack(assets), stepCA(stepCAProgram), issuingPinnace("Pinnace", program)}
+	f.peerVersions = "- step-ca: " + stepCAVersion + "\n"
+	var stored string
+	f.followUp = func(ctx context.Context) (_ string, err error) {
+		stored, err = measureStored(ctx, f.run, nodes)
+		return stored, err
+	}
+	f.condense = func(out *result) (string, error) {
+		return out.issuanceTable(f.contenders, f.workloads()) + "\n" + stored, nil
+	}
+	f.headline = func(out *result) string { return out.issuanceRatios(f.contenders) }
+	return f.publish(ctx, issuanceCommand)
+}
+
+// issuanceTable has a row for each load and server. The last contender is compared with the others.
+func (out *result) issuanceTable(contenders []contender, workloads []workload) string {
+	rows := [][]string{{"Load", "Server", "CPU per certificate (ms)", "Pinnace's CPU ratio", "Certificates/s", "p50 (ms)", "p99 (ms)", "Memory (MiB)"}, nil}
+	ours := contenders[len(contenders)-1].name
+	for _, w := range workloads {
+		cpu := out.samples[point{w.name, cpuPerRequest}]
+		if cpu == nil {
+			continue
+		}
+		for i, c := range contenders {
+			row := []string{"", c.name, medianAndRange(cpu[c.name], 1e-3), ""}
+			if i == 0 {
+				row[0] = w.name
+			}
+			if c.name != ours {
+				row[3] = digits(median(cpu[ours]) / median(cpu[c.name]))
+			}
+			for _, f := range []figure{requestRate, issuanceMedian, issuanceTail, anonymousMiB} {
+				row = append(row, digits(median(out.samples[point{w.name, f}][c.name])))
+			}
+			rows = append(rows, row)
+		}
+	}
+	return markdown(rows)
+}
+
+// issuanceRatios compares the last contender with the others, for the README.
+func (out *result) issuanceRatios(contenders []contender) string {
+	peers, ours := contenders[:len(contenders)-1], contenders[len(contenders)-1].name
+	header := []string{"Issuing certificates to " + usualIssuance}
+	for _, c := range peers {
+		header = append(header, "Ratio to "+c.name)
+	}
+	rows := [][]string{header, nil}
+	for _, measure := range []struct {
+		label string
+		figure
+	}{{"CPU time per certificate", cpuPerRequest}, {"Median time to a certificate", issuanceMedian}, {"Anonymous memory", anonymousMiB}} {
+		row, samples := []string{measure.label}, out.samples[point{usualIssuance, measure.figure}]
+		for _, c := range peers {
+			row = append(row, digits(median(samples[ours])/median(samples[c.name])))
+		}
+		rows = append(rows, row)
+	}
+	return markdown(rows)
+}
+
+// medianAndRange describes samples that are too few for a confidence interval.
+func medianAndRange(values []float64, scale float64) string {
+	if len(values) == 1 {
+		return digits(values[0] * scale)
+	}
+	low, high := slices.Min(values), slices.Max(values)
+	return fmt.Sprintf("%s (%s to %s)", digits(median(values)*scale), digits(low*scale), digits(high*scale))
+}
+
+// Events are limited per second, so their share would depend on the machine. These counts stay within the initial burst, in
+// which each certificate has two.
+const steadyWarmUp, steadyCount = 20, 170
+
+// steadyIssuance is the workload of the allocation guard.
+func steadyIssuance() workload {
+	return workload{"issue a certificate", "", func(ctx context.Context, s *session) error {
+		nodes := new(applicants)
+		if err := errors.Join(enrollment{nodes, 1, steadyWarmUp}.warmUp(ctx, s), s.awaitIssuedEvent(ctx, nodes)); err != nil {
+			return err
+		}
+		return enrollment{nodes, 1, steadyCount}.run(ctx, s, func(send func() ([]time.Duration, error)) error {
+			return s.cost(ctx, steadyCount, func() error {
+				if _, err := send(); err != nil {
+					return err
+				}
+				return s.awaitIssuedEvent(ctx, nodes)
+			})
+		})
+	}}
+}
+
+// awaitIssuedEvent waits for the Event of the latest certificate. Events are written in order, in the background.
+func (s *session) awaitIssuedEvent(ctx context.Context, nodes *applicants) error {
+	return s.admin.do(ctx, request{method: http.MethodGet, until: `"reason":"Issued"`,
+		path: "/api/v1/events?watch=true&fieldSelector=involvedObject.name%3D" + nodes.made[s.issued-1].name})
+}

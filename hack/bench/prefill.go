@@ -1,0 +1,92 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/server/v3/lease"
+	"go.etcd.io/etcd/server/v3/storage/backend"
+	etcddir "go.etcd.io/etcd/server/v3/storage/datadir"
+	"go.etcd.io/etcd/server/v3/storage/mvcc"
+	"go.uber.org/zap"
+	"k8s.io/apimachinery/pkg/util/uuid"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+// Key prefixes in etcd.
+const (
+	csrKeys    = "/registry/certificatesigningrequests/"
+	recordKeys = "/registry/pki.pinnace.dev/issuedcertificates/"
+)
+
+// prefill copies the data directory seed to dir, and adds n objects under each prefix by copying those that are there.
+// It writes to etcd's database file, which takes seconds where issuing would take minutes.
+func prefill(ctx context.Context, seed, dir string, n int, prefixes ...string) (err error) {
+	if err := copyPrivate(seed, dir); err != nil {
+		return err
+	}
+	database := backend.NewDefaultBackend(zap.NewNop(), etcddir.ToBackendFileName(filepath.Join(dir, datadir.EtcdDir)))
+	store := mvcc.NewStore(zap.NewNop(), database, &lease.FakeLessor{}, mvcc.StoreConfig{})
+	defer func() { err = errors.Join(err, store.Close(), database.Close()) }()
+	var originals [][]*mvccpb.KeyValue
+	for _, prefix := range prefixes {
+		found, err := store.Range(ctx, []byte(prefix), []byte(clientv3.GetPrefixRangeEnd(prefix)), mvcc.RangeOptions{})
+		if err != nil {
+			return err
+		}
+		if len(found.KVs) != seedCount {
+			return fmt.Errorf("%s has %d objects after %d certificates were issued", prefix, len(found.KVs), seedCount)
+		}
+		originals = append(originals, found.KVs)
+	}
+	for i := range n {
+		for _, objects := range originals {
+			key, value := copyObject(objects[i%len(objects)])
+			store.Put(key, value, lease.NoLease)
+		}
+	}
+	return nil
+}
+
+var uidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+
+// copyObject gives a stored object a random name and UID. Both keep their length, so that protobuf stays valid.
+func copyObject(original *mvccpb.KeyValue) (key, value []byte) {
+	prefix, name := path.Split(string(original.Key))
+	random := make([]byte, len(name))
+	_, _ = rand.Read(random) // never fails
+	renamed := hex.EncodeToString(random)[:len(name)]
+	value = bytes.ReplaceAll(original.Value, []byte(name), []byte(renamed))
+	copy(uidPattern.Find(value), uuid.NewUUID())
+	return []byte(prefix + renamed), value
+}
+
+// copyPrivate copies a directory. Unlike with os.CopyFS, only the owner can read the copy, as Pinnace requires of keys.
+func copyPrivate(from, to string) error {
+	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
+		return err
+	}
+	return filepath.WalkDir(to, func(name string, entry os.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir():
+			return os.Chmod(name, 0o700)
+		}
+		return os.Chmod(name, 0o600)
+	})
+}

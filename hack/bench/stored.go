@@ -1,0 +1,180 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+// storedCount is the number of certificates that are issued to measure a server that already stores many. They must span
+// several garbage collections of the largest heap.
+const storedCount = 5000
+
+// storedSize is a number of stored certificates.
+type storedSize struct {
+	name  string
+	count int
+}
+
+func storedSizes(share float64) []storedSize {
+	return []storedSize{{"10,000", int(10_000 * share)}, {"100,000", int(100_000 * share)}}
+}
+
+// measureStored returns Markdown tables of how the cost of a certificate, the memory and the database grow with the number of
+// stored certificates. It takes the settings of the rounds from r.
+func measureStored(ctx context.Context, r run, nodes *applicants) (string, error) {
+	seed := filepath.Join(r.dir, "seed")
+	r.log("issuing the certificates to copy")
+	if err := issueSeed(ctx, seed, nodes); err != nil {
+		return "", err
+	}
+	sizes, load := storedSizes(r.share), enrollment{nodes, 16, storedCount}
+	r.contenders = nil
+	for _, size := range sizes {
+		// The size is reached at the end, because the cleaner starts to delete CSRs above 100,000.
+		before := max(0, size.count-seedCount-int(float64(warmUpCount+storedCount)*r.share))
+		r.contenders = append(r.contenders, prefilledPinnace(size.name+" stored", program, seed, before))
+	}
+	r.parts = [][]workload{{
+		{"warm-up", "", func(ctx context.Context, s *session) error { return s.warmUpPrefilled(ctx, nodes) }},
+		{usualIssuance, "", load.measure},
+	}}
+	out, err := r.play(ctx)
+	if err != nil {
+		return "", err
+	}
+	if out.rounds == 0 {
+		return "", errNoRound
+	}
+	cpu, first := out.samples[point{usualIssuance, cpuPerRequest}], r.contenders[0].name
+	rows := [][]string{{"Stored CSRs, each with a record", "CPU per certificate (ms)", "Ratio", "Certificates/s", "Memory (MiB)"}, nil}
+	for i, c := range r.contenders {
+		rows = append(rows, []string{sizes[i].name, medianAndRange(cpu[c.name], 1e-3), digits(median(cpu[c.name]) / median(cpu[first])),
+			digits(median(out.samples[point{usualIssuance, requestRate}][c.name])), digits(median(out.samples[point{usualIssuance, anonymousMiB}][c.name]))})
+	}
+	records, err := measureRecords(ctx, r, seed)
+	return markdown(rows) + "\n" + records, err
+}
+
+// seedCount is the number of real certificates of which the stored ones are copies.
+const seedCount = 50
+
+// issueSeed leaves the data of a stopped server that has issued seedCount certificates in dir.
+func issueSeed(ctx context.Context, dir string, nodes *applicants) error {
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	s, err := newSession(ctx, issuingPinnace("", program), dir, 1)
+	if err != nil {
+		return err
+	}
+	return errors.Join(enrollment{nodes, 1, seedCount}.warmUp(ctx, s), s.close(ctx))
+}
+
+// prefilledPinnace is issuingPinnace with the data of seed, and n more CSRs with their records.
+func prefilledPinnace(name, program, seed string, n int) contender {
+	return contender{name, func(ctx context.Context, dir string) (*server, error) {
+		if err := prefill(ctx, seed, dir, n, recordKeys, csrKeys); err != nil {
+			return nil, err
+		}
+		return issuingPinnace(name, program).start(ctx, dir)
+	}}
+}
+
+// warmUpPrefilled warms up a prefilledPinnace, and waits until its controllers have read the stored CSRs.
+func (s *session) warmUpPrefilled(ctx context.Context, nodes *applicants) error {
+	s.issued = seedCount
+	if err := (enrollment{nodes, 16, warmUpCount}).scaled(s.share).warmUp(ctx, s); err != nil {
+		return err
+	}
+	return s.settle(ctx)
+}
+
+// settle waits until the server has used less than a twentieth of a CPU for two seconds.
+func (s *session) settle(ctx context.Context) error {
+	const period = 2 * time.Second
+	for last := -period; ; {
+		used, err := cpuTime(s.server.processes)
+		if err != nil || used-last < period/20 {
+			return err
+		}
+		last = used
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("waiting for the server to become idle: %w", context.Cause(ctx))
+		case <-time.After(period):
+		}
+	}
+}
+
+// footprint is what an idle server holds, in bytes.
+type footprint struct{ anonymous, live, database float64 }
+
+// measureRecords returns a Markdown table of what records cost after their CSRs have been deleted.
+func measureRecords(ctx context.Context, r run, seed string) (string, error) {
+	defaults, err := options.NewStandalone()
+	if err != nil {
+		return "", err
+	}
+	rows := [][]string{{"Stored records, no CSRs", "Memory (MiB)", "Live heap per record (bytes)", "Database per record (bytes)",
+		fmt.Sprintf("Records in %d GiB (millions)", defaults.QuotaBytes>>30)}, nil}
+	var empty footprint
+	for _, size := range append([]storedSize{{"0", 0}}, storedSizes(r.share)...) {
+		r.log("%s stored records", size.name)
+		held, err := measureFootprint(ctx, seed, filepath.Join(r.dir, "records"), size.count)
+		if err != nil {
+			return "", fmt.Errorf("%s stored records: %w", size.name, err)
+		}
+		row := []string{size.name, digits(held.anonymous / (1 << 20)), "", "", ""}
+		if size.count == 0 {
+			empty = held
+		} else {
+			database := (held.database - empty.database) / float64(size.count)
+			row[2], row[3], row[4] = digits((held.live-empty.live)/float64(size.count)), digits(database), digits(float64(defaults.QuotaBytes)/database/1e6)
+		}
+		rows = append(rows, row)
+	}
+	return markdown(rows), nil
+}
+
+func measureFootprint(ctx context.Context, seed, dir string, records int) (held footprint, err error) {
+	ctx, cancel := context.WithTimeout(ctx, workloadTimeout)
+	defer cancel()
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	if err := prefill(ctx, seed, dir, records, recordKeys); err != nil {
+		return held, err
+	}
+	s, err := newSession(ctx, issuingPinnace("", program), dir, 1)
+	if err != nil {
+		return held, err
+	}
+	defer func() { err = errors.Join(err, s.close(ctx)) }()
+	if err := s.settle(ctx); err != nil {
+		return held, err
+	}
+	if held.anonymous, err = anonymousMemory(s.server.processes); err != nil {
+		return held, err
+	}
+	// The first collection only moves the contents of each sync.Pool aside.
+	if _, err := s.live(ctx); err != nil {
+		return held, err
+	}
+	if held.live, err = s.live(ctx); err != nil {
+		return held, err
+	}
+	metrics, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/metrics"})
+	if err != nil {
+		return held, err
+	}
+	held.database, err = parseMetric(metrics, "etcd_mvcc_db_total_size_in_bytes")
+	return held, err
+}
