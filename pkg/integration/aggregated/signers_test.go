@@ -4,6 +4,7 @@
 package aggregated
 
 import (
+	"bytes"
 	"context"
 	"crypto/x509"
 	"encoding/base64"
@@ -302,12 +303,13 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 func TestCASecretRace(t *testing.T) {
 	t.Parallel()
 	ns, client := namespace(t), kubernetes.NewForConfigOrDie(admin(t)).CoreV1()
-	load := func(replica string, meanwhile func()) {
+	fast := newCA(t)
+	load := func(replica string, generated pki.KeyPair, meanwhile func()) {
 		err := casecrets.New(client, ns, "pinnace").Load(t.Context(), "devices", func() (signing.StoredCA, error) {
 			meanwhile()
-			return signing.StoredCA{Certificate: []byte(replica), Key: []byte(replica)}, nil
+			return signing.StoredCA{Certificate: generated.CertPEM, Key: generated.KeyPEM}, nil
 		}, func(ca signing.StoredCA) error {
-			if string(ca.Certificate) != "fast" || string(ca.Key) != "fast" {
+			if !bytes.Equal(ca.Certificate, fast.CertPEM) || !bytes.Equal(ca.Key, fast.KeyPEM) {
 				t.Errorf("the %s replica uses %s, want the CA of the fast one", replica, ca)
 			}
 			return nil
@@ -316,8 +318,8 @@ func TestCASecretRace(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	load("slow", func() { load("fast", func() {}) })
-	load("later", func() {})
+	load("slow", newCA(t), func() { load("fast", fast, func() {}) })
+	load("later", newCA(t), func() {})
 }
 
 func TestDamagedCASecretIsKept(t *testing.T) {

@@ -80,7 +80,11 @@ func expectEvents(t *testing.T, w *ts.Watcher, want ...string) ts.WatchEvent {
 	t.Helper()
 	var last ts.WatchEvent
 	for _, text := range want {
-		last = w.Next(t)
+		if text == "BOOKMARK" {
+			last = w.Next(t)
+		} else {
+			last = w.NextChange(t) // a periodic bookmark can come at any time
+		}
 		if got := strings.TrimSpace(last.Summary()); got != text {
 			t.Fatalf("got the event %q, want %q: %v", got, text, last.Object)
 		}
