@@ -26,7 +26,7 @@ func rooms() []room {
 		{"pkg/version", 0}, {"pkg/pages", 0}, {"pkg/stack", 0},
 		{"internal/userfile", 0}, {"internal/datadir", 0}, {"internal/gctuner", 0}, {"internal/x509name", 0}, {"internal/staging", 0},
 		{"internal/kubegroups", 0}, {"internal/hostapi", 0}, {"internal/flowcontrol", 0}, {"internal/csrsignature", 0},
-		{"internal/atomicfile", 0}, {"internal/certid", 0},
+		{"internal/atomicfile", 0}, {"internal/certid", 0}, {"internal/renamedclient", 0},
 		{"pkg/apis", 1}, {"internal/etcd", 1}, {"internal/keyring", 1},
 		{"pkg/generated", 2}, {"pkg/pki", 2}, {"pkg/etcd", 2}, {"pkg/follow", 2},
 		{"pkg/registry", 3}, {"pkg/admission", 3}, {"pkg/authn", 3}, {"pkg/authz", 3},

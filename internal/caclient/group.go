@@ -5,15 +5,12 @@ package caclient
 
 import (
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/client-go/kubernetes"
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pkiclient"
+	"github.com/pinnace-io/pinnace/internal/renamedclient"
 )
 
 // Group is certificates.k8s.io or a renamed copy of it.
@@ -31,27 +28,10 @@ type Group struct {
 }
 
 func newGroup(config *rest.Config, name, pkiGroup string, report Reporter) (*Group, error) {
-	served := schema.GroupVersion{Group: name, Version: "v1"}
-	scheme := runtime.NewScheme()
-	scheme.AddKnownTypes(served,
+	client, err := renamedclient.ForKinds(config, certificatesv1.SchemeGroupVersion, name,
 		&certificatesv1.CertificateSigningRequest{}, &certificatesv1.CertificateSigningRequestList{},
 		&certificatesv1.ClusterTrustBundle{}, &certificatesv1.ClusterTrustBundleList{},
 	)
-	metav1.AddToGroupVersion(scheme, served)
-	httpClient, err := rest.HTTPClientFor(config)
-	if err != nil {
-		return nil, err
-	}
-	base, _, err := rest.DefaultServerUrlFor(config)
-	if err != nil {
-		return nil, err
-	}
-	client, err := rest.NewRESTClient(base, rest.DefaultVersionedAPIPath("/apis", served), rest.ClientContentConfig{
-		ContentType: runtime.ContentTypeJSON,
-		// Typed clients encode query parameters with client-go's scheme, which knows only the native name.
-		GroupVersion: certificatesv1.SchemeGroupVersion,
-		Negotiator:   runtime.NewClientNegotiator(serializer.NewCodecFactory(scheme).WithoutConversion(), served),
-	}, nil, httpClient)
 	if err != nil {
 		return nil, err
 	}

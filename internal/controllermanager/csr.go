@@ -23,6 +23,7 @@ import (
 	"k8s.io/client-go/tools/record"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
+	"github.com/pinnace-io/pinnace/internal/renamedclient"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
@@ -72,7 +73,7 @@ func (c Config) csrConfig() csrConfig {
 		informer:     c.Informers.Certificates().V1().CertificateSigningRequests().Informer(),
 		groupVersion: native,
 		csrClient: func(controller string) (rest.Interface, error) {
-			return RenamedRESTClient(clientConfigFor(c.ClientConfig, controller), clientscheme.Codecs, native, native)
+			return renamedclient.New(clientConfigFor(c.ClientConfig, controller), clientscheme.Codecs, native, native)
 		},
 		core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled, election: c.LeaderElection,
 	}

@@ -5,12 +5,10 @@
 package pkiclient
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/renamedclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
@@ -20,30 +18,11 @@ type Interface = typed.PKIV1alpha1Interface
 
 // New returns a client for the group that the server calls group. The client has no rate limit.
 func New(config *rest.Config, group string) (Interface, error) {
-	native := schema.GroupVersion(pkiv1alpha1.GroupVersion)
-	served := schema.GroupVersion{Group: group, Version: native.Version}
-	scheme := runtime.NewScheme()
-	scheme.AddKnownTypes(served,
+	client, err := renamedclient.ForKinds(config, schema.GroupVersion(pkiv1alpha1.GroupVersion), group,
 		&pkiv1alpha1.IssuedCertificate{}, &pkiv1alpha1.IssuedCertificateList{},
 		&pkiv1alpha1.CertificateRevocation{}, &pkiv1alpha1.CertificateRevocationList{},
 		&pkiv1alpha1.CertificateAuthority{}, &pkiv1alpha1.CertificateAuthorityList{},
 	)
-	metav1.AddToGroupVersion(scheme, served)
-
-	httpClient, err := rest.HTTPClientFor(config)
-	if err != nil {
-		return nil, err
-	}
-	base, _, err := rest.DefaultServerUrlFor(config)
-	if err != nil {
-		return nil, err
-	}
-	client, err := rest.NewRESTClient(base, rest.DefaultVersionedAPIPath("/apis", served), rest.ClientContentConfig{
-		ContentType: runtime.ContentTypeJSON,
-		// The typed client encodes query parameters with its own scheme, which knows only the native name.
-		GroupVersion: native,
-		Negotiator:   runtime.NewClientNegotiator(serializer.NewCodecFactory(scheme).WithoutConversion(), served),
-	}, nil, httpClient)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/renamedclient"
 )
 
 // addLeaderElected runs a controller on one replica at a time, once the server accepts requests. run is called for
@@ -89,5 +90,5 @@ func (c *Config) servedRESTClient(native schema.GroupVersion, userAgent string) 
 	}
 	config := rest.AddUserAgent(c.controllerClientConfig(), userAgent)
 	config.ContentType = runtime.ContentTypeProtobuf
-	return controllermanager.RenamedRESTClient(config, c.Scheme.Codecs, native, served)
+	return renamedclient.New(config, c.Scheme.Codecs, native, served)
 }
