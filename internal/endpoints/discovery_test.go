@@ -27,7 +27,7 @@ func TestDiscovery(t *testing.T) {
 	)
 	var names []string
 	for _, group := range discoveryGroups(native()) {
-		names = append(names, strings.NewReplacer("X", group.Name, "v1", group.Version).Replace(
+		names = append(names, strings.NewReplacer("X", group.Name, "v1", group.PreferredVersion.Version).Replace(
 			`{"name":"X","versions":[{"groupVersion":"X/v1","version":"v1"}],"preferredVersion":{"groupVersion":"X/v1","version":"v1"}}`))
 	}
 	groups := `{"kind":"APIGroupList","apiVersion":"v1","groups":[` + strings.Join(names, ",") + "]}"
