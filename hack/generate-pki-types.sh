@@ -19,3 +19,9 @@ go tool openapi-gen "$header" --output-model-name-file=zz_generated.model_name.g
   --output-dir="$scratch" --output-pkg=openapi --report-filename="$scratch/report" "$types"
 go tool client-gen "$header" --clientset-name=clientset --input-base="$module/pkg/apis" --input=pki/v1alpha1 \
   --output-dir=pkg/generated --output-pkg="$module/pkg/generated"
+
+# The generators put a build constraint before the license header, which must come first.
+for file in "$types"/zz_generated.*.go; do
+  { grep '^// SPDX-' "$file" && echo && grep -v '^// SPDX-' "$file"; } | cat -s >"$scratch/moved"
+  cp "$scratch/moved" "$file"
+done
