@@ -8,6 +8,7 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/json"
+	"errors"
 	"iter"
 	"time"
 
@@ -85,7 +86,7 @@ func (c Client) scan(ctx context.Context, selector fields.Selector) iter.Seq2[*p
 		for {
 			page, err := c.API.List(ctx, options)
 			// A scan needs no snapshot, so it continues at a later revision if etcd has compacted the first one.
-			if status, ok := err.(apierrors.APIStatus); ok && status.Status().Continue != "" { //nolint:errorlint // the client does not wrap a status
+			if status, ok := errors.AsType[*apierrors.StatusError](err); ok && status.Status().Continue != "" {
 				options.Continue = status.Status().Continue
 				continue
 			}

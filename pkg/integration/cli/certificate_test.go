@@ -185,7 +185,7 @@ func testRenew(t *testing.T, s session) {
 	}
 	s.ok("certificate renew @app --approve --force --new-key", "^Renewed")
 	describe := func(c *x509.Certificate) string {
-		return fmt.Sprint(c.RawSubject, c.DNSNames, c.KeyUsage, c.ExtKeyUsage, c.NotAfter.Sub(c.NotBefore).Round(time.Minute))
+		return fmt.Sprint(string(c.RawSubject), c.DNSNames, c.KeyUsage, c.ExtKeyUsage, c.NotAfter.Sub(c.NotBefore).Round(time.Minute))
 	}
 	if diff := cmp.Diff(describe(first), describe(s.verify("app"))); diff != "" || s.read("app.key") == key {
 		t.Errorf("want an equal certificate for a new key (-first +renewed):\n%s", diff)
