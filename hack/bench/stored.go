@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 // storedCount is the number of certificates that are issued to measure a server that already stores many. They must span
@@ -121,12 +120,9 @@ type footprint struct{ anonymous, live, database float64 }
 
 // measureRecords returns a Markdown table of what records cost after their CSRs have been deleted.
 func measureRecords(ctx context.Context, r run, seed string) (string, error) {
-	defaults, err := options.NewStandalone()
-	if err != nil {
-		return "", err
-	}
+	const quota = 8 << 30 // the default of --etcd-quota-bytes
 	rows := [][]string{{"Stored records, no CSRs", "Memory (MiB)", "Live heap per record (bytes)", "Database per record (bytes)",
-		fmt.Sprintf("Records in %d GiB (millions)", defaults.QuotaBytes>>30)}, nil}
+		fmt.Sprintf("Records in %d GiB (millions)", quota>>30)}, nil}
 	var empty footprint
 	for _, size := range append([]storedSize{{"0", 0}}, storedSizes(r.share)...) {
 		r.log("%s stored records", size.name)
@@ -139,7 +135,7 @@ func measureRecords(ctx context.Context, r run, seed string) (string, error) {
 			empty = held
 		} else {
 			database := (held.database - empty.database) / float64(size.count)
-			row[2], row[3], row[4] = digits((held.live-empty.live)/float64(size.count)), digits(database), digits(float64(defaults.QuotaBytes)/database/1e6)
+			row[2], row[3], row[4] = digits((held.live-empty.live)/float64(size.count)), digits(database), digits(quota/database/1e6)
 		}
 		rows = append(rows, row)
 	}
