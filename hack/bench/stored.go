@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"time"
-
 )
 
 // storedCount is the number of certificates that are issued to measure a server that already stores many. They must span
