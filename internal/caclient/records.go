@@ -4,7 +4,6 @@
 package caclient
 
 import (
-	"bytes"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -15,15 +14,13 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apiserver/pkg/authentication/user"
 
-	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/certrecords"
 	"github.com/pinnace-io/pinnace/internal/pkiclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
-
-// pageSize bounds the memory that a list takes in the server, which reads records from etcd.
-const pageSize = 500
 
 // Filter selects records. A zero field matches all of them.
 type Filter struct {
@@ -83,27 +80,16 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 
 // EachRecord calls visit for the matching records in the order of their names. It holds one page in memory.
 func EachRecord(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, visit func(*pkiv1alpha1.IssuedCertificate) error) error {
-	for options := (metav1.ListOptions{Limit: pageSize}); ; {
-		page, err := pki.IssuedCertificates().List(ctx, options)
-		// If the reader is slow, the list's revision is compacted. Records are independent, so a newer one will do.
-		if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsResourceExpired(err) && status.ErrStatus.Continue != "" {
-			options.Continue = status.ErrStatus.Continue
-			continue
+	records := certrecords.Client{API: pki.IssuedCertificates()}
+	for record, err := range records.Scan(ctx, fields.Everything()) {
+		if err == nil && filter.matches(record, now) {
+			err = visit(record)
 		}
 		if err != nil {
 			return err
 		}
-		for i := range page.Items {
-			if record := &page.Items[i]; filter.matches(record, now) {
-				if err := visit(record); err != nil {
-					return err
-				}
-			}
-		}
-		if options.Continue = page.Continue; options.Continue == "" {
-			return nil
-		}
 	}
+	return nil
 }
 
 // ErrNoRecord means that a certificate has no record that the user may read.
@@ -114,14 +100,12 @@ func (g *Group) Record(ctx context.Context, certificate *x509.Certificate) (*pki
 	if g.pki == nil {
 		return nil, ErrNoRecord
 	}
-	for _, name := range certid.RecordNames(certificate) {
-		record, err := g.pki.IssuedCertificates().Get(ctx, name, metav1.GetOptions{})
-		switch {
-		case err == nil && bytes.Equal(record.Spec.Certificate, certificate.Raw):
-			return record, nil
-		case err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
-			return nil, fmt.Errorf("reading the certificate's record: %w", err)
-		}
+	record, err := certrecords.Client{API: g.pki.IssuedCertificates()}.Find(ctx, certificate)
+	switch {
+	case err != nil && !apierrors.IsForbidden(err):
+		return nil, fmt.Errorf("reading the certificate's record: %w", err)
+	case record == nil:
+		return nil, ErrNoRecord
 	}
-	return nil, ErrNoRecord
+	return record, nil
 }

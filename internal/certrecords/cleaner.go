@@ -77,7 +77,7 @@ func (c Cleaner) clean(ctx context.Context) (scanned int, first error) {
 	for _, revocation := range revocations {
 		revokedSerials[revocation.Status.SerialNumber] = true
 	}
-	for record, err := range c.Records.scan(ctx, fields.Everything()) {
+	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
 		switch scanned++; {
 		case err != nil:
 			return scanned, errors.Join(first, err)

@@ -52,7 +52,7 @@ func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.Is
 		return []pkiv1alpha1.IssuedCertificate{*record}, nil
 	}
 	var found []pkiv1alpha1.IssuedCertificate
-	for record, err := range c.scan(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial)) {
+	for record, err := range c.Scan(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial)) {
 		if err != nil {
 			return nil, err
 		}
@@ -64,7 +64,7 @@ func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.Is
 // LastExpiry returns when the last unrevoked certificate of a CA key expires, or the zero time if there is none.
 func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time.Time, _ error) {
 	issuer := Name(ca.RawSubject)
-	for record, err := range c.scan(ctx, fields.Everything()) {
+	for record, err := range c.Scan(ctx, fields.Everything()) {
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -79,14 +79,14 @@ func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time
 	return last, nil
 }
 
-// scan yields the matching records in order of name. It ends after an error.
-func (c Client) scan(ctx context.Context, selector fields.Selector) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
+// Scan yields the matching records in order of name. It ends after an error.
+func (c Client) Scan(ctx context.Context, selector fields.Selector) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
 	return func(yield func(*pkiv1alpha1.IssuedCertificate, error) bool) {
 		options := metav1.ListOptions{FieldSelector: selector.String(), Limit: pageSize}
 		for {
 			page, err := c.API.List(ctx, options)
 			// A scan needs no snapshot, so it continues at a later revision if etcd has compacted the first one.
-			if status, ok := errors.AsType[*apierrors.StatusError](err); ok && status.Status().Continue != "" {
+			if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsResourceExpired(err) && status.Status().Continue != "" {
 				options.Continue = status.Status().Continue
 				continue
 			}
