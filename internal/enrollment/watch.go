@@ -54,7 +54,7 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Res
 	return nil
 }
 
-// pass updates the files, and then sleeps until there may be more to do. It connects anew, so that it picks up changes
+// pass updates the files, and then sleeps until there may be more to do. It reconnects, so that it picks up changes
 // to the kubeconfig.
 func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)) error {
 	state, err := r.readFiles(ctx)
