@@ -39,9 +39,11 @@ func play(t *testing.T, config *rest.Config, namespace string) string {
 	return transcript
 }
 
+// startPinnace disables the controllers, which kube-apiserver does not have either. Their writes would race with the
+// script's.
 func startPinnace(t *testing.T) *rest.Config {
 	t.Helper()
-	environment := &envtest.Environment{}
+	environment := &envtest.Environment{Args: []string{"--controllers="}}
 	if _, err := environment.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
