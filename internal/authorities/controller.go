@@ -197,7 +197,7 @@ func (c Controller) advance(ctx context.Context, authority Authority, object *pk
 }
 
 func (c Controller) publish(ctx context.Context, authority Authority) error {
-	errs := []error{publishBundles(ctx, c.TrustBundles, authority)}
+	errs := []error{publishBundles(ctx, c.TrustBundles, authority, c.Catalog.All())}
 	// The pod certificate controller keeps its own bundles. Only a rotation has to wait for them.
 	if pending, staged := authority.Ring.Pending(); staged && pending.PublishedAt.IsZero() && len(authority.PodSigners) > 0 {
 		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))

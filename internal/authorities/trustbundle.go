@@ -18,43 +18,35 @@ import (
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 
 	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // authorityLabel names the CA whose roots a bundle has.
 const authorityLabel = "pki.pinnace.dev/authority"
 
 // trustBundle returns the ClusterTrustBundle of a signer. Its name includes the authority, so that a signer's previous
-// CA stays trusted until its bundle is deleted. A wildcard is not a valid spec.signerName, so its bundle has a fixed name.
+// CA stays trusted until its bundle is deleted.
 func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrustBundle {
-	bundle := &certificatesv1.ClusterTrustBundle{
+	if domain, isWildcard := strings.CutSuffix(signer, "/*"); isWildcard {
+		signer = domain + "/" + pkiv1alpha1.WildcardSignerPath
+	}
+	return &certificatesv1.ClusterTrustBundle{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:   strings.ReplaceAll(signer, "/", ":") + ":" + authority.Name,
 			Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace", authorityLabel: authority.Name},
 		},
 		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(userfile.EncodeCertificates(authority.Ring.Roots()...))},
 	}
-	if domain, isWildcard := strings.CutSuffix(signer, "/*"); isWildcard {
-		bundle.Name, bundle.Spec.SignerName = "wildcard."+domain, ""
-	}
-	return bundle
 }
 
-// publishBundles gives each signer a bundle with the CA's roots. It also updates the bundles of signers that have moved
-// to another CA, so that retiring a key still takes effect there.
-func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority) error {
-	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: authorityLabel + "=" + authority.Name})
+// publishBundles gives each signer a bundle with the CA's roots. all is every CA, including that one.
+func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, all []Authority) error {
+	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: authorityLabel})
 	if err != nil {
 		return fmt.Errorf("listing ClusterTrustBundles: %w", err)
 	}
-	wanted := map[string]*certificatesv1.ClusterTrustBundle{}
-	for _, signer := range authority.Signers {
-		bundle := trustBundle(signer.Name, authority)
-		wanted[bundle.Name] = bundle
-	}
+	wanted := wantedBundles(authority, all, stored.Items)
 	for _, bundle := range stored.Items {
-		if former := trustBundle(bundle.Spec.SignerName, authority); former.Name == bundle.Name {
-			wanted[bundle.Name] = former
-		}
 		if want := wanted[bundle.Name]; want != nil && want.Spec == bundle.Spec {
 			delete(wanted, bundle.Name)
 		}
@@ -66,6 +58,32 @@ func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustB
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// wantedBundles returns the bundles of a CA by name.
+func wantedBundles(authority Authority, all []Authority, stored []certificatesv1.ClusterTrustBundle) map[string]*certificatesv1.ClusterTrustBundle {
+	wanted := map[string]*certificatesv1.ClusterTrustBundle{}
+	for _, signer := range authority.Signers {
+		bundle := trustBundle(signer.Name, authority)
+		wanted[bundle.Name] = bundle
+	}
+	for _, old := range stored {
+		signer := old.Spec.SignerName
+		domain, _, _ := strings.Cut(signer, "/")
+		bundle := trustBundle(signer, authority)
+		// Retiring a key must also take effect for signers that have moved to another CA.
+		isOwn := bundle.Name == old.Name
+		// Clients prefer a signer's bundles to its wildcard's, so a signer that has some needs one for this CA too.
+		fallsToWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(all, func(a Authority) bool { return a.signs(signer) })
+		if isOwn || fallsToWildcard {
+			wanted[bundle.Name] = bundle
+		}
+	}
+	return wanted
+}
+
+func (a Authority) signs(signer string) bool {
+	return slices.ContainsFunc(slices.Concat(a.Signers, a.PodSigners), func(s Signer) bool { return s.Name == signer })
 }
 
 func write(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, bundle *certificatesv1.ClusterTrustBundle) error {

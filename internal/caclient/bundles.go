@@ -15,15 +15,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/util/cert"
 
-	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const (
-	// wildcardPrefix starts the name of the bundle for all signers of a domain.
-	wildcardPrefix  = "wildcard."
-	publishingDelay = 2 * time.Second
-)
+const publishingDelay = 2 * time.Second
 
 // Bundles are the published roots of a group's signers.
 type Bundles struct {
@@ -49,14 +46,14 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 	bundles := Bundles{roots: map[string][]*x509.Certificate{}, resourceVersion: list.ResourceVersion}
 	for _, bundle := range list.Items {
 		signer := bundle.Spec.SignerName
-		// Publishing a bundle without a signer needs no "attest", so its name is meaningful only on Pinnace.
-		if domain, ok := strings.CutPrefix(bundle.Name, wildcardPrefix); ok && signer == "" && g.pki != nil {
+		if signer == "" {
+			continue // writing such a bundle needs no "attest"
+		}
+		if domain, ok := strings.CutSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath); ok {
 			signer = domain + "/*"
 		}
-		if signer == "" {
-			continue
-		}
-		roots, _, err := userfile.TrustBundle([]byte(bundle.Spec.TrustBundle))
+		// This accepts whatever the server does, so that one odd bundle does not stop the commands for all signers.
+		roots, err := cert.ParseCertsPEM([]byte(bundle.Spec.TrustBundle))
 		if err != nil {
 			return Bundles{}, fmt.Errorf("ClusterTrustBundle %s: %w", bundle.Name, err)
 		}

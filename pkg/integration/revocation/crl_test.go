@@ -14,9 +14,7 @@ import (
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	ts "github.com/pinnace-io/pinnace/internal/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -90,12 +88,7 @@ signers:
 	if err := s.pki.RESTClient().Get().Resource("certificateauthorities").Name("nope").SubResource("crl").Do(t.Context()).Error(); !apierrors.IsNotFound(err) {
 		t.Errorf("an unknown CA: got %v, want NotFound", err)
 	}
-	want := string(s.trustBundle(t, "example.com/ecdsa"))
-	ts.Eventually(t, func() error {
-		bundle, err := s.kube.CertificatesV1().ClusterTrustBundles().Get(t.Context(), "wildcard.example.org", metav1.GetOptions{})
-		if err != nil {
-			return err
-		}
-		return ts.DiffError(want, bundle.Spec.TrustBundle)
-	})
+	if want, got := s.trustBundle(t, "example.com/ecdsa"), s.trustBundle(t, "example.org/pinnace-wildcard"); string(got) != string(want) {
+		t.Errorf("the wildcard signer's bundle is\n%s\nwant\n%s", got, want)
+	}
 }

@@ -1,0 +1,8 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+// WildcardSignerPath replaces the asterisk of a signer such as example.com/* in its ClusterTrustBundles. A wildcard is
+// not a valid spec.signerName, and a bundle without a signer could be written by users who may not attest for it.
+const WildcardSignerPath = "pinnace-wildcard"
