@@ -82,7 +82,7 @@ func (v *visit) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []F
 		}
 	}
 	return []Finding{{
-		Status: Warning, Message: "kube-apiserver serves its own ClusterTrustBundles in v1beta1, but a restarted kubelet reads Pinnace's in v1",
+		Status: Warning, Message: "kube-apiserver serves its own ClusterTrustBundles in v1beta1, but a new or restarted kubelet reads Pinnace's in v1",
 		Remedy: "create the bundles in v1, restart the kubelets, and remove certificates.k8s.io/v1beta1 from --runtime-config",
 	}}
 }
