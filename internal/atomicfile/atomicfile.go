@@ -11,25 +11,30 @@ import (
 	"path/filepath"
 )
 
-// TempPrefix starts the name of the temporary file that an interrupted Write leaves behind.
-const TempPrefix = ".tmp-"
+// tempPrefix starts the name of the temporary file that an interrupted Write leaves behind.
+const tempPrefix = ".tmp-"
 
 // Write durably replaces path with a file that has the given content and mode.
 func Write(path string, content []byte, mode os.FileMode) error {
-	if err := write(path, content, mode); err != nil {
+	return WriteWith(path, content, func(file *os.File) error { return file.Chmod(mode) })
+}
+
+// WriteWith is Write, but setAccess sets the file's owner and permissions before it gets its name. It starts with mode 0600.
+func WriteWith(path string, content []byte, setAccess func(*os.File) error) error {
+	if err := write(path, content, setAccess); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil
 }
 
-func write(path string, content []byte, mode os.FileMode) error {
+func write(path string, content []byte, setAccess func(*os.File) error) error {
 	dir := filepath.Dir(path)
-	temp, err := os.CreateTemp(dir, TempPrefix+filepath.Base(path)+"-")
+	temp, err := os.CreateTemp(dir, tempPrefix+filepath.Base(path)+"-")
 	if err != nil {
 		return err
 	}
 	_, err = temp.Write(content)
-	if err = errors.Join(err, temp.Chmod(mode), temp.Sync(), temp.Close()); err == nil {
+	if err = errors.Join(err, setAccess(temp), temp.Sync(), temp.Close()); err == nil {
 		err = os.Rename(temp.Name(), path)
 	}
 	if err != nil {

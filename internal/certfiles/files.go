@@ -152,6 +152,11 @@ func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (b
 	return true, replace(s.Roots(), content)
 }
 
+// RemoveNextKey abandons a key that has yet to replace Key.
+func (s Set) RemoveNextKey(ctx context.Context) error {
+	return s.locked(ctx, func() error { return os.RemoveAll(s.NextKey()) })
+}
+
 // WriteCertificate replaces the certificate. If it is for NextKey, that becomes Key at the same instant.
 func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
 	content := userfile.EncodeCertificates(chain...)
@@ -167,42 +172,6 @@ func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) er
 		}
 		return replace(s.Certificate(), content)
 	})
-}
-
-// replace writes a public file. It keeps the mode and owner of an existing one, and follows a symbolic link.
-func replace(path string, content []byte) error {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
-	}
-	return writeLike(path, content, path, certificateMode)
-}
-
-// writeLike writes a file with the permissions of model, so that the service that reads it keeps its access. mode
-// applies if there is no model.
-func writeLike(path string, content []byte, model string, mode fs.FileMode) error {
-	info, err := os.Stat(model)
-	if err != nil {
-		return atomicfile.Write(path, content, mode)
-	}
-	// The owner must be right before the file gets its name.
-	staged := filepath.Join(filepath.Dir(path), atomicfile.TempPrefix+filepath.Base(path))
-	if err := atomicfile.Write(staged, content, info.Mode().Perm()); err != nil {
-		return err
-	}
-	if owner, ok := info.Sys().(*syscall.Stat_t); ok {
-		// Only root can give a file away, but any member of a group can keep the group.
-		if os.Chown(staged, int(owner.Uid), int(owner.Gid)) != nil {
-			_ = os.Chown(staged, -1, int(owner.Gid))
-		}
-	}
-	return rename(staged, path)
-}
-
-func rename(from, to string) error {
-	if err := os.Rename(from, to); err != nil {
-		return err
-	}
-	return datadir.Sync(filepath.Dir(to))
 }
 
 // MarkReload records that the files' reader has to be reloaded, so that a kill or a failed reload is made up for.

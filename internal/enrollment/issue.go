@@ -3,8 +3,8 @@
 
 // Package enrollment gets certificates through CSRs: it requests them, renews them, and builds kubeconfigs with them.
 //
-// It keeps no state besides the key. A CSR's name derives from its content, so a command that is run again finds the CSR
-// of the interrupted run.
+// A pending request has no state besides its key. A CSR's name derives from its content, so a command that is run again
+// finds the CSR of the interrupted run.
 package enrollment
 
 import (
@@ -14,7 +14,6 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -102,7 +101,7 @@ func (o Options) issue(ctx context.Context, group *caclient.Group, order order) 
 		o.Report("Warning: signer %s shortened the lifetime to %s", o.Signer, duration.HumanDuration(lifetime))
 	}
 	if issuedEarlier {
-		err = o.refuseRevoked(ctx, group, chain, order.roots)
+		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, chain, order.roots))
 	}
 	return csr.Name, chain, err
 }
@@ -186,14 +185,4 @@ func isOutdated(csr *certificatesv1.CertificateSigningRequest, roots []*x509.Cer
 
 func isDistrusted(chain, roots []*x509.Certificate) bool {
 	return len(roots) > 0 && caclient.RootOf(chain, roots) == nil
-}
-
-// refuseRevoked fails if a certificate is known to be revoked, because its key may be compromised.
-func (o Options) refuseRevoked(ctx context.Context, group *caclient.Group, chain, roots []*x509.Certificate) error {
-	err := group.CheckRevocation(ctx, chain, roots)
-	if errors.Is(err, caclient.ErrRevocationUnknown) {
-		o.Report("Not checking whether the certificate is revoked: %v", err)
-		return nil
-	}
-	return err
 }

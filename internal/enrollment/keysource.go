@@ -4,6 +4,7 @@
 package enrollment
 
 import (
+	"cmp"
 	"context"
 	"crypto"
 	"crypto/x509"
@@ -11,7 +12,6 @@ import (
 	"fmt"
 	"io/fs"
 
-	"github.com/pinnace-io/pinnace/internal/caclient"
 	"github.com/pinnace-io/pinnace/internal/certfiles"
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/userfile"
@@ -126,10 +126,19 @@ func readRequest(path string) (*x509.CertificateRequest, error) {
 	return request, nil
 }
 
+// abandonIfRevoked removes the next key if err says that the certificate which was issued for it is revoked.
+func (s KeySource) abandonIfRevoked(ctx context.Context, err error, files certfiles.Set) error {
+	if s.New && isRevoked(err) {
+		return cmp.Or(files.RemoveNextKey(ctx), err)
+	}
+	return err
+}
+
 // advise adds to the error of an unfinished request what the user can do next.
 func (s KeySource) advise(ctx context.Context, err error, files certfiles.Set) error {
-	_, revoked := errors.AsType[*caclient.RevokedError](err)
-	switch {
+	switch revoked := isRevoked(err); {
+	case revoked && s.New:
+		return fmt.Errorf("%w\nits key %s is removed: run the command again to request a certificate for another key", err, files.NextKey())
 	case revoked && s.RequestFile+s.KeyFile != "":
 		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, files.Certificate())
 	case revoked:

@@ -76,9 +76,8 @@ func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clie
 // abandon removes the key if its CSR can no longer yield a usable certificate.
 func (u User) abandon(ctx context.Context, err error, keyPath string) error {
 	_, refused := errors.AsType[*caclient.RefusedError](err)
-	_, revoked := errors.AsType[*caclient.RevokedError](err)
 	switch {
-	case refused, revoked:
+	case refused, isRevoked(err):
 		return errors.Join(err, os.RemoveAll(keyPath))
 	case ctx.Err() != nil && keyPath != "":
 		return fmt.Errorf("%w\nthe key is kept in %s; run the same command again to resume", err, keyPath)

@@ -16,6 +16,7 @@ import (
 	"unicode"
 
 	"golang.org/x/net/idna"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/x509name"
 )
@@ -97,6 +98,31 @@ func validateSubject(subject pkix.Name) error {
 		return err
 	}
 	return name.Validate()
+}
+
+// hasSameNames compares the names that identify a holder. It ignores those that a signer may drop or add.
+func hasSameNames(request *x509.CertificateRequest, certificate *x509.Certificate) bool {
+	names := func(subject pkix.Name, dns, emails []string, ips []net.IP, uris []*url.URL) sets.Set[string] {
+		all := sets.New("CN:" + subject.CommonName)
+		insertNames(all, "O", subject.Organization)
+		insertNames(all, x509name.DNS, dns)
+		insertNames(all, x509name.Email, emails)
+		insertNames(all, x509name.IP, ips)
+		insertNames(all, x509name.URI, uris)
+		// A signer may copy an email address from the subject.
+		for _, attribute := range request.Subject.Names {
+			all.Delete(fmt.Sprintf("%s:%v", x509name.Email, attribute.Value))
+		}
+		return all
+	}
+	return names(request.Subject, request.DNSNames, request.EmailAddresses, request.IPAddresses, request.URIs).
+		Equal(names(certificate.Subject, certificate.DNSNames, certificate.EmailAddresses, certificate.IPAddresses, certificate.URIs))
+}
+
+func insertNames[T string | net.IP | *url.URL](names sets.Set[string], kind string, values []T) {
+	for _, value := range values {
+		names.Insert(fmt.Sprintf("%s:%v", kind, value))
+	}
 }
 
 // templateOf returns a request for the names and extensions of a certificate, apart from those that a CA sets itself.

@@ -12,7 +12,6 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/caclient"
@@ -43,7 +42,7 @@ type Renewal struct {
 	// Force renews a certificate that is not due.
 	Force bool
 	// Reload is called after any file has changed. It may be nil.
-	Reload func(context.Context) error
+	Reload func() error
 
 	// holdUntil postpones renewal.
 	holdUntil time.Time
@@ -55,6 +54,8 @@ type renewalState struct {
 	key     *heldKey
 	group   *caclient.Group
 	bundles caclient.Bundles
+	// sameSigner is false if the certificate may be from another signer than the one to ask.
+	sameSigner bool
 }
 
 // Run refreshes the roots, and renews the certificate if it is due. The result is valid even if only the reload failed.
@@ -85,6 +86,9 @@ func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error)
 	if !certfiles.SameKey(state.key.public(), state.chain[0].PublicKey) {
 		return state, fmt.Errorf("%s is not for the key in %s", r.Files.Certificate(), state.key.path)
 	}
+	if request := state.key.request; request != nil && !hasSameNames(request, state.chain[0]) {
+		return state, fmt.Errorf(`%s has other names than %s: to change them, use "%s certificate request"`, state.key.path, r.Files.Certificate(), r.Program)
+	}
 	return state, nil
 }
 
@@ -93,96 +97,77 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 	if err != nil {
 		return err
 	}
-	if r.Signer == "" {
-		if r.Signer, err = r.findSigner(ctx, client, state.chain); err != nil {
-			return err
-		}
+	issuer, err := findSigner(ctx, client, r.Files, state.chain)
+	if err != nil && r.Signer == "" {
+		return err
 	}
+	r.Signer = cmp.Or(r.Signer, issuer)
 	if state.group, err = client.GroupFor(r.Signer); err != nil {
 		return err
 	}
-	state.bundles, err = state.group.Bundles(ctx)
-	return err
+	if state.bundles, err = state.group.Bundles(ctx); err != nil {
+		return err
+	}
+	roots := state.bundles.Roots(r.Signer)
+	if err := refuseForeignRoots(r.Files, state.chain, roots); err != nil {
+		return err
+	}
+	state.sameSigner = issuer == r.Signer || caclient.RootOf(state.chain, roots) != nil
+	if saved := r.Files.State(state.chain[0]); saved.SignerName == "" && state.sameSigner {
+		saved.SignerName = cmp.Or(issuer, r.Signer)
+		return r.Files.SaveState(state.chain[0], saved)
+	}
+	return nil
 }
 
-var errUnknownSigner = errors.New("set --signer")
-
-// findSigner takes the signer from the certificate's record or, failing that, from the roots that it chains to.
-func (r *Renewal) findSigner(ctx context.Context, client *caclient.Client, chain []*x509.Certificate) (string, error) {
-	// After the certificate's own root is retired, the file may still have its successor.
-	trusted, _ := certfiles.ReadCertificates(r.Files.Roots())
-	var signers []string
-	for _, group := range client.Groups() {
-		record, err := group.Record(ctx, chain[0])
-		if err == nil {
-			return record.Spec.SignerName, nil
-		}
-		if !errors.Is(err, caclient.ErrNoRecord) {
-			return "", err
-		}
-		bundles, err := group.Bundles(ctx)
-		if err != nil {
-			return "", err
-		}
-		for _, signer := range bundles.Signers() {
-			roots := bundles.Roots(signer)
-			if caclient.RootOf(chain, roots) != nil || caclient.RootOf(chain, trusted) != nil && caclient.RootOf(trusted, roots) != nil {
-				signers = append(signers, signer)
-			}
-		}
-	}
-	switch {
-	case len(signers) == 0:
-		return "", fmt.Errorf("%s has no record that you may read, and chains to no trust bundle: %w", r.Files.Certificate(), errUnknownSigner)
-	case len(signers) > 1 || strings.HasSuffix(signers[0], "/*"):
-		return "", fmt.Errorf("%s may be from any of %s: %w", r.Files.Certificate(), strings.Join(signers, ", "), errUnknownSigner)
-	}
-	return signers[0], nil
-}
-
-// update changes the files. The end of waiting interrupts the wait for a certificate, but not a reload.
+// update changes the files. The end of waiting interrupts only the wait for a certificate.
 func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Result, error) {
 	result := Result{SignerName: r.Signer}
 	roots := state.bundles.Roots(r.Signer)
 	var err error
-	if result.CAUpdated, err = r.Files.WriteRoots(roots, r.markReload); err != nil {
-		return result, err
+	// Another signer's roots are written only together with its certificate.
+	if state.sameSigner {
+		if result.CAUpdated, err = r.writeRoots(r.Files, roots, r.markReload); err != nil {
+			return result, err
+		}
 	}
 	result.describe(r.Files, r.Key, state.chain[0], r.Before)
 	if len(roots) == 0 && result.CAFile != "" {
 		r.Report("Warning: not refreshing %s, because %v", result.CAFile, state.bundles.Missing(r.Signer))
 	}
 	due := r.isDue(state.chain, roots)
-	err = state.group.CheckRevocation(ctx, state.chain, roots)
-	_, revoked := errors.AsType[*caclient.RevokedError](err)
-	switch {
+	err = checkInstalled(ctx, state.group, r.Files, state.chain, roots)
+	switch revoked := isRevoked(err); {
 	case revoked && r.Key.New && r.Force:
 		r.Report("Warning: %v; requesting one for a new key", err)
+		if state.key, err = r.Key.load(r.Files); err != nil {
+			return result, err
+		}
 	case revoked:
-		return result, errors.Join(r.revokedAdvice(err), r.reload(ctx))
+		return result, errors.Join(r.revokedAdvice(err), r.reload())
 	case errors.Is(err, caclient.ErrRevocationUnknown):
 		if due {
 			r.Report("Not checking whether the certificate is revoked: %v", err)
 		}
 	case err != nil:
-		return result, errors.Join(err, r.reload(ctx))
+		return result, errors.Join(err, r.reload())
 	}
 	if !due {
-		return result, r.reload(ctx)
+		return result, r.reload()
 	}
 	var reloadErr error
 	if !r.Approve {
 		// Approval can take days, which new roots must not wait for.
-		reloadErr = r.reload(ctx)
+		reloadErr = r.reload()
 	}
 	if err := r.renew(waiting, state, &result); err != nil {
 		if r.Approve && ctx.Err() == nil {
-			reloadErr = r.reload(ctx)
+			reloadErr = r.reload()
 		}
 		return result, errors.Join(r.Key.advise(ctx, err, r.Files), reloadErr)
 	}
 	r.Force = false
-	return result, r.reload(ctx)
+	return result, r.reload()
 }
 
 func (r *Renewal) isDue(chain, roots []*x509.Certificate) bool {
@@ -212,6 +197,8 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 		if key, err = r.Key.generate(ctx, r.Files, cmp.Or(r.Key.Type, keyTypeOf(old.PublicKey))); err != nil {
 			return err
 		}
+	} else if r.Key.New {
+		r.Report("Using the existing key %s", key.path)
 	}
 	request, err := key.sign(templateOf(old))
 	if err != nil {
@@ -223,7 +210,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 		name: filepath.Base(string(r.Files)), request: request, usages: usagesOf(old), replaces: old, roots: roots,
 	})
 	if err != nil {
-		return err
+		return r.Key.abandonIfRevoked(ctx, err, r.Files)
 	}
 	if roots, err = r.currentRoots(ctx, state.group, chain); err != nil {
 		return err
@@ -231,7 +218,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	if err := r.markReload(); err != nil {
 		return err
 	}
-	updated, err := r.Files.WriteRoots(roots, nil)
+	updated, err := r.writeRoots(r.Files, roots, nil)
 	if err != nil {
 		return err
 	}
@@ -241,7 +228,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	result.Issued, result.CSR, result.CAUpdated = true, name, result.CAUpdated || updated
 	result.describe(r.Files, r.Key, chain[0], r.Before)
 	result.distrusted = isDistrusted(chain, roots)
-	return nil
+	return r.Files.SaveState(chain[0], certfiles.State{SignerName: r.Signer})
 }
 
 // requestedLifetime returns the duration that yields a certificate's lifetime again, so that it does not drift over
@@ -265,11 +252,11 @@ func (r *Renewal) markReload() error {
 	return r.Files.MarkReload()
 }
 
-func (r *Renewal) reload(ctx context.Context) error {
+func (r *Renewal) reload() error {
 	if r.Reload == nil || !r.Files.NeedsReload() {
 		return nil
 	}
-	if err := r.Reload(ctx); err != nil {
+	if err := r.Reload(); err != nil {
 		return fmt.Errorf("the files are updated, but the reload command failed and will be tried again: %w", err)
 	}
 	return r.Files.ClearReload()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/caclient"
 	"github.com/pinnace-io/pinnace/internal/certfiles"
+	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
 // Request gets a certificate and writes its files. An empty Signer means DefaultSigner.
@@ -59,6 +60,14 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 		// An external signer need not publish its roots.
 		r.Report("Warning: not writing %s, because %v", r.Files.Roots(), bundles.Missing(r.Signer))
 	}
+	if err := refuseForeignRoots(r.Files, previous, roots); err != nil {
+		return Result{}, err
+	}
+	if previous != nil {
+		if key, err = r.checkPrevious(ctx, group, key, previous, roots); err != nil {
+			return Result{}, err
+		}
+	}
 	if key == nil {
 		keyType := r.Key.Type
 		if keyType == "" && previous != nil {
@@ -85,6 +94,8 @@ func (r Request) readFiles(ctx context.Context) (*heldKey, []*x509.Certificate, 
 	}
 	previous, err := certfiles.ReadCertificates(r.Files.Certificate())
 	switch {
+	case err == nil && previous[0].IsCA && !datadir.Exists(r.Files.Key()) && r.Key.New:
+		return nil, nil, fmt.Errorf("%s would be overwritten, but is a CA certificate: remove it or choose another name", r.Files.Certificate())
 	case errors.Is(err, fs.ErrNotExist), r.Key.New:
 		return key, previous, nil
 	case err != nil:
@@ -93,6 +104,20 @@ func (r Request) readFiles(ctx context.Context) (*heldKey, []*x509.Certificate, 
 		return nil, nil, fmt.Errorf("%s already exists and is for a different key: remove it or choose another name", r.Files.Certificate())
 	}
 	return key, previous, nil
+}
+
+// checkPrevious refuses to certify the key of a revoked certificate again. It returns the key to use, or nil for a new one.
+func (r Request) checkPrevious(ctx context.Context, group *caclient.Group, key *heldKey, previous, roots []*x509.Certificate) (*heldKey, error) {
+	err := checkInstalled(ctx, group, r.Files, previous, roots)
+	switch {
+	case !r.Key.New:
+		return key, r.Key.advise(ctx, r.allowUnknownRevocation(err), r.Files)
+	case isRevoked(err):
+		return r.Key.load(r.Files)
+	case errors.Is(err, caclient.ErrRevocationUnknown):
+		return key, nil
+	}
+	return key, err
 }
 
 func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *heldKey, previous, roots []*x509.Certificate) (Result, error) {
@@ -109,40 +134,25 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 	}
 	if previous != nil {
 		order.replaces = previous[0]
-		if !r.Key.New {
-			if err := r.refuseRevoked(ctx, group, previous, roots); err != nil {
-				return Result{}, err
-			}
-		}
 	}
 	result := Result{Issued: true, SignerName: r.Signer}
 	var chain []*x509.Certificate
 	if result.CSR, chain, err = r.issue(ctx, group, order); err != nil {
-		return Result{}, err
+		return Result{}, r.Key.abandonIfRevoked(ctx, err, r.Files)
 	}
 	if roots, err = r.currentRoots(ctx, group, chain); err != nil {
 		return Result{}, err
 	}
 	// The certificate comes last: until it is written, running the command again resumes the same CSR.
-	if result.CAUpdated, err = r.Files.WriteRoots(roots, nil); err != nil {
+	if result.CAUpdated, err = r.writeRoots(r.Files, roots, nil); err != nil {
 		return Result{}, err
 	}
 	if err := r.Files.WriteCertificate(ctx, chain); err != nil {
 		return Result{}, err
 	}
 	result.describe(r.Files, r.Key, chain[0], 0)
-	return result, nil
+	return result, r.Files.SaveState(chain[0], certfiles.State{SignerName: r.Signer})
 }
 
 // Connector connects to the server.
 type Connector func(context.Context) (*caclient.Client, error)
-
-// currentRoots reads the signer's roots again after issuance, because a rotation may have happened during the wait.
-func (o Options) currentRoots(ctx context.Context, group *caclient.Group, chain []*x509.Certificate) ([]*x509.Certificate, error) {
-	bundles, err := group.Bundles(ctx)
-	roots := bundles.Roots(o.Signer)
-	if isDistrusted(chain, roots) {
-		o.Report("Warning: the certificate does not chain to the trust bundle of signer %s", o.Signer)
-	}
-	return roots, err
-}

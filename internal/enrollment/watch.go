@@ -6,6 +6,8 @@ package enrollment
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -37,13 +39,14 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Res
 			}
 			first = false
 		})
-		_, revoked := errors.AsType[*caclient.RevokedError](err)
 		switch {
 		case ctx.Err() != nil:
-		case revoked, errors.Is(err, errUnknownSigner), errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
+		case isRevoked(err), errors.Is(err, errUnknownSigner), errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
 			return err
 		case err != nil:
-			r.Report("Retrying in %s: %v", retry, err)
+			for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", retry, err), "\n") {
+				r.Report("%s", line)
+			}
 			sleep(ctx, wait.Jitter(retry, 0.1))
 			retry = min(2*retry, maxRetry)
 		default:

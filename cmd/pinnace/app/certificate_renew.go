@@ -4,8 +4,10 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os/exec"
 	"time"
 
@@ -36,7 +38,10 @@ approval like any other.
 Files are replaced atomically and keep their permissions. Even if the command is
 killed, the key matches the certificate.
 
-A revoked certificate is an error, unless you set both --force and --new-key.`,
+A revoked certificate is an error, unless you set both --force and --new-key.
+If its root is retired before any run has seen the revocation, only a user who
+may read records still sees it. The file .NAME.state keeps the signer and a
+revocation between runs.`,
 		Example: `  # From a timer or cron
   pinnace certificate renew /etc/nginx/tls/web --reload-command="nginx -s reload"
 
@@ -50,7 +55,7 @@ A revoked certificate is an error, unless you set both --force and --new-key.`,
 	flags.BoolVar(&f.renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
 	flags.StringVar(&f.reload, "reload-command", "",
 		"Shell command to run after any file has changed. If it fails or takes over 5 minutes, it is run again the next time.")
-	flags.StringVar(&f.renewal.Signer, "signer", "", "The signer to ask. Defaults to the one in the certificate's record, or the one whose roots it chains to.")
+	flags.StringVar(&f.renewal.Signer, "signer", "", "The signer to ask. Defaults to the one that issued the certificate.")
 	durationFlag(flags, &f.renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime.")
 	durationFlag(flags, &f.renewal.Duration, "duration", 0, "Lifetime to ask for. Defaults to that of the current certificate.")
 	addApproveFlag(flags, &f.renewal.Options)
@@ -69,17 +74,7 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 		return usageError{err}
 	}
 	if f.reload != "" {
-		renewal.Reload = func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
-			defer cancel()
-			shell := exec.CommandContext(ctx, "/bin/sh", "-c", f.reload)
-			// Standard output is reserved for results.
-			shell.Stdout, shell.Stderr, shell.WaitDelay = c.ErrOrStderr(), c.ErrOrStderr(), time.Second
-			if err := shell.Run(); !errors.Is(err, exec.ErrWaitDelay) {
-				return err
-			}
-			return nil // it succeeded, and left a process running
-		}
+		renewal.Reload = func() error { return runReload(c, f.reload) }
 	}
 	if f.watch {
 		return renewal.Watch(ctx, c.connect, func(result enrollment.Result) { _ = printRenewal(c, result) })
@@ -89,6 +84,20 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 		err = errors.Join(err, printRenewal(c, result))
 	}
 	return err
+}
+
+// runReload ends early on an interrupt, but not at --timeout, which only limits the wait for the server.
+func runReload(c *clientCommand, command string) error {
+	ctx, cancel := context.WithTimeoutCause(c.Context(), reloadTimeout, fmt.Errorf("timed out after %s", formatDuration(reloadTimeout)))
+	defer cancel()
+	shell := exec.CommandContext(ctx, "/bin/sh", "-c", command)
+	// Standard output is reserved for results.
+	shell.Stdout, shell.Stderr, shell.WaitDelay = c.ErrOrStderr(), c.ErrOrStderr(), time.Second
+	err := shell.Run()
+	if err == nil || errors.Is(err, exec.ErrWaitDelay) { // the latter succeeded, and left a process running
+		return nil
+	}
+	return cmp.Or(context.Cause(ctx), err)
 }
 
 func printRenewal(c *clientCommand, result enrollment.Result) error {

@@ -12,6 +12,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -43,6 +44,9 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 		user.Name = args[0]
 		if err := c.completeOptions(&user.Options); err != nil {
 			return usageError{err}
+		}
+		for i, group := range user.Groups {
+			user.Groups[i] = strings.TrimSpace(group)
 		}
 		if slices.Contains(user.Groups, "") || user.Signer == "" {
 			return usageError{errors.New("--group and --signer must not be empty")}

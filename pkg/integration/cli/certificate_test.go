@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,13 +35,14 @@ import (
 const testSigners = `
 apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
-authorities: [{name: serving}, {name: rotating}, {name: domain}]
+authorities: [{name: serving}, {name: rotating}, {name: urgent}, {name: domain}]
 signers:
 - {signerName: kubernetes.io/kube-apiserver-client, authority: pinnace}
 - signerName: pinnace.dev/serving
   authority: serving
   rules: [{name: no-banks, expression: "!('bank.test' in csr.dnsNames)", message: not for banks}]
 - {signerName: example.com/rotating, authority: rotating, approval: [{name: all, expression: "true"}]}
+- {signerName: example.test/urgent, authority: urgent, approval: [{name: all, expression: "true"}]}
 - {signerName: example.org/*, authority: domain}
 `
 
@@ -62,6 +64,8 @@ func TestCertificateCommands(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, session){
 		"request": testRequest, "existing request": testExistingRequest, "resume": testResume, "refusal": testRefusal, "signers": testSignerChoice,
 		"renew": testRenew, "revoke": testRevoke, "user": testUser, "rotate": testRotate,
+		"revoked next key": testRevokedNextKey, "leaked next key": testLeakedNextKey, "emergency rotation": testEmergencyRotation,
+		"foreign roots": testForeignRoots, "other signer": testOtherSigner, "slow reload": testSlowReload,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, admin.in(t)) })
 	}
@@ -113,6 +117,11 @@ func testExistingRequest(t *testing.T, s session) {
 	s.ok("certificate request @tomcat --csr=@tomcat.csr --approve", `Z\n  certificate`)
 	s.fails("certificate renew @tomcat", "tomcat.key does not exist: set --key or --csr")
 	s.ok("certificate renew @tomcat --csr=@tomcat.csr --force --approve", "^Renewed")
+	if request, err = cert.MakeCSR(key, &pkix.Name{CommonName: "tomcat"}, []string{"other.test"}, nil); err != nil {
+		t.Fatal(err)
+	}
+	ts.WriteFile(t, s.path("stale.csr"), string(request))
+	s.fails("certificate renew @tomcat --csr=@stale.csr --force --approve", "stale.csr has other names than")
 	content, err := certfiles.EncodeKey(key)
 	if err != nil {
 		t.Fatal(err)
@@ -163,7 +172,7 @@ func testSignerChoice(t *testing.T, s session) {
 			t.Errorf("the bundle of %s is %s", name, got)
 		}
 	}
-	s.fails("ca bundle absent", `CA "absent" not found; the CAs are: domain, pinnace, rotating, serving`)
+	s.fails("ca bundle absent", `CA "absent" not found; the CAs are: domain, pinnace, rotating, serving, urgent`)
 	s.fails("certificate request @external --dns=a.test --signer=example.net/a --approve --timeout=5s",
 		"these signers have one: example.com/rotating, example.org/\\*, .*timed out after 5s while waiting for signer example.net/a")
 }
@@ -216,7 +225,8 @@ func testRevoke(t *testing.T, s session) {
 	})
 	block, _ := pem.Decode([]byte(s.ok("ca crl serving", "^-----BEGIN X509 CRL")))
 	crl, err := x509.ParseRevocationList(block.Bytes)
-	if err != nil || len(crl.RevokedCertificateEntries) != 1 || crl.RevokedCertificateEntries[0].SerialNumber.Cmp(leaked.SerialNumber) != 0 {
+	isLeaked := func(entry x509.RevocationListEntry) bool { return entry.SerialNumber.Cmp(leaked.SerialNumber) == 0 }
+	if err != nil || !slices.ContainsFunc(crl.RevokedCertificateEntries, isLeaked) {
 		t.Errorf("the CRL does not list the certificate: %v", err)
 	}
 
@@ -250,6 +260,9 @@ func testUser(t *testing.T, s session) {
 		return ts.DiffError(exitFailure, <-ada.start("ca list").code)
 	})
 	ada.fails("ca list", "rejected your credentials, which may be expired or revoked")
+
+	ts.WriteFile(t, s.path("bob.kubeconfig"), s.start("kubeconfig create bob --approve", "--group=dev, ops").exits(0, "Issued"))
+	s.ok("certificate revoke @bob.kubeconfig", `\(CN=bob,O=(dev|ops).O=(dev|ops)\)`)
 }
 
 // testRotate renews as a user who cannot read records, so the signer is found by its roots.

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/cert"
 
@@ -161,4 +163,33 @@ func (s session) authenticatesAs(name string) {
 	if got := review.Text("status.userInfo.username"); got != name {
 		s.t.Errorf("authenticated as %q, want %q", got, name)
 	}
+}
+
+// abandon interrupts a command that waits for approval, and returns the name of its CSR.
+func (s session) abandon(line string) string {
+	s.t.Helper()
+	waiting := s.start(line)
+	name := waiting.await(`approve (\S+)\n`)
+	waiting.interrupt()
+	waiting.exits(exitFailure, "is kept")
+	return name
+}
+
+// awaitCertificate returns the certificate of a CSR.
+func (s session) awaitCertificate(name string) string {
+	s.t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	var issued []byte
+	ts.Eventually(s.t, func() error {
+		csr, err := kubernetes.NewForConfigOrDie(config).CertificatesV1().CertificateSigningRequests().Get(s.t.Context(), name, metav1.GetOptions{})
+		if err != nil {
+			return err
+		}
+		issued = csr.Status.Certificate
+		return ts.DiffError(true, len(issued) > 0)
+	})
+	return string(issued)
 }
