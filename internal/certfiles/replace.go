@@ -38,16 +38,16 @@ func writeLike(path string, content []byte, model string, mode fs.FileMode) erro
 		return atomicfile.Write(path, content, mode)
 	}
 	return atomicfile.WriteWith(path, content, func(file *os.File) error {
+		// Any member of a group can keep the group, but only root can give a file away. That comes last, because it
+		// may end the right to change the mode.
 		if owner, ok := info.Sys().(*syscall.Stat_t); ok {
-			// Only root can give a file away, but any member of a group can keep the group.
-			if file.Chown(int(owner.Uid), int(owner.Gid)) != nil {
-				_ = file.Chown(-1, int(owner.Gid))
-			}
+			_ = file.Chown(-1, int(owner.Gid))
+			defer func() { _ = file.Chown(int(owner.Uid), -1) }()
 		}
 		// An ACL includes the mode. Without it, the mode's group bits would grant the ACL's mask to the file's group.
 		acl := make([]byte, maxAttributeSize)
 		if size, err := unix.Getxattr(model, aclAttribute, acl); err == nil {
-			return unix.Setxattr(file.Name(), aclAttribute, acl[:size], 0)
+			return unix.Fsetxattr(int(file.Fd()), aclAttribute, acl[:size], 0)
 		}
 		return file.Chmod(info.Mode().Perm())
 	})

@@ -4,49 +4,91 @@
 package certfiles
 
 import (
+	"bytes"
+	"context"
 	"crypto/x509"
 	"encoding/json"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/certid"
-	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// State holds facts about a certificate that the server no longer tells a requester once its root is retired.
+// State holds facts about a certificate that a later run cannot learn from the server. Any of them may be unknown.
 type State struct {
-	// SignerName is empty if it is unknown.
 	SignerName string `json:"signerName,omitempty"`
-	// RevocationTime is zero unless the certificate was seen to be revoked.
+	// Request is a hash of the request that the certificate was issued for.
+	Request        string    `json:"request,omitempty"`
 	RevocationTime time.Time `json:"revocationTime,omitzero"`
+	// NextKeyIsFresh is true once no NextKey from before the revocation is left.
+	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`
 }
 
+// stateFile is the content of .NAME.state.
 type stateFile struct {
 	State
-	// Certificate is a hash, which keeps the state from applying to a certificate that was copied over its own.
-	Certificate string `json:"certificate"`
+	// Certificate is a hash, which keeps State from applying to a certificate that was copied over its own.
+	Certificate string `json:"certificate,omitempty"`
+	// Roots are hashes of all roots that came from a trust bundle.
+	Roots []string `json:"roots,omitempty"`
 }
 
-func (s Set) statePath() string { return s.hidden(".state") }
-
-// HasState reports whether a command has maintained these files before.
-func (s Set) HasState() bool { return datadir.Exists(s.statePath()) }
-
-// State returns what was saved for a certificate. It is empty if that is missing or unreadable.
-func (s Set) State(certificate *x509.Certificate) State {
-	var file stateFile
-	content, err := os.ReadFile(s.statePath())
-	if err != nil || json.Unmarshal(content, &file) != nil || file.Certificate != certid.Hash(certificate.Raw) {
+func (f stateFile) stateOf(certificate *x509.Certificate) State {
+	if f.Certificate != certid.Hash(certificate.Raw) {
 		return State{}
 	}
-	return file.State
+	return f.State
 }
 
-// SaveState replaces the saved state.
-func (s Set) SaveState(certificate *x509.Certificate, state State) error {
-	content, err := json.Marshal(stateFile{State: state, Certificate: certid.Hash(certificate.Raw)})
-	if err != nil {
-		return err
+// readState treats a missing or invalid file as empty.
+func (s Set) readState() (file stateFile, content []byte) {
+	content, err := os.ReadFile(s.hidden(".state"))
+	if err != nil || json.Unmarshal(content, &file) != nil {
+		return stateFile{}, nil
 	}
-	return replace(s.statePath(), append(content, '\n'))
+	return file, content
+}
+
+func (s Set) updateState(ctx context.Context, change func(*stateFile)) error {
+	return s.locked(ctx, func() error {
+		file, before := s.readState()
+		change(&file)
+		after, err := json.Marshal(file)
+		if err != nil || bytes.Equal(before, after) {
+			return err
+		}
+		return writeLike(s.hidden(".state"), after, s.Certificate(), certificateMode)
+	})
+}
+
+// State returns what was saved for a certificate.
+func (s Set) State(certificate *x509.Certificate) State {
+	file, _ := s.readState()
+	return file.stateOf(certificate)
+}
+
+// UpdateState changes the state of a certificate, and drops that of any other.
+func (s Set) UpdateState(ctx context.Context, certificate *x509.Certificate, change func(*State)) error {
+	return s.updateState(ctx, func(file *stateFile) {
+		file.State, file.Certificate = file.stateOf(certificate), certid.Hash(certificate.Raw)
+		change(&file.State)
+	})
+}
+
+// MarkManaged records that roots came from a trust bundle, so that they may be removed when they leave it.
+func (s Set) MarkManaged(ctx context.Context, roots []*x509.Certificate) error {
+	return s.updateState(ctx, func(file *stateFile) {
+		for _, root := range roots {
+			if hash := certid.Hash(root.Raw); !slices.Contains(file.Roots, hash) {
+				file.Roots = append(file.Roots, hash)
+			}
+		}
+	})
+}
+
+// IsManaged reports whether a root was passed to MarkManaged.
+func (s Set) IsManaged(root *x509.Certificate) bool {
+	file, _ := s.readState()
+	return slices.Contains(file.Roots, certid.Hash(root.Raw))
 }

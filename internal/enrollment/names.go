@@ -109,7 +109,8 @@ func hasSameNames(request *x509.CertificateRequest, certificate *x509.Certificat
 		insertNames(all, x509name.Email, emails)
 		insertNames(all, x509name.IP, ips)
 		insertNames(all, x509name.URI, uris)
-		// A signer may copy an email address from the subject.
+		// A signer may drop an empty attribute, and copy the common name or an email address to the alternative names.
+		all.Delete("O:", x509name.DNS+":"+subject.CommonName)
 		for _, attribute := range request.Subject.Names {
 			all.Delete(fmt.Sprintf("%s:%v", x509name.Email, attribute.Value))
 		}

@@ -86,7 +86,7 @@ func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error)
 	if !certfiles.SameKey(state.key.public(), state.chain[0].PublicKey) {
 		return state, fmt.Errorf("%s is not for the key in %s", r.Files.Certificate(), state.key.path)
 	}
-	if request := state.key.request; request != nil && !hasSameNames(request, state.chain[0]) {
+	if request := state.key.request; request != nil && r.Files.State(state.chain[0]).Request != requestHash(request) && !hasSameNames(request, state.chain[0]) {
 		return state, fmt.Errorf(`%s has other names than %s: to change them, use "%s certificate request"`, state.key.path, r.Files.Certificate(), r.Program)
 	}
 	return state, nil
@@ -108,14 +108,9 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 	if state.bundles, err = state.group.Bundles(ctx); err != nil {
 		return err
 	}
-	roots := state.bundles.Roots(r.Signer)
-	if err := refuseForeignRoots(r.Files, state.chain, roots); err != nil {
-		return err
-	}
-	state.sameSigner = issuer == r.Signer || caclient.RootOf(state.chain, roots) != nil
-	if saved := r.Files.State(state.chain[0]); saved.SignerName == "" && state.sameSigner {
-		saved.SignerName = cmp.Or(issuer, r.Signer)
-		return r.Files.SaveState(state.chain[0], saved)
+	state.sameSigner = issuer == r.Signer || caclient.RootOf(state.chain, state.bundles.Roots(r.Signer)) != nil
+	if issuer != "" {
+		r.warnIfUnsaved(r.Files.UpdateState(ctx, state.chain[0], func(saved *certfiles.State) { saved.SignerName = issuer }))
 	}
 	return nil
 }
@@ -127,7 +122,7 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Resu
 	var err error
 	// Another signer's roots are written only together with its certificate.
 	if state.sameSigner {
-		if result.CAUpdated, err = r.writeRoots(r.Files, roots, r.markReload); err != nil {
+		if result.CAUpdated, err = r.writeRoots(ctx, r.Files, state.chain, roots, r.markReload); err != nil {
 			return result, err
 		}
 	}
@@ -136,11 +131,11 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Resu
 		r.Report("Warning: not refreshing %s, because %v", result.CAFile, state.bundles.Missing(r.Signer))
 	}
 	due := r.isDue(state.chain, roots)
-	err = checkInstalled(ctx, state.group, r.Files, state.chain, roots)
+	err = r.checkInstalled(ctx, state.group, r.Files, state.chain, roots)
 	switch revoked := isRevoked(err); {
 	case revoked && r.Key.New && r.Force:
 		r.Report("Warning: %v; requesting one for a new key", err)
-		if state.key, err = r.Key.load(r.Files); err != nil {
+		if state.key, err = r.keyAfterRevocation(ctx, r.Files, state.chain[0], state.key); err != nil {
 			return result, err
 		}
 	case revoked:
@@ -164,7 +159,7 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Resu
 		if r.Approve && ctx.Err() == nil {
 			reloadErr = r.reload()
 		}
-		return result, errors.Join(r.Key.advise(ctx, err, r.Files), reloadErr)
+		return result, errors.Join(err, reloadErr)
 	}
 	r.Force = false
 	return result, r.reload()
@@ -210,7 +205,12 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 		name: filepath.Base(string(r.Files)), request: request, usages: usagesOf(old), replaces: old, roots: roots,
 	})
 	if err != nil {
-		return r.Key.abandonIfRevoked(ctx, err, r.Files)
+		return r.Key.advise(ctx, r.Key.abandonIfRevoked(ctx, err, r.Files), r.Files)
+	}
+	if !r.Key.New || !r.Force {
+		if err := r.refuseRevokedMeanwhile(ctx, state.group, r.Files, state.chain, chain, roots); err != nil {
+			return r.revokedAdvice(err)
+		}
 	}
 	if roots, err = r.currentRoots(ctx, state.group, chain); err != nil {
 		return err
@@ -218,7 +218,7 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	if err := r.markReload(); err != nil {
 		return err
 	}
-	updated, err := r.writeRoots(r.Files, roots, nil)
+	updated, err := r.writeRoots(ctx, r.Files, state.chain, roots, nil)
 	if err != nil {
 		return err
 	}
@@ -228,7 +228,8 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	result.Issued, result.CSR, result.CAUpdated = true, name, result.CAUpdated || updated
 	result.describe(r.Files, r.Key, chain[0], r.Before)
 	result.distrusted = isDistrusted(chain, roots)
-	return r.Files.SaveState(chain[0], certfiles.State{SignerName: r.Signer})
+	r.saveIssued(ctx, r.Files, chain[0], request)
+	return nil
 }
 
 // requestedLifetime returns the duration that yields a certificate's lifetime again, so that it does not drift over

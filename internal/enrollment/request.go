@@ -60,13 +60,13 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 		// An external signer need not publish its roots.
 		r.Report("Warning: not writing %s, because %v", r.Files.Roots(), bundles.Missing(r.Signer))
 	}
-	if err := refuseForeignRoots(r.Files, previous, roots); err != nil {
-		return Result{}, err
+	if previous == nil {
+		err = refuseForeignRoots(r.Files, roots)
+	} else {
+		key, err = r.checkPrevious(ctx, group, key, previous, roots)
 	}
-	if previous != nil {
-		if key, err = r.checkPrevious(ctx, group, key, previous, roots); err != nil {
-			return Result{}, err
-		}
+	if err != nil {
+		return Result{}, err
 	}
 	if key == nil {
 		keyType := r.Key.Type
@@ -108,12 +108,12 @@ func (r Request) readFiles(ctx context.Context) (*heldKey, []*x509.Certificate, 
 
 // checkPrevious refuses to certify the key of a revoked certificate again. It returns the key to use, or nil for a new one.
 func (r Request) checkPrevious(ctx context.Context, group *caclient.Group, key *heldKey, previous, roots []*x509.Certificate) (*heldKey, error) {
-	err := checkInstalled(ctx, group, r.Files, previous, roots)
+	err := r.checkInstalled(ctx, group, r.Files, previous, roots)
 	switch {
 	case !r.Key.New:
 		return key, r.Key.advise(ctx, r.allowUnknownRevocation(err), r.Files)
 	case isRevoked(err):
-		return r.Key.load(r.Files)
+		return r.keyAfterRevocation(ctx, r.Files, previous[0], key)
 	case errors.Is(err, caclient.ErrRevocationUnknown):
 		return key, nil
 	}
@@ -140,18 +140,24 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 	if result.CSR, chain, err = r.issue(ctx, group, order); err != nil {
 		return Result{}, r.Key.abandonIfRevoked(ctx, err, r.Files)
 	}
+	if previous != nil && !r.Key.New {
+		if err := r.refuseRevokedMeanwhile(ctx, group, r.Files, previous, chain, roots); err != nil {
+			return Result{}, err
+		}
+	}
 	if roots, err = r.currentRoots(ctx, group, chain); err != nil {
 		return Result{}, err
 	}
 	// The certificate comes last: until it is written, running the command again resumes the same CSR.
-	if result.CAUpdated, err = r.writeRoots(r.Files, roots, nil); err != nil {
+	if result.CAUpdated, err = r.writeRoots(ctx, r.Files, previous, roots, nil); err != nil {
 		return Result{}, err
 	}
 	if err := r.Files.WriteCertificate(ctx, chain); err != nil {
 		return Result{}, err
 	}
+	r.saveIssued(ctx, r.Files, chain[0], request)
 	result.describe(r.Files, r.Key, chain[0], 0)
-	return result, r.Files.SaveState(chain[0], certfiles.State{SignerName: r.Signer})
+	return result, nil
 }
 
 // Connector connects to the server.

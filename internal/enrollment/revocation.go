@@ -7,32 +7,48 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"fmt"
 
 	"github.com/pinnace-io/pinnace/internal/caclient"
 	"github.com/pinnace-io/pinnace/internal/certfiles"
 	"github.com/pinnace-io/pinnace/internal/certid"
 )
 
-// checkInstalled returns a *caclient.RevokedError if the certificate in files is revoked. When it first sees that, it
-// removes the next key, which may have leaked together with the current one.
-func checkInstalled(ctx context.Context, group *caclient.Group, files certfiles.Set, chain, roots []*x509.Certificate) error {
-	state := files.State(chain[0])
-	if !state.RevocationTime.IsZero() {
-		return &caclient.RevokedError{Serial: certid.Serial(chain[0].SerialNumber), Time: state.RevocationTime}
+// checkInstalled returns a *caclient.RevokedError if the certificate in files is revoked. It saves that answer, because
+// the CRL ends when the root is retired.
+func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, files certfiles.Set, chain, roots []*x509.Certificate) error {
+	if saved := files.State(chain[0]).RevocationTime; !saved.IsZero() {
+		return &caclient.RevokedError{Serial: certid.Serial(chain[0].SerialNumber), Time: saved}
 	}
 	err := group.CheckRevocation(ctx, chain, roots)
-	revoked, ok := errors.AsType[*caclient.RevokedError](err)
-	if !ok {
-		return err
+	if revoked, ok := errors.AsType[*caclient.RevokedError](err); ok {
+		o.warnIfUnsaved(files.UpdateState(ctx, chain[0], func(state *certfiles.State) { state.RevocationTime = revoked.Time }))
 	}
-	if err := files.RemoveNextKey(ctx); err != nil {
-		return err
+	return err
+}
+
+// refuseRevokedMeanwhile checks the installed certificate again after a wait, which may have taken days.
+func (o Options) refuseRevokedMeanwhile(ctx context.Context, group *caclient.Group, files certfiles.Set, installed, issued, roots []*x509.Certificate) error {
+	if err := o.checkInstalled(ctx, group, files, installed, roots); isRevoked(err) {
+		return fmt.Errorf("%w\nthe new certificate %s is not installed: revoke it too", err, certid.Serial(issued[0].SerialNumber))
 	}
-	state.RevocationTime = revoked.Time
-	if err := files.SaveState(chain[0], state); err != nil {
-		return err
+	return nil
+}
+
+// keyAfterRevocation returns the next key to replace a revoked certificate with, or nil if one has to be generated. A
+// next key from before the revocation may have leaked together with the current one.
+func (o Options) keyAfterRevocation(ctx context.Context, files certfiles.Set, revoked *x509.Certificate, next *heldKey) (*heldKey, error) {
+	if files.State(revoked).NextKeyIsFresh {
+		return next, nil
 	}
-	return revoked
+	if next != nil {
+		if err := files.RemoveNextKey(ctx); err != nil {
+			return nil, err
+		}
+		o.Report("Removed %s, which may have leaked too: deny its CSR, or revoke its certificate", next.path)
+	}
+	o.warnIfUnsaved(files.UpdateState(ctx, revoked, func(state *certfiles.State) { state.NextKeyIsFresh = true }))
+	return nil, nil
 }
 
 func isRevoked(err error) bool {

@@ -8,16 +8,16 @@ import (
 	"crypto/x509"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 
 	"github.com/pinnace-io/pinnace/internal/caclient"
 	"github.com/pinnace-io/pinnace/internal/certfiles"
 )
 
-// refuseForeignRoots fails if writing a signer's roots would destroy a file that something else maintains, such as a
-// shared bundle. chain is the current certificate, if there is one.
-func refuseForeignRoots(files certfiles.Set, chain, roots []*x509.Certificate) error {
-	if info, err := os.Stat(files.Roots()); err != nil || info.Size() == 0 || len(roots) == 0 || files.HasState() {
+// refuseForeignRoots keeps a first request from changing a file that is used for something else, such as a shared bundle.
+func refuseForeignRoots(files certfiles.Set, roots []*x509.Certificate) error {
+	if info, err := os.Stat(files.Roots()); err != nil || info.Size() == 0 || len(roots) == 0 {
 		return nil
 	}
 	const advice = "remove it or choose another name"
@@ -26,26 +26,51 @@ func refuseForeignRoots(files certfiles.Set, chain, roots []*x509.Certificate) e
 		return fmt.Errorf("%w\nthe signer's roots would overwrite that file: %s", err, advice)
 	}
 	for _, root := range stored {
-		if !slices.ContainsFunc(roots, root.Equal) && caclient.RootOf(chain, []*x509.Certificate{root}) == nil {
+		if isForeign(files, root, roots) {
 			return fmt.Errorf("%s would be overwritten, but holds %s, which is not a root of the signer: %s", files.Roots(), root.Subject, advice)
 		}
 	}
 	return nil
 }
 
-// writeRoots replaces the roots, and names those that it removes. beforeChange may be nil.
-func (o Options) writeRoots(files certfiles.Set, roots []*x509.Certificate, beforeChange func() error) (bool, error) {
-	previous, _ := certfiles.ReadCertificates(files.Roots())
-	changed, err := files.WriteRoots(roots, beforeChange)
-	if err != nil || !changed {
-		return false, err
+// isForeign reports whether a stored root has never been in a trust bundle, as far as the files tell.
+func isForeign(files certfiles.Set, root *x509.Certificate, bundle []*x509.Certificate) bool {
+	return !slices.ContainsFunc(bundle, root.Equal) && !files.IsManaged(root) && !isOtherGeneration(root, bundle)
+}
+
+var generationSuffix = regexp.MustCompile(`-ca(-\d+)?$`)
+
+// isOtherGeneration reports whether a root is named like a former key of a generated CA in bundle: CN=web-ca for CN=web-ca-2.
+func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool {
+	authority := func(c *x509.Certificate) string { return generationSuffix.ReplaceAllString(c.Subject.String(), "-ca") }
+	return slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return authority(c) == authority(root) }) &&
+		!slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return c.Subject.String() == root.Subject.String() })
+}
+
+// writeRoots replaces the signer's roots in the file, and keeps those that the user has added. chain is the installed
+// certificate, whose root counts as the signer's. chain and beforeChange may be nil.
+func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roots []*x509.Certificate, beforeChange func() error) (bool, error) {
+	if len(roots) == 0 {
+		return false, nil
 	}
-	for _, root := range previous {
-		if !slices.ContainsFunc(roots, root.Equal) {
-			o.Report("Removed %s from %s, because it is not in the trust bundle of signer %s", root.Subject, files.Roots(), o.Signer)
+	o.warnIfUnsaved(files.MarkManaged(ctx, roots))
+	stored, _ := certfiles.ReadCertificates(files.Roots())
+	content := slices.Clone(roots)
+	for _, root := range stored {
+		switch {
+		case slices.ContainsFunc(content, root.Equal):
+		case isForeign(files, root, roots) && caclient.RootOf(chain, []*x509.Certificate{root}) == nil:
+			o.Report("Keeping %s in %s, although it is not in the trust bundle of signer %s", root.Subject, files.Roots(), o.Signer)
+			content = append(content, root)
+		default:
+			o.Report("Removing %s from %s, because it is not in the trust bundle of signer %s", root.Subject, files.Roots(), o.Signer)
 		}
 	}
-	return true, nil
+	// Another order is no change, so that certificates which share the file do not keep reloading each other.
+	if len(content) == len(stored) && !slices.ContainsFunc(content, func(root *x509.Certificate) bool { return !slices.ContainsFunc(stored, root.Equal) }) {
+		return false, nil
+	}
+	return files.WriteRoots(content, beforeChange)
 }
 
 // currentRoots reads the signer's roots again after issuance, because a rotation may have happened during the wait.

@@ -22,6 +22,9 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 	if saved := files.State(chain[0]).SignerName; saved != "" {
 		return saved, nil
 	}
+	// After the certificate's own root is retired, the file may still have it together with its successor.
+	stored, _ := certfiles.ReadCertificates(files.Roots())
+	former := caclient.RootOf(chain, stored)
 	var signers []string
 	for _, group := range client.Groups() {
 		record, err := group.Record(ctx, chain[0])
@@ -36,7 +39,8 @@ func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Se
 			return "", err
 		}
 		for _, signer := range bundles.Signers() {
-			if caclient.RootOf(chain, bundles.Roots(signer)) != nil {
+			roots := bundles.Roots(signer)
+			if caclient.RootOf(chain, roots) != nil || former != nil && isOtherGeneration(former, roots) && caclient.RootOf(stored, roots) != nil {
 				signers = append(signers, signer)
 			}
 		}

@@ -67,9 +67,10 @@ func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)
 	if err := r.readServer(ctx, connect, &state); err != nil {
 		return err
 	}
-	// A change of the roots also interrupts the wait for approval. The next pass resumes the CSR.
+	// A change of the roots or the next check also interrupts the wait for approval. The next pass resumes the CSR.
 	unchanged, cancel := context.WithCancel(ctx)
 	defer cancel()
+	defer time.AfterFunc(recheckPeriod, cancel).Stop()
 	changes, err := state.group.WatchBundles(unchanged, state.bundles)
 	if err != nil {
 		return err

@@ -40,8 +40,7 @@ killed, the key matches the certificate.
 
 A revoked certificate is an error, unless you set both --force and --new-key.
 If its root is retired before any run has seen the revocation, only a user who
-may read records still sees it. The file .NAME.state keeps the signer and a
-revocation between runs.`,
+may read records still sees it.`,
 		Example: `  # From a timer or cron
   pinnace certificate renew /etc/nginx/tls/web --reload-command="nginx -s reload"
 

@@ -66,6 +66,7 @@ func TestCertificateCommands(t *testing.T) {
 		"renew": testRenew, "revoke": testRevoke, "user": testUser, "rotate": testRotate,
 		"revoked next key": testRevokedNextKey, "leaked next key": testLeakedNextKey, "emergency rotation": testEmergencyRotation,
 		"foreign roots": testForeignRoots, "other signer": testOtherSigner, "slow reload": testSlowReload,
+		"revocation while waiting": testRevocationWhileWaiting,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, admin.in(t)) })
 	}

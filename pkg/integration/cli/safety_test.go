@@ -5,6 +5,7 @@ package cli
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
@@ -42,6 +43,23 @@ func testLeakedNextKey(t *testing.T, s session) {
 	}
 }
 
+func testRevocationWhileWaiting(t *testing.T, s session) {
+	s.ok("certificate request @late --dns=late.test --approve", "^Issued")
+	old := s.verify("late")
+	sameKey, newKey := s.start("certificate renew @late --force"), s.start("certificate renew @late --force --new-key")
+	sameKeyCSR, newKeyCSR := sameKey.await(`approve (\S+)\n`), newKey.await(`approve (\S+)\n`)
+	s.ok("certificate revoke @late.crt", "^Revoked")
+	s.ok("certificate approve "+sameKeyCSR, "approved")
+	sameKey.exits(exitFailure, "was revoked at.*revoke it too.*--force --new-key")
+	if !s.verify("late").Equal(old) {
+		t.Error("a new certificate for the revoked key is installed")
+	}
+	// The other command's key survives that.
+	s.ok("certificate approve "+newKeyCSR, "approved")
+	newKey.exits(0, "Renewed")
+	s.verify("late")
+}
+
 // testEmergencyRotation retires a root between two runs of a user who cannot read records.
 func testEmergencyRotation(t *testing.T, s session) {
 	requester := s.newUser("ruth", "--group=requesters")
@@ -52,11 +70,18 @@ func testEmergencyRotation(t *testing.T, s session) {
 	s.ok("certificate revoke @lost.crt", "^Revoked")
 	requester.fails("certificate renew @lost", "was revoked at")
 	s.ok("ca rotate urgent --publish-for=0s", "signs now")
+	// A copy without the state file, which has both roots.
+	for _, ending := range []string{".key", ".crt"} {
+		ts.WriteFile(t, s.path("copy"+ending), s.read("intact"+ending))
+	}
+	ts.WriteFile(t, s.path("copy-ca.crt"), s.ok("ca bundle example.test/urgent", "BEGIN.*BEGIN"))
 	s.ok("ca retire urgent", "no longer trusts")
 
-	requester.ok("certificate renew @intact", "^Removed CN=urgent-ca from .*Renewed")
-	if s.verify("intact").Equal(old) {
-		t.Error("the certificate of the retired root is not renewed")
+	for _, name := range []string{"intact", "copy"} {
+		requester.ok("certificate renew @"+name, "^Removing CN=urgent-ca from .*Renewed")
+		if s.verify(name).Equal(old) || strings.Count(s.read(name+"-ca.crt"), "BEGIN") != 1 {
+			t.Errorf("the files of %s still depend on the retired root", name)
+		}
 	}
 	requester.fails("certificate renew @lost", "was revoked at")
 }
@@ -68,17 +93,14 @@ func testForeignRoots(t *testing.T, s session) {
 		t.Fatal(err)
 	}
 	s.fails("certificate request @linked --dns=linked.test --approve", "linked-ca.crt would be overwritten, but holds CN=pinnace")
-	s.fails("certificate request @linked-ca --dns=linked.test --approve --new-key", "linked-ca.crt")
 	ts.WriteFile(t, s.path("plain-ca.crt"), shared)
 	s.fails("certificate request @plain-ca --dns=plain.test --approve --new-key", "plain-ca.crt would be overwritten, but is a CA certificate")
 
 	s.ok("certificate request @mine --dns=mine.test --approve", "^Issued")
-	for _, ending := range []string{".key", ".crt"} {
-		ts.WriteFile(t, s.path("linked"+ending), s.read("mine"+ending))
-	}
-	s.fails("certificate renew @linked", "linked-ca.crt would be overwritten")
-	if s.read("shared.pem") != shared {
-		t.Error("the shared bundle has changed")
+	ts.WriteFile(t, s.path("mine-ca.crt"), shared)
+	s.ok("certificate renew @mine --force --approve", "^Keeping CN=pinnace.*Renewed")
+	if s.read("shared.pem") != shared || strings.Count(s.read("mine-ca.crt"), "BEGIN") != 2 {
+		t.Error("a root that the user added is lost")
 	}
 }
 
