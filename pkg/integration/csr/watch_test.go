@@ -111,7 +111,7 @@ func TestCSRWatchStart(t *testing.T) {
 		f := newCSRSet(t)
 		// The cache may be behind, so that the objects may come before or after the bookmark, but each comes once.
 		stream := ts.StartWatch(t, ts.Request{Path: f.expand(watch + bookmark + "&resourceVersion=0")})
-		got := []string{strings.TrimSpace(stream.Next(t).Summary()), strings.TrimSpace(stream.Next(t).Summary()), strings.TrimSpace(stream.Next(t).Summary())}
+		got := []string{strings.TrimSpace(stream.NextChange(t).Summary()), strings.TrimSpace(stream.NextChange(t).Summary()), strings.TrimSpace(stream.NextChange(t).Summary())}
 		slices.Sort(got)
 		if diff := cmp.Diff([]string{"ADDED " + f.a, "ADDED " + f.b, "BOOKMARK"}, got); diff != "" {
 			t.Errorf("events (-want +got):\n%s", diff)

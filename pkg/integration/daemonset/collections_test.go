@@ -288,6 +288,8 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 				for i := range count {
 					want = append(want, ts.WatchEvent{Type: "ADDED", Object: ts.CreateDaemonSet(t, ns, fmt.Sprintf("d%d", i)).Object})
 				}
+				// A consistent list waits for the watch cache, which a watch from version 0 does not.
+				ts.MustSend(t, ts.Get(ts.DaemonSetsPath(ns)))
 				w := ts.Watch(t, ts.DaemonSetsPath(ns)+"?watch=1&timeoutSeconds=30&"+test.query)
 				var got []ts.WatchEvent
 				for range count {
@@ -297,9 +299,13 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 					e := w.Next(t)
 					want, got = append(want, ts.WatchEvent{Type: "BOOKMARK", Object: bookmark}), append(got, ts.WatchEvent{Type: e.Type, Object: ts.Scrub(t, e.Object)})
 				}
-				// Nothing is sent between the initial events and those that follow.
+				// Only periodic bookmarks may come between the initial events and those that follow.
+				next := w.Next
+				if test.bookmark {
+					next = w.NextChange
+				}
 				want = append(want, ts.WatchEvent{Type: "ADDED", Object: ts.CreateDaemonSet(t, ns, "later").Object})
-				if diff := cmp.Diff(want, append(got, w.Next(t))); diff != "" {
+				if diff := cmp.Diff(want, append(got, next(t))); diff != "" {
 					t.Errorf("the events differ (-want +got):\n%s", diff)
 				}
 			})
