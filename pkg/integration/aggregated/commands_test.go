@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	ts "github.com/pinnace-io/pinnace/internal/testserver"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
@@ -40,7 +41,7 @@ func TestCertificateCommands(t *testing.T) {
 	try := func(code int, line, pattern string) ([]byte, error) {
 		var stdout, stderr bytes.Buffer
 		got := app.Execute(t.Context(), append(strings.Fields(line), "--kubeconfig="+cluster.Kubeconfig()), &stdout, &stderr)
-		if text := stderr.String() + stdout.String(); got != code || !regexp.MustCompile("(?s)"+pattern).MatchString(text) {
+		if text := ts.WithoutProgress(stderr.String()) + stdout.String(); got != code || !regexp.MustCompile("(?s)"+pattern).MatchString(text) {
 			return nil, fmt.Errorf("%s: exit code is %d, want %d and a match of %q:\n%s", line, got, code, pattern, text)
 		}
 		return stdout.Bytes(), nil

@@ -82,7 +82,7 @@ func (s session) start(line string, more ...string) *running {
 	return r
 }
 
-func (r *running) text() string { return r.stderr.String() + r.stdout.String() }
+func (r *running) text() string { return ts.WithoutProgress(r.stderr.String()) + r.stdout.String() }
 
 // await waits for output that matches a pattern, and returns the last group of the match.
 func (r *running) await(pattern string) (found string) {

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
 // requireTools skips the test unless all the tools are in PATH.
@@ -110,7 +112,7 @@ func parseConsole(text string) ([]consoleStep, error) {
 
 func checkStep(t *testing.T, page string, step consoleStep, got string) {
 	t.Helper()
-	if diff := cmp.Diff(strings.Split(normalize(step.output), "\n"), strings.Split(normalize(got), "\n")); diff != "" {
+	if diff := cmp.Diff(strings.Split(normalize(step.output), "\n"), strings.Split(normalize(ts.WithoutProgress(got)), "\n")); diff != "" {
 		t.Errorf("%s:%d: %s (-shown +printed):\n%s", page, step.line, step.command, diff)
 	}
 }
