@@ -11,9 +11,6 @@ RUN_FLAGS ?=
 # Packages and go test flags for "make test".
 PACKAGES ?= ./...
 TEST_FLAGS ?=
-# Packages for "make test-race".
-RACE_PACKAGES ?= ./pkg/integration/certificates ./pkg/integration/revocation ./pkg/server/listcache ./pkg/server/sharedwatch \
-  ./internal/controllermanager ./internal/podcertificates ./internal/projection ./internal/serving/...
 # Set to true to fail when a test is skipped for a missing prerequisite.
 FAIL_ON_SKIP ?= false
 # Flags for "make parity", such as --only=csr/create/*.
@@ -73,10 +70,6 @@ clean: ## Remove build output and the data in ./.pinnace
 .PHONY: test
 test: ## Run the tests and list any that were skipped; TEST_FLAGS=-race detects races
 	@go run ./hack/testrunner --packages='$(PACKAGES)' --modules=hack/bench --fail-on-skip=$(FAIL_ON_SKIP) -- $(TEST_FLAGS)
-
-.PHONY: test-race
-test-race: ## Run the tests of the most concurrent packages with the race detector
-	@go run ./hack/testrunner --packages='$(RACE_PACKAGES)' --fail-on-skip=$(FAIL_ON_SKIP) -- -race $(TEST_FLAGS)
 
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet

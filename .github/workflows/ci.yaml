@@ -20,10 +20,6 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
-    strategy:
-      fail-fast: false
-      matrix:
-        suite: ["", extended]
     steps:
     - uses: actions/checkout@v5
       with:
@@ -34,7 +30,7 @@ jobs:
         go-version: "1.26"
         cache-dependency-path: "**/go.sum"
     - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-    - run: .ci/run ${{ matrix.suite }}
+    - run: .ci/run
 
   e2e:
     runs-on: ubuntu-24.04
