@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,6 +47,15 @@ signers:
 
 // TestCertificateCommands runs the client commands against one standalone server.
 func TestCertificateCommands(t *testing.T) {
+	runWithServer(t, map[string]func(*testing.T, session){
+		"request": testRequest, "existing request": testExistingRequest, "resume": testResume, "refusal": testRefusal, "signers": testSignerChoice,
+		"renew": testRenew, "revoke": testRevoke, "user": testUser, "rotate": testRotate,
+	})
+}
+
+// runWithServer starts a server, and runs the tests in parallel as its administrator.
+func runWithServer(t *testing.T, tests map[string]func(*testing.T, session)) {
+	t.Helper()
 	dir := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", filepath.Join(dir, "cache"))
 	ts.WriteFile(t, filepath.Join(dir, "signers.yaml"), testSigners)
@@ -61,13 +69,7 @@ func TestCertificateCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	admin := session{kubeconfig: filepath.Join(dir, "data", "admin.kubeconfig")}
-	for name, test := range map[string]func(*testing.T, session){
-		"request": testRequest, "existing request": testExistingRequest, "resume": testResume, "refusal": testRefusal, "signers": testSignerChoice,
-		"renew": testRenew, "revoke": testRevoke, "user": testUser, "rotate": testRotate,
-		"revoked next key": testRevokedNextKey, "leaked next key": testLeakedNextKey, "emergency rotation": testEmergencyRotation,
-		"foreign roots": testForeignRoots, "other signer": testOtherSigner, "slow reload": testSlowReload,
-		"revocation while waiting": testRevocationWhileWaiting,
-	} {
+	for name, test := range tests {
 		t.Run(name, func(t *testing.T) { test(t, admin.in(t)) })
 	}
 }
@@ -123,6 +125,12 @@ func testExistingRequest(t *testing.T, s session) {
 	}
 	ts.WriteFile(t, s.path("stale.csr"), string(request))
 	s.fails("certificate renew @tomcat --csr=@stale.csr --force --approve", "stale.csr has other names than")
+	// A signer may copy the common name, so that makes no difference.
+	if request, err = cert.MakeCSR(key, &pkix.Name{CommonName: "tomcat"}, []string{"tomcat", "tomcat.test"}, nil); err != nil {
+		t.Fatal(err)
+	}
+	ts.WriteFile(t, s.path("equal.csr"), string(request))
+	s.ok("certificate renew @tomcat --csr=@equal.csr", "is due for renewal")
 	content, err := certfiles.EncodeKey(key)
 	if err != nil {
 		t.Fatal(err)
@@ -226,8 +234,7 @@ func testRevoke(t *testing.T, s session) {
 	})
 	block, _ := pem.Decode([]byte(s.ok("ca crl serving", "^-----BEGIN X509 CRL")))
 	crl, err := x509.ParseRevocationList(block.Bytes)
-	isLeaked := func(entry x509.RevocationListEntry) bool { return entry.SerialNumber.Cmp(leaked.SerialNumber) == 0 }
-	if err != nil || !slices.ContainsFunc(crl.RevokedCertificateEntries, isLeaked) {
+	if err != nil || len(crl.RevokedCertificateEntries) != 1 || crl.RevokedCertificateEntries[0].SerialNumber.Cmp(leaked.SerialNumber) != 0 {
 		t.Errorf("the CRL does not list the certificate: %v", err)
 	}
 
@@ -271,6 +278,9 @@ func testRotate(t *testing.T, s session) {
 	requester := s.newUser("rob", "--group=requesters")
 	requester.ok("certificate request @node --dns=node.test --signer=example.com/rotating", "Issued")
 	old := s.verify("node")
+	if err := os.Remove(s.path(".node.state")); err != nil {
+		t.Fatal(err)
+	}
 	watch := requester.start("certificate renew @node --watch", "--reload-command=grep -c BEGIN @node-ca.crt")
 	watch.await("is due for renewal")
 	s.ok("ca retire rotating", "has no previous root")

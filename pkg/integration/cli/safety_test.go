@@ -11,6 +11,14 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
+// TestRenewalSafety has its own server, because its revocations would appear in the CRL that testRevoke checks.
+func TestRenewalSafety(t *testing.T) {
+	runWithServer(t, map[string]func(*testing.T, session){
+		"revoked next key": testRevokedNextKey, "leaked next key": testLeakedNextKey, "revocation while waiting": testRevocationWhileWaiting,
+		"emergency rotation": testEmergencyRotation, "foreign roots": testForeignRoots, "other signer": testOtherSigner, "slow reload": testSlowReload,
+	})
+}
+
 func testRevokedNextKey(t *testing.T, s session) {
 	s.ok("certificate request @next --dns=first.next.test --approve", "^Issued")
 	const request = "certificate request @next --dns=second.next.test --new-key"
