@@ -6,7 +6,6 @@
 package certfiles
 
 import (
-	"bytes"
 	"context"
 	"crypto"
 	"crypto/x509"
@@ -16,6 +15,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -140,8 +140,10 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 
 // WriteRoots replaces the roots, and reports whether they differ from those in the file. beforeChange may be nil.
 func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
-	content := userfile.EncodeCertificates(roots...)
-	if old, _ := os.ReadFile(s.Roots()); len(roots) == 0 || bytes.Equal(old, content) {
+	// Another order is no change, so that certificates which share the file do not keep reloading each other.
+	stored, _ := ReadCertificates(s.Roots())
+	isNew := func(root *x509.Certificate) bool { return !slices.ContainsFunc(stored, root.Equal) }
+	if len(roots) == len(stored) && !slices.ContainsFunc(roots, isNew) {
 		return false, nil
 	}
 	if beforeChange != nil {
@@ -149,7 +151,7 @@ func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (b
 			return false, err
 		}
 	}
-	return true, replace(s.Roots(), content)
+	return true, replace(s.Roots(), userfile.EncodeCertificates(roots...))
 }
 
 // RemoveNextKey abandons a key that has yet to replace Key.

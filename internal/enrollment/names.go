@@ -102,28 +102,21 @@ func validateSubject(subject pkix.Name) error {
 
 // hasSameNames compares the names that identify a holder. It ignores those that a signer may drop or add.
 func hasSameNames(request *x509.CertificateRequest, certificate *x509.Certificate) bool {
-	names := func(subject pkix.Name, dns, emails []string, ips []net.IP, uris []*url.URL) sets.Set[string] {
-		all := sets.New("CN:" + subject.CommonName)
-		insertNames(all, "O", subject.Organization)
-		insertNames(all, x509name.DNS, dns)
-		insertNames(all, x509name.Email, emails)
-		insertNames(all, x509name.IP, ips)
-		insertNames(all, x509name.URI, uris)
-		// A signer may drop an empty attribute, and copy the common name or an email address to the alternative names.
-		all.Delete("O:", x509name.DNS+":"+subject.CommonName)
-		for _, attribute := range request.Subject.Names {
-			all.Delete(fmt.Sprintf("%s:%v", x509name.Email, attribute.Value))
+	names := func(subject pkix.Name, extensions []pkix.Extension) sets.Set[string] {
+		all := sets.New("CN=" + subject.CommonName)
+		for _, organization := range subject.Organization {
+			all.Insert("O=" + organization)
 		}
-		return all
+		sans, _, _ := x509name.ParseSANs(extensions) // crypto/x509 has parsed them already
+		for _, san := range sans {
+			inSubject := slices.ContainsFunc(request.Subject.Names, func(a pkix.AttributeTypeAndValue) bool { return a.Value == san.Value })
+			if copied := inSubject && (san.Type == x509name.Email || san.Value == subject.CommonName); san.IsStandard() && !copied {
+				all.Insert(san.String())
+			}
+		}
+		return all.Delete("O=")
 	}
-	return names(request.Subject, request.DNSNames, request.EmailAddresses, request.IPAddresses, request.URIs).
-		Equal(names(certificate.Subject, certificate.DNSNames, certificate.EmailAddresses, certificate.IPAddresses, certificate.URIs))
-}
-
-func insertNames[T string | net.IP | *url.URL](names sets.Set[string], kind string, values []T) {
-	for _, value := range values {
-		names.Insert(fmt.Sprintf("%s:%v", kind, value))
-	}
+	return names(request.Subject, request.Extensions).Equal(names(certificate.Subject, certificate.Extensions))
 }
 
 // templateOf returns a request for the names and extensions of a certificate, apart from those that a CA sets itself.

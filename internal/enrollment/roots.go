@@ -8,11 +8,12 @@ import (
 	"crypto/x509"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/caclient"
 	"github.com/pinnace-io/pinnace/internal/certfiles"
+	"github.com/pinnace-io/pinnace/internal/keyring"
 )
 
 // refuseForeignRoots keeps a first request from changing a file that is used for something else, such as a shared bundle.
@@ -38,12 +39,11 @@ func isForeign(files certfiles.Set, root *x509.Certificate, bundle []*x509.Certi
 	return !slices.ContainsFunc(bundle, root.Equal) && !files.IsManaged(root) && !isOtherGeneration(root, bundle)
 }
 
-var generationSuffix = regexp.MustCompile(`-ca(-\d+)?$`)
-
 // isOtherGeneration reports whether a root is named like a former key of a generated CA in bundle: CN=web-ca for CN=web-ca-2.
 func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool {
-	authority := func(c *x509.Certificate) string { return generationSuffix.ReplaceAllString(c.Subject.String(), "-ca") }
-	return slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return authority(c) == authority(root) }) &&
+	authority := strings.TrimSuffix(strings.TrimRight(root.Subject.CommonName, "-0123456789"), "-ca")
+	isGenerated := func(c *x509.Certificate) bool { return keyring.IsGeneratedName(c.Subject, authority) }
+	return isGenerated(root) && slices.ContainsFunc(bundle, isGenerated) &&
 		!slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return c.Subject.String() == root.Subject.String() })
 }
 
@@ -65,10 +65,6 @@ func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roo
 		default:
 			o.Report("Removing %s from %s, because it is not in the trust bundle of signer %s", root.Subject, files.Roots(), o.Signer)
 		}
-	}
-	// Another order is no change, so that certificates which share the file do not keep reloading each other.
-	if len(content) == len(stored) && !slices.ContainsFunc(content, func(root *x509.Certificate) bool { return !slices.ContainsFunc(stored, root.Equal) }) {
-		return false, nil
 	}
 	return files.WriteRoots(content, beforeChange)
 }
