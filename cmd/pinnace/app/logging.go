@@ -4,11 +4,15 @@
 package app
 
 import (
+	"context"
+	"errors"
 	"io"
 
 	"google.golang.org/grpc/grpclog"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	logsapi "k8s.io/component-base/logs/api/v1"
+	"k8s.io/klog/v2"
 )
 
 // applyLogs sends the process's logs to stderr. At verbosity 0 the text format omits Info entries, because
@@ -20,7 +24,22 @@ func applyLogs(config *logsapi.LoggingConfiguration, stderr io.Writer) error {
 		// gRPC warns about every failed connection to etcd, which the server already reports.
 		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, stderr))
 	}
+	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{ignoreCancellation(utilruntime.ErrorHandlers)}
 	return logsapi.ValidateAndApplyWithOptions(config, &logsapi.LoggingOptions{ErrorStream: stream, InfoStream: stream}, utilfeature.DefaultFeatureGate)
+}
+
+// ignoreCancellation passes an error to handlers unless it only reports that its caller was told to stop. An informer reports
+// that as a failure if shutdown begins just before it sends a request.
+func ignoreCancellation(handlers []utilruntime.ErrorHandler) utilruntime.ErrorHandler {
+	return func(ctx context.Context, err error, msg string, keysAndValues ...any) {
+		if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+			return
+		}
+		ctx = klog.NewContext(ctx, klog.FromContext(ctx).WithCallDepth(1)) // keeps the caller's source location
+		for _, handle := range handlers {
+			handle(ctx, err, msg, keysAndValues...)
+		}
+	}
 }
 
 // quietWriter drops entries of severity Info. klog writes an entry in one piece, and its first byte is the severity.

@@ -30,6 +30,8 @@ const (
 	modeExecute = "execute"
 	// modeLogs sets up logging with the verbosity that is the child's argument, and logs something of each kind.
 	modeLogs = "logs"
+	// modeWatchError sets up logging and runs a reflector into the failure that the child's argument names.
+	modeWatchError = "watch-error"
 )
 
 func TestMain(m *testing.M) {
@@ -41,6 +43,11 @@ func TestMain(m *testing.M) {
 		os.Exit(code)
 	case modeLogs:
 		if err := logEverything(os.Args[1]); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+	case modeWatchError:
+		if err := failWatch(context.Background(), os.Args[1]); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
