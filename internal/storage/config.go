@@ -5,6 +5,7 @@
 package storage
 
 import (
+	"context"
 	"fmt"
 	"reflect"
 
@@ -31,6 +32,8 @@ type Config struct {
 	Backend etcd.Backend
 	// Embedded is true if etcd runs in this process.
 	Embedded bool
+	// QuotaBytes is the quota for ordinary writes to embedded etcd, whose own quota includes a reserve.
+	QuotaBytes int64
 	// Cached creates storage with a watch cache. Uncached is used for Events and certificate records.
 	Cached, Uncached generic.StorageDecorator
 }
@@ -77,10 +80,11 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	monitors := c.Backend.Monitors()
 	metrics.SetStorageMonitorGetter(func() ([]metrics.Monitor, error) { return monitors, nil })
 	quotaOf := c.Backend.Quota
-	registeredQuota().source.Store(&quotaOf)
 	if c.Embedded {
+		quotaOf = func(context.Context) (int64, error) { return c.QuotaBytes, nil }
 		registerEtcdMetrics()
 	}
+	registeredQuota().source.Store(&quotaOf)
 	return nil
 }
 

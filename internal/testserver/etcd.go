@@ -14,7 +14,7 @@ import (
 )
 
 // StartEtcd starts an etcd on the loopback interface and returns a client. It is stopped when the test ends.
-func StartEtcd(t *testing.T) *clientv3.Client {
+func StartEtcd(t *testing.T, changes ...func(*embed.Config)) *clientv3.Client {
 	t.Helper()
 	config := embed.NewConfig()
 	config.Dir = t.TempDir()
@@ -25,6 +25,9 @@ func StartEtcd(t *testing.T) *clientv3.Client {
 	config.ListenPeerUrls = []url.URL{anyPort}
 	config.AdvertisePeerUrls = config.ListenPeerUrls
 	config.InitialCluster = config.InitialClusterFromName(config.Name)
+	for _, change := range changes {
+		change(config)
+	}
 	server, err := embed.StartEtcd(config)
 	if err != nil {
 		t.Fatalf("could not start etcd: %v", err)

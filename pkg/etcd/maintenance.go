@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 )
 
-// Status is the state of an embedded etcd.
+// Status is the state of an etcd database.
 type Status struct {
 	// Revision is the database's revision, the resourceVersion of the last write.
 	Revision int64

@@ -41,6 +41,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/localpki"
 	"github.com/pinnace-io/pinnace/internal/serving"
 	"github.com/pinnace-io/pinnace/internal/serving/loopback"
+	"github.com/pinnace-io/pinnace/internal/storage/capacity"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -78,6 +79,7 @@ type Config struct {
 	watches   watchhandler.Routes
 	writes    filters.InFlightWrites
 	inProcess loopback.Router
+	capacity  *capacity.Guard
 	// certificates is nil if the server does not serve CSRs.
 	certificates *certificateServices
 	components

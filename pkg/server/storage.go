@@ -14,6 +14,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/patch"
 	"github.com/pinnace-io/pinnace/internal/storage"
+	"github.com/pinnace-io/pinnace/internal/storage/capacity"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -21,6 +22,7 @@ import (
 func (c *Config) applyStorage() error {
 	// Each line wraps the ones above it: a call from a registry enters at the bottom.
 	decorate := func(d generic.StorageDecorator) generic.StorageDecorator {
+		d = c.capacity.Decorate(d)
 		d = storage.WithShardSelectorErrors(d)
 		d = patch.WithCostLimit(d)
 		if c.failFast {
@@ -29,13 +31,14 @@ func (c *Config) applyStorage() error {
 		return d
 	}
 	return storage.Config{
-		Etcd:     *c.options.Etcd,
-		Scheme:   c.Scheme,
-		Served:   c.Served,
-		Backend:  c.backend,
-		Embedded: c.options.Embedded(),
-		Cached:   storage.WithSharedWatches(decorate(c.backend.Decorator())),
-		Uncached: decorate(c.backend.Uncached()),
+		Etcd:       *c.options.Etcd,
+		Scheme:     c.Scheme,
+		Served:     c.Served,
+		Backend:    c.backend,
+		Embedded:   c.options.Embedded(),
+		QuotaBytes: c.options.QuotaBytes,
+		Cached:     storage.WithSharedWatches(decorate(c.backend.Decorator())),
+		Uncached:   decorate(c.backend.Uncached()),
 	}.ApplyTo(c.Generic)
 }
 
@@ -52,13 +55,14 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		embedded, err := etcd.Start(ctx, etcd.EmbeddedConfig{
 			DataDir:            filepath.Join(o.DataDir, etcdDir),
 			Prefix:             config.Prefix,
-			QuotaBackendBytes:  o.QuotaBytes,
+			QuotaBackendBytes:  capacity.EmbeddedQuota(o.QuotaBytes),
 			CompactionInterval: compaction,
 		})
 		if err != nil {
 			return err
 		}
 		c.backend = embedded
+		c.capacity = capacity.New(capacity.Config{Database: embedded, Embedded: true, QuotaBytes: o.QuotaBytes, Reclaim: true})
 		return nil
 	}
 	external, err := etcd.Connect(ctx, etcd.ExternalConfig{
@@ -73,6 +77,8 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		return err
 	}
 	c.backend = external
+	// Without compaction, someone else maintains this etcd.
+	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0})
 	return waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout)
 }
 

@@ -45,7 +45,7 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	storage.StringVar(&o.DataDir, "data-dir", o.DataDir,
 		"Directory for the server's data. It holds embedded etcd and, in standalone mode, the certificates and the admin kubeconfig. Created if it does not exist.")
 	storage.Int64Var(&o.QuotaBytes, "etcd-quota-bytes", o.QuotaBytes,
-		"Storage quota of embedded etcd, in bytes. Writes are rejected once it is exceeded.")
+		"Storage quota of embedded etcd, in bytes. Above it, only revoking, deleting and CA rotation are accepted. Also assumed for an external etcd that does not report its quota.")
 	storage.StringSliceVar(&o.Etcd.StorageConfig.Transport.ServerList, "etcd-servers", o.Etcd.StorageConfig.Transport.ServerList,
 		"External etcd endpoints to use instead of embedded etcd. A comma-separated list of scheme://host:port.")
 	pick(storage, o.Etcd.AddFlags,

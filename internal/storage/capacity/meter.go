@@ -1,0 +1,161 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+const (
+	// readPeriod is the age at which a reading is replaced. It exceeds etcd's commit interval of 100 ms.
+	readPeriod = 200 * time.Millisecond
+	// reclaimWait bounds how long a request waits for space to be reclaimed.
+	reclaimWait = 10 * time.Second
+	// reclaimPause is the pause after reclaiming, as a multiple of its duration.
+	reclaimPause = 3
+)
+
+// reading is the state of a limited resource, in bytes.
+type reading struct {
+	used int64
+	// ceilings is the usage up to which each priority is admitted. Zero means no limit.
+	ceilings [priorities]int64
+	// stale is true if usage has not been measured since the previous reading.
+	stale bool
+}
+
+// source is a limited resource.
+type source interface {
+	// read returns false if the state is unknown. It may be called concurrently.
+	read(ctx context.Context) (reading, bool)
+	// reclaim frees what it can, so that the next reading is exact. It is not called concurrently.
+	reclaim(ctx context.Context)
+	// refusal is the error for a request that does not fit below ceiling.
+	refusal(used, ceiling int64) error
+}
+
+// meter admits requests while a source has space for them. Readings lag, so it adds what it has recently admitted. That
+// overestimates usage, so it reclaims space and reads again before it refuses a request.
+type meter struct {
+	source source
+
+	mu     sync.Mutex
+	last   reading
+	readAt time.Time
+	// Admitted bytes are in flight, then recent until the next reading, and then previous until the one after that.
+	inFlight, recent, previous int64
+	// reclaimed is closed after the next reclaim that has not started yet. It is nil if none is scheduled.
+	reclaimed chan struct{}
+
+	// reclaiming is held during a reclaim and the pause after it.
+	reclaiming sync.Mutex
+}
+
+// tryAdmit is admit without reclaiming.
+func (m *meter) tryAdmit(ctx context.Context, size int64, p priority) bool {
+	m.refresh(ctx)
+	_, _, ok := m.take(size, p)
+	return ok
+}
+
+// admit reserves size bytes or returns the source's refusal. After success, the caller must call done.
+func (m *meter) admit(ctx context.Context, size int64, p priority) error {
+	if m.tryAdmit(ctx, size, p) {
+		return nil
+	}
+	select {
+	case <-m.scheduleReclaim(ctx):
+	case <-time.After(reclaimWait):
+	case <-ctx.Done():
+	}
+	if used, ceiling, ok := m.take(size, p); !ok {
+		return m.source.refusal(used, ceiling)
+	}
+	return nil
+}
+
+// done ends a reservation, of which kept bytes remain in use.
+func (m *meter) done(size, kept int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.inFlight -= size
+	m.recent += kept
+}
+
+func (m *meter) take(size int64, p priority) (used, ceiling int64, ok bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	used, ceiling = m.last.used+m.previous+m.recent+m.inFlight, m.last.ceilings[p]
+	if ok = ceiling == 0 || used+size <= ceiling; ok {
+		m.inFlight += size
+	}
+	return used, ceiling, ok
+}
+
+// refresh replaces an old reading. Concurrent requests go on with the old one.
+func (m *meter) refresh(ctx context.Context) {
+	m.mu.Lock()
+	due := time.Since(m.readAt) >= readPeriod
+	if due {
+		m.readAt = time.Now()
+	}
+	m.mu.Unlock()
+	if !due {
+		return
+	}
+	now, ok := m.source.read(ctx)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.readAt = time.Now(); ok {
+		m.last = now
+	}
+	if ok && !now.stale {
+		m.previous, m.recent = m.recent, 0
+	}
+}
+
+// scheduleReclaim returns a channel that is closed after a reclaim that starts later than this call, and therefore sees
+// all earlier deletions.
+func (m *meter) scheduleReclaim(ctx context.Context) <-chan struct{} {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.reclaimed == nil {
+		m.reclaimed = make(chan struct{})
+		go m.reclaim(context.WithoutCancel(ctx))
+	}
+	return m.reclaimed
+}
+
+func (m *meter) reclaim(ctx context.Context) {
+	m.reclaiming.Lock()
+	defer m.reclaiming.Unlock()
+	m.mu.Lock()
+	reclaimed := m.reclaimed
+	m.reclaimed, m.previous, m.recent = nil, m.previous+m.recent, 0
+	m.mu.Unlock()
+
+	started := time.Now()
+	m.source.reclaim(ctx)
+	if now, ok := m.source.read(ctx); ok {
+		m.mu.Lock()
+		m.last, m.readAt, m.previous = now, time.Now(), 0
+		m.mu.Unlock()
+	}
+	close(reclaimed)
+	time.Sleep(reclaimPause * time.Since(started))
+}
+
+// insufficientStorage returns a 507 error. Clients do not retry it automatically.
+func insufficientStorage(format string, args ...any) error {
+	return &apierrors.StatusError{ErrStatus: metav1.Status{
+		Status: metav1.StatusFailure, Code: http.StatusInsufficientStorage, Reason: "InsufficientStorage", Message: fmt.Sprintf(format, args...),
+	}}
+}

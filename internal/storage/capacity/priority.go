@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"context"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// priority orders requests: the lowest are refused first. Users who can only edit objects cannot make essential
+// requests, so they cannot use up the space of those.
+type priority int
+
+const (
+	// ordinary writes add data.
+	ordinary priority = iota
+	// maintenance is reading, and the writes that deleting and leader election need.
+	maintenance
+	// essential writes revoke certificates, rotate CAs and keep the server running.
+	essential
+	priorities
+)
+
+// maxLeaseBytes is ample for a Lease that is used for leader election.
+const maxLeaseBytes = 4 << 10
+
+// priorityOf classifies the write of obj. old is nil if obj is created.
+func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
+	var verb, subresource string
+	if info, ok := request.RequestInfoFrom(ctx); ok {
+		verb, subresource = info.Verb, info.Subresource
+	}
+	switch obj.(type) {
+	case *pkiv1alpha1.CertificateAuthority:
+		return essential
+	case *pkiv1alpha1.CertificateRevocation:
+		if old == nil {
+			return essential
+		}
+	case *pkiv1alpha1.IssuedCertificate:
+		if subresource == "status" {
+			return essential
+		}
+	case *coordinationv1.Lease, *certificatesv1.ClusterTrustBundle, *corev1.Namespace,
+		*rbacv1.ClusterRole, *rbacv1.ClusterRoleBinding, *rbacv1.Role, *rbacv1.RoleBinding:
+		if isServer(ctx) {
+			return essential
+		}
+	}
+	if old == nil {
+		return ordinary
+	}
+	_, isLease := obj.(*coordinationv1.Lease)
+	size, oldSize := heapSize(obj), heapSize(old)
+	if object, ok := old.(metav1.Object); ok { // the storage has cleared that of obj
+		oldSize -= int64(len(object.GetResourceVersion()))
+	}
+	// Removing a finalizer or an owner shrinks an object. The garbage collector also clears blockOwnerDeletion.
+	if verb == "delete" || verb == "deletecollection" || size < oldSize || size == oldSize && isServer(ctx) || isLease && size <= maxLeaseBytes {
+		return maintenance
+	}
+	return ordinary
+}
+
+// isServer reports whether a request comes from the server's own controllers.
+func isServer(ctx context.Context) bool {
+	u, ok := request.UserFrom(ctx)
+	return ok && u.GetName() == user.APIServerUser
+}

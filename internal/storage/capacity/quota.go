@@ -1,0 +1,126 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+)
+
+const (
+	// entryBytes approximates what etcd stores besides a value: its key, its revisions and unused parts of pages.
+	entryBytes = 512
+	// maxEntryBytes exceeds the largest value that etcd accepts.
+	maxEntryBytes = 2 << 20
+
+	statusTimeout      = 500 * time.Millisecond
+	maintenanceTimeout = 10 * time.Minute
+	// recompactAfter is when an unchanged database is compacted again. A backup keeps pages from being freed.
+	recompactAfter = 10 * time.Second
+)
+
+// Database is an embedded or external etcd.
+type Database interface {
+	Status(ctx context.Context) (etcd.Status, error)
+	Compact(ctx context.Context) error
+	Defragment(ctx context.Context) error
+}
+
+// reserveFor returns how much space is kept from ordinary writes. Even a small write can take several MiB, because etcd
+// copies the page that it changes, and a page holds up to four objects.
+func reserveFor(quota int64) int64 { return min(max(quota/8, 64<<20), 256<<20) }
+
+// EmbeddedQuota returns the quota to give embedded etcd so that ordinary writes can use quota bytes.
+func EmbeddedQuota(quota int64) int64 { return min(quota+reserveFor(quota), etcd.MaxQuotaBackendBytes) }
+
+// quotaSource keeps a database below etcd's quota, at which etcd would refuse all writes alike.
+type quotaSource struct {
+	Config
+
+	// compacted is the revision of the database after the last compaction, unless it was written to meanwhile.
+	compacted   int64
+	compactedAt time.Time
+}
+
+// limits returns the ceiling of ordinary writes, and the space between that and etcd's quota.
+func (q *quotaSource) limits(status etcd.Status) (ceiling, reserve int64) {
+	quota := status.QuotaBytes
+	if quota == 0 && q.QuotaBytes >= etcd.MinQuotaBackendBytes { // an old etcd does not report it
+		quota = q.QuotaBytes
+	}
+	if quota <= 0 {
+		return 0, 0
+	}
+	ceiling = quota - min(reserveFor(quota), quota/2)
+	if q.Embedded {
+		ceiling = min(q.QuotaBytes, quota-reserveFor(q.QuotaBytes))
+	}
+	return ceiling, quota - ceiling
+}
+
+func isAlarmed(status etcd.Status) bool {
+	return slices.Contains(status.Alarms, pb.AlarmType_NOSPACE.String())
+}
+
+func (q *quotaSource) read(ctx context.Context) (reading, bool) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), statusTimeout)
+	defer cancel()
+	status, err := q.Database.Status(ctx)
+	if err != nil {
+		klog.FromContext(ctx).V(2).Info("Failed to read the size of the etcd database", "err", err)
+		return reading{}, false
+	}
+	ceiling, reserve := q.limits(status)
+	// etcd's quota applies to the file, including its free pages. Those may take half of the reserve.
+	used := max(status.InUseBytes, status.DatabaseBytes-reserve/2)
+	if isAlarmed(status) {
+		used = max(used, ceiling+reserve)
+	}
+	return reading{used: used, ceilings: [priorities]int64{ordinary: ceiling, maintenance: ceiling + reserve/4, essential: ceiling + reserve}}, true
+}
+
+func (q *quotaSource) reclaim(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, maintenanceTimeout)
+	defer cancel()
+	if err := q.compactAndDefragment(ctx); err != nil {
+		klog.FromContext(ctx).Error(err, "Failed to reclaim space in the etcd database")
+	}
+}
+
+func (q *quotaSource) compactAndDefragment(ctx context.Context) error {
+	status, err := q.Database.Status(ctx)
+	if err != nil || !q.Reclaim || status.Revision == q.compacted && time.Since(q.compactedAt) < recompactAfter {
+		return err
+	}
+	if err := q.Database.Compact(ctx); err != nil {
+		return err
+	}
+	q.compacted, q.compactedAt = status.Revision+1, time.Now()
+	if status, err = q.Database.Status(ctx); err != nil {
+		return err
+	}
+	// Defragmentation blocks etcd, so it runs only if free pages are what keeps writes out.
+	ceiling, reserve := q.limits(status)
+	file, inUse := status.DatabaseBytes-reserve/2, status.InUseBytes+reserve/8
+	if file > inUse && file+maxEntryBytes > ceiling || isAlarmed(status) && inUse < ceiling+reserve {
+		klog.FromContext(ctx).Info("Defragmenting the etcd database, which is close to its quota", "databaseBytes", status.DatabaseBytes, "inUseBytes", status.InUseBytes)
+		return q.Database.Defragment(ctx)
+	}
+	return nil
+}
+
+func (q *quotaSource) refusal(used, ceiling int64) error {
+	remedy := "raise --etcd-quota-bytes"
+	if !q.Embedded {
+		remedy = "defragment etcd or raise its --quota-backend-bytes"
+	}
+	return insufficientStorage("database space exceeded: %d MiB are in use, and the etcd quota allows %d MiB for this write. "+
+		"The rest is reserved for revoking and deleting. Delete objects, or %s", used>>20, ceiling>>20, remedy)
+}

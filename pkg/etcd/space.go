@@ -1,0 +1,93 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package etcd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+)
+
+const (
+	// compactRevisionKey is where k8s.io/apiserver records the compacted revision for all replicas.
+	compactRevisionKey = "compact_rev_key"
+	// watchDelay lets watches read the previous values of the latest changes. A watch that cannot do so ends.
+	watchDelay = 100 * time.Millisecond
+)
+
+// Compact discards all old revisions, and waits until Status counts their space as free. It adds one revision.
+func (e *Embedded) Compact(ctx context.Context) error { return compactAll(ctx, e.client) }
+
+// Compact discards all old revisions, and waits until Status counts their space as free. It adds one revision.
+func (x *External) Compact(ctx context.Context) error { return compactAll(ctx, x.client) }
+
+func compactAll(ctx context.Context, client *clientv3.Client) error {
+	current, err := client.Get(ctx, compactRevisionKey)
+	if err != nil {
+		return fmt.Errorf("compacting: %w", err)
+	}
+	revisions := []int64{current.Header.Revision}
+	// Freed pages count as free only after one more commit, which compacting this write forces. A full etcd refuses it.
+	if put, err := client.Put(ctx, compactRevisionKey, strconv.FormatInt(revisions[0], 10)); err == nil {
+		revisions = append(revisions, put.Header.Revision)
+	}
+	time.Sleep(watchDelay)
+	for _, revision := range revisions {
+		if _, err := client.Compact(ctx, revision, clientv3.WithCompactPhysical()); err != nil && !errors.Is(err, rpctypes.ErrCompacted) {
+			return fmt.Errorf("compacting: %w", err)
+		}
+	}
+	return nil
+}
+
+// Status returns the state of one member's database. Successive calls ask the members in turn. QuotaBytes is 0 if etcd is
+// too old to report it.
+func (x *External) Status(ctx context.Context) (Status, error) {
+	// The client's Status method would dial a new connection.
+	response, err := pb.NewMaintenanceClient(x.client.ActiveConnection()).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(false))
+	if err != nil {
+		return Status{}, fmt.Errorf("%s: %w", x, err)
+	}
+	status := Status{Revision: response.Header.GetRevision(), DatabaseBytes: response.DbSize, InUseBytes: response.DbSizeInUse, QuotaBytes: response.DbSizeQuota}
+	if status.QuotaBytes == 0 && strings.HasPrefix(response.Version, "3.6.") { // it reports its default as 0
+		status.QuotaBytes = DefaultQuotaBackendBytes
+	}
+	for _, alarm := range []string{pb.AlarmType_NOSPACE.String(), pb.AlarmType_CORRUPT.String()} {
+		if strings.Contains(strings.Join(response.Errors, " "), alarm) {
+			status.Alarms = append(status.Alarms, alarm)
+		}
+	}
+	return status, nil
+}
+
+// Defragment defragments the members one at a time, each of which serves no requests meanwhile. It then clears their
+// NOSPACE alarms, which etcd raises again if the database is still full.
+func (x *External) Defragment(ctx context.Context) error {
+	for _, endpoint := range x.config.Endpoints {
+		if _, err := x.client.Defragment(ctx, endpoint); err != nil {
+			return fmt.Errorf("defragmenting etcd at %s: %w", endpoint, err)
+		}
+	}
+	active, err := x.client.AlarmList(ctx)
+	if err != nil {
+		return fmt.Errorf("%s: listing alarms: %w", x, err)
+	}
+	for _, alarm := range active.Alarms {
+		if alarm.Alarm != pb.AlarmType_NOSPACE {
+			continue
+		}
+		if _, err := x.client.AlarmDisarm(ctx, (*clientv3.AlarmMember)(alarm)); err != nil {
+			return fmt.Errorf("%s: clearing the NOSPACE alarm: %w", x, err)
+		}
+	}
+	return nil
+}
