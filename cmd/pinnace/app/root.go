@@ -43,6 +43,7 @@ func execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
+	expandHomeDirs(root)
 	addStandardCommands(root)
 	command, err := findCommand(root, args)
 	if err == nil {
