@@ -38,6 +38,8 @@ type walState struct {
 	// because decoding every entry is slow.
 	legacyEntry  uint64
 	detectLegacy bool
+	// visit, if set, receives each entry.
+	visit func(*raftpb.Entry)
 
 	// emptySegment is a segment without records. No crash leaves one: etcd syncs the header before it names the file.
 	emptySegment string
@@ -70,25 +72,51 @@ var errTorn = errors.New("torn record")
 //
 // wal.Verify is not enough: it silently treats a torn record as the end of the log.
 func readWAL(dir string, names []string, detectLegacy bool) (*walState, error) {
-	state := &walState{detectLegacy: detectLegacy}
+	return (&walState{detectLegacy: detectLegacy}).read(dir, names)
+}
+
+// ReadLog passes the requests that follow the entry applied to visit. It returns an error if any may be missing.
+func ReadLog(dir string, applied uint64, visit func(*etcdserverpb.InternalRaftRequest)) error {
+	names, err := walNames(dir)
+	if err != nil {
+		return err
+	}
+	log, err := (&walState{visit: func(entry *raftpb.Entry) {
+		request := &etcdserverpb.InternalRaftRequest{}
+		if entry.GetIndex() > applied && entry.GetType() == raftpb.EntryNormal && proto.Unmarshal(entry.GetData(), request) == nil {
+			visit(request)
+		}
+	}}).read(dir, names)
+	switch {
+	case err != nil:
+		return err
+	case log.damage != nil && (!log.damage.torn || log.damage.committed > log.last):
+		return fmt.Errorf("write-ahead log %s is damaged at offset %d", log.damage.file, log.damage.offset)
+	case log.emptySegment != "" || applied > log.last || log.snapshot > applied:
+		return fmt.Errorf("write-ahead log %s is missing or does not match the database", etcddatadir.ToWALDir(dir))
+	}
+	return nil
+}
+
+func (s *walState) read(dir string, names []string) (*walState, error) {
 	var crc uint32
 	for n, name := range names {
 		path := filepath.Join(etcddatadir.ToWALDir(dir), name)
 		var err error
-		if crc, err = state.readSegment(path, crc, n == len(names)-1); err != nil {
+		if crc, err = s.readSegment(path, crc, n == len(names)-1); err != nil {
 			return nil, fmt.Errorf("data directory %s cannot be read: write-ahead log %s: %w", dir, path, datadir.StripPath(err))
 		}
-		if state.damage != nil {
+		if s.damage != nil {
 			break
 		}
 	}
 	// A snapshot record that is ahead of what is known to be committed is not used (wal.ValidSnapshotEntries).
-	for _, index := range state.snapshots {
-		if index <= state.committed {
-			state.snapshot = index
+	for _, index := range s.snapshots {
+		if index <= s.committed {
+			s.snapshot = index
 		}
 	}
-	return state, nil
+	return s, nil
 }
 
 // readSegment reads one segment, whose records continue the checksum of the ones before, and returns the checksum.
@@ -149,6 +177,9 @@ func (s *walState) applyRecord(decoder wal.Decoder, record *walpb.Record) error 
 			return err
 		}
 		s.last = entry.GetIndex()
+		if s.visit != nil {
+			s.visit(entry)
+		}
 		if s.detectLegacy && entry.GetType() == raftpb.EntryNormal && proto.Unmarshal(entry.GetData(), &etcdserverpb.InternalRaftRequest{}) != nil {
 			s.legacyEntry = entry.GetIndex()
 		}

@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package dbfile reads and changes the files of an etcd without starting it, which needs free disk space and can end
+// the process if they are damaged.
+//
+// The package depends on etcd's key bucket and on bbolt's page format.
+package dbfile
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"runtime/debug"
+	"time"
+
+	"go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+	"go.etcd.io/etcd/server/v3/storage/mvcc"
+	"go.etcd.io/etcd/server/v3/storage/schema"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+)
+
+const lockTimeout = 5 * time.Second
+
+// Read passes the current value of each matching key in a stopped etcd to visit. A write that is only in the
+// write-ahead log has the highest possible ModRevision. If the files are damaged, Read visits what it can and returns
+// an error. It changes nothing.
+func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue)) error {
+	path := etcddatadir.ToBackendFileName(dir)
+	var applied uint64
+	dbErr := view(path, func(tx *bbolt.Tx) error {
+		if index := tx.Bucket(schema.Meta.Name()).Get(schema.MetaConsistentIndexKeyName); len(index) == 8 {
+			applied = binary.BigEndian.Uint64(index)
+		}
+		return nil
+	})
+	logged := map[string][]loggedWrite{}
+	logErr := preflight.ReadLog(dir, applied, func(request *etcdserverpb.InternalRaftRequest) {
+		if key, write, ok := writeOf(request.GetTxn()); ok && match(key) {
+			logged[key] = append(logged[key], write)
+		}
+	})
+	finish := func(key string, current *mvccpb.KeyValue) {
+		for _, write := range logged[key] {
+			if !write.create || current == nil {
+				current = write.result
+			}
+		}
+		delete(logged, key)
+		if current != nil {
+			visit(current)
+		}
+	}
+	if dbErr == nil {
+		dbErr = view(path, func(tx *bbolt.Tx) error { return readLatest(tx, match, finish) })
+	}
+	for key := range logged {
+		finish(key, nil)
+	}
+	if dbErr != nil {
+		return fmt.Errorf("%s: %w", path, datadir.StripPath(dbErr))
+	}
+	return logErr
+}
+
+// loggedWrite is a transaction of the API server, which writes one key if it has the expected revision. A conflicting
+// update is retried, so replaying all of them gives the same result. A conflicting create is not.
+type loggedWrite struct {
+	create bool
+	// result is nil for a deletion.
+	result *mvccpb.KeyValue
+}
+
+func writeOf(txn *etcdserverpb.TxnRequest) (key string, _ loggedWrite, ok bool) {
+	if len(txn.GetCompare()) == 0 {
+		return "", loggedWrite{}, false
+	}
+	for _, op := range txn.GetSuccess() {
+		if put := op.GetRequestPut(); put != nil {
+			result := &mvccpb.KeyValue{Key: put.Key, Value: put.Value, ModRevision: math.MaxInt64}
+			return string(put.Key), loggedWrite{create: txn.Compare[0].GetModRevision() == 0, result: result}, true
+		}
+		if deletion := op.GetRequestDeleteRange(); deletion != nil {
+			return string(deletion.Key), loggedWrite{}, true
+		}
+	}
+	return "", loggedWrite{}, false
+}
+
+// readLatest visits the newest revision of each matching key, which is nil if it is a deletion.
+func readLatest(tx *bbolt.Tx, match func(string) bool, visit func(string, *mvccpb.KeyValue)) error {
+	seen := map[string]bool{}
+	var previous []byte
+	cursor := tx.Bucket(schema.Key.Name()).Cursor()
+	for revision, record := cursor.Last(); revision != nil; revision, record = cursor.Prev() {
+		if previous != nil && bytes.Compare(revision, previous) >= 0 {
+			return errors.New("the revisions are out of order")
+		}
+		previous = revision
+		kv := &mvccpb.KeyValue{}
+		if err := proto.Unmarshal(record, kv); err != nil {
+			return fmt.Errorf("the record of revision %#.8x is invalid: %w", revision, err)
+		}
+		if key := string(kv.Key); match(key) && !seen[key] {
+			seen[key] = true
+			if mvcc.IsTombstone(revision) {
+				kv = nil
+			}
+			visit(key, kv)
+		}
+	}
+	return nil
+}
+
+// view runs a read-only transaction. bbolt panics on a damaged file; that becomes an error.
+func view(path string, read func(*bbolt.Tx) error) (err error) {
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	defer func() {
+		if recovered := recover(); recovered != nil {
+			err = fmt.Errorf("invalid page: %v", recovered)
+		}
+	}()
+	db, err := bbolt.Open(path, datadir.FileMode, &bbolt.Options{ReadOnly: true, Timeout: lockTimeout})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }() // read-only
+	return db.View(read)
+}

@@ -1,0 +1,81 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package dbfile
+
+import (
+	"errors"
+
+	"go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+	"go.etcd.io/etcd/server/v3/storage/mvcc"
+	"go.etcd.io/etcd/server/v3/storage/schema"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+// batchBytes bounds the memory of a transaction.
+const batchBytes = 4 << 20
+
+// Writer appends revisions to a database that has just been restored, and so has nothing in its write-ahead log. It
+// ignores the quota. After an error it does nothing, and Close reports the error.
+type Writer struct {
+	db *bbolt.DB
+	// batch has no Value for a deletion.
+	batch []*mvccpb.KeyValue
+	size  int
+	err   error
+}
+
+// NewWriter opens the database in an etcd data directory.
+func NewWriter(dir string) (*Writer, error) {
+	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, &bbolt.Options{Timeout: lockTimeout, NoFreelistSync: true})
+	return &Writer{db: db}, err
+}
+
+// Put stores a value, or deletes the key if it is nil. previous is the key's current revision, or nil if it has none.
+func (w *Writer) Put(key string, value []byte, previous *mvccpb.KeyValue) {
+	w.batch = append(w.batch, &mvccpb.KeyValue{Key: []byte(key), Value: value, CreateRevision: previous.GetCreateRevision(), Version: previous.GetVersion() + 1})
+	if w.size += len(key) + len(value); w.size >= batchBytes {
+		w.flush()
+	}
+}
+
+func (w *Writer) flush() {
+	if w.err == nil && len(w.batch) > 0 {
+		w.err = w.db.Update(w.appendBatch)
+	}
+	w.batch, w.size = nil, 0
+}
+
+func (w *Writer) appendBatch(tx *bbolt.Tx) error {
+	bucket := tx.Bucket(schema.Key.Name())
+	bucket.FillPercent = 0.9 // as etcd does for appends
+	last, _ := bucket.Cursor().Last()
+	revision := mvcc.BytesToRev(last).Main
+	for _, kv := range w.batch {
+		revision++
+		name := mvcc.RevToBytes(mvcc.Revision{Main: revision}, mvcc.NewRevBytes())
+		if kv.ModRevision = revision; kv.Value == nil {
+			name, kv = append(name, 't'), &mvccpb.KeyValue{Key: kv.Key} // a tombstone
+		} else if kv.CreateRevision == 0 {
+			kv.CreateRevision = revision
+		}
+		record, err := proto.Marshal(kv)
+		if err == nil {
+			err = bucket.Put(name, record)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Close makes the changes durable.
+func (w *Writer) Close() error {
+	w.flush()
+	return errors.Join(w.err, w.db.Close())
+}
