@@ -46,6 +46,8 @@ type Contents struct {
 	DatabaseBytes int64
 	// PKIFiles is the number of certificate and key files.
 	PKIFiles int
+	// Authorities are the names of the signers' CAs.
+	Authorities []string
 }
 
 // checksums accumulates the content of SHA256SUMS.
@@ -98,9 +100,6 @@ func (a *archiveWriter) add(name string, content []byte) error {
 	_, err := a.Write(content)
 	return err
 }
-
-// BeginSnapshot is called by etcd.Embedded.Snapshot before its first write.
-func (a *archiveWriter) BeginSnapshot(size int64) error { return a.begin(snapshotName, size) }
 
 func (a *archiveWriter) finish() error {
 	if err := a.add(checksumsName, a.sums.text()); err != nil {

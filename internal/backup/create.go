@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -21,12 +22,12 @@ const (
 	// serverWait is how long Create waits for a server that is starting or stopping.
 	serverWait      = 30 * time.Second
 	serverWaitRetry = 200 * time.Millisecond
-	// offlineQuota is the largest quota that etcd accepts without a warning. An offline backup stores nothing.
-	offlineQuota = 8 << 30
 )
 
-// Create writes an archive of dataDir to w, whether or not its server is running, and verifies it on the way.
-func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress) (Contents, error) {
+// Create writes an archive of dataDir to w, whether or not its server is running, and verifies it on the way. If a
+// stopped server's disk is full, it opens a copy of the database in one of scratchDirs or in the temporary directory.
+func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress, scratchDirs ...string) (Contents, error) {
+	offline := offlineEtcd{scratchDirs: append(scratchDirs, os.TempDir()), freeBytes: datadir.FreeBytes, progress: progress}
 	if !hasData(dataDir) {
 		return Contents{}, fmt.Errorf("there is nothing to back up in %s: check --data-dir. In aggregated mode with external etcd, use \"etcdctl snapshot save\"", dataDir)
 	}
@@ -40,7 +41,7 @@ func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress)
 		if !errors.Is(err, errNoServer) {
 			return Contents{}, err
 		}
-		contents, err := createOffline(ctx, dataDir, w, progress)
+		contents, err := createOffline(ctx, dataDir, w, offline)
 		if !errors.As(err, new(*datadir.InUseError)) {
 			return contents, err
 		}
@@ -53,8 +54,8 @@ func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress)
 	}
 }
 
-// createOffline backs up a stopped server. It starts etcd, because after a crash the latest writes are only in the WAL.
-func createOffline(ctx context.Context, dataDir string, w io.Writer, progress Progress) (_ Contents, err error) {
+// createOffline backs up a stopped server.
+func createOffline(ctx context.Context, dataDir string, w io.Writer, offline offlineEtcd) (contents Contents, err error) {
 	if err := datadir.PrepareShared(klog.FromContext(ctx), dataDir); err != nil {
 		return Contents{}, err
 	}
@@ -63,21 +64,21 @@ func createOffline(ctx context.Context, dataDir string, w io.Writer, progress Pr
 		return Contents{}, err
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
-	progress.printf("Backing up the stopped server in %s", dataDir)
+	offline.progress.printf("Backing up the stopped server in %s", dataDir)
 	if _, err := finishSwap(dataDir); err != nil {
 		return Contents{}, err
 	}
-	source := Source{DataDir: dataDir}
-	if datadir.HasDatabase(dataDir) {
-		source.Etcd, err = etcd.Start(ctx, etcd.EmbeddedConfig{
-			DataDir: filepath.Join(dataDir, datadir.EtcdDir), QuotaBackendBytes: offlineQuota, CompactionInterval: -1, DefragmentBytes: -1,
-		})
-		if err != nil {
-			return Contents{}, err
-		}
-		defer func() { err = errors.Join(err, source.Etcd.Close(context.WithoutCancel(ctx))) }()
+	write := func(etcdDir string, e *etcd.Embedded) (err error) {
+		source := Source{DataDir: dataDir, Etcd: e, etcdDir: etcdDir}
+		contents, err = copyVerified(ctx, w, offline.progress, func(w io.Writer) error { return source.writeArchive(ctx, w, newManifest(time.Now())) })
+		return err
 	}
-	return copyVerified(ctx, w, progress, func(w io.Writer) error { return source.writeArchive(ctx, w, newManifest(time.Now())) })
+	if datadir.HasDatabase(dataDir) {
+		err = offline.with(ctx, filepath.Join(dataDir, datadir.EtcdDir), write)
+	} else {
+		err = write("", nil)
+	}
+	return contents, err
 }
 
 // copyVerified sends the archive that produce writes both to w and through Verify.

@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
@@ -38,6 +39,7 @@ type Result struct {
 	Revision int64
 	// Replaced is the directory that holds the previous data, if any was moved aside.
 	Replaced string
+	Kept
 }
 
 // FromArchive restores the database and the PKI, as far as the archive contains them.
@@ -60,11 +62,16 @@ func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, erro
 	if _, err := gzip.NewReader(io.NewSectionReader(file, 0, info.Size())); err == nil {
 		return Result{}, fmt.Errorf("%s is compressed: omit --from-db for a backup archive, or decompress the snapshot", file.Name())
 	}
+	if head, _ := io.ReadAll(io.NewSectionReader(file, 0, tarHeadBytes)); isTar(head) {
+		return Result{}, fmt.Errorf("%s is a tar file: omit --from-db for a backup archive", file.Name())
+	}
 	return r.restore(ctx, func() (Contents, error) {
 		// bbolt locks a database that is open for writing, and a copy of that would be inconsistent.
 		if err := datadir.Flock(ctx, file, 0, nil); errors.Is(err, datadir.ErrLocked) {
 			return Contents{}, fmt.Errorf("%s is in use: stop its server first", file.Name())
 		}
+		// keepTrust may have to open the same file.
+		defer func() { _ = syscall.Flock(int(file.Fd()), syscall.LOCK_UN) }()
 		r.Progress.printf("Copying the database")
 		content := r.Progress.reader(ctx, file, info.Size())
 		// A snapshot is a database, whose size is a multiple of the sector size, followed by its SHA-256.
@@ -117,14 +124,17 @@ func (r Restorer) restore(ctx context.Context, stage func() (Contents, error)) (
 			return Result{}, err
 		}
 	}
+	if !r.OnRestart {
+		result.Kept, result.Replaced, err = commit(ctx, r.DataDir, stagingDir)
+		return result, err
+	}
+	if isOtherServer(ctx, r.DataDir, r.staged(".")) {
+		result.Warnings = []string{"the backup is from another server, so what that server revoked or retired after the backup may be trusted again"}
+	}
 	if err := errors.Join(syncTree(r.staged(".")), context.Cause(ctx)); err != nil {
 		return Result{}, err
 	}
-	if err := rename(r.staged("."), filepath.Join(r.DataDir, pendingDir)); err != nil || r.OnRestart {
-		return result, err
-	}
-	result.Replaced, err = swap(r.DataDir)
-	return result, err
+	return result, rename(r.staged("."), filepath.Join(r.DataDir, pendingDir))
 }
 
 func (r Restorer) checkTarget() error {

@@ -4,6 +4,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
@@ -28,6 +30,9 @@ type Source struct {
 	Etcd *etcd.Embedded
 	// RequireCA fails a backup if the CA's files were removed while the server runs. Aggregated mode has none.
 	RequireCA bool
+
+	// etcdDir is set if Etcd runs on a copy of its directory.
+	etcdDir string
 }
 
 func newManifest(now time.Time) Manifest {
@@ -53,11 +58,31 @@ func (s Source) writeArchive(ctx context.Context, w io.Writer, manifest Manifest
 		}
 	}
 	if s.Etcd != nil {
-		if err := s.Etcd.Snapshot(ctx, archive); err != nil {
+		snapshot := &snapshotWriter{archive: archive, etcdDir: cmp.Or(s.etcdDir, filepath.Join(s.DataDir, datadir.EtcdDir))}
+		err := s.Etcd.Snapshot(ctx, snapshot)
+		if snapshot.Scrubber != nil {
+			_ = snapshot.Close() // read-only
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return archive.finish()
+}
+
+// snapshotWriter adds a snapshot with only the current objects to an archive.
+type snapshotWriter struct {
+	*dbfile.Scrubber
+	archive *archiveWriter
+	etcdDir string
+}
+
+// BeginSnapshot is called by etcd.Embedded.Snapshot before its first write.
+func (s *snapshotWriter) BeginSnapshot(size int64) (err error) {
+	if s.Scrubber, err = dbfile.NewScrubber(s.archive, s.etcdDir, size); err != nil {
+		return err
+	}
+	return s.archive.begin(snapshotName, size)
 }
 
 // addPKI adds the files below dir, which is relative to the data directory.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -27,6 +28,8 @@ const (
 	pendingDir = "restore.pending"
 	// swappingDir is partly moved into place. Whoever locks the data directory next finishes the swap.
 	swappingDir = "restore.swapping"
+	// replacedPrefix and a time name the directory with the old data.
+	replacedPrefix = "replaced-"
 )
 
 // dataDirs lists the subdirectories that a restore replaces.
@@ -34,7 +37,7 @@ func dataDirs() []string { return []string{datadir.EtcdDir, datadir.PKIDir} }
 
 // ApplyPending completes a restore that was staged for the next startup or interrupted. The caller has locked dataDir
 // and not yet opened its contents.
-func ApplyPending(ctx context.Context, dataDir string) error {
+func ApplyPending(ctx context.Context, dataDir string) (err error) {
 	if staging := filepath.Join(dataDir, stagingDir); datadir.Exists(staging) {
 		// If the lock is taken, a restore is still writing there.
 		if lock, err := datadir.Acquire(ctx, runDir(dataDir), 0); err == nil {
@@ -43,12 +46,32 @@ func ApplyPending(ctx context.Context, dataDir string) error {
 			}
 		}
 	}
-	for datadir.Exists(filepath.Join(dataDir, swappingDir)) || datadir.Exists(filepath.Join(dataDir, pendingDir)) {
-		replaced, err := swap(dataDir)
+	logger := klog.FromContext(ctx)
+	if datadir.Exists(filepath.Join(dataDir, swappingDir)) {
+		replaced, err := finishSwap(dataDir)
 		if err != nil {
 			return err
 		}
-		klog.FromContext(ctx).Error(nil, "Applied a pending restore", "dataDir", dataDir, "previousData", replaced)
+		logger.Error(nil, "Completed an interrupted restore", "dataDir", dataDir, "previousData", replaced)
+	}
+	if !datadir.Exists(filepath.Join(dataDir, pendingDir)) {
+		return nil
+	}
+	lock, err := lockStaging(ctx, dataDir) // excludes CancelPending
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, lock.Release()) }()
+	if !datadir.Exists(filepath.Join(dataDir, pendingDir)) {
+		return nil
+	}
+	kept, replaced, err := commit(ctx, dataDir, pendingDir)
+	if err != nil {
+		return fmt.Errorf(`applying the pending restore, which "pinnace restore --cancel" discards: %w`, err)
+	}
+	logger.Error(nil, "Applied a pending restore", "dataDir", dataDir, "previousData", replaced, "kept", strings.Join(kept.Notes, " "))
+	for _, warning := range kept.Warnings {
+		logger.Error(errors.New(warning), "WARNING: The restore could not keep everything")
 	}
 	return nil
 }
@@ -106,19 +129,26 @@ func checkSwappable(dataDir string, contents Contents) error {
 	return nil
 }
 
-// swap begins or continues moving restored data into place.
-func swap(dataDir string) (replaced string, err error) {
-	if swapping := filepath.Join(dataDir, swappingDir); !datadir.Exists(swapping) {
-		if err := rename(filepath.Join(dataDir, pendingDir), swapping); err != nil {
-			return "", fmt.Errorf("completing a restore: %w", err)
-		}
+// commit moves the restored data in the named subdirectory into place. The server has stopped, so this is the first
+// moment at which all of its revocations are known.
+func commit(ctx context.Context, dataDir, name string) (kept Kept, replaced string, err error) {
+	restored := filepath.Join(dataDir, name)
+	if kept, err = keepTrust(ctx, dataDir, restored); err != nil {
+		return Kept{}, "", err
 	}
-	return finishSwap(dataDir)
+	if err := syncTree(restored); err != nil {
+		return Kept{}, "", err
+	}
+	if err := rename(restored, filepath.Join(dataDir, swappingDir)); err != nil {
+		return Kept{}, "", fmt.Errorf("completing a restore: %w", err)
+	}
+	replaced, err = finishSwap(dataDir)
+	return kept, replaced, err
 }
 
 // finishSwap finishes a swap, if one has begun. It returns the directory with the old data, or "" if there was none.
 func finishSwap(dataDir string) (replaced string, err error) {
-	base := filepath.Join(dataDir, "replaced-"+time.Now().UTC().Format(timeLayout))
+	base := filepath.Join(dataDir, replacedPrefix+time.Now().UTC().Format(timeLayout))
 	replaced = base
 	for n := 2; isDir(replaced); n++ {
 		replaced = fmt.Sprintf("%s-%d", base, n)

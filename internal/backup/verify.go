@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-var errNotAnArchive = errors.New(`not an archive written by "pinnace backup" (for an etcd snapshot or database file, use --from-db; ` +
+var errNotAnArchive = errors.New(`not an archive written by "pinnace backup" (decrypt or decompress it if you have added a layer; for an etcd snapshot or database file, use --from-db; ` +
 	`for a tar of a data directory, unpack it and run "pinnace bump-revision")`)
 
 // Verify reads an archive to its end and checks its structure and checksums.
@@ -57,6 +57,9 @@ func readArchive(ctx context.Context, r io.Reader, progress Progress, consume en
 			contents.DatabaseBytes = header.Size
 		case strings.HasPrefix(name, datadir.PKIDir+"/") && header.Size <= maxFileBytes:
 			contents.PKIFiles++
+			if ok, _ := path.Match(path.Join(datadir.PKIDir, datadir.AuthoritiesDir, "*/ca.key"), name); ok {
+				contents.Authorities = append(contents.Authorities, path.Base(path.Dir(name)))
+			}
 		default:
 			return Contents{}, damaged(fmt.Errorf("unexpected entry %q", name))
 		}
@@ -69,15 +72,28 @@ func readArchive(ctx context.Context, r io.Reader, progress Progress, consume en
 }
 
 type archiveReader struct {
-	gzip     *gzip.Reader
+	// plain is the decompressed archive.
+	plain    io.Reader
 	tar      *tar.Reader
 	sums     checksums
 	manifest Manifest
 }
 
-// openArchive reads an archive up to the end of its manifest.
+// tarHeadBytes reaches the end of the magic number in a tar header.
+const tarHeadBytes = 262
+
+func isTar(head []byte) bool {
+	return len(head) == tarHeadBytes && bytes.HasSuffix(head, []byte("ustar"))
+}
+
+// openArchive reads an archive, compressed or not, up to the end of its manifest.
 func openArchive(r io.Reader) (*archiveReader, error) {
-	decompressor, err := gzip.NewReader(bufio.NewReaderSize(r, bufferBytes))
+	buffered := bufio.NewReaderSize(r, bufferBytes)
+	var plain io.Reader = buffered
+	head, err := buffered.Peek(tarHeadBytes)
+	if (err == nil || errors.Is(err, io.EOF)) && !isTar(head) {
+		plain, err = gzip.NewReader(buffered)
+	}
 	switch {
 	case errors.Is(err, io.EOF):
 		return nil, errors.New("the archive is empty")
@@ -86,7 +102,7 @@ func openArchive(r io.Reader) (*archiveReader, error) {
 	case err != nil:
 		return nil, damaged(err)
 	}
-	a := &archiveReader{gzip: decompressor, tar: tar.NewReader(decompressor)}
+	a := &archiveReader{plain: plain, tar: tar.NewReader(plain)}
 	header, err := a.tar.Next()
 	if err != nil {
 		return nil, damaged(err)
@@ -131,7 +147,7 @@ func (a *archiveReader) verifyEnd() error {
 		return damaged(err)
 	}
 	// Reaching the end verifies gzip's own checksum. A second archive appended with >> must not be ignored.
-	rest, err := io.ReadAll(io.LimitReader(a.gzip, maxFileBytes))
+	rest, err := io.ReadAll(io.LimitReader(a.plain, maxFileBytes))
 	if err != nil {
 		return damaged(err)
 	}

@@ -16,6 +16,8 @@ import (
 const (
 	EtcdDir = "etcd"
 	PKIDir  = "pki"
+	// AuthoritiesDir, in PKIDir, has a directory for each generated CA of the signers.
+	AuthoritiesDir = "authorities"
 	// RunDir holds the backup socket and other state that needs no backup.
 	RunDir = "run"
 )
@@ -36,4 +38,16 @@ func HasDatabase(dataDir string) bool {
 // HasCA reports whether a server's data directory has the certificate or the key of the server's CA.
 func HasCA(dataDir string) bool {
 	return Exists(filepath.Join(dataDir, PKIDir, "ca.key")) || Exists(filepath.Join(dataDir, PKIDir, "ca.crt"))
+}
+
+// Authorities returns the names of the signers' CAs in a server's data directory.
+func Authorities(dataDir string) (names []string) {
+	dir := filepath.Join(dataDir, PKIDir, AuthoritiesDir)
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if files, _ := os.ReadDir(filepath.Join(dir, entry.Name())); len(files) > 0 {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
 }

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"k8s.io/klog/v2"
 )
@@ -28,6 +29,15 @@ func WarnIfCAMissing(logger klog.Logger, dataDir string) {
 	}
 }
 
+// WarnIfCAsUnused logs the CAs in the data directory that the server has not loaded, as after a restore without the
+// signers file.
+func WarnIfCAsUnused(logger klog.Logger, dataDir string, isLoaded func(authority string) bool) {
+	if unused := slices.DeleteFunc(Authorities(dataDir), isLoaded); len(unused) > 0 {
+		logger.Error(nil, "WARNING: The data directory has CAs that are not in use; they sign no certificates and no CRLs. "+
+			"Add them to --signers-config, or remove their directories", "authorities", unused, "dir", filepath.Join(dataDir, PKIDir, AuthoritiesDir))
+	}
+}
+
 // WarnIfDatabaseMissing logs that a used data directory has lost its database.
 func WarnIfDatabaseMissing(logger klog.Logger, dataDir string) {
 	if wasUsed(dataDir) && !HasDatabase(dataDir) {
@@ -46,14 +56,14 @@ func WarnIfDiskTooSmall(logger klog.Logger, dataDir string, quota int64, freeByt
 			return // etcd's startup checks report it
 		}
 	}
-	if available, needed := int64(free)+usedBytes(dir), quota+WALBytes; available < needed {
+	if available, needed := int64(free)+UsedBytes(dir), quota+WALBytes; available < needed {
 		logger.Error(nil, "WARNING: The disk is too small for the etcd quota, and the server exits if it fills up. Lower --etcd-quota-bytes or use a larger disk",
 			"dir", dir, "availableMiB", available>>20, "neededMiB", needed>>20, "quotaBytes", quota)
 	}
 }
 
-// usedBytes returns the total size of the readable files below dir.
-func usedBytes(dir string) (total int64) {
+// UsedBytes returns the total size of the readable files below dir.
+func UsedBytes(dir string) (total int64) {
 	_ = fs.WalkDir(os.DirFS(dir), ".", func(_ string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.Type().IsRegular() {
 			if info, err := entry.Info(); err == nil {

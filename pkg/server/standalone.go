@@ -20,9 +20,11 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/configfiles"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 	"github.com/pinnace-io/pinnace/internal/localpki"
@@ -31,6 +33,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -248,6 +251,12 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 	}
 	if manager.Empty() {
 		return nil
+	}
+	if m.certificates != nil && m.options.RunsController(certificatesigning.Name) {
+		datadir.WarnIfCAsUnused(klog.FromContext(ctx), m.options.DataDir, func(authority string) bool {
+			_, loaded := m.certificates.catalog.Get(authority)
+			return loaded
+		})
 	}
 	m.postStartHooks = append(m.postStartHooks, postStartHook{"start-controllers", manager.PostStartHook})
 	m.preShutdownHooks = append(m.preShutdownHooks, preShutdownHook{"release-leader-lease", manager.PreShutdownHook})

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,8 +46,12 @@ The archive is not encrypted. Anyone who can read it can issue certificates.`,
 
 func runBackup(cmd *cobra.Command, file backup.File) (err error) {
 	var contents backup.Contents
+	var scratchDirs []string
+	if file.Path != stdioName {
+		scratchDirs = []string{filepath.Dir(file.Path)}
+	}
 	create := func(w io.Writer) (err error) {
-		contents, err = backup.Create(cmd.Context(), file.DataDir, w, progressOf(cmd))
+		contents, err = backup.Create(cmd.Context(), file.DataDir, w, progressOf(cmd), scratchDirs...)
 		return err
 	}
 	destination := file.Path

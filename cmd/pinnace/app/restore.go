@@ -6,10 +6,13 @@ package app
 import (
 	"errors"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 type restoreOptions struct {
@@ -27,7 +30,10 @@ backup" or --backup-dir wrote. Use - for standard input. Stop the server first,
 or pass --on-restart. External etcd is not restored.
 
 The archive is verified before any data is changed. The revision is bumped so
-that clients relist; the system clock must be correct.`,
+that clients relist; the system clock must be correct.
+
+What the replaced data has revoked or retired stays so, and its newer CA keys
+and certificate records are kept.`,
 		Example: `  pinnace restore pinnace.tar.gz --data-dir=./data
   pinnace restore pinnace.tar.gz --dry-run`,
 		Args: o.validate,
@@ -112,6 +118,19 @@ func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
 	}
 	if result.Revision > 0 {
 		cmd.PrintErrf("  revision  %d\n", result.Revision)
+	}
+	for _, note := range result.Notes {
+		cmd.PrintErrln(note)
+	}
+	if o.OnRestart && !o.dryRun {
+		cmd.PrintErrln("Startup keeps what the server has revoked or retired until then, and logs the result.")
+	}
+	for _, warning := range result.Warnings {
+		cmd.PrintErrf("warning: %s\n", warning)
+	}
+	if custom := slices.DeleteFunc(result.Authorities, func(name string) bool { return name == signers.ServingAuthority }); len(custom) > 0 {
+		cmd.PrintErrf("warning: the backup does not include the signers file. Unless the server gets it with --signers-config, these CAs are unused: %s\n",
+			printable(strings.Join(custom, ", ")))
 	}
 	if result.Replaced != "" {
 		cmd.PrintErrf("The previous data is in %s. Delete it when you no longer need it.\n", result.Replaced)

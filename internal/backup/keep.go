@@ -1,0 +1,84 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+// Kept reports what a restore has kept of the data that it replaces.
+type Kept struct {
+	// Notes say what was kept, and Warnings what was not.
+	Notes, Warnings []string
+}
+
+// keeper copies revocations, records and CA keys from the data that a restore replaces into the restored data. That
+// happens before the swap, so no server sees the restored data without them. After a crash it can run again.
+type keeper struct {
+	// restored is the directory with the new data.
+	restored string
+	Kept
+}
+
+func (k *keeper) notef(format string, args ...any) {
+	k.Notes = append(k.Notes, fmt.Sprintf(format, args...))
+}
+
+func (k *keeper) warnf(format string, args ...any) {
+	k.Warnings = append(k.Warnings, fmt.Sprintf(format, args...))
+}
+
+// keepTrust prevents the data in restored from undoing a revocation or a retirement in dataDir, which the caller has
+// locked. Unreadable data in dataDir causes a warning and no error, because that is a common reason to restore.
+func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
+	k := &keeper{restored: restored}
+	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
+	needKeys, needDatabase := restoresKeys, restoresDatabase
+	// If dataDir is incomplete or from another server, an earlier restore may have moved this server's data aside.
+	for _, source := range slices.Concat([]string{dataDir}, replacedDirs(dataDir)) {
+		var cas comparison
+		var err error
+		if needKeys {
+			cas, err = k.keepKeys(ctx, source)
+			needKeys = !cas.related
+		} else if !restoresKeys {
+			cas.current = authoritiesIn(source)
+		}
+		if err == nil && needDatabase && datadir.HasDatabase(source) {
+			var complete bool
+			complete, err = k.keepObjects(source, cas)
+			needDatabase = !complete
+		}
+		if err != nil {
+			return Kept{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
+		}
+	}
+	if needKeys {
+		k.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
+			`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)
+	}
+	if needDatabase {
+		k.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
+			`was replaced. Revoke them again`)
+	}
+	return k.Kept, context.Cause(ctx)
+}
+
+// replacedDirs returns the data that earlier restores have moved aside, newest first.
+func replacedDirs(dataDir string) (dirs []string) {
+	entries, _ := os.ReadDir(dataDir)
+	for _, entry := range slices.Backward(entries) {
+		if entry.IsDir() && strings.HasPrefix(entry.Name(), replacedPrefix) {
+			dirs = append(dirs, filepath.Join(dataDir, entry.Name()))
+		}
+	}
+	return dirs
+}

@@ -1,0 +1,185 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
+	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+func ensurePKI(t *testing.T, dataDir string) *pki.Bundle {
+	t.Helper()
+	bundle, err := pki.EnsureContext(t.Context(), pki.Config{Dir: filepath.Join(dataDir, datadir.PKIDir)})
+	must(t, err)
+	return bundle
+}
+
+func loadRing(t *testing.T, dataDir, authority string) keyring.Ring {
+	t.Helper()
+	ring, found, err := ringDir(dataDir, authority).Load(t.Context())
+	if must(t, err); !found {
+		t.Fatalf("%s has no CA %q", dataDir, authority)
+	}
+	return ring
+}
+
+func restoreFrom(t *testing.T, source, target string) Result {
+	t.Helper()
+	var archive bytes.Buffer
+	_, err := Create(t.Context(), source, &archive, nil)
+	must(t, err)
+	result, err := Restorer{DataDir: target, Overwrite: true}.FromArchive(t.Context(), &archive)
+	must(t, err)
+	return result
+}
+
+// TestRestoreMergesKeys uses archives without a database, as with external etcd.
+func TestRestoreMergesKeys(t *testing.T) {
+	t.Parallel()
+	origin := t.TempDir()
+	ensurePKI(t, origin)
+	first := loadRing(t, origin, "pinnace")
+	stage := func(ring keyring.Ring) keyring.Ring {
+		staged, err := ring.Staged("pinnace", time.Now())
+		must(t, err)
+		return staged
+	}
+	later := time.Now().Add(time.Hour)
+	staged := stage(first)
+	switched, diverged := staged.Switched(later), stage(first).Switched(later)
+	retired := switched.Without(first.Active().ID())
+	names := map[string]string{first.Active().ID(): "first", switched.Active().ID(): "second", diverged.Active().ID(): "other"}
+	for name, tc := range map[string]struct {
+		archived, replaced keyring.Ring
+		lost               string
+		want               string
+		wantArchivedLeaves bool
+	}{
+		"unchanged":                     {archived: first, replaced: first, want: "first=Active"},
+		"rotation has begun":            {archived: first, replaced: staged, want: "first=Active second=Pending"},
+		"rotation has switched":         {archived: staged, replaced: switched, want: "first=Retiring second=Active"},
+		"retired":                       {archived: first, replaced: retired, want: "second=Active"},
+		"retired and the key is lost":   {archived: switched, replaced: retired, lost: "ca.key", want: "second=Active"},
+		"the admin key is lost":         {archived: first, replaced: first, lost: "admin.key", want: "first=Active"},
+		"the backup is newer":           {archived: retired, replaced: switched, want: "second=Active", wantArchivedLeaves: true},
+		"diverged":                      {archived: diverged, replaced: switched, want: "first=Retiring second=Active other=Retiring"},
+		"diverged before a retirement":  {archived: diverged, replaced: retired, want: "second=Active"},
+		"the backup has a removed root": {archived: retired, replaced: diverged, want: "other=Active second=Retiring"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			source, target := t.TempDir(), t.TempDir()
+			must(t, ringDir(source, "pinnace").Save(t.Context(), tc.archived))
+			must(t, ringDir(target, "pinnace").Save(t.Context(), tc.replaced))
+			must(t, ringDir(target, "added").Save(t.Context(), first))
+			archived := ensurePKI(t, source)
+			ensurePKI(t, target)
+			if tc.lost != "" {
+				must(t, os.Remove(filepath.Join(target, datadir.PKIDir, tc.lost)))
+			}
+			restoreFrom(t, source, target)
+
+			var got []string
+			for _, key := range loadRing(t, target, "pinnace").Keys {
+				got = append(got, names[key.ID()]+"="+string(key.Phase))
+			}
+			if diff := cmp.Diff(tc.want, strings.Join(got, " ")); diff != "" {
+				t.Errorf("keys (-want +got):\n%s", diff)
+			}
+			loadRing(t, target, "added")
+			restored := ensurePKI(t, target)
+			serving, admin := bytes.Equal(restored.Serving.KeyPEM, archived.Serving.KeyPEM), bytes.Equal(restored.Admin.KeyPEM, archived.Admin.KeyPEM)
+			if serving != tc.wantArchivedLeaves || admin != tc.wantArchivedLeaves {
+				t.Errorf("the backup's serving key is used: %t, and its admin key: %t; want %t", serving, admin, tc.wantArchivedLeaves)
+			}
+		})
+	}
+}
+
+// newDatabase returns a data directory whose database has the given values.
+func newDatabase(t *testing.T, values map[string]string) string {
+	t.Helper()
+	dataDir := t.TempDir()
+	dir := filepath.Join(dataDir, datadir.EtcdDir)
+	_, err := etcd.Renumber(t.Context(), dir)
+	must(t, err)
+	writer, err := dbfile.NewWriter(dir)
+	must(t, err)
+	for key, value := range values {
+		writer.Put(key, []byte(value), nil)
+	}
+	must(t, writer.Close())
+	return dataDir
+}
+
+func wantValues(t *testing.T, dataDir string, want map[string]string) {
+	t.Helper()
+	got := map[string]string{}
+	must(t, dbfile.Read(filepath.Join(dataDir, datadir.EtcdDir), func(key string) bool { return strings.HasPrefix(key, "/") },
+		func(kv *mvccpb.KeyValue) { got[string(kv.Key)] = string(kv.Value) }))
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("database (-want +got):\n%s", diff)
+	}
+}
+
+func TestRestoreKeepsOnlyTrustObjects(t *testing.T) {
+	t.Parallel()
+	const (
+		prefix, bundles = "/r/pki.example.com/certificaterevocations/", "/r/clustertrustbundles/example.com:web:"
+		encrypted       = "k8s:enc:aescbc:v1:second:data"
+	)
+	source := newDatabase(t, map[string]string{prefix + "01": "k8s\x00", bundles + "pinnace": "pki.pinnace.dev/authority", bundles + "own": "k8s\x00"})
+	target := newDatabase(t, map[string]string{
+		prefix + "01": "garbage", prefix + "02": "garbage", prefix + "03": encrypted, "/r/secrets/certificaterevocations/name": encrypted,
+	})
+	ensurePKI(t, target)
+	must(t, ringDir(source, "pinnace").Save(t.Context(), loadRing(t, target, "pinnace")))
+	result := restoreFrom(t, source, target)
+	wantValues(t, target, map[string]string{prefix + "01": "k8s\x00", prefix + "02": "garbage", prefix + "03": encrypted, bundles + "own": "k8s\x00"})
+	if diff := cmp.Diff(Kept{
+		Notes: []string{
+			"ClusterTrustBundle example.com:web:pinnace stays deleted.",
+			"Kept what is newer than the backup: 2 revocations, 0 certificate records.",
+			"Some kept objects need the encryption key aescbc:v1:second in --encryption-provider-config.",
+		},
+	}, result.Kept); diff != "" {
+		t.Errorf("report (-want +got):\n%s", diff)
+	}
+}
+
+func TestBackupOfAFullDisk(t *testing.T) {
+	t.Parallel()
+	values := map[string]string{"/key": "value"}
+	dataDir, scratch := newDatabase(t, values), t.TempDir()
+	offline := offlineEtcd{scratchDirs: []string{dataDir}, freeBytes: func(dir string) (uint64, error) {
+		if strings.HasPrefix(dir, dataDir) {
+			return 0, nil
+		}
+		return datadir.FreeBytes(dir)
+	}}
+	var archive bytes.Buffer
+	_, err := createOffline(t.Context(), dataDir, &archive, offline)
+	wantError(t, err, "set TMPDIR")
+
+	offline.scratchDirs = append(offline.scratchDirs, scratch)
+	_, err = createOffline(t.Context(), dataDir, &archive, offline)
+	must(t, err)
+	wantTree(t, scratch, tree{})
+	_, err = Restorer{DataDir: scratch}.FromArchive(t.Context(), &archive)
+	must(t, err)
+	wantValues(t, scratch, values)
+}

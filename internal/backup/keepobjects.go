@@ -1,0 +1,145 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
+)
+
+// The resources that a restore keeps.
+const (
+	revocations  = "certificaterevocations"
+	records      = "issuedcertificates"
+	authorities  = "certificateauthorities"
+	trustBundles = "clustertrustbundles"
+)
+
+// encryptedValue matches the provider and the name of the key in a value that is encrypted at rest.
+var encryptedValue = regexp.MustCompile(`^k8s:enc:[a-z]+:v\d+:[^:]*`)
+
+// resourceOf returns the resource of an etcd key under any prefix and group suffix, or "" unless it is kept.
+func resourceOf(key string) string {
+	parent := path.Dir(key)
+	switch resource := path.Base(parent); resource {
+	case revocations, records, authorities:
+		if strings.HasPrefix(path.Base(path.Dir(parent)), "pki.") {
+			return resource
+		}
+	case trustBundles:
+		return resource
+	}
+	return ""
+}
+
+// publishes reports whether an object publishes the keys of one of the current CAs.
+func (c comparison) publishes(kv *mvccpb.KeyValue) bool {
+	name := path.Base(string(kv.Key))
+	switch resourceOf(string(kv.Key)) {
+	case authorities:
+		return slices.Contains(c.current, name)
+	case trustBundles: // the server's are named <signer>:<authority>, and have a label
+		return slices.ContainsFunc(c.current, func(authority string) bool { return strings.HasSuffix(name, ":"+authority) }) &&
+			(encryptedValue.Match(kv.Value) || bytes.Contains(kv.Value, []byte("pki.pinnace.dev/authority")))
+	}
+	return false
+}
+
+// isObject reports whether a stored value can be an object, as far as that is known without the server's configuration.
+func isObject(kv *mvccpb.KeyValue) bool {
+	const protobufMagic, cborMagic = "k8s\x00", "\xd9\xd9\xf7"
+	if encryptedValue.Match(kv.Value) || bytes.HasPrefix(kv.Value, []byte(protobufMagic)) || bytes.HasPrefix(kv.Value, []byte(cborMagic)) {
+		return true
+	}
+	var object metav1.PartialObjectMetadata
+	return json.Unmarshal(kv.Value, &object) == nil && object.Kind != "" && object.Name == path.Base(string(kv.Key))
+}
+
+// isSameDatabase reports whether the replaced database may descend from the restored one, rather than from the first
+// startup of another server or from one after a loss. The system namespaces show that, because they rarely change.
+func isSameDatabase(restored, replaced string) (same bool) {
+	isSystem := func(key string) bool { return strings.Contains(key, "/namespaces/kube-") }
+	namespaces := map[string]bool{}
+	// keepObjects reads the same files, and reports any error.
+	_ = dbfile.Read(restored, isSystem, func(kv *mvccpb.KeyValue) { namespaces[string(kv.Value)] = true })
+	_ = dbfile.Read(replaced, isSystem, func(kv *mvccpb.KeyValue) { same = same || namespaces[string(kv.Value)] })
+	return same || len(namespaces) == 0 // aggregated mode stores none
+}
+
+// keepObjects copies revocations, records and the objects that publish the current CAs from the database of source. It
+// copies the stored bytes, so it needs no encryption keys. complete is false if source is damaged or another database.
+func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ error) {
+	dir, sourceDir := filepath.Join(k.restored, datadir.EtcdDir), filepath.Join(source, datadir.EtcdDir)
+	isKept := func(key string) bool { return resourceOf(key) != "" }
+	sameDatabase := isSameDatabase(dir, sourceDir)
+	archived, unpublished, archivedKeys := map[string]*mvccpb.KeyValue{}, map[string]bool{}, map[string]bool{}
+	if err := dbfile.Read(dir, isKept, func(kv *mvccpb.KeyValue) {
+		if resourceOf(string(kv.Key)) == trustBundles && cas.publishes(kv) {
+			unpublished[string(kv.Key)] = true
+		}
+		archivedKeys[string(encryptedValue.Find(kv.Value))] = true
+		archived[string(kv.Key)] = &mvccpb.KeyValue{CreateRevision: kv.CreateRevision, ModRevision: kv.ModRevision, Version: kv.Version}
+	}); err != nil {
+		return false, err
+	}
+	writer, err := dbfile.NewWriter(dir)
+	if err != nil {
+		return false, err
+	}
+	added, newKeys := map[string]int{}, map[string]bool{}
+	damage := dbfile.Read(sourceDir, isKept, func(kv *mvccpb.KeyValue) {
+		key, encryptionKey := string(kv.Key), string(encryptedValue.Find(kv.Value))
+		resource, previous := resourceOf(key), archived[key]
+		delete(unpublished, key)
+		switch {
+		case resource == authorities || resource == trustBundles:
+			if !cas.publishes(kv) || kv.ModRevision == previous.GetModRevision() {
+				return
+			}
+		case kv.ModRevision <= previous.GetModRevision():
+			return
+		// Another server may have used the same CA files, so its revocations can apply. Its encryption keys do not.
+		case cas.unrelated && !sameDatabase && (resource == records || encryptionKey != ""):
+			return
+		}
+		// A damaged revocation still revokes the serial number in its name.
+		if !isObject(kv) && (previous != nil || resource != revocations) {
+			return
+		}
+		writer.Put(key, append([]byte{}, kv.Value...), previous)
+		if previous == nil {
+			added[resource]++
+		}
+		if encryptionKey != "" && !archivedKeys[encryptionKey] {
+			newKeys[encryptionKey] = true
+		}
+	})
+	if damage != nil {
+		k.warnf("cannot read all of the replaced database: %v", damage)
+	} else if sameDatabase {
+		for _, key := range slices.Sorted(maps.Keys(unpublished)) {
+			writer.Put(key, nil, archived[key])
+			k.notef("ClusterTrustBundle %s stays deleted.", path.Base(key))
+		}
+	}
+	if len(added) > 0 {
+		k.notef("Kept what is newer than the backup: %d revocations, %d certificate records.", added[revocations], added[records])
+	}
+	for _, key := range slices.Sorted(maps.Keys(newKeys)) {
+		k.notef("Some kept objects need the encryption key %s in --encryption-provider-config.", strings.TrimPrefix(key, "k8s:enc:"))
+	}
+	return damage == nil && sameDatabase, writer.Close()
+}

@@ -1,0 +1,73 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+)
+
+// offlineQuota is the largest quota that etcd accepts without a warning. An offline backup stores nothing.
+const offlineQuota = 8 << 30
+
+// offlineEtcd starts the etcd of a stopped server, because after a crash the latest writes are only in the WAL.
+type offlineEtcd struct {
+	// scratchDirs can hold a copy of the database if its own disk is full.
+	scratchDirs []string
+	freeBytes   func(dir string) (uint64, error)
+	progress    Progress
+}
+
+// with runs use with the started etcd in dir, or in a temporary copy of it.
+func (o offlineEtcd) with(ctx context.Context, dir string, use func(dir string, e *etcd.Embedded) error) (err error) {
+	if free, _ := o.freeBytes(dir); free < reserveBytes {
+		copied, copyErr := o.copyElsewhere(dir)
+		if copyErr == nil {
+			defer func() { err = errors.Join(err, os.RemoveAll(copied)) }()
+			dir = copied
+		} else if free < preflight.MinFreeBytes {
+			return fmt.Errorf("the disk of %s is full, and the database cannot be opened elsewhere; set TMPDIR to a directory on another disk: %w", dir, copyErr)
+		}
+	}
+	e, err := etcd.Start(ctx, etcd.EmbeddedConfig{DataDir: dir, QuotaBackendBytes: offlineQuota, CompactionInterval: -1, DefragmentBytes: -1})
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(dir, e), e.Close(context.WithoutCancel(ctx)))
+}
+
+func (o offlineEtcd) copyElsewhere(dir string) (string, error) {
+	if err := datadir.RecoverMember(dir); err != nil {
+		return "", err
+	}
+	need := uint64(datadir.UsedBytes(dir)) + reserveBytes
+	var errs []error
+	for _, scratch := range o.scratchDirs {
+		if free, err := o.freeBytes(scratch); err == nil && free < need {
+			errs = append(errs, fmt.Errorf("only %d MiB are free in %s, and %d MiB are needed", free>>20, scratch, need>>20))
+			continue
+		}
+		copied, err := os.MkdirTemp(scratch, tempPrefix)
+		if err == nil {
+			o.progress.printf("The database's disk is full; opening a temporary copy in %s", copied)
+			// etcd logs an error about directories that are not private.
+			err = errors.Join(os.MkdirAll(etcddatadir.ToSnapDir(copied), datadir.DirMode), os.Mkdir(etcddatadir.ToWALDir(copied), datadir.DirMode),
+				os.CopyFS(etcddatadir.ToMemberDir(copied), os.DirFS(etcddatadir.ToMemberDir(dir))))
+			if err == nil {
+				return copied, nil
+			}
+			err = errors.Join(err, os.RemoveAll(copied))
+		}
+		errs = append(errs, err)
+	}
+	return "", errors.Join(errs...)
+}

@@ -1,0 +1,82 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package keyring
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// Salvage is Load for a directory that may be damaged. It takes a lost Active private key from spare, if that has it.
+func (d Dir) Salvage(ctx context.Context, spare Ring) (Ring, error) {
+	ring, found, err := d.Load(ctx)
+	if found || err != nil {
+		return ring, err
+	}
+	if _, ring, err = d.readState(); err != nil {
+		return Ring{}, err
+	}
+	for i, key := range ring.Keys {
+		if other, ok := spare.key(key.ID()); ok && key.Phase == Active {
+			ring.Keys[i].Signer = other.Signer
+			return ring, nil
+		}
+	}
+	return Ring{}, fmt.Errorf("%s has no usable %s and %s", d, certificateName, keyName)
+}
+
+func (r Ring) key(id string) (Key, bool) {
+	if i := slices.IndexFunc(r.Keys, func(key Key) bool { return key.ID() == id }); i >= 0 {
+		return r.Keys[i], true
+	}
+	return Key{}, false
+}
+
+// IsRelated reports whether two rings have ever had a key in common.
+func (r Ring) IsRelated(other Ring) bool {
+	return r.Origin == other.Origin || slices.ContainsFunc(other.Former, r.Knows) ||
+		slices.ContainsFunc(other.Keys, func(key Key) bool { return r.Knows(key.ID()) })
+}
+
+// IsAhead reports whether r rather than a related ring determines which key signs. Revisions alone cannot tell, because
+// both rings may have changed since one was copied from the other.
+func (r Ring) IsAhead(other Ring) bool {
+	if slices.Contains(other.Former, r.Active().ID()) {
+		return false
+	}
+	if key, ok := other.key(r.Active().ID()); ok && key.Phase == Retiring {
+		return false
+	}
+	return r.Supersedes(other) || slices.Contains(r.Former, other.Active().ID())
+}
+
+// Merged returns r without the keys that a related ring has removed. A key that has signed only there is added as
+// Retiring, unless r has removed a key that the other ring still has: both keys may have leaked together.
+func (r Ring) Merged(other Ring) (Ring, error) {
+	if slices.Contains(other.Former, r.Active().ID()) {
+		return Ring{}, errors.New("each copy of the CA has retired the key with which the other signs")
+	}
+	merged := r
+	for _, id := range other.Former {
+		if !slices.Contains(merged.Former, id) {
+			merged = merged.Without(id)
+		}
+	}
+	outdated := slices.ContainsFunc(other.Keys, func(key Key) bool { return slices.Contains(r.Former, key.ID()) })
+	for _, key := range other.Keys {
+		if r.Knows(key.ID()) || key.Phase == Pending || outdated {
+			continue
+		}
+		if key.Phase == Active { // it is unknown what the key has signed
+			key.Phase, key.RetireAt = Retiring, key.NotAfter()
+		}
+		merged = merged.With(key)
+	}
+	if merged.Revision != r.Revision || r.Revision < other.Revision {
+		merged.Revision = max(merged.Revision, other.Revision+1)
+	}
+	return merged, nil
+}
