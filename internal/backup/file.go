@@ -103,20 +103,26 @@ func CheckDestination(dataDir, path string) error {
 	return nil
 }
 
-// removeAbandoned removes the temporary files of killed backups, on a best-effort basis. A running backup locks its file
-// before the first write.
+// removeAbandoned removes the temporary files and directories of killed backups, on a best-effort basis. A running backup
+// locks each before the first write.
 func removeAbandoned(ctx context.Context, dir string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
-		if !strings.HasPrefix(entry.Name(), tempPrefix) || !entry.Type().IsRegular() {
+		if !strings.HasPrefix(entry.Name(), tempPrefix) || !entry.Type().IsRegular() && !entry.IsDir() {
 			continue
 		}
-		file, err := os.OpenFile(filepath.Join(dir, entry.Name()), os.O_RDWR, 0) // NFS locks need write access
+		path, access := filepath.Join(dir, entry.Name()), os.O_RDWR // NFS locks need write access
+		if entry.IsDir() {
+			if access = os.O_RDONLY; datadir.UsedBytes(path) == 0 {
+				continue
+			}
+		}
+		file, err := os.OpenFile(path, access, 0)
 		if err != nil {
 			continue
 		}
 		if info, err := file.Stat(); err == nil && info.Size() > 0 && datadir.Flock(ctx, file, 0, nil) == nil {
-			_ = os.Remove(file.Name())
+			_ = os.RemoveAll(path)
 		}
 		_ = file.Close()
 	}

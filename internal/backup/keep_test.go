@@ -175,6 +175,7 @@ func TestBackupOfAFullDisk(t *testing.T) {
 	_, err := createOffline(t.Context(), dataDir, &archive, offline)
 	wantError(t, err, "set TMPDIR")
 
+	tree{tempPrefix + "killed/member/snap/db": "abandoned"}.writeTo(t, scratch)
 	offline.scratchDirs = append(offline.scratchDirs, scratch)
 	_, err = createOffline(t.Context(), dataDir, &archive, offline)
 	must(t, err)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 
@@ -30,10 +31,10 @@ type offlineEtcd struct {
 // with runs use with the started etcd in dir, or in a temporary copy of it.
 func (o offlineEtcd) with(ctx context.Context, dir string, use func(dir string, e *etcd.Embedded) error) (err error) {
 	if free, _ := o.freeBytes(dir); free < reserveBytes {
-		copied, copyErr := o.copyElsewhere(dir)
+		copied, copyErr := o.copyElsewhere(ctx, dir)
 		if copyErr == nil {
-			defer func() { err = errors.Join(err, os.RemoveAll(copied)) }()
-			dir = copied
+			defer func() { err = errors.Join(err, os.RemoveAll(copied.Name()), copied.Close()) }()
+			dir = copied.Name()
 		} else if free < preflight.MinFreeBytes {
 			return fmt.Errorf("the disk of %s is full, and the database cannot be opened elsewhere; set TMPDIR to a directory on another disk: %w", dir, copyErr)
 		}
@@ -45,29 +46,37 @@ func (o offlineEtcd) with(ctx context.Context, dir string, use func(dir string, 
 	return errors.Join(use(dir, e), e.Close(context.WithoutCancel(ctx)))
 }
 
-func (o offlineEtcd) copyElsewhere(dir string) (string, error) {
+// copyElsewhere returns a copy of dir, which stays locked against removeAbandoned until it is closed.
+func (o offlineEtcd) copyElsewhere(ctx context.Context, dir string) (*os.File, error) {
 	if err := datadir.RecoverMember(dir); err != nil {
-		return "", err
+		return nil, err
 	}
 	need := uint64(datadir.UsedBytes(dir)) + reserveBytes
 	var errs []error
 	for _, scratch := range o.scratchDirs {
+		removeAbandoned(ctx, scratch)
 		if free, err := o.freeBytes(scratch); err == nil && free < need {
 			errs = append(errs, fmt.Errorf("only %d MiB are free in %s, and %d MiB are needed", free>>20, scratch, need>>20))
 			continue
 		}
 		copied, err := os.MkdirTemp(scratch, tempPrefix)
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		o.progress.printf("The database's disk is full; opening a temporary copy in %s", copied)
+		lock, err := os.Open(copied)
 		if err == nil {
-			o.progress.printf("The database's disk is full; opening a temporary copy in %s", copied)
+			_ = datadir.Flock(ctx, lock, time.Second, nil) // as in File.Write
 			// etcd logs an error about directories that are not private.
 			err = errors.Join(os.MkdirAll(etcddatadir.ToSnapDir(copied), datadir.DirMode), os.Mkdir(etcddatadir.ToWALDir(copied), datadir.DirMode),
 				os.CopyFS(etcddatadir.ToMemberDir(copied), os.DirFS(etcddatadir.ToMemberDir(dir))))
-			if err == nil {
-				return copied, nil
-			}
-			err = errors.Join(err, os.RemoveAll(copied))
 		}
-		errs = append(errs, err)
+		if err == nil {
+			return lock, nil
+		}
+		_ = lock.Close() // read-only
+		errs = append(errs, err, os.RemoveAll(copied))
 	}
-	return "", errors.Join(errs...)
+	return nil, errors.Join(errs...)
 }
