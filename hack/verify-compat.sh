@@ -2,13 +2,13 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Checks the exported Go API, the flags and the stored data against the baselines that hack/update-compat.sh recorded
-# from the last release. Needs no git history.
+# Checks the exported Go API and the flags against the last release, which includes those of all earlier ones, and opens
+# the stored data of every release. hack/update-compat.sh records the baselines, so this needs no git history.
 
 source "$(dirname "$0")/lib.sh"
 
 status=0
 run go run ./hack/apicheck hack/apicheck/released-api.gz || status=1
-run go test -vet=off -run='^TestReleased' ./cmd/pinnace/app ./pkg/integration/upgrade |
+run go test -vet=off -run='^TestReleased' ./cmd/pinnace/app ./internal/projection ./pkg/integration/upgrade |
   awk '{ print } /no tests to run/ { missing = 1 } END { exit missing }' || status=1
 ((status == 0)) || stale 'The compatibility check failed.' 'restore the released behavior; deprecate names instead of removing them'

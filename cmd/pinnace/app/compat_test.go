@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// hack/update-compat.sh copies this file into the released source tree, so it must depend only on newRoot.
+// hack/update-compat.sh sets this flag in the released source tree.
 var recordFlags = flag.String("record-flags", "", "write the commands and flags to this file, and use it as the baseline")
 
 // describeCLI returns one line for each command, alias, flag and shorthand. Hidden and deprecated ones still work, so

@@ -34,22 +34,20 @@ import (
 )
 
 const (
-	dataDirFixture = "testdata/data-dir.zip"
 	// Directories in the fixture.
 	serverPKI  = "data/pki"
 	devicesPKI = "data/pki/authorities/devices"
 )
 
-func TestReleasedDataDir(t *testing.T) {
-	if *recordWith != "" {
-		recordDataDir(t)
-	}
+func TestReleasedDataDir(t *testing.T) { eachRelease(t, releases, testDataDir) }
+
+func testDataDir(t *testing.T, release string) {
 	for name, age := range map[string]time.Duration{
 		"valid certificates":                     24 * time.Hour,
 		"expired serving and admin certificates": 2 * 365 * 24 * time.Hour,
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := unpack(t, dataDirFixture)
+			dir := unpack(t, dataDirFixture(release))
 			setCertificateAge(t, filepath.Join(dir, serverPKI), age)
 			setCertificateAge(t, filepath.Join(dir, devicesPKI), age)
 			serverCA, devicesCA := readFile(t, dir, serverPKI, "ca.crt"), readFile(t, dir, devicesPKI, "ca.crt")
@@ -67,8 +65,10 @@ func TestReleasedDataDir(t *testing.T) {
 }
 
 // TestReleasedPKIFiles loads the certificates exactly as recorded, which needs a fake clock and therefore no server.
-func TestReleasedPKIFiles(t *testing.T) {
-	dir := unpack(t, dataDirFixture)
+func TestReleasedPKIFiles(t *testing.T) { eachRelease(t, releases, testPKIFiles) }
+
+func testPKIFiles(t *testing.T, release string) {
+	dir := unpack(t, dataDirFixture(release))
 	want := [][]byte{readFile(t, dir, serverPKI, "ca.crt"), readFile(t, dir, serverPKI, "admin.crt"), readFile(t, dir, devicesPKI, "ca.crt")}
 	clock := clocktesting.NewFakePassiveClock(parseCertificate(t, want[0]).NotBefore.Add(48 * time.Hour))
 	bundle, err := pki.EnsureContext(t.Context(), pki.Config{Dir: filepath.Join(dir, serverPKI), Clock: clock})
@@ -83,12 +83,13 @@ func TestReleasedPKIFiles(t *testing.T) {
 }
 
 // startStandalone starts program, or the current code if program is empty, on the fixture in dir.
-func startStandalone(t *testing.T, dir, program string) *envtest.Environment {
+func startStandalone(t *testing.T, dir, program string, args ...string) *envtest.Environment {
 	t.Helper()
 	env := &envtest.Environment{
 		Program: program,
 		DataDir: filepath.Join(dir, "data"),
-		Args:    []string{"--signers-config=" + filepath.Join(dir, "signers.yaml")},
+		// The retention keeps the recorded certificates and revocations after they expire.
+		Args: append(args, "--signers-config="+filepath.Join(dir, "signers.yaml"), "--certificate-record-retention=1752000h"),
 	}
 	_, err := env.Start(t.Context())
 	check(t, err)
@@ -113,7 +114,7 @@ func listAll(t *testing.T, config *rest.Config) map[string][]unstructured.Unstru
 }
 
 func isFixture(object unstructured.Unstructured) bool {
-	return strings.HasPrefix(object.GetName(), "fixture")
+	return strings.HasPrefix(object.GetName(), "fixture") || object.GetKind() == "IssuedCertificate" || object.GetKind() == "CertificateRevocation"
 }
 
 // checkObjects requires every recorded object to exist, and the fixture's own to be unchanged. The server may update the

@@ -9,7 +9,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"flag"
+	"encoding/json"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -19,7 +19,22 @@ import (
 	"k8s.io/client-go/util/cert"
 )
 
-var recordWith = flag.String("record-with", "", "record the fixtures with this released pinnace binary before testing")
+var (
+	// releases are the released commits, oldest first.
+	releases = []string{"ca6d837", "09c8497"}
+	// releasesWithRotation also have key rings, pki.pinnace.dev objects, backups and client commands.
+	releasesWithRotation = releases[1:]
+)
+
+func dataDirFixture(release string) string { return filepath.Join("testdata", release, "data-dir.zip") }
+func secretsFixture(release string) string { return filepath.Join("testdata", release, "secrets.zip") }
+
+func eachRelease(t *testing.T, commits []string, test func(t *testing.T, release string)) {
+	t.Helper()
+	for _, release := range commits {
+		t.Run(release, func(t *testing.T) { test(t, release) })
+	}
+}
 
 func check(t *testing.T, err error) {
 	t.Helper()
@@ -76,15 +91,52 @@ func setCertificateAge(t *testing.T, dir string, age time.Duration) {
 	names, err := fs.Glob(os.DirFS(dir), "*.crt")
 	check(t, err)
 	for _, name := range names {
-		template := parseCertificate(t, readFile(t, dir, name))
-		template.NotBefore, template.NotAfter = template.NotBefore.Add(shift), template.NotAfter.Add(shift)
-		template.ExtraExtensions = template.Extensions
-		der, err := x509.CreateCertificate(rand.Reader, template, ca.Leaf, template.PublicKey, ca.PrivateKey)
-		check(t, err)
-		encoded, err := cert.EncodeCertificates(&x509.Certificate{Raw: der})
-		check(t, err)
-		check(t, os.WriteFile(filepath.Join(dir, name), encoded, 0o644))
+		check(t, os.WriteFile(filepath.Join(dir, name), shifted(t, readFile(t, dir, name), ca, shift), 0o644))
 	}
+}
+
+func shifted(t *testing.T, certificate []byte, ca tls.Certificate, shift time.Duration) []byte {
+	t.Helper()
+	template := parseCertificate(t, certificate)
+	template.NotBefore, template.NotAfter = template.NotBefore.Add(shift), template.NotAfter.Add(shift)
+	template.ExtraExtensions = template.Extensions
+	der, err := x509.CreateCertificate(rand.Reader, template, ca.Leaf, template.PublicKey, ca.PrivateKey)
+	check(t, err)
+	encoded, err := cert.EncodeCertificates(&x509.Certificate{Raw: der})
+	check(t, err)
+	return encoded
+}
+
+// setRingAge is setCertificateAge for a CA with several keys. It also moves the schedule of the rotation. It does not
+// use package keyring, so that the files keep their released format.
+func setRingAge(t *testing.T, dir string, age time.Duration) {
+	t.Helper()
+	var ring map[string]any
+	check(t, json.Unmarshal(readFile(t, dir, "rotation.json"), &ring))
+	shift := time.Since(parseCertificate(t, readFile(t, dir, "ca.crt")).NotBefore) - age
+	roots := readFile(t, dir, "ca.crt")
+	for _, entry := range ring["keys"].([]any) {
+		key := entry.(map[string]any)
+		certificate, private := []byte(key["certificate"].(string)), readFile(t, dir, "ca.key")
+		if stored, ok := key["privateKey"].(string); ok {
+			private = []byte(stored)
+		}
+		ca, err := tls.X509KeyPair(certificate, private)
+		check(t, err)
+		root := shifted(t, certificate, ca, shift)
+		key["certificate"], roots = string(root), bytes.Replace(roots, certificate, root, 1)
+		for _, field := range []string{"publishedAt", "retireAt"} {
+			if text, ok := key[field].(string); ok {
+				at, err := time.Parse(time.RFC3339, text)
+				check(t, err)
+				key[field] = at.Add(shift)
+			}
+		}
+	}
+	state, err := json.Marshal(ring)
+	check(t, err)
+	check(t, os.WriteFile(filepath.Join(dir, "rotation.json"), state, 0o600))
+	check(t, os.WriteFile(filepath.Join(dir, "ca.crt"), roots, 0o644))
 }
 
 func verifyCertificate(t *testing.T, certificate, caBundle []byte, dnsName string, now time.Time) {

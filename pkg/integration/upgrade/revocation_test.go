@@ -21,7 +21,7 @@ import (
 
 // TestReleasedCertificates covers certificates and CAs from a release that kept no records.
 func TestReleasedCertificates(t *testing.T) {
-	dir := unpack(t, dataDirFixture)
+	dir := unpack(t, dataDirFixture(releases[0]))
 	setCertificateAge(t, filepath.Join(dir, serverPKI), time.Hour)
 	setCertificateAge(t, filepath.Join(dir, devicesPKI), time.Hour)
 	released := readFile(t, dir, serverPKI, "admin.crt")

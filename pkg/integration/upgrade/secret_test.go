@@ -20,14 +20,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
 )
 
-const secretFixture = "testdata/serving-secret.zip"
+func TestReleasedServingSecret(t *testing.T) { eachRelease(t, releases, testServingSecret) }
 
-func TestReleasedServingSecret(t *testing.T) {
-	if *recordWith != "" {
-		recordServingSecret(t)
-	}
+func testServingSecret(t *testing.T, release string) {
 	var released corev1.Secret
-	check(t, json.Unmarshal(readFile(t, unpack(t, secretFixture), "secret.json"), &released))
+	check(t, json.Unmarshal(readFile(t, unpack(t, secretsFixture(release)), "secret.json"), &released))
 	for name, tc := range map[string]struct {
 		age         time.Duration
 		wantRenewal bool

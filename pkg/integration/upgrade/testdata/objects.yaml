@@ -84,3 +84,15 @@ kind: ClusterRoleBinding
 metadata: {name: fixture}
 roleRef: {kind: ClusterRole, name: fixture}
 subjects: [{kind: Group, name: auditors}]
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: fixture, namespace: fixture}
+data: {greeting: "Grüße"}
+binaryData: {raw: AAH/}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: fixture, namespace: fixture}
+immutable: true
+stringData: {password: only-for-tests}

@@ -2,8 +2,10 @@ apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 authorities:
 - {name: devices, keyAlgorithm: ECDSA, keySize: 384}
+- {name: web}
 signers:
 - {signerName: kubernetes.io/kube-apiserver-client, authority: pinnace}
+- {signerName: example.com/web, authority: web, maxDuration: 720h}
 - signerName: example.com/device
   authority: devices
   minDuration: 1h
