@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -59,9 +60,12 @@ type Controller struct {
 	PublishPodSigners func(ctx context.Context, authority string) error
 	// AdminExpiry returns when the administrator's certificate expires. It is needed only for the server's own CA.
 	AdminExpiry func() time.Time
-	// Propagation is how long a replica may take to act on a change of a ring.
-	Propagation time.Duration
-	Clock       clock.PassiveClock
+	// Stored returns the names of the CAs in the data directory. It is needed only for the server's own CA.
+	Stored func() ([]string, error)
+	// Propagation is how long a replica may take to act on a change of a ring. OwnStaleness is how long one that cannot
+	// reach etcd keeps authenticating clients with the server's own CA.
+	Propagation, OwnStaleness time.Duration
+	Clock                     clock.PassiveClock
 }
 
 // Run reconciles all CAs whenever something changes or a step is due, until ctx is done.
@@ -125,12 +129,18 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 	}
 	delay, unused := resyncPeriod, stored.Items
 	var errs []error
+	var leaked []string
 	for _, authority := range c.Catalog.All() {
 		object := &pkiv1alpha1.CertificateAuthority{ObjectMeta: metav1.ObjectMeta{Name: authority.Name}}
 		if i := slices.IndexFunc(unused, func(ca pkiv1alpha1.CertificateAuthority) bool { return ca.Name == authority.Name }); i >= 0 {
 			object, unused = unused[i].DeepCopy(), slices.Delete(unused, i, i+1)
 		}
-		due, err := c.reconcile(ctx, authority, object)
+		due, err := c.reconcile(ctx, authority, object, slices.Concat(leaked, object.Spec.ReplaceKeyIDs))
+		// The server's own CA comes first. Until it is replaced, a leaked login could get certificates from the others'
+		// new keys, and a leaked sharing key could decrypt them.
+		if authority.Name == signers.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
+			leaked = object.Spec.ReplaceKeyIDs
+		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("CA %q: %w", authority.Name, err))
 		} else if !due.IsZero() {
@@ -138,6 +148,7 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 		}
 	}
 	for _, object := range unused {
+		klog.FromContext(ctx).Error(nil, "A CA is no longer configured, so its certificates cannot be revoked; check --signers-config", "authority", object.Name)
 		if err := c.API.CertificateAuthorities().Delete(ctx, object.Name, metav1.DeleteOptions{}); !apierrors.IsNotFound(err) {
 			errs = append(errs, err)
 		}
@@ -146,19 +157,33 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 }
 
 // reconcile takes all steps that are due and updates the status. It returns the time of the next step, if one is scheduled.
-func (c Controller) reconcile(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority) (due time.Time, err error) {
+func (c Controller) reconcile(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority, leaked []string) (due time.Time, err error) {
 	if object.UID == "" {
 		if object, err = c.API.CertificateAuthorities().Create(ctx, object, metav1.CreateOptions{}); err != nil {
 			return time.Time{}, err
 		}
 	}
-	r, stepErr := c.advance(ctx, authority, object)
-	status := r.status()
-	if stepErr != nil {
-		status.Message = stepErr.Error()
+	records := certrecords.Client{API: c.API.IssuedCertificates()}
+	r := rotation{
+		Authority: authority, object: object, propagation: c.Propagation, settling: c.Propagation, leaked: leaked,
+		lastRecorded: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
 	}
+	var unused []string
+	var unusedErr error
+	if authority.Name == signers.OwnAuthority {
+		r.adminExpiry, r.settling = c.AdminExpiry(), max(c.Propagation, c.OwnStaleness+time.Second)
+		unused, unusedErr = c.unusedAuthorities()
+	}
+	stepErr := errors.Join(c.advance(ctx, &r), unusedErr)
+
+	status := r.status(r.missingKeys(ctx, c.Catalog.All()))
+	status.UnusedAuthorities = unused
+	if stepErr != nil {
+		status.Progressing, status.Message = true, stepErr.Error()
+	}
+	due = r.settledAt()
 	for _, key := range r.Ring.Keys {
-		if next := r.nextPhaseTime(key); r.Generated && !next.IsZero() && (due.IsZero() || next.Before(due)) {
+		if next := r.nextPhaseTime(key); !next.IsZero() && (due.IsZero() || next.Before(due)) {
 			due = next
 		}
 	}
@@ -169,27 +194,30 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	return due, errors.Join(stepErr, err)
 }
 
-// advance publishes before every step, so a key never signs until all bundles have its root.
-func (c Controller) advance(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority) (rotation, error) {
-	records := certrecords.Client{API: c.API.IssuedCertificates()}
-	r := rotation{
-		Authority: authority, object: object, propagation: c.Propagation,
-		lastRecorded: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
-	}
-	if authority.Name == signers.OwnAuthority {
-		r.adminExpiry = c.AdminExpiry()
-	}
+func (c Controller) unusedAuthorities() ([]string, error) {
+	stored, err := c.Stored()
+	return slices.DeleteFunc(stored, func(name string) bool {
+		_, configured := c.Catalog.Get(name)
+		return configured
+	}), err
+}
+
+// advance publishes before every step, so a key never signs until all bundles have its root. Only the replacement of
+// leaked keys does not wait for that.
+func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 	for {
-		err := c.publish(ctx, r.Authority)
-		if r.now = c.Clock.Now(); err != nil || !r.Generated {
-			return r, err
+		if !r.mustReplace() {
+			err = c.publish(ctx, r.Authority)
+		}
+		if r.now = c.Clock.Now(); err != nil {
+			return err
 		}
 		next, change, err := r.step()
 		if err != nil || change == "" {
-			return r, err
+			return err
 		}
 		if err := c.Store.Update(ctx, r.Name, next); err != nil {
-			return r, err
+			return err
 		}
 		klog.FromContext(ctx).Info(change, "authority", r.Name, "activeKey", next.Active().ID())
 		r.Ring = next
@@ -198,15 +226,23 @@ func (c Controller) advance(ctx context.Context, authority Authority, object *pk
 
 func (c Controller) publish(ctx context.Context, authority Authority) error {
 	errs := []error{publishBundles(ctx, c.TrustBundles, authority, c.Catalog.All())}
-	// The pod certificate controller keeps its own bundles. Only a rotation has to wait for them.
-	if pending, staged := authority.Ring.Pending(); staged && pending.PublishedAt.IsZero() && len(authority.PodSigners) > 0 {
+	// The pod certificate controller keeps its own bundles. Only adding or removing a root has to wait for them.
+	pending, staged := authority.Ring.Pending()
+	if len(authority.PodSigners) > 0 && (staged && pending.PublishedAt.IsZero() || len(authority.Ring.Former) > 0) {
 		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))
 	}
 	return errors.Join(errs...)
 }
 
-func (r rotation) status() pkiv1alpha1.CertificateAuthorityStatus {
-	status := pkiv1alpha1.CertificateAuthorityStatus{ObservedGeneration: r.object.Generation, Generated: r.Generated, Message: r.problem()}
+func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.CertificateAuthorityStatus {
+	problems := []string{r.problem()}
+	for _, key := range missing {
+		problems = append(problems, describeMissing(key))
+	}
+	status := pkiv1alpha1.CertificateAuthorityStatus{
+		ObservedGeneration: r.object.Generation, Generated: r.Generated, Progressing: !r.settledAt().IsZero(), MissingKeys: missing,
+		Message: strings.TrimPrefix(strings.Join(problems, "; "), "; "),
+	}
 	for _, signer := range slices.Concat(r.Signers, r.PodSigners) {
 		status.SignerNames = append(status.SignerNames, signer.Name)
 	}

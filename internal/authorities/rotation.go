@@ -21,17 +21,19 @@ const (
 	defaultPublishFor = 24 * time.Hour
 	// defaultMaxDuration stands in for the lifetime of certificates whose signer is no longer configured.
 	defaultMaxDuration = 365 * 24 * time.Hour
-	// upgradeMargin covers a rolling upgrade, in which replicas that write no records may still sign.
-	upgradeMargin = time.Hour
 )
 
-// rotation decides the next step for one generated CA, all of whose roots are published.
+// rotation decides the next step for one CA.
 type rotation struct {
 	Authority
 	object *pkiv1alpha1.CertificateAuthority
 	now    time.Time
 	// propagation is how long other replicas may take to load a change.
 	propagation time.Duration
+	// settling is how long they may keep trusting a removed key.
+	settling time.Duration
+	// leaked are the IDs of keys whose CA must be replaced.
+	leaked []string
 	// adminExpiry is when the administrator's certificate expires, if it is from this CA. It has no record.
 	adminExpiry time.Time
 	// lastRecorded returns when the last recorded certificate of a key expires.
@@ -39,11 +41,18 @@ type rotation struct {
 }
 
 // step returns the next revision of the ring and describes the change. The description is empty if nothing is due.
+// Unless the CA must be replaced, all its roots have to be published.
 func (r rotation) step() (next keyring.Ring, change string, err error) {
 	active := r.Ring.Active()
 	pending, staged := r.Ring.Pending()
 	switch {
-	case r.expired():
+	case r.mustReplace():
+		next, err = r.Ring.Replaced(r.Name, r.now)
+		next.RemovedAt = r.now
+		return next, "Replaced all keys of a CA on request", err
+	case !r.Generated && staged:
+		return r.without(pending), "Discarded the new key of a CA that the server did not generate", nil
+	case !r.Generated, r.expired():
 	case !staged && (r.requested() || !r.now.Before(automaticStart(active))):
 		next, err = r.Ring.Staged(r.Name, r.now)
 		return next, "Generated a new CA key", err
@@ -52,7 +61,7 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 		return r.Ring.With(pending), "Scheduled the switch to the new CA key", nil
 	case staged && !r.now.Before(r.switchTime(pending)):
 		last, err := r.lastRecorded(active.Certificate())
-		retireAt := earliest(latest(last, r.lastUnrecorded(active)), active.NotAfter())
+		retireAt := earliest(latest(last, r.lastPossible()), active.NotAfter())
 		return r.Ring.Switched(latest(retireAt, r.now.Add(r.propagation))), "Switched to the new CA key", err
 	}
 	for _, key := range r.Ring.Keys {
@@ -82,7 +91,24 @@ func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err
 			return r.Ring.With(key), "Postponed retiring a CA key until its last certificate expires", err
 		}
 	}
-	return r.Ring.Without(key.ID()), "Retired a CA key", nil
+	return r.without(key), "Retired a CA key", nil
+}
+
+func (r rotation) without(key keyring.Key) keyring.Ring {
+	next := r.Ring.Without(key.ID())
+	next.RemovedAt = r.now
+	return next
+}
+
+func (r rotation) mustReplace() bool { return r.Generated && r.Ring.Has(r.leaked...) }
+
+// settledAt returns when no replica trusts a removed key any more, or the zero time if that is already so.
+func (r rotation) settledAt() time.Time {
+	// Abs keeps a clock that was set back from extending the wait.
+	if r.now.Sub(r.Ring.RemovedAt).Abs() >= r.settling {
+		return time.Time{}
+	}
+	return r.Ring.RemovedAt.Add(r.settling)
 }
 
 func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.Active().ID() }
@@ -113,28 +139,22 @@ func (r rotation) switchTime(pending keyring.Key) time.Time {
 	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
 }
 
-// lastUnrecorded bounds the expiry of a key's certificates that have no record, if it stops signing now.
-func (r rotation) lastUnrecorded(key keyring.Key) time.Time {
-	last := r.adminExpiry
-	for _, signer := range r.PodSigners {
-		last = latest(last, r.now.Add(r.propagation+signer.MaxDuration))
+// lastPossible bounds the expiry of a key's certificates, if it stops signing now. Records cannot shorten that: they may
+// have been deleted, or lost in a restore that the server cannot detect.
+func (r rotation) lastPossible() time.Time {
+	last, signers := r.adminExpiry, slices.Concat(r.Signers, r.PodSigners)
+	if len(signers) == 0 {
+		signers = []Signer{{MaxDuration: defaultMaxDuration}}
 	}
-	if !key.Recorded {
-		// The key is older than records. They began no later than its API object, which the same release introduced.
-		recordsBegan := r.object.CreationTimestamp.Add(upgradeMargin)
-		if len(r.Signers)+len(r.PodSigners) == 0 {
-			last = latest(last, recordsBegan.Add(defaultMaxDuration))
-		}
-		for _, signer := range r.Signers {
-			last = latest(last, recordsBegan.Add(signer.MaxDuration))
-		}
+	for _, signer := range signers {
+		last = latest(last, r.now.Add(r.propagation).Add(signer.MaxDuration))
 	}
 	return last
 }
 
 // nextPhaseTime returns when a key leaves its phase, or the zero time if that is not scheduled.
 func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
-	if key.Phase == keyring.Pending && !key.PublishedAt.IsZero() && !r.expired() {
+	if r.Generated && key.Phase == keyring.Pending && !key.PublishedAt.IsZero() && !r.expired() {
 		return r.switchTime(key)
 	}
 	return key.RetireAt
@@ -143,7 +163,7 @@ func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
 // problem explains a request in the spec that has no effect.
 func (r rotation) problem() string {
 	spec := r.object.Spec
-	if r.requested() && !r.Generated {
+	if !r.Generated && (r.requested() || r.Ring.Has(r.leaked...)) {
 		return "the server did not generate this CA, so it cannot rotate it; add another authority and move the signers to it"
 	}
 	if r.Generated && r.expired() {

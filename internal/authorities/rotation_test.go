@@ -32,7 +32,6 @@ func requestedRotation(t *testing.T) rotation {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ring.Keys[0].Recorded = true
 	return rotation{
 		Authority: Authority{Name: "web", Ring: ring, Generated: true, Signers: []Signer{{"example.com/web", 90 * day}}},
 		object: &pkiv1alpha1.CertificateAuthority{
@@ -66,14 +65,15 @@ func TestSchedule(t *testing.T) {
 		setUp                       func(*rotation)
 		stageAt, switchAt, retireAt time.Duration
 	}{
-		"no certificates":                 {func(*rotation) {}, 0, day, day + time.Minute},
-		"a recorded certificate":          {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(30 * day)) }, 0, day, 30 * day},
+		"no records":                      {func(*rotation) {}, 0, day, 91*day + time.Minute},
+		"an earlier record":               {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(30 * day)) }, 0, day, 91*day + time.Minute},
+		"a record beyond maxDuration":     {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(300 * day)) }, 0, day, 300 * day},
 		"a record beyond the CA's expiry": {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(2000 * day)) }, 0, day, 1000 * day},
-		"a CA that is older than records": {func(r *rotation) { r.Ring.Keys[0].Recorded = false }, 0, day, 90*day + time.Hour},
-		"pod certificates":                {func(r *rotation) { r.PodSigners = []Signer{{"example.com/pods", 2 * day}} }, 0, day, 3*day + time.Minute},
+		"no signers":                      {func(r *rotation) { r.Signers = nil }, 0, day, 366*day + time.Minute},
+		"pod certificates":                {func(r *rotation) { r.Signers, r.PodSigners = nil, []Signer{{"example.com/pods", 2 * day}} }, 0, day, 3*day + time.Minute},
 		"the administrator's certificate": {func(r *rotation) { r.adminExpiry = begin.Add(200 * day) }, 0, day, 200 * day},
-		"no wait":                         {func(r *rotation) { r.object.Spec.PublishFor = &metav1.Duration{} }, 0, time.Minute, 2 * time.Minute},
-		"automatic":                       {func(r *rotation) { r.object.Spec.RotateKeyID = "" }, 800 * day, 900 * day, 900*day + time.Minute},
+		"no wait":                         {func(r *rotation) { r.object.Spec.PublishFor = &metav1.Duration{} }, 0, time.Minute, 90*day + 2*time.Minute},
+		"automatic":                       {func(r *rotation) { r.object.Spec.RotateKeyID = "" }, 800 * day, 900 * day, 990*day + time.Minute},
 		"early retirement": {func(r *rotation) {
 			r.lastRecorded, r.object.Spec.RetireKeyIDs = expiringAt(begin.Add(30*day)), []string{r.Ring.Active().ID()}
 		}, 0, day, day + time.Minute},
@@ -113,13 +113,13 @@ func TestLateCertificatePostponesRetirement(t *testing.T) {
 	r.advanceTo(t, 0)
 	r.wantPhasesAt(t, day, "Retiring Active")
 
-	r.now, r.lastRecorded = begin.Add(2*day), func(*x509.Certificate) (time.Time, error) { return time.Time{}, errors.New("etcd is unavailable") }
+	r.now, r.lastRecorded = begin.Add(92*day), func(*x509.Certificate) (time.Time, error) { return time.Time{}, errors.New("etcd is unavailable") }
 	if _, _, err := r.step(); err == nil {
 		t.Error("the key was retired although the records could not be read")
 	}
-	r.lastRecorded = expiringAt(begin.Add(5 * day))
-	r.wantPhasesAt(t, 2*day, "Retiring Active")
-	r.wantPhasesAt(t, 5*day, "Active")
+	r.lastRecorded = expiringAt(begin.Add(95 * day))
+	r.wantPhasesAt(t, 92*day, "Retiring Active")
+	r.wantPhasesAt(t, 95*day, "Active")
 }
 
 func TestExpiredCAWaitsForARequest(t *testing.T) {
@@ -140,4 +140,41 @@ func TestScheduleOutlivesTheRequest(t *testing.T) {
 	r.advanceTo(t, 0)
 	r.object.Spec = pkiv1alpha1.CertificateAuthoritySpec{}
 	r.wantPhasesAt(t, day, "Retiring Active")
+}
+
+func TestReplacementDiscardsEveryKey(t *testing.T) {
+	r := requestedRotation(t)
+	r.advanceTo(t, 0)
+	r.advanceTo(t, day)
+	r.object.Spec.RotateKeyID = r.Ring.Active().ID()
+	r.wantPhasesAt(t, day, "Retiring Active Pending")
+	leaked := r.Ring
+
+	r.leaked, r.settling = []string{leaked.Keys[0].ID()}, time.Minute
+	r.wantPhasesAt(t, day, "Active")
+	for _, key := range leaked.Keys {
+		if r.Ring.Has(key.ID()) || !r.Ring.Knows(key.ID()) {
+			t.Errorf("the %s key is not among the former ones", key.Phase)
+		}
+	}
+	if got, want := r.settledAt(), r.now.Add(time.Minute); !got.Equal(want) {
+		t.Errorf("the change is in effect at %s, want %s", got, want)
+	}
+	replacement := r.Ring.Active().ID()
+	r.wantPhasesAt(t, 2*day, "Active")
+	if !r.Ring.Has(replacement) || !r.settledAt().IsZero() {
+		t.Error("the request still has an effect")
+	}
+}
+
+// Earlier releases began to rotate a provided CA that had the name of a generated one.
+func TestProvidedCALosesItsPendingKey(t *testing.T) {
+	r := requestedRotation(t)
+	provided := r.Ring.Active().ID()
+	r.wantPhasesAt(t, 0, "Active Pending")
+	r.Generated, r.leaked = false, []string{provided}
+	r.wantPhasesAt(t, 900*day, "Active")
+	if !r.Ring.Has(provided) {
+		t.Error("the provided key was replaced")
+	}
 }

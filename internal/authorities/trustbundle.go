@@ -21,9 +21,6 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// authorityLabel names the CA whose roots a bundle has.
-const authorityLabel = "pki.pinnace.dev/authority"
-
 // trustBundle returns the ClusterTrustBundle of a signer. Its name includes the authority, so that a signer's previous
 // CA stays trusted until its bundle is deleted.
 func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrustBundle {
@@ -33,7 +30,7 @@ func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 	return &certificatesv1.ClusterTrustBundle{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:   strings.ReplaceAll(signer, "/", ":") + ":" + authority.Name,
-			Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace", authorityLabel: authority.Name},
+			Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace", pkiv1alpha1.AuthorityLabel: authority.Name},
 		},
 		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(userfile.EncodeCertificates(authority.Ring.Roots()...))},
 	}
@@ -41,7 +38,7 @@ func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 
 // publishBundles gives each signer a bundle with the CA's roots. all is every CA, including that one.
 func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, all []Authority) error {
-	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: authorityLabel})
+	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: pkiv1alpha1.AuthorityLabel})
 	if err != nil {
 		return fmt.Errorf("listing ClusterTrustBundles: %w", err)
 	}

@@ -9,21 +9,21 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/util/retry"
 
 	"github.com/pinnace-io/pinnace/internal/pkiclient"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const authorityPoll = 200 * time.Millisecond
-
 // Authorities works on the CAs of one Pinnace installation.
 type Authorities struct {
+	// Reconnect, if set, loads the kubeconfig again. Waiting needs it if the login is from a key that is being removed.
+	Reconnect func(context.Context) (Authorities, error)
+
+	client *Client
 	pki    pkiclient.Interface
 	report Reporter
 }
@@ -31,8 +31,11 @@ type Authorities struct {
 // Authorities returns the client for CAs.
 func (c *Client) Authorities() (Authorities, error) {
 	pki, err := c.PKI()
-	return Authorities{pki: pki, report: c.report}, err
+	return Authorities{client: c, pki: pki, report: c.report}, err
 }
+
+// InCluster reports whether the server is a kube-apiserver.
+func (a Authorities) InCluster() bool { return a.client.InCluster }
 
 // Roots returns the roots of a signer or, if name has no slash, of a CA.
 func (c *Client) Roots(ctx context.Context, name string) ([]*x509.Certificate, error) {
@@ -110,62 +113,6 @@ func (a Authorities) CRL(ctx context.Context, name string) ([]byte, error) {
 	return result.Raw()
 }
 
-// Rotate asks for a new key and waits until its root is published. If a new key is already waiting to sign, it only
-// changes how long that takes. A nil publishFor means the server's default, or no change.
-func (a Authorities) Rotate(ctx context.Context, name string, publishFor *metav1.Duration) (*pkiv1alpha1.CertificateAuthority, error) {
-	var replaced string
-	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
-		active := KeyIDs(authority, pkiv1alpha1.KeyActive)
-		switch {
-		case len(active) == 0:
-			return fmt.Errorf("CA %s has no active key. %s", name, authority.Status.Message)
-		case !authority.Status.Generated:
-			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: add another authority and move the signers to it", name)
-		}
-		replaced = active[0]
-		underWay := authority.Spec.RotateKeyID == replaced || len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0
-		if underWay {
-			a.report("CA %s is already being rotated; no further key is generated", name)
-		}
-		if publishFor != nil || !underWay {
-			authority.Spec.PublishFor = publishFor
-		}
-		authority.Spec.RotateKeyID = replaced
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	atOnce := authority.Spec.PublishFor != nil && authority.Spec.PublishFor.Duration == 0
-	return a.await(ctx, authority, "publish the new root", func(authority *pkiv1alpha1.CertificateAuthority) bool {
-		switched := !slices.Contains(KeyIDs(authority, pkiv1alpha1.KeyActive), replaced)
-		// A switch without delay is awaited too, so that the old key can be retired next.
-		return switched || !atOnce && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0
-	})
-}
-
-// Retire distrusts the keys that no longer sign, and waits until they are gone. It returns their IDs.
-func (a Authorities) Retire(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, []string, error) {
-	var retired []string
-	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
-		retired = KeyIDs(authority, pkiv1alpha1.KeyRetiring)
-		if len(retired) == 0 && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0 {
-			return fmt.Errorf("the old key of CA %s still signs; wait for the switch, or rotate with --publish-for=0s to switch now", name)
-		}
-		if len(retired) > 0 {
-			authority.Spec.RetireKeyIDs = retired
-		}
-		return nil
-	})
-	if err != nil || len(retired) == 0 {
-		return authority, nil, err
-	}
-	authority, err = a.await(ctx, authority, "remove the previous roots", func(authority *pkiv1alpha1.CertificateAuthority) bool {
-		return !slices.ContainsFunc(authority.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool { return slices.Contains(retired, key.ID) })
-	})
-	return authority, retired, err
-}
-
 // KeyIDs returns the IDs of a CA's keys in a phase.
 func KeyIDs(authority *pkiv1alpha1.CertificateAuthority, phase pkiv1alpha1.KeyPhase) []string {
 	var ids []string
@@ -175,48 +122,4 @@ func KeyIDs(authority *pkiv1alpha1.CertificateAuthority, phase pkiv1alpha1.KeyPh
 		}
 	}
 	return ids
-}
-
-func (a Authorities) update(ctx context.Context, name string, change func(*pkiv1alpha1.CertificateAuthority) error) (authority *pkiv1alpha1.CertificateAuthority, err error) {
-	err = retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		if authority, err = a.Get(ctx, name); err != nil {
-			return err
-		}
-		if err := change(authority); err != nil {
-			return err
-		}
-		authority, err = a.pki.CertificateAuthorities().Update(ctx, authority, metav1.UpdateOptions{})
-		return err
-	})
-	return authority, err
-}
-
-// await polls until the server has acted on an updated CA. It keeps waiting after an error: the request stays in the
-// spec, and the server retries.
-func (a Authorities) await(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, done func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
-	name, generation := authority.Name, authority.Generation
-	var reported string
-	for start := time.Now(); ; {
-		status := "Waiting for the server to " + goal
-		switch authority, err := a.Get(ctx, name); {
-		case ctx.Err() != nil:
-			return nil, fmt.Errorf("%w while waiting for the server to %s; the request stays in effect", context.Cause(ctx), goal)
-		case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
-			return nil, fmt.Errorf("the request is in effect, but the server no longer accepts your credentials: %w", err)
-		case err != nil:
-			status += ": " + err.Error()
-		case authority.Status.ObservedGeneration >= generation && done(authority):
-			return authority, nil
-		case authority.Status.Message != "":
-			status += ": " + authority.Status.Message
-		}
-		if status != reported && time.Since(start) > firstPoll {
-			a.report("%s", status)
-			reported = status
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(authorityPoll):
-		}
-	}
 }

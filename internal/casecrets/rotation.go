@@ -67,14 +67,13 @@ func (c content) follows(previous content) bool {
 	return err == nil && oldErr == nil && ring.Origin == old.Origin && ring.Knows(old.Active().ID())
 }
 
-// newContent notes that a CA which was just generated has signed nothing without a record.
+// newContent adds the ring to a CA that was just generated.
 func newContent(ca signing.StoredCA) (content, error) {
 	c := content{StoredCA: ca}
 	ring, err := c.ring()
 	if err != nil {
 		return content{}, err
 	}
-	ring.Keys[0].Recorded = true
 	c.state, err = ring.MarshalState()
 	return c, err
 }

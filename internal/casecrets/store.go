@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package casecrets keeps the generated CAs of signers in Secrets of the host cluster, where replicas share them.
-// It changes an existing Secret only for a step of a rotation, which keeps the previous key trusted.
+// It changes an existing Secret only for a step of a rotation, or to replace leaked keys.
 package casecrets
 
 import (

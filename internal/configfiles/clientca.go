@@ -95,9 +95,6 @@ func newCAProvider(ctx context.Context, purpose string, read func(string) ([]byt
 	return p, nil
 }
 
-// Reload implements ReloadableCA.
-func (p *caProvider) Reload(ctx context.Context) error { return p.reload(ctx, nil) }
-
 func (p *caProvider) content() dynamiccertificates.CAContentProvider { return *p.current.Load() }
 
 func (p *caProvider) Name() string                              { return p.content().Name() }

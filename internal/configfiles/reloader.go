@@ -44,6 +44,9 @@ func (r *reloader) init(ctx context.Context, load func(context.Context) error, p
 	return load(ctx)
 }
 
+// Reload loads the files without waiting for a notification of their change.
+func (r *reloader) Reload(ctx context.Context) error { return r.reload(ctx, nil) }
+
 func (r *reloader) reload(ctx context.Context, _ []byte) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

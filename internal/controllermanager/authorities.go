@@ -45,6 +45,8 @@ type LocalCAs interface {
 	Own() pki.KeyPair
 	// AdminExpiry returns when the administrator's certificate expires.
 	AdminExpiry() time.Time
+	// Stored returns the names of the signers' CAs in the data directory, configured or not.
+	Stored() ([]string, error)
 }
 
 // AuthoritiesConfig connects the signers to the pki.pinnace.dev API.
@@ -75,9 +77,9 @@ func (c *csrControllers) addAuthorities(config AuthoritiesConfig, csrClient func
 
 // addLocalAuthorities is addAuthorities for standalone mode.
 func (c Config) addLocalAuthorities(csr *csrControllers, config csrConfig) error {
-	controller := authorities.Controller{AdminExpiry: c.CAs.AdminExpiry, Propagation: singleReplicaPropagation}
+	controller := authorities.Controller{AdminExpiry: c.CAs.AdminExpiry, Stored: c.CAs.Stored, Propagation: singleReplicaPropagation}
 	if c.LeaderElection != nil {
-		controller.Propagation = replicaPropagation
+		controller.Propagation, controller.OwnStaleness = replicaPropagation, keyring.MaxStaleness
 	}
 	return csr.addAuthorities(c.Authorities, config.csrClient, controller)
 }

@@ -5,6 +5,7 @@ package controllermanager
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -81,8 +82,9 @@ func (s *signerLoader) Refresh(ctx context.Context) error {
 	defer s.mu.Unlock()
 	changed, err := s.store.Sync(ctx)
 	if changed || s.stale {
-		err = s.reloadCAs(ctx)
-		certificaterequests.Shown().Reloaded(err)
+		reloadErr := s.reloadCAs(ctx)
+		certificaterequests.Shown().Reloaded(reloadErr)
+		err = errors.Join(err, reloadErr)
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,6 +23,7 @@ import (
 const (
 	lifetime = 10 * 365 * 24 * time.Hour
 	backdate = 5 * time.Minute
+	keyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature
 )
 
 // IsGeneratedName reports whether a name is that of an authority's generated CA: "CN=<authority>-ca", followed by a
@@ -36,9 +38,31 @@ func IsGeneratedName(name pkix.Name, authority string) bool {
 }
 
 // IsGenerated reports whether the server generated the Active key, as opposed to a user who put it in the same place.
+// Earlier releases did not record that, so the certificate must match their profile exactly: a name alone proves nothing.
 func (r Ring) IsGenerated(authority string) bool {
 	certificate := r.Active().Certificate()
-	return bytes.Equal(certificate.RawSubject, certificate.RawIssuer) && IsGeneratedName(certificate.Subject, authority)
+	const extensions = 3 // key usage, basic constraints and subject key identifier
+	return len(r.Active().Chain) == 1 && bytes.Equal(certificate.RawSubject, certificate.RawIssuer) &&
+		IsGeneratedName(certificate.Subject, authority) &&
+		certificate.NotAfter.Sub(certificate.NotBefore) == lifetime+backdate &&
+		certificate.KeyUsage == keyUsage && certificate.IsCA && len(certificate.SubjectKeyId) > 0 && len(certificate.Extensions) == extensions
+}
+
+// Replaced returns the next revision, which shares no secret with r: a new key signs, and no other is trusted.
+func (r Ring) Replaced(authority string, now time.Time) (Ring, error) {
+	next, err := r.Staged(authority, now)
+	if err != nil {
+		return Ring{}, err
+	}
+	key := next.Keys[len(next.Keys)-1]
+	key.Phase = Active
+	next.Keys, next.Former = []Key{key}, slices.Clone(r.Former)
+	for _, old := range r.Keys {
+		next.Former = append(next.Former, old.ID())
+	}
+	next.SharingEpoch, next.SharingKey = r.SharingEpoch+1, make([]byte, len(r.SharingKey))
+	_, err = rand.Read(next.SharingKey)
+	return next, err
 }
 
 // Staged returns the next revision, with a new Pending key that has the type and constraints of the Active one.
@@ -51,7 +75,7 @@ func (r Ring) Staged(authority string, now time.Time) (Ring, error) {
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: fmt.Sprintf("%s-ca-%d", authority, len(r.Former)+len(r.Keys)+1)},
 		NotBefore: now.Add(-backdate), NotAfter: now.Add(lifetime),
-		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
+		KeyUsage:              keyUsage,
 		BasicConstraintsValid: true, IsCA: true, MaxPathLen: current.MaxPathLen, MaxPathLenZero: current.MaxPathLenZero,
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, signer.Public(), signer)
@@ -62,7 +86,7 @@ func (r Ring) Staged(authority string, now time.Time) (Ring, error) {
 	if err != nil {
 		return Ring{}, fmt.Errorf("creating a CA certificate: %w", err)
 	}
-	return r.With(Key{Chain: []*x509.Certificate{certificate}, Signer: signer, Phase: Pending, Recorded: true}), nil
+	return r.With(Key{Chain: []*x509.Certificate{certificate}, Signer: signer, Phase: Pending}), nil
 }
 
 func generateLike(public crypto.PublicKey) (crypto.Signer, error) {

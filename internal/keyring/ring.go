@@ -20,6 +20,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certid"
 )
 
+// MaxStaleness is how long a replica trusts the keys of the server's own CA without confirming them in etcd.
+const MaxStaleness = 10 * time.Second
+
 // ErrConflict means that the stored ring is not the one that the caller had loaded.
 var ErrConflict = errors.New("the CA was changed by another replica")
 
@@ -40,8 +43,6 @@ type Key struct {
 	Signer crypto.Signer       `json:"-"`
 
 	Phase Phase `json:"phase"`
-	// Recorded is true if the key has never signed a CSR without an IssuedCertificate.
-	Recorded bool `json:"recorded,omitempty"`
 	// PublishedAt is when all trust bundles first had the root of a Pending key.
 	PublishedAt time.Time `json:"publishedAt,omitzero"`
 	// PublishFor is how long after that it starts signing. It is nil in an automatic rotation.
@@ -69,12 +70,16 @@ func (k Key) NotAfter() time.Time {
 type Ring struct {
 	// Revision increases with every change.
 	Revision int64 `json:"revision"`
-	// Origin identifies the first key, and SharingKey is derived from it. Rotation changes neither, so replicas that
-	// started from the same CA can always find and decrypt each other's updates.
-	Origin     string `json:"origin"`
-	SharingKey []byte `json:"sharingKey"`
-	// Former are the IDs of removed keys.
-	Former []string `json:"former,omitempty"`
+	// Origin identifies the first key, so that replicas that started from the same CA find each other's updates.
+	Origin string `json:"origin"`
+	// SharingKey encrypts those updates. It is derived from the first key, and is random once Replaced has increased
+	// SharingEpoch. PreviousSharingKey is kept only until the other replicas have been sent the new one.
+	SharingKey         []byte `json:"sharingKey"`
+	SharingEpoch       int    `json:"sharingEpoch,omitempty"`
+	PreviousSharingKey []byte `json:"previousSharingKey,omitempty"`
+	// Former are the IDs of removed keys, and RemovedAt is when the last one was removed.
+	Former    []string  `json:"former,omitempty"`
+	RemovedAt time.Time `json:"removedAt,omitzero"`
 	// Keys are ordered by age. Exactly one is Active, and at most one is Pending.
 	Keys []Key `json:"-"`
 }
@@ -120,10 +125,13 @@ func (r Ring) Roots() []*x509.Certificate {
 	return roots
 }
 
-// Knows reports whether a key is or was in the ring.
-func (r Ring) Knows(id string) bool {
-	return slices.Contains(r.Former, id) || slices.ContainsFunc(r.Keys, func(key Key) bool { return key.ID() == id })
+// Has reports whether one of the keys is in the ring.
+func (r Ring) Has(ids ...string) bool {
+	return slices.ContainsFunc(r.Keys, func(key Key) bool { return slices.Contains(ids, key.ID()) })
 }
+
+// Knows reports whether a key is or was in the ring.
+func (r Ring) Knows(id string) bool { return slices.Contains(r.Former, id) || r.Has(id) }
 
 // Supersedes reports whether r is a later revision of the same CA.
 func (r Ring) Supersedes(other Ring) bool {

@@ -6,6 +6,9 @@ package localpki
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/keyring"
@@ -75,9 +78,24 @@ func (a *Authorities) Update(ctx context.Context, authority string, ring keyring
 	}
 	a.manager.mu.Lock()
 	err := a.manager.rings.update(ctx, authority, ring)
+	a.manager.outdated.Store(true)
 	a.manager.mu.Unlock()
 	return errors.Join(err, a.manager.renew(ctx))
 }
 
 // AdminExpiry returns when the administrator's certificate expires.
 func (a *Authorities) AdminExpiry() time.Time { return a.manager.Bundle().Admin.Certificate.NotAfter }
+
+// Stored returns the names of the signers' CAs that have a key in the data directory. It is safe for concurrent use.
+func (a *Authorities) Stored() (names []string, _ error) {
+	entries, err := os.ReadDir(filepath.Join(a.manager.config.Dir, AuthoritiesDir))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, entry := range entries {
+		if a.manager.rings.dir(entry.Name()).HasKey() {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, err
+}

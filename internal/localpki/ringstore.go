@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"k8s.io/klog/v2"
 
@@ -55,13 +56,13 @@ func (s *ringStore) prepare(ctx context.Context, authority string) error {
 	}
 	// Losing the key on one replica must not replace it on all.
 	if s.shared != nil {
-		remote, revision, err := s.shared.get(ctx, authority)
+		remote, err := s.shared.get(ctx, authority)
 		if err != nil {
 			return err
 		}
-		if revision != 0 {
+		if remote.found {
 			klog.FromContext(ctx).Info("Loading a CA from the replicas that share this etcd", "authority", authority)
-			return dir.Save(ctx, remote)
+			return dir.Save(ctx, remote.Ring)
 		}
 	}
 	s.generating[authority] = true
@@ -81,7 +82,6 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 		return keyring.Ring{}, err
 	}
 	if s.generating[authority] {
-		ring.Keys[0].Recorded = true
 		if err := dir.SaveState(ring); err != nil {
 			return keyring.Ring{}, err
 		}
@@ -90,6 +90,13 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 		if ring, err = s.exchange(ctx, authority, ring); err != nil {
 			return keyring.Ring{}, err
 		}
+		if ring.PreviousSharingKey != nil {
+			// The handover is in etcd, and is never repeated. Only now do the other replicas begin to load the ring.
+			ring.PreviousSharingKey, ring.RemovedAt = nil, time.Now()
+			if err := dir.Save(ctx, ring); err != nil {
+				return keyring.Ring{}, err
+			}
+		}
 	}
 	delete(s.generating, authority)
 	return ring, nil
@@ -97,22 +104,25 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 
 // exchange copies the newer of the local and the shared ring over the other, and returns it.
 func (s *ringStore) exchange(ctx context.Context, authority string, local keyring.Ring) (keyring.Ring, error) {
+	if authority == signers.OwnAuthority {
+		s.shared.useKeyOf(local)
+	}
 	for {
-		remote, revision, err := s.shared.get(ctx, authority)
+		remote, err := s.shared.get(ctx, authority)
 		if err != nil {
 			return keyring.Ring{}, err
 		}
 		switch {
-		case revision == 0, local.Supersedes(remote):
-			if err := s.shared.put(ctx, authority, local, revision); !errors.Is(err, keyring.ErrConflict) {
+		case !remote.found, local.Supersedes(remote.Ring):
+			if err := s.shared.put(ctx, authority, local, remote); !errors.Is(err, keyring.ErrConflict) {
 				return local, err
 			}
 			continue
 		case remote.Supersedes(local):
-			return remote, s.dir(authority).Save(ctx, remote)
+			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
 		case remote.Active().ID() == local.Active().ID():
 		case s.generating[authority]: // a key that was just generated has signed nothing
-			return remote, s.dir(authority).Save(ctx, remote)
+			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
 		case !s.unrelated[authority]:
 			s.unrelated[authority] = true
 			klog.FromContext(ctx).Error(nil, "Another replica has a different key for this CA; move the directory away and restart to use that one",
@@ -122,7 +132,8 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 	}
 }
 
-// update stores the next revision of a ring: first in etcd, from where a restart would load it.
+// update stores the next revision of a ring: first in etcd, from where a restart would load it. A ring with a new
+// sharing key is the exception, because a restart could not decrypt it; the next load copies it to etcd.
 func (s *ringStore) update(ctx context.Context, authority string, next keyring.Ring) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -135,14 +146,16 @@ func (s *ringStore) update(ctx context.Context, authority string, next keyring.R
 		return fmt.Errorf("the files in %s have changed since they were loaded; restart the server if you changed them", s.dir(authority))
 	}
 	if s.shared != nil {
-		remote, revision, err := s.shared.get(ctx, authority)
+		remote, err := s.shared.get(ctx, authority)
 		if err != nil {
 			return err
 		}
-		if revision != 0 && !follows(remote) {
+		if remote.found && !follows(remote.Ring) {
 			return keyring.ErrConflict
 		}
-		if err := s.shared.put(ctx, authority, next, revision); err != nil {
+		if authority == signers.OwnAuthority && next.SharingEpoch > local.SharingEpoch {
+			next.PreviousSharingKey = local.SharingKey
+		} else if err := s.shared.put(ctx, authority, next, remote); err != nil {
 			return err
 		}
 	}
@@ -154,9 +167,10 @@ func (s *ringStore) isBehind(ctx context.Context, authority string, loaded keyri
 	if s.shared == nil {
 		return false, nil
 	}
-	remote, revision, err := s.shared.get(ctx, authority)
-	if err != nil || revision == 0 {
-		return err == nil, err
-	}
-	return remote.Supersedes(loaded) || loaded.Supersedes(remote), nil
+	remote, err := s.shared.get(ctx, authority)
+	return err == nil && remote.differsFrom(loaded), err
+}
+
+func (r sharedRing) differsFrom(loaded keyring.Ring) bool {
+	return !r.found || r.Supersedes(loaded) || loaded.Supersedes(r.Ring)
 }

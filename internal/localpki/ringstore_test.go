@@ -73,9 +73,9 @@ func noError(t *testing.T, err error) {
 func newReplicas(t *testing.T) (a, b *ringStore, kv *memoryKV) {
 	t.Helper()
 	kv = &memoryKV{values: map[string]*mvccpb.KeyValue{}}
+	a, b = newRingStore(t.TempDir()), newRingStore(t.TempDir())
 	shared, err := newSharedRings(kv, "/registry", keyring.Ring{Origin: "origin", SharingKey: make([]byte, 32)})
 	noError(t, err)
-	a, b = newRingStore(t.TempDir()), newRingStore(t.TempDir())
 	a.shared, b.shared = shared, shared
 	return a, b, kv
 }

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
@@ -55,8 +54,12 @@ type Manager struct {
 	etcd        clientv3.KV
 	etcdPrefix  string
 	rings       *ringStore
-	// ring is that of the server's own CA. It changes together with bundle.
+	// ring is that of the server's own CA. It changes together with bundle, once clientCA has its keys.
 	ring atomic.Pointer[keyring.Ring]
+	// confirmed is when etcd last had no newer ring.
+	confirmed atomic.Pointer[time.Time]
+	// outdated is true while a stored ring may not be in use yet.
+	outdated atomic.Bool
 	// clientCA, if set, is reloaded before the kubeconfig gets a certificate from a new key.
 	clientCA configfiles.ReloadableCA
 	// serving is set by Monitor. changed is signaled when it is reloaded.
@@ -84,10 +87,13 @@ func New(ctx context.Context, c Config) (*Manager, error) {
 	m := &Manager{
 		config: config, servingFile: c.ServingCertFile, etcd: c.Etcd, etcdPrefix: c.EtcdPrefix, rings: newRingStore(c.Dir), changed: make(chan struct{}, 1),
 	}
-	var err error
-	if m.bundle, err = m.ensure(ctx); err != nil {
+	m.confirmed.Store(new(time.Now()))
+	bundle, ring, err := m.ensure(ctx)
+	if err != nil {
 		return nil, err
 	}
+	m.bundle = bundle
+	m.ring.Store(ring)
 	return m, nil
 }
 
@@ -146,15 +152,14 @@ func (m *Manager) Enqueue() {
 	}
 }
 
-// Run renews certificates until ctx is done. k8s.io/apiserver reloads the serving certificate from disk by itself.
+// Run renews certificates until ctx is done.
 func (m *Manager) Run(ctx context.Context) {
 	ticker := time.NewTicker(renewPeriod)
 	defer ticker.Stop()
 	if m.etcd != nil {
 		var wg sync.WaitGroup
 		defer wg.Wait()
-		// The health checks report an unavailable etcd, and renew logs other failures.
-		wg.Go(func() { wait.UntilWithContext(ctx, func(ctx context.Context) { _ = m.syncOwn(ctx) }, syncPeriod) })
+		wg.Go(func() { m.followReplicas(ctx) })
 	}
 	var retry <-chan time.Time
 	for {
@@ -181,21 +186,33 @@ func (m *Manager) renew(ctx context.Context) error {
 	return m.renewLocked(ctx)
 }
 
-func (m *Manager) renewLocked(ctx context.Context) error {
-	bundle, err := m.ensure(ctx)
+func (m *Manager) renewLocked(ctx context.Context) (err error) {
+	defer func() {
+		if err == nil {
+			m.outdated.Store(false)
+		}
+	}()
+	bundle, ring, err := m.ensure(ctx)
 	if err != nil {
 		return err
 	}
-	old := m.bundle
-	m.bundle = bundle
 	if m.clientCA != nil {
 		if err := m.clientCA.Reload(ctx); err != nil {
 			return err
 		}
 	}
+	old := m.bundle
+	m.bundle = bundle
+	m.ring.Store(ring)
 	logger := klog.FromContext(ctx)
 	if !bytes.Equal(old.Serving.CertPEM, bundle.Serving.CertPEM) {
 		logger.Info("Renewed the serving certificate", "file", bundle.ServingCertFile, "notAfter", bundle.Serving.Certificate.NotAfter)
+		// The previous issuer may no longer be trusted, and watching the files can take seconds.
+		if provider, ok := m.serving.CertKeyContentProvider.(interface{ Reload(context.Context) error }); ok && m.servingFile == "" {
+			if err := provider.Reload(ctx); err != nil {
+				return err
+			}
+		}
 	}
 	if !bytes.Equal(old.Admin.CertPEM, bundle.Admin.CertPEM) {
 		logger.Info("Renewed the admin certificate", "kubeconfig", m.kubeconfig, "notAfter", bundle.Admin.Certificate.NotAfter)

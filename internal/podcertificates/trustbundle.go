@@ -14,6 +14,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -41,7 +42,7 @@ func (c Controller) publish(ctx context.Context, signer *signing.PodSigner) erro
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	bundle := applycertificatesv1.ClusterTrustBundle(bundleName(signer)).
-		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace"}).
+		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace", pkiv1alpha1.AuthorityLabel: signer.Authority()}).
 		WithSpec(applycertificatesv1.ClusterTrustBundleSpec().WithSignerName(signer.Name()).WithTrustBundle(string(userfile.EncodeCertificates(c.Roots(signer.Authority())...))))
 	if _, err := c.Client.CertificatesV1().ClusterTrustBundles().Apply(ctx, bundle, metav1.ApplyOptions{FieldManager: Name, Force: true}); err != nil {
 		return fmt.Errorf("publishing ClusterTrustBundle %s: %w", bundleName(signer), err)

@@ -22,8 +22,8 @@
 // # Renewal and errors
 //
 // A crash during the first startup can leave a key without a certificate; Ensure then issues the certificate. It reissues
-// a certificate for the same key when less than a third of its lifetime remains, when its names change, or when the CA
-// has been regenerated.
+// a certificate for the same key when less than a third of its lifetime remains or when its names change. When the CA's
+// key has changed, the certificate gets a new key too.
 //
 // Any other inconsistency may be intentional or involve the only copy of a key: a certificate without a key, a mismatched
 // pair, invalid PEM, a certificate from another issuer, or an expired CA. Ensure then changes nothing and returns an error

@@ -5,6 +5,7 @@ package pki
 
 import (
 	"crypto/x509"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -34,6 +35,19 @@ func (s *store) servingIssuer(ca pair) (pair, error) {
 		}
 	}
 	return ca, err
+}
+
+// loadLeaf is load, but omits a pair that another key of the CA has certified. The CA key may have changed because the
+// directory leaked, so the leaf gets a new key too. Only the certificate decides, and it is written last, so an
+// interrupted replacement starts over.
+func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
+	files := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
+	content, _ := readFile(files.certFile) // load reports all errors
+	certificates, err := decodeCertificates(content)
+	if err == nil && len(certificates) == 1 && isOwnIssuer(certificates[0], ca) && certificates[0].CheckSignatureFrom(ca) != nil {
+		return files, nil
+	}
+	return s.load(name)
 }
 
 // isOwnIssuer reports whether a certificate is from ca or from another key of a generated CA, and may be replaced.

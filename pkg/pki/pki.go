@@ -265,7 +265,7 @@ type leaf struct {
 
 // ensureLeaf loads a certificate that the CA has issued, and issues it if it is not as it should be.
 func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
-	found, err := s.load(want.file)
+	found, err := s.loadLeaf(want.file, ca.Certificate)
 	if err != nil {
 		return pair{}, err
 	}

@@ -249,7 +249,7 @@ func TestEnsureRenews(t *testing.T) {
 		"the serving certificate is gone":      {func(t *testing.T, f *fixture) { must(t, os.Remove(f.path("serving.crt"))) }, []string{"serving.crt"}},
 		"the serving certificate and key":      {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.crt", "serving.key") }, []string{"serving.crt", "serving.key"}},
 		"the administrator's are gone":         {func(t *testing.T, f *fixture) { removeAll(t, f, "admin.crt", "admin.key") }, []string{"admin.crt", "admin.key"}},
-		"the CA is gone":                       {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "ca.key") }, []string{"ca.crt", "ca.key", "serving.crt", "admin.crt"}},
+		"the CA is gone":                       {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "ca.key") }, []string{"ca.crt", "ca.key", "serving.crt", "serving.key", "admin.crt", "admin.key"}},
 		"the CA's certificate is openssl's":    {opensslCA, []string{"ca.crt", "serving.crt", "admin.crt"}},
 		"a key is open to others":              {func(t *testing.T, f *fixture) { must(t, os.Chmod(f.path("admin.key"), 0o644)) }, nil},
 		"the administrator is another":         {otherAdmin, []string{"admin.crt"}},

@@ -17,7 +17,7 @@ import (
 
 func newCA(o Options) *cobra.Command {
 	return newCommandGroup("ca", "List and rotate CAs, and print their roots and CRLs",
-		newCAList(o), newCABundle(o), newCACRL(o), newCARotate(o), newCARetire(o))
+		newCAList(o), newCABundle(o), newCACRL(o), newCARotate(o), newCARetire(o), newCAReplace(o))
 }
 
 func (c *clientCommand) authorities(ctx context.Context) (caclient.Authorities, error) {

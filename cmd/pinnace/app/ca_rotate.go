@@ -6,12 +6,14 @@ package app
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/caclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -23,15 +25,16 @@ func newCARotate(o Options) *cobra.Command {
 		Use:   "rotate NAME",
 		Short: "Replace the key of a generated CA, with overlap",
 		Long: `Replace the key of a generated CA. The server publishes a new root in the trust
-bundles, signs with it after --publish-for, and removes the old root when its
-last certificate has expired. Clients must get the new root before it signs.
+bundles, signs with it after --publish-for, and removes the old root once its
+signers' maxDuration has passed. Clients must get the new root before it signs.
 
 The command waits until the root is published, and prints the schedule. While
-the new key is pending, running it again only changes --publish-for.`,
+the new key is pending, running it again only changes --publish-for. If a key
+has leaked, use "ca replace" instead.`,
 		Example: "  pinnace ca rotate pinnace-serving --publish-for=7d",
 		Args:    oneArg,
 	}, authorityTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
-		authorities, err := c.authorities(ctx)
+		authorities, err := c.reconnectingAuthorities(ctx)
 		if err != nil {
 			return err
 		}
@@ -68,7 +71,7 @@ func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority
 		case key.Phase == pkiv1alpha1.KeyRetiring:
 			c.printLine("  key %s no longer signs, and is trusted until %s", key.ID, cmp.Or(nextPhaseTime(key), "its last certificate expires"))
 		case switchTime != "":
-			c.printLine("  key %s signs until %s, and is trusted until its last certificate expires", key.ID, switchTime)
+			c.printLine("  key %s signs until %s, and is trusted until its last certificate can have expired", key.ID, switchTime)
 		default:
 			c.printLine("  key %s signs now", key.ID)
 		}
@@ -81,26 +84,54 @@ func newCARetire(o Options) *cobra.Command {
 		Short: "Distrust the previous roots of a CA now",
 		Long: `Remove the roots that no longer sign from the trust bundles, without waiting for
 their certificates to expire. Those certificates stop working, and this cannot be
-undone. Use it after a key has leaked, or once every certificate is renewed.`,
-		Example: `  pinnace ca rotate pinnace-serving --publish-for=0s
-  pinnace ca retire pinnace-serving`,
-		Args: oneArg,
+undone. Use it once every certificate is renewed. If a key has leaked, use
+"ca replace" instead.`,
+		Example: "  pinnace ca retire pinnace-serving",
+		Args:    oneArg,
 	}, authorityTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
-		authorities, err := c.authorities(ctx)
+		authorities, err := c.reconnectingAuthorities(ctx)
 		if err != nil {
 			return err
 		}
-		authority, retired, err := authorities.Retire(ctx, args[0])
-		switch {
-		case err != nil:
+		removal, err := authorities.Retire(ctx, args[0])
+		if err != nil {
 			return err
+		}
+		bundles, err := authorities.PublishedBundles(ctx)
+		if err != nil {
+			return err
+		}
+		if err := removal.CheckBundles(bundles); err != nil {
+			return err
+		}
+		for _, bundle := range bundles {
+			if bundle.Authority == removal.Name && !usesSigner(removal.CertificateAuthority, bundle.Signer) {
+				c.report(`Warning: signer %s no longer uses CA %s, but still trusts its current key; to end that, run "kubectl delete %s"`, bundle.Signer, removal.Name, bundle.Ref)
+			}
+		}
+		switch {
 		case c.json:
-			return printJSON(c.OutOrStdout(), authority)
-		case len(retired) == 0:
-			c.printLine("CA %s has no previous root", authority.Name)
+			return printJSON(c.OutOrStdout(), removal.CertificateAuthority)
+		case len(removal.Removed) == 0:
+			c.printLine("CA %s has no previous root", removal.Name)
 		default:
-			c.printLine("CA %s no longer trusts key %s", authority.Name, strings.Join(retired, ", "))
+			c.printLine("CA %s no longer trusts key %s", removal.Name, strings.Join(removal.RemovedIDs(), ", "))
+			if authorities.InCluster() {
+				c.report("%s", recreatePods)
+			}
 		}
 		return nil
 	})
+}
+
+func usesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool {
+	domain, _, _ := strings.Cut(signer, "/")
+	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, domain+"/*")
+}
+
+// reconnectingAuthorities is for commands whose result can invalidate their own login.
+func (c *clientCommand) reconnectingAuthorities(ctx context.Context) (*caclient.Authorities, error) {
+	authorities, err := c.authorities(ctx)
+	authorities.Reconnect = c.authorities
+	return &authorities, err
 }

@@ -451,6 +451,25 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthoritySpec(ref common.ReferenceC
 							},
 						},
 					},
+					"replaceKeyIDs": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "set",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "replaceKeyIDs are leaked keys. A CA that has one of them, in any phase, discards all its keys for a new one at once. The list of the server's own CA applies to the other CAs too, once its own keys are replaced.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
 				},
 			},
 		},
@@ -525,6 +544,53 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.Referenc
 							Description: "message explains why the server cannot act on the spec or publish the CA, if that is the case.",
 							Type:        []string{"string"},
 							Format:      "",
+						},
+					},
+					"progressing": {
+						SchemaProps: spec.SchemaProps{
+							Description: "progressing is true while the keys may not be in effect in every trust bundle and on every replica.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
+					"missingKeys": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-map-keys": []interface{}{
+									"id",
+								},
+								"x-kubernetes-list-type": "map",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "missingKeys are keys of an intermediate CA that a user has replaced. Until nextPhaseTime, certificates that they signed may be valid although the server can no longer revoke them.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.AuthorityKey{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+					"unusedAuthorities": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "set",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "unusedAuthorities have keys in the data directory, but are not in the signers configuration. Only the server's own CA lists them.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
 						},
 					},
 				},

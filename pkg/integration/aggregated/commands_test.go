@@ -7,6 +7,8 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -24,8 +26,9 @@ func TestCertificateCommands(t *testing.T) {
 	needCluster(t)
 	dir := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", dir)
-	cluster, server, err := start(t.Context(), nil, "--api-group-suffix=example.test",
-		signersFlag(t, "authorities: [{name: web}]\nsigners: [{signerName: example.com/web, authority: web}]"))
+	const podSigner = "\npodSigners: [{signerName: example.com/pods, trustDomain: example.com, authority: %s}]"
+	signers := signersFlag(t, "authorities: [{name: web}, {name: old}]\nsigners: [{signerName: example.com/web, authority: web}]"+fmt.Sprintf(podSigner, "old"))
+	cluster, server, err := start(t.Context(), nil, "--api-group-suffix=example.test", signers)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,4 +89,38 @@ func TestCertificateCommands(t *testing.T) {
 	run(0, "certificate revoke "+files+".crt", "kube-apiserver reads no CRL.*Revoked certificate")
 	run(0, "ca crl web", "BEGIN X509 CRL")
 	run(0, "ca rotate web", "Published the new root")
+
+	// The CA "web" is removed, and the pod signer moves to another CA.
+	shell := func(script string) string {
+		t.Helper()
+		command := exec.CommandContext(t.Context(), "sh", "-c", script)
+		command.Env = append(os.Environ(), "HOME="+dir, "KUBECONFIG="+cluster.Kubeconfig(), "PATH="+cluster.Assets+":"+os.Getenv("PATH"))
+		out, err := command.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", script, err, out)
+		}
+		return string(out)
+	}
+	awaitBundles := func(want ...string) {
+		t.Helper()
+		eventually(t, func(context.Context) error {
+			return ts.DiffError(want, strings.Fields(shell("kubectl get clustertrustbundles.certificates.k8s.io,clustertrustbundles.certificates.example.test "+
+				"-l app.kubernetes.io/managed-by=pinnace -o jsonpath={.items[*].metadata.name}")))
+		})
+	}
+	awaitBundles("example.com:pods:old", "example.com:web:web")
+	ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="),
+		"apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: old}, {name: new}]"+fmt.Sprintf(podSigner, "new"))
+	awaitBundles("example.com:pods:new", "example.com:pods:old", "example.com:web:web")
+	run(0, "ca retire old", "example.com/pods no longer uses CA old, but still trusts")
+	run(1, "ca replace --all", `removed key of CA old; [^\n]*k8s.io/example.com:pods:old"\nCA web is no longer configured[^\n]*example.test/example.com:web:web"`+
+		`.*Replaced CA new.*Replaced CA old.*Recreate the pods`)
+
+	page, err := os.ReadFile("../../../docs/operations/ca-rotation.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	documented := string(regexp.MustCompile(`kubectl delete .*authority=OLD`).Find(page))
+	shell(strings.Replace(documented, "OLD", "old", 1) + " && " + strings.Replace(documented, "OLD", "web", 1))
+	awaitBundles("example.com:pods:new")
 }

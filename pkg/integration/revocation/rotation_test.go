@@ -39,6 +39,7 @@ const (
 	rotateLater = `{"rotateKeyID":%q,"publishFor":"1h"}`
 	rotateNow   = `{"rotateKeyID":%q,"publishFor":"0s"}`
 	retireNow   = `{"retireKeyIDs":[%q]}`
+	replaceNow  = `{"replaceKeyIDs":[%q]}`
 )
 
 func verify(c credential, roots []byte) error {
@@ -78,8 +79,9 @@ func TestRotationSurvivesKills(t *testing.T) {
 
 	s.patchAuthority(t, authority, rotateNow, oldKey)
 	keys := s.awaitKeys(t, authority, retiring, active)
-	if keys[1].ID != newKey || !keys[0].NextPhaseTime.Time.Equal(revoked.NotAfter) {
-		t.Errorf("keys = %+v, want %s to sign and the old key to retire at %s", keys, newKey, revoked.NotAfter)
+	// Records may be incomplete, so the signer's maxDuration counts.
+	if retireAt := time.Now().Add(90 * 24 * time.Hour); keys[1].ID != newKey || keys[0].NextPhaseTime.Sub(retireAt).Abs() > time.Hour {
+		t.Errorf("keys = %+v, want %s to sign and the old key to retire at %s", keys, newKey, retireAt)
 	}
 	kill()
 	current := s.issue(t, servingSigner, "new.test")
@@ -102,22 +104,17 @@ func TestRotationSurvivesKills(t *testing.T) {
 	}
 }
 
-func TestRootRetiresAfterItsLastCertificate(t *testing.T) {
+func TestForgedRecordDoesNotKeepARoot(t *testing.T) {
 	t.Parallel()
 	const authority = "pinnace-serving"
 	s := start(t, &envtest.Environment{})
-	s.mustRevoke(t, s.issue(t, servingSigner, "revoked.test"))
 	forged := foreignCertificate(t, &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().AddDate(1, 0, 0)},
 		&x509.Certificate{Subject: pkix.Name{CommonName: "pinnace-serving-ca"}})
 	check(t, s.storeExternally(t, forged, metav1.UpdateOptions{}))
-	oldKey := s.awaitKeys(t, authority, active)[0].ID
-	s.patchAuthority(t, authority, rotateNow, oldKey)
-	ts.Eventually(t, func() error {
-		if s.awaitKeys(t, authority, active)[0].ID == oldKey {
-			return errors.New("the old key still signs")
-		}
-		return nil
-	})
+	s.patchAuthority(t, authority, rotateNow, s.awaitKeys(t, authority, active)[0].ID)
+	if retireAt := s.awaitKeys(t, authority, retiring, active)[0].NextPhaseTime; retireAt.After(time.Now().AddDate(0, 0, 91)) {
+		t.Errorf("the old key retires at %s, want the signer's maxDuration of 90 days", retireAt)
+	}
 }
 
 // TestOwnCARotatesOnAllReplicas follows the trust bundle with a new connection for every request.
@@ -262,6 +259,6 @@ func TestFormerSignersBundleFollowsTheCA(t *testing.T) {
 	check(t, process.Stop(t, syscall.SIGTERM))
 
 	s := connect(ts.StartProcess(t, dir, signersFlag(t, "authorities: [{name: pinnace-serving}]")).Config)
-	s.patchAuthority(t, "pinnace-serving", rotateNow, s.awaitKeys(t, "pinnace-serving", active)[0].ID)
+	s.patchAuthority(t, "pinnace-serving", replaceNow, s.awaitKeys(t, "pinnace-serving", active)[0].ID)
 	ts.Eventually(t, func() error { return ts.DiffError(false, bytes.Contains(s.trustBundle(t, servingSigner), before)) })
 }

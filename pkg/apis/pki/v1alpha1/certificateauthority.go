@@ -42,6 +42,11 @@ type CertificateAuthoritySpec struct {
 	// +optional
 	// +listType=set
 	RetireKeyIDs []string `json:"retireKeyIDs,omitempty"`
+	// replaceKeyIDs are leaked keys. A CA that has one of them, in any phase, discards all its keys for a new one at once.
+	// The list of the server's own CA applies to the other CAs too, once its own keys are replaced.
+	// +optional
+	// +listType=set
+	ReplaceKeyIDs []string `json:"replaceKeyIDs,omitempty"`
 }
 
 // CertificateAuthorityStatus describes a CA.
@@ -64,6 +69,20 @@ type CertificateAuthorityStatus struct {
 	// message explains why the server cannot act on the spec or publish the CA, if that is the case.
 	// +optional
 	Message string `json:"message,omitempty"`
+	// progressing is true while the keys may not be in effect in every trust bundle and on every replica.
+	// +optional
+	Progressing bool `json:"progressing,omitempty"`
+	// missingKeys are keys of an intermediate CA that a user has replaced. Until nextPhaseTime, certificates that they
+	// signed may be valid although the server can no longer revoke them.
+	// +optional
+	// +listType=map
+	// +listMapKey=id
+	MissingKeys []AuthorityKey `json:"missingKeys,omitempty"`
+	// unusedAuthorities have keys in the data directory, but are not in the signers configuration. Only the server's own
+	// CA lists them.
+	// +optional
+	// +listType=set
+	UnusedAuthorities []string `json:"unusedAuthorities,omitempty"`
 }
 
 // AuthorityKey is one key of a CA.

@@ -108,6 +108,11 @@ func (in *CertificateAuthoritySpec) DeepCopyInto(out *CertificateAuthoritySpec) 
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.ReplaceKeyIDs != nil {
+		in, out := &in.ReplaceKeyIDs, &out.ReplaceKeyIDs
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	return
 }
 
@@ -135,6 +140,18 @@ func (in *CertificateAuthorityStatus) DeepCopyInto(out *CertificateAuthorityStat
 		for i := range *in {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
+	}
+	if in.MissingKeys != nil {
+		in, out := &in.MissingKeys, &out.MissingKeys
+		*out = make([]AuthorityKey, len(*in))
+		for i := range *in {
+			(*in)[i].DeepCopyInto(&(*out)[i])
+		}
+	}
+	if in.UnusedAuthorities != nil {
+		in, out := &in.UnusedAuthorities, &out.UnusedAuthorities
+		*out = make([]string, len(*in))
+		copy(*out, *in)
 	}
 	return
 }

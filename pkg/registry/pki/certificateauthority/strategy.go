@@ -49,5 +49,10 @@ func validateSpec(spec pkiv1alpha1.CertificateAuthoritySpec) field.ErrorList {
 			errs = append(errs, field.Invalid(path.Child("retireKeyIDs").Index(i), id, format))
 		}
 	}
+	for i, id := range spec.ReplaceKeyIDs {
+		if !keyIDPattern.MatchString(id) {
+			errs = append(errs, field.Invalid(path.Child("replaceKeyIDs").Index(i), id, format))
+		}
+	}
 	return errs
 }

@@ -24,11 +24,12 @@ func TestValidate(t *testing.T) {
 		t.Error(errs)
 	}
 	ca.Spec = pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: "now", PublishFor: &metav1.Duration{Duration: -time.Hour}, RetireKeyIDs: []string{id, ""}}
+	ca.Spec.ReplaceKeyIDs = []string{"all", id}
 	var got []string
 	for _, err := range NewStrategy().ValidateUpdate(t.Context(), ca, ca) {
 		got = append(got, err.Field)
 	}
-	if diff := cmp.Diff([]string{"spec.rotateKeyID", "spec.publishFor", "spec.retireKeyIDs[1]"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"spec.rotateKeyID", "spec.publishFor", "spec.retireKeyIDs[1]", "spec.replaceKeyIDs[0]"}, got); diff != "" {
 		t.Errorf("invalid fields (-want +got):\n%s", diff)
 	}
 }

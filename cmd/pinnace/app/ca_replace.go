@@ -1,0 +1,191 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/caclient"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+const recreatePods = "Recreate the pods that have a pod certificate from a removed key: the kubelet does not renew it early."
+
+func newCAReplace(o Options) *cobra.Command {
+	var all bool
+	command := newClientCommand(o, &cobra.Command{
+		Use:   "replace NAME... | --all",
+		Short: "Discard all keys of a CA after a leak",
+		Long: `Respond to a leaked CA key or, with --all, to a leaked data directory or backup.
+The server discards every key of the CA for a new one, without overlap. All its
+certificates stop working, and this cannot be undone.
+
+Replacing the CA "pinnace" also replaces the serving key, the administrator's key
+and the key that replicas share. Run it with the admin.kubeconfig in the data
+directory, which the server rewrites, and while all replicas are running.
+
+The command waits until no replica trusts the previous keys, and prints what must
+be reissued. It fails if something that it cannot change still trusts them.`,
+		Example: `  pinnace ca replace pinnace-serving
+  pinnace ca replace --all`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if all == (len(args) > 0) || slices.Contains(args, "") {
+				return usageError{errors.New("either NAME or --all is required")}
+			}
+			return nil
+		},
+	}, authorityTimeout, func(ctx context.Context, c *clientCommand, names []string) error {
+		authorities, err := c.reconnectingAuthorities(ctx)
+		if err != nil {
+			return err
+		}
+		if all {
+			if names, err = authorityNames(ctx, authorities); err != nil {
+				return err
+			}
+		}
+		slices.Sort(names)
+		return replaceCAs(ctx, c, authorities, slices.Compact(names), all)
+	})
+	command.Flags().BoolVar(&all, "all", false, "Replace every CA.")
+	return command
+}
+
+func authorityNames(ctx context.Context, authorities *caclient.Authorities) (names []string, _ error) {
+	list, err := authorities.List(ctx)
+	if err == nil && len(list.Items) > 0 {
+		// The server creates missing objects in the same pass, and has finished that pass once it begins another.
+		for range 2 {
+			if _, err := authorities.Refresh(ctx, list.Items[0].Name); err != nil {
+				return nil, err
+			}
+		}
+		list, err = authorities.List(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, authority := range list.Items {
+		names = append(names, authority.Name)
+	}
+	if len(names) == 0 {
+		return nil, errors.New("the server has published no CA")
+	}
+	return names, nil
+}
+
+func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, names []string, all bool) error {
+	var generated []*pkiv1alpha1.CertificateAuthority
+	var remaining []error
+	for _, name := range names {
+		authority, err := authorities.Refresh(ctx, name)
+		if err != nil {
+			return err
+		}
+		if authority.Status.Generated {
+			generated = append(generated, authority)
+		}
+		remaining = append(remaining, irreplaceable(authority, all)...)
+	}
+	removals, err := authorities.Replace(ctx, generated)
+	if err != nil {
+		return err
+	}
+	// The steps are needed even if the result cannot be confirmed.
+	defer printNextSteps(c, generated, all, authorities.InCluster())
+	var result pkiv1alpha1.CertificateAuthorityList
+	for i := range removals {
+		if removals[i], err = authorities.AwaitRemoval(ctx, removals[i]); err != nil {
+			return errors.Join(append(remaining, err)...)
+		}
+		result.Items = append(result.Items, *removals[i].CertificateAuthority)
+		if !c.json {
+			c.printLine("Replaced CA %s: key %s signs now; discarded %s", removals[i].Name,
+				strings.Join(caclient.KeyIDs(removals[i].CertificateAuthority, pkiv1alpha1.KeyActive), ", "), strings.Join(removals[i].RemovedIDs(), ", "))
+		}
+	}
+
+	bundles, err := authorities.PublishedBundles(ctx)
+	remaining = append(remaining, err)
+	for _, removal := range removals {
+		remaining = append(remaining, removal.CheckBundles(bundles))
+	}
+	for _, bundle := range bundles {
+		if all && bundle.Authority != "" && !slices.Contains(names, bundle.Authority) {
+			remaining = append(remaining, fmt.Errorf(`CA %s is no longer configured, but a bundle still trusts it; run "kubectl delete %s"`, bundle.Authority, bundle.Ref))
+		}
+	}
+	if err := errors.Join(remaining...); err != nil {
+		return fmt.Errorf("leaked keys may still be trusted:\n%w", err)
+	}
+	if c.json {
+		return printJSON(c.OutOrStdout(), result)
+	}
+	return nil
+}
+
+// irreplaceable says what the user must do about the keys of a CA that the server cannot replace.
+func irreplaceable(authority *pkiv1alpha1.CertificateAuthority, all bool) (errs []error) {
+	switch {
+	case authority.Status.Generated:
+	case authority.Name == signers.OwnAuthority:
+		errs = append(errs, fmt.Errorf("CA %s was not replaced, because you provided it: stop all replicas, replace or remove ca.crt and ca.key in <data-dir>/pki, "+
+			"remove serving.* and admin.* there, start them, and run this command again", authority.Name))
+	default:
+		errs = append(errs, fmt.Errorf("CA %s was not replaced, because you provided it: if its key has leaked, give it a new key and certificate, "+
+			"and have its issuer revoke the previous certificate", authority.Name))
+	}
+	for _, key := range authority.Status.MissingKeys {
+		errs = append(errs, fmt.Errorf("the earlier key %s of CA %s is still valid under its root: if it has leaked, have its issuer revoke it", key.ID, authority.Name))
+	}
+	for _, name := range authority.Status.UnusedAuthorities {
+		if all {
+			errs = append(errs, fmt.Errorf("CA %s was not replaced, because it is no longer configured: remove <data-dir>/pki/authorities/%[1]s on every replica, "+
+				"and its root from all clients", name))
+		}
+	}
+	return errs
+}
+
+func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthority, all, inCluster bool) {
+	if len(replaced) == 0 {
+		return
+	}
+	write := c.printLine
+	if c.json {
+		write = c.report
+	}
+	write("Next steps:")
+	for _, authority := range replaced {
+		if authority.Name == signers.OwnAuthority {
+			write(`- Replace all copies of admin.kubeconfig, and reissue every other kubeconfig with "pinnace kubeconfig create".`)
+			write("- Copy ca.crt, ca.key and rotation.json in <data-dir>/pki to any replica that is not running.")
+		}
+		write(`- Give the clients of CA %s its new root from "pinnace ca bundle %[1]s", and remove the previous ones.`, authority.Name)
+		if len(authority.Status.SignerNames) > 0 {
+			write("- Reissue the certificates of %s.", strings.Join(authority.Status.SignerNames, ", "))
+		}
+	}
+	write(`- "pinnace certificate list --state=retired" shows the certificates to reissue with "pinnace certificate renew".`)
+	switch {
+	case inCluster:
+		write("- %s", recreatePods)
+		if all {
+			write("- If the Secret with the server's serving certificate has leaked too, replace it separately.")
+		}
+	case all:
+		write("- Change the credentials in Secrets, and any token, TLS key or encryption key whose file was in the leaked copy.")
+		fallthrough
+	default:
+		write("- Take a new backup. Earlier ones have only the discarded keys.")
+	}
+	write("- Check the audit log for certificates and role bindings that were created with a leaked key.")
+}

@@ -1,0 +1,120 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/retry"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	authorityPoll = 200 * time.Millisecond
+	// loginGrace is how long the server may take to write a new admin.kubeconfig after it has rejected the previous one.
+	loginGrace = 15 * time.Second
+	// noKeyID is valid in a spec, and matches no key.
+	noKeyID = "0000000000000000"
+)
+
+// Refresh returns a CA with a status that the server wrote after the call began. The stored status can be outdated, for
+// example after a restore of etcd, and a request that names its keys would then seem to be done already.
+func (a *Authorities) Refresh(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
+	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
+		// This changes the generation and nothing else.
+		if ids := &authority.Spec.RetireKeyIDs; slices.Contains(*ids, noKeyID) {
+			*ids = slices.DeleteFunc(*ids, func(id string) bool { return id == noKeyID })
+		} else {
+			*ids = append(*ids, noKeyID)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	authority, err = a.poll(ctx, authority, "report the keys of CA "+name, func(*pkiv1alpha1.CertificateAuthority) bool { return true })
+	if err != nil {
+		return nil, fmt.Errorf("%w; no key was changed", err)
+	}
+	return authority, nil
+}
+
+func (a *Authorities) update(ctx context.Context, name string, change func(*pkiv1alpha1.CertificateAuthority) error) (authority *pkiv1alpha1.CertificateAuthority, err error) {
+	err = retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		if authority, err = a.Get(ctx, name); err != nil {
+			return err
+		}
+		if err := change(authority); err != nil {
+			return err
+		}
+		authority, err = a.pki.CertificateAuthorities().Update(ctx, authority, metav1.UpdateOptions{})
+		return err
+	})
+	return authority, err
+}
+
+// await is poll for a request in the spec.
+func (a *Authorities) await(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, done func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
+	authority, err := a.poll(ctx, authority, goal, done)
+	if err != nil {
+		return nil, fmt.Errorf(`%w; the request stays in effect, so check its result with "pinnace ca list"`, err)
+	}
+	return authority, nil
+}
+
+// poll waits until the server has acted on an updated CA. It keeps waiting after an error, because the server retries.
+func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, done func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
+	name, generation := authority.Name, authority.Generation
+	var reported string
+	start := time.Now()
+	for accepted := start; ; {
+		status := "Waiting for the server to " + goal
+		authority, err := a.Get(ctx, name)
+		if !isRejected(err) {
+			accepted = time.Now()
+		}
+		switch {
+		case ctx.Err() != nil:
+			return nil, fmt.Errorf("%w while waiting for the server to %s", context.Cause(ctx), goal)
+		case isRejected(err) && (a.Reconnect == nil || time.Since(accepted) > loginGrace):
+			return nil, fmt.Errorf("the server no longer accepts your credentials, or has a new root (%w); "+
+				"a standalone server writes a new admin.kubeconfig to its data directory", err)
+		case isRejected(err):
+			status = "Waiting for a new login in the kubeconfig, because the previous one no longer works"
+			if next, err := a.Reconnect(ctx); err == nil {
+				a.client, a.pki = next.client, next.pki
+				status = reported
+			}
+		case err != nil:
+			status += ": " + err.Error()
+		case authority.Status.ObservedGeneration >= generation && done(authority):
+			return authority, nil
+		case authority.Status.Message != "":
+			status += ": " + authority.Status.Message
+		}
+		if status != reported && time.Since(start) > firstPoll {
+			a.report("%s", status)
+			reported = status
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(authorityPoll):
+		}
+	}
+}
+
+// isRejected reports whether the client and the server do not trust each other. TLS clients send no certificate from a
+// CA that the server does not name, which makes them anonymous.
+func isRejected(err error) bool {
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	return untrusted || apierrors.IsUnauthorized(err) || apierrors.IsForbidden(err)
+}

@@ -1,0 +1,127 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// Rotate asks for a new key and waits until its root is published. If a new key is already waiting to sign, it only
+// changes how long that takes. A nil publishFor means the server's default, or no change.
+func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav1.Duration) (*pkiv1alpha1.CertificateAuthority, error) {
+	if _, err := a.Refresh(ctx, name); err != nil {
+		return nil, err
+	}
+	var replaced string
+	var pending []string
+	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
+		active := KeyIDs(authority, pkiv1alpha1.KeyActive)
+		switch {
+		case len(active) == 0:
+			return fmt.Errorf("CA %s has no active key. %s", name, authority.Status.Message)
+		case !authority.Status.Generated:
+			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: add another authority and move the signers to it", name)
+		}
+		replaced, pending = active[0], KeyIDs(authority, pkiv1alpha1.KeyPending)
+		if underWay := authority.Spec.RotateKeyID == replaced || len(pending) > 0; publishFor != nil || !underWay {
+			authority.Spec.PublishFor = publishFor
+		}
+		authority.Spec.RotateKeyID = replaced
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if len(pending) > 0 {
+		a.report(`Warning: CA %s is already being rotated, so no further key is generated. Backups and other copies may have key %s; `+
+			`if one has leaked, run "pinnace ca replace" instead`, name, pending[0])
+	}
+	atOnce := authority.Spec.PublishFor != nil && authority.Spec.PublishFor.Duration == 0
+	return a.await(ctx, authority, "publish the new root", func(authority *pkiv1alpha1.CertificateAuthority) bool {
+		switched := !slices.Contains(KeyIDs(authority, pkiv1alpha1.KeyActive), replaced)
+		// A switch without delay is awaited too, so that the old key can be retired next.
+		return !authority.Status.Progressing && (switched || !atOnce && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0)
+	})
+}
+
+// Removal is a CA after it has stopped trusting some keys.
+type Removal struct {
+	*pkiv1alpha1.CertificateAuthority
+	Removed []pkiv1alpha1.AuthorityKey
+}
+
+// RemovedIDs returns the IDs of the removed keys.
+func (r Removal) RemovedIDs() (ids []string) {
+	for _, key := range r.Removed {
+		ids = append(ids, key.ID)
+	}
+	return ids
+}
+
+// Retire distrusts the keys that no longer sign, and waits until no replica trusts them.
+func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal, err error) {
+	if _, err := a.Refresh(ctx, name); err != nil {
+		return Removal{}, err
+	}
+	removal.CertificateAuthority, err = a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
+		removal.Removed = slices.DeleteFunc(slices.Clone(authority.Status.Keys), func(key pkiv1alpha1.AuthorityKey) bool { return key.Phase != pkiv1alpha1.KeyRetiring })
+		if len(removal.Removed) > 0 {
+			authority.Spec.RetireKeyIDs = removal.RemovedIDs()
+		} else if len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0 {
+			return fmt.Errorf("the old key of CA %s still signs; wait for the switch, or rotate with --publish-for=0s to switch now", name)
+		}
+		return nil
+	})
+	if err != nil {
+		return Removal{}, err
+	}
+	return a.AwaitRemoval(ctx, removal)
+}
+
+// Replace asks the server to discard all keys of generated CAs, whose status must be from Refresh. Any key that remains
+// after AwaitRemoval is therefore newer than that status.
+func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.CertificateAuthority) (removals []Removal, _ error) {
+	withOwn := slices.ContainsFunc(authorities, func(authority *pkiv1alpha1.CertificateAuthority) bool { return authority.Name == signers.OwnAuthority })
+	requests := map[string][]string{}
+	for _, authority := range authorities {
+		removal, target := Removal{authority, authority.Status.Keys}, authority.Name
+		if withOwn {
+			target = signers.OwnAuthority // the login may not outlast the first request
+		}
+		removals, requests[target] = append(removals, removal), append(requests[target], removal.RemovedIDs()...)
+	}
+	for name, ids := range requests {
+		updated, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
+			all := slices.Concat(authority.Spec.ReplaceKeyIDs, ids)
+			slices.Sort(all)
+			authority.Spec.ReplaceKeyIDs = slices.Compact(all)
+			return nil
+		})
+		if err != nil {
+			return nil, fmt.Errorf("requesting the replacement of CA %s: %w", name, err)
+		}
+		if len(updated.Spec.ReplaceKeyIDs) == 0 {
+			return nil, errors.New("this version of the server cannot replace a CA, and no key was changed; upgrade it first")
+		}
+	}
+	return removals, nil
+}
+
+// AwaitRemoval waits until no replica trusts the removed keys, and returns the removal with the CA's new status.
+func (a *Authorities) AwaitRemoval(ctx context.Context, removal Removal) (_ Removal, err error) {
+	ids, goal := removal.RemovedIDs(), fmt.Sprintf("remove the previous keys of CA %s from all trust bundles and replicas", removal.Name)
+	removal.CertificateAuthority, err = a.await(ctx, removal.CertificateAuthority, goal, func(authority *pkiv1alpha1.CertificateAuthority) bool {
+		return !authority.Status.Progressing && len(authority.Status.Keys) > 0 &&
+			!slices.ContainsFunc(authority.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool { return slices.Contains(ids, key.ID) })
+	})
+	return removal, err
+}
