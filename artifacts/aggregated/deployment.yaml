@@ -76,7 +76,7 @@ spec:
           periodSeconds: 2
           timeoutSeconds: 15
         resources:
-          # No limits: memory follows the number of objects, and a server that is killed for it only starts to read them again.
+          # No limit, because memory follows the number of objects. With one, the server refuses new objects at about half of it.
           requests:
             cpu: 100m
             memory: 128Mi

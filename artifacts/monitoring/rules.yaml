@@ -106,7 +106,7 @@ groups:
         "kubectl get leases --all-namespaces" shows the last leader. The server logs show why the Lease cannot
         be acquired; usually etcd is slow or rejects writes. See docs/operations/standalone.md#high-availability.
 
-  # At 100%, etcd rejects writes and issuance stops. The database file shrinks only when it is defragmented. This alert
+  # At 100% (87% or less with external etcd), issuance stops. The database file shrinks only when it is defragmented. This alert
   # cannot fire if an external etcd does not report its quota, as with 3.5 and 3.6.
   - alert: PinnaceStorageFull
     expr: max by (job) (apiserver_storage_size_bytes{job=~"pinnace.*"} / pinnace_storage_quota_bytes{job=~"pinnace.*"}) > 0.8
@@ -118,6 +118,18 @@ groups:
         Check apiserver_resource_objects for the most numerous resources. Delete unneeded objects or shorten CSR retention; etcd
         reuses the space. Alternatively, raise --etcd-quota-bytes (default 8 GiB) or the quota of your external etcd. See
         docs/operations/troubleshooting.md#the-database-is-full.
+
+  # At 100%, the server refuses new objects and issuance stops. The ratio is 0 without a memory limit.
+  - alert: PinnaceMemoryFull
+    expr: pinnace_memory_usage_ratio{job=~"pinnace.*"} > 0.8
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the memory at which it refuses new objects.'
+      description: >-
+        Check apiserver_resource_objects, apiserver_resource_size_estimate_bytes and apiserver_longrunning_requests. Delete
+        unneeded objects, stop the client that opens too many watches, or raise the memory limit. See
+        docs/operations/standalone.md#memory.
 
   # A single error leaves the 5-minute window before "for" elapses. Health checks are excluded because they fail during startup.
   - alert: PinnaceErrors

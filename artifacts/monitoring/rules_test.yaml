@@ -21,6 +21,7 @@ tests:
   - {series: 'pinnace_serving_certificate_expiration_timestamp_seconds{job="pinnace", instance="a", kind="serving"}', values: '610000x120'}
   - {series: 'apiserver_storage_size_bytes{job="pinnace", instance="a", storage_cluster_id="etcd-0"}', values: '790x120'}
   - {series: 'pinnace_storage_quota_bytes{job="pinnace", instance="a", storage_cluster_id="etcd-0"}', values: '1000x120'}
+  - {series: 'pinnace_memory_usage_ratio{job="pinnace", instance="a"}', values: '0.79x76 1.2x4 0.79x40'}
   - {series: 'apiserver_request_total{job="pinnace", instance="a", code="200", verb="GET", subresource=""}', values: '0+10x120'}
   - {series: 'apiserver_request_total{job="pinnace", instance="a", code="500", verb="GET", subresource=""}', values: '0x60 1x60'}
   - {series: 'apiserver_request_total{job="pinnace", instance="a", code="504", verb="PUT", subresource=""}', values: '0+0.05x120'}
@@ -134,6 +135,17 @@ tests:
     exp_samples:
     - {labels: '{alertname="PinnaceStorageFull"}', value: 1}
     - {labels: '{alertname="PinnaceErrors"}', value: 1}
+
+- name: memory fills up
+  interval: 30s
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x30'}
+  - {series: 'pinnace_memory_usage_ratio{job="pinnace", instance="a"}', values: '0.5x9 0.85x20'}
+  promql_expr_test:
+  - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 11m
+    expr: count by (alertname) (ALERTS{alertstate="firing"})
+    exp_samples: [{labels: '{alertname="PinnaceMemoryFull"}', value: 1}]
 
 - name: lasting errors fire, and brief ones do not
   interval: 30s

@@ -23,7 +23,7 @@ const concurrentLists = 20
 // measureMemory checks that a server with all controllers survives concurrent LISTs under a cgroup memory limit.
 func measureMemory(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench memory", flag.ExitOnError)
-	sizes := set.String("sizes", "1000:128,10000:256,100000:1024", "comma-separated pairs of a CSR count and a memory limit in MiB")
+	sizes := set.String("sizes", "1000:128,10000:256,100000:2048", "comma-separated pairs of a CSR count and a memory limit in MiB")
 	keep := set.Bool("keep", false, "keep the data directories")
 	reuse := set.String("reuse", "", "data directory of an earlier run with the same CSR count, to skip creating them")
 	_ = set.Parse(args) // exits on error

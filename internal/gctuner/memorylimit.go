@@ -6,6 +6,7 @@ package gctuner
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"runtime/debug"
 	"runtime/metrics"
@@ -40,10 +41,37 @@ func follow(ctx context.Context, provider memlimit.Provider) {
 }
 
 // HasMemoryLimit reports whether the Go runtime has a memory limit.
-func HasMemoryLimit() bool { return debug.SetMemoryLimit(-1) != math.MaxInt64 }
+func HasMemoryLimit() bool { return Limit() != math.MaxInt64 }
+
+// Limit returns the Go memory limit, which is math.MaxInt64 if there is none.
+func Limit() int64 { return debug.SetMemoryLimit(-1) }
+
+// DescribeLimit names the limit that an administrator has set, for error messages.
+func DescribeLimit() string {
+	limit := Limit()
+	if cgroup, err := memlimit.FromCgroup(); err == nil && int64(float64(cgroup)*cgroupShare) == limit {
+		return fmt.Sprintf("the server's memory limit of %d MiB (cgroup)", cgroup>>20)
+	}
+	return fmt.Sprintf("the server's memory limit of %d MiB (GOMEMLIMIT)", limit>>20)
+}
+
+// Memory is the state of the process.
+type Memory struct {
+	// Live is the heap that was live at the last collection, and the goroutine stacks. Limit is the Go memory limit.
+	Live, Limit int64
+	// Collections counts the completed garbage collections.
+	Collections uint64
+}
+
+// ReadMemory returns the current state.
+func ReadMemory() Memory {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}, {Name: "/gc/cycles/total:gc-cycles"}}
+	metrics.Read(samples)
+	return Memory{Live: int64(samples[0].Value.Uint64() + samples[1].Value.Uint64()), Limit: Limit(), Collections: samples[2].Value.Uint64()}
+}
 
 // CacheSize returns the preferred size of an optional cache, or 1/64 of the Go memory limit if that is smaller.
-func CacheSize(preferred int) int { return int(min(int64(preferred), debug.SetMemoryLimit(-1)/64)) }
+func CacheSize(preferred int) int { return int(min(int64(preferred), Limit()/64)) }
 
 // MemoryUsage returns the heap that was live at the last collection, as a fraction of the Go memory limit.
 func MemoryUsage() float64 {

@@ -31,6 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 	"github.com/pinnace-io/pinnace/internal/etcd/logging"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
 // Defaults and limits of EmbeddedConfig.
@@ -88,6 +89,8 @@ type EmbeddedConfig struct {
 
 	// free returns the free space on a directory's file system. Default datadir.FreeBytes.
 	free func(dir string) (uint64, error)
+	// memoryLimit is the Go memory limit at startup, or 0 if there is none.
+	memoryLimit int64
 }
 
 func (c EmbeddedConfig) withDefaults() EmbeddedConfig {
@@ -108,6 +111,9 @@ func (c EmbeddedConfig) withDefaults() EmbeddedConfig {
 	}
 	if c.free == nil {
 		c.free = datadir.FreeBytes
+	}
+	if c.memoryLimit == 0 && gctuner.HasMemoryLimit() {
+		c.memoryLimit = gctuner.Limit()
 	}
 	if c.Exit == nil {
 		c.Exit = func(code int) { klog.FlushAndExit(klog.ExitFlushTimeout, code) }
@@ -178,6 +184,9 @@ func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 
 	cfg.TickMs, cfg.ElectionMs = tickMilliseconds, electionMilliseconds
 	cfg.SnapshotCount, cfg.SnapshotCatchUpEntries = snapshotCount, catchUpEntries
+	if c.memoryLimit > 0 { // an entry can take 1.5 MiB
+		cfg.SnapshotCatchUpEntries = 1
+	}
 	cfg.MaxWalFiles = maxWALFiles
 	cfg.WarningApplyDuration, cfg.WarningUnaryRequestDuration = slowWarning, slowWarning
 	cfg.DowngradeCheckTime = 0 // no peers
@@ -252,6 +261,7 @@ func Start(ctx context.Context, config EmbeddedConfig) (*Embedded, error) {
 		closing: make(chan struct{}),
 		closed:  make(chan struct{}),
 	}
+	e.gate.BufferBytes = config.memoryLimit / 64
 	if err := e.start(ctx); err != nil {
 		return nil, fmt.Errorf("etcd in %s cannot start: %w", dir, err)
 	}

@@ -14,8 +14,10 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/server/v3/storage/schema"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
 
 // Status is the state of an etcd database.
@@ -155,7 +157,7 @@ func (e *Embedded) defragmentIfWorthwhile(ctx context.Context) error {
 	return e.defragment(status)
 }
 
-// defragment rewrites the database if the file system can hold a copy.
+// defragment rewrites the database if there is disk space and memory for a copy.
 func (e *Embedded) defragment(status Status) error {
 	e.snapshots.Lock()
 	defer e.snapshots.Unlock()
@@ -166,7 +168,30 @@ func (e *Embedded) defragment(status Status) error {
 	if need := uint64(status.InUseBytes) + preflight.MinFreeBytes; free < need { //nolint:gosec // a size
 		return fmt.Errorf("only %d MiB are free on its file system, and a copy needs %d MiB", free>>20, need>>20)
 	}
+	if limit := e.config.memoryLimit; limit > 0 {
+		if need := e.defragmentMemory(); need > limit/3 {
+			return fmt.Errorf("a copy needs %d MiB of memory, which is more than a third of %s", need>>20, gctuner.DescribeLimit())
+		}
+	}
 	return e.etcd.Server.Defragment()
+}
+
+// defragmentMemory returns the size of the largest transaction in which etcd would copy the database.
+func (e *Embedded) defragmentMemory() (largest int64) {
+	const entriesPerTransaction = 10000
+	var window [entriesPerTransaction]int64
+	var count, sum int64
+	e.etcd.Server.Backend().ForceCommit()
+	tx := e.etcd.Server.Backend().ConcurrentReadTx()
+	tx.RLock()
+	defer tx.RUnlock()
+	_ = tx.UnsafeForEach(schema.Key, func(_, value []byte) error { // fails only if this function does
+		oldest := &window[count%entriesPerTransaction]
+		sum += int64(len(value)) - *oldest
+		*oldest, count, largest = int64(len(value)), count+1, max(largest, sum)
+		return nil
+	})
+	return largest
 }
 
 func (e *Embedded) logFull(status Status) {

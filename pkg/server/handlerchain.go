@@ -26,6 +26,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
+	handler = c.capacity.Filter(handler, config.Serializer)
 	handler = c.withRevocationCheck(handler, config)
 	handler = flowcontrol.WithStalledListAbort(handler, config.FlowControl, serving.CloseConnection)
 	handler = flowcontrol.WithWatchSeatTimeout(handler)

@@ -20,6 +20,7 @@ import (
 
 // applyStorage connects the registries to etcd.
 func (c *Config) applyStorage() error {
+	c.tasks = append(c.tasks, c.capacity.Run)
 	// Each line wraps the ones above it: a call from a registry enters at the bottom.
 	decorate := func(d generic.StorageDecorator) generic.StorageDecorator {
 		d = c.capacity.Decorate(d)

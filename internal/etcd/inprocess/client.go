@@ -7,6 +7,7 @@ package inprocess
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -24,6 +25,10 @@ import (
 // Gate tracks the clients of a server and their calls in flight. It does the draining that a gRPC server would do at
 // shutdown: a call that reaches a closed database panics.
 type Gate struct {
+	// BufferBytes, if positive, bounds the memory of a response and of the Raft log. Set it before the first NewClient.
+	BufferBytes int64
+	written     atomic.Int64 // since the last Raft snapshot
+
 	mu      sync.RWMutex
 	closed  bool                      // guarded by mu
 	clients map[*clientv3.Client]bool // guarded by mu: the clients that are not closed
@@ -69,7 +74,7 @@ func (g *Gate) NewClient(server *etcdserver.EtcdServer) (*kubernetes.Client, err
 		return nil, rpctypes.ErrStopped
 	}
 	client := v3client.New(server)
-	client.KV = clientv3.NewKVFromKVClient(adapter.KvServerToKvClient(&gatedKV{server: v3rpc.NewQuotaKVServer(server), gate: g}), client)
+	client.KV = clientv3.NewKVFromKVClient(adapter.KvServerToKvClient(&gatedKV{server: v3rpc.NewQuotaKVServer(server), etcd: server, gate: g}), client)
 	client.Watcher = clientv3.NewWatchFromWatchClient(
 		adapter.WatchServerToWatchClient(&gatedWatch{WatchServer: v3rpc.NewWatchServer(server), gate: g}), client)
 	g.clients[client] = true
@@ -101,6 +106,7 @@ func (g *Gate) OpenClients() int {
 type gatedKV struct {
 	pb.UnimplementedKVServer
 	server pb.KVServer
+	etcd   *etcdserver.EtcdServer
 	gate   *Gate
 }
 
@@ -123,6 +129,9 @@ func admit[Request, Response any](ctx context.Context, g *Gate, call func(contex
 
 // Range implements pb.KVServer.
 func (s *gatedKV) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
+	if s.gate.BufferBytes > 0 && isPlainList(r) {
+		return admit(ctx, s.gate, s.boundedRange, r)
+	}
 	return admit(ctx, s.gate, s.server.Range, r)
 }
 
@@ -155,6 +164,7 @@ func (s *gatedKV) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, e
 	if err := checkRequestSize(r); err != nil {
 		return nil, err
 	}
+	s.countWrite(r)
 	return admit(ctx, s.gate, s.server.Txn, r)
 }
 

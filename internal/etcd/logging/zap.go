@@ -100,6 +100,7 @@ func isExpectedWarning(message string, err error) bool {
 	switch message {
 	case "Running http and grpc server on single port. This is not recommended for production.", // there is no port
 		"simple token is not cryptographically signed", // authentication is off
+		"quota exceeds the maximum value",              // the default quota with its reserve is just above the recommended 8 GiB
 		// See isFirstStartError.
 		"Failed to detect schema version",
 		"Failed to detect storage schema version. Please wait till wal snapshot before upgrading cluster.",

@@ -21,6 +21,8 @@ const (
 	reclaimWait = 10 * time.Second
 	// reclaimPause is the pause after reclaiming, as a multiple of its duration.
 	reclaimPause = 3
+	// reclaimValidity is how long a reclaim need not be repeated if this server changes nothing.
+	reclaimValidity = time.Second
 )
 
 // reading is the state of a limited resource, in bytes.
@@ -54,6 +56,9 @@ type meter struct {
 	inFlight, recent, previous int64
 	// reclaimed is closed after the next reclaim that has not started yet. It is nil if none is scheduled.
 	reclaimed chan struct{}
+	// reclaimedAt is when the last reclaim ended, unless changes has grown since it started.
+	reclaimedAt time.Time
+	changes     uint64
 
 	// reclaiming is held during a reclaim and the pause after it.
 	reclaiming sync.Mutex
@@ -71,10 +76,12 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	if m.tryAdmit(ctx, size, p) {
 		return nil
 	}
-	select {
-	case <-m.scheduleReclaim(ctx):
-	case <-time.After(reclaimWait):
-	case <-ctx.Done():
+	if reclaimed := m.scheduleReclaim(ctx); reclaimed != nil {
+		select {
+		case <-reclaimed:
+		case <-time.After(reclaimWait):
+		case <-ctx.Done():
+		}
 	}
 	if used, ceiling, ok := m.take(size, p); !ok {
 		return m.source.refusal(used, ceiling)
@@ -82,12 +89,14 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 	return nil
 }
 
-// done ends a reservation, of which kept bytes remain in use.
+// done ends a reservation, of which kept bytes remain in use. A deletion calls it with zeros.
 func (m *meter) done(size, kept int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.inFlight -= size
 	m.recent += kept
+	m.changes++
+	m.reclaimedAt = time.Time{}
 }
 
 func (m *meter) take(size int64, p priority) (used, ceiling int64, ok bool) {
@@ -123,10 +132,13 @@ func (m *meter) refresh(ctx context.Context) {
 }
 
 // scheduleReclaim returns a channel that is closed after a reclaim that starts later than this call, and therefore sees
-// all earlier deletions.
+// all earlier deletions. It returns nil if the last one is still valid.
 func (m *meter) scheduleReclaim(ctx context.Context) <-chan struct{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if time.Since(m.reclaimedAt) < reclaimValidity {
+		return nil
+	}
 	if m.reclaimed == nil {
 		m.reclaimed = make(chan struct{})
 		go m.reclaim(context.WithoutCancel(ctx))
@@ -138,7 +150,7 @@ func (m *meter) reclaim(ctx context.Context) {
 	m.reclaiming.Lock()
 	defer m.reclaiming.Unlock()
 	m.mu.Lock()
-	reclaimed := m.reclaimed
+	reclaimed, changes := m.reclaimed, m.changes
 	m.reclaimed, m.previous, m.recent = nil, m.previous+m.recent, 0
 	m.mu.Unlock()
 
@@ -147,6 +159,9 @@ func (m *meter) reclaim(ctx context.Context) {
 	if now, ok := m.source.read(ctx); ok {
 		m.mu.Lock()
 		m.last, m.readAt, m.previous = now, time.Now(), 0
+		if m.changes == changes {
+			m.reclaimedAt = m.readAt
+		}
 		m.mu.Unlock()
 	}
 	close(reclaimed)

@@ -1,22 +1,33 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package capacity refuses ordinary writes before the etcd quota is reached, so that there is always space to revoke
-// certificates, delete objects and rotate CAs.
+// Package capacity refuses ordinary writes before the etcd quota or the memory limit is reached, so that there is always
+// space to read, revoke certificates, delete objects and rotate CAs.
 package capacity
 
 import (
 	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
 
+	"golang.org/x/sync/semaphore"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/cacher"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
+
+// maxTransientBytes limits Events if there is a memory limit. They have no watch cache, so each watch queues its own copies.
+const maxTransientBytes = 64 << 10
 
 // Config configures a Guard.
 type Config struct {
@@ -32,11 +43,25 @@ type Config struct {
 // Guard enforces the limits of one server.
 type Guard struct {
 	disk meter
+
+	// memory is nil, and the fields below are unused, if the process has no memory limit.
+	memory *meter
+	heap   memorySource
+	// requests is the memory for requests in flight.
+	requests *semaphore.Weighted
+	accounts accounts
+	// largest maps each schema.GroupResource to guardedStorage.largest.
+	largest sync.Map
 }
 
 // New returns a guard.
 func New(config Config) *Guard {
-	return &Guard{disk: meter{source: &quotaSource{Config: config}}}
+	registerMemoryMetric()
+	g := &Guard{disk: meter{source: &quotaSource{Config: config}}}
+	if gctuner.HasMemoryLimit() {
+		g.memory, g.requests, g.accounts.byUser = &meter{source: &g.heap}, semaphore.NewWeighted(requestsShare), map[string]*account{}
+	}
+	return g
 }
 
 // Decorate applies the limits to the storage of a backend's decorator.
@@ -45,7 +70,8 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 		config *storagebackend.ConfigForResource, prefix string, key func(runtime.Object) (string, error),
 		newFunc, newListFunc func() runtime.Object, attributes storage.AttrFunc, triggers storage.IndexerFuncs, indexers *cache.Indexers,
 	) (storage.Interface, factory.DestroyFunc, error) {
-		s := &guardedStorage{guard: g, transformer: config.Transformer}
+		largest, _ := g.largest.LoadOrStore(config.GroupResource, new(atomic.Int64))
+		s := &guardedStorage{guard: g, transformer: config.Transformer, largest: largest.(*atomic.Int64)}
 		if s.transformer == nil {
 			s.transformer = identity.NewEncryptCheckTransformer()
 		}
@@ -54,6 +80,14 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 		inner, destroy, err := decorate(&guarded, prefix, key, newFunc, newListFunc, attributes, triggers, indexers)
 		if err != nil {
 			return nil, nil, err
+		}
+		if delegator, ok := inner.(*cacher.CacheDelegator); ok && g.memory != nil {
+			h, err := historyOf(delegator)
+			if err != nil {
+				destroy()
+				return nil, nil, err
+			}
+			g.heap.addHistory(h)
 		}
 		s.Interface = inner
 		return s, destroy, nil
@@ -66,6 +100,8 @@ type guardedStorage struct {
 	storage.Interface
 	guard       *Guard
 	transformer value.Transformer
+	// largest is the size of the largest object that has been read or written, if there is a memory limit.
+	largest *atomic.Int64
 }
 
 // operation is the context of a call to the storage, and links it to the calls to the transformer.
@@ -73,8 +109,10 @@ type operation struct {
 	context.Context
 	// obj is the object to write, and old the one that it replaces.
 	obj, old runtime.Object
-	// disk is the number of reserved bytes.
-	disk int64
+	// transient is true if obj has a TTL, and list if the call is GetList.
+	transient, list bool
+	// disk and memory are the reserved bytes.
+	disk, memory int64
 	// refusal is the transformer's error, which the storage turns into a 500.
 	refusal error
 }
@@ -99,7 +137,7 @@ func (o *operation) result(err error) error {
 
 // Create implements storage.Interface.
 func (s *guardedStorage) Create(ctx context.Context, key string, obj, out runtime.Object, ttl uint64) error {
-	op := &operation{Context: ctx, obj: obj}
+	op := &operation{Context: ctx, obj: obj, transient: ttl > 0}
 	defer s.release(op)
 	return op.result(s.Interface.Create(op, key, obj, out, ttl))
 }
@@ -113,12 +151,26 @@ func (s *guardedStorage) GuaranteedUpdate(
 	defer s.release(op)
 	observed := func(old runtime.Object, meta storage.ResponseMeta) (obj runtime.Object, ttl *uint64, err error) {
 		obj, ttl, err = update(old, meta)
+		op.transient = ttl != nil && *ttl > 0
 		if op.obj, op.old = obj, old; meta.ResourceVersion == 0 { // the update creates the object
 			op.old = nil
 		}
 		return obj, ttl, err
 	}
 	return op.result(s.Interface.GuaranteedUpdate(op, key, out, ignoreNotFound, preconditions, observed, cached))
+}
+
+// Delete implements storage.Interface. It is never refused.
+func (s *guardedStorage) Delete(
+	ctx context.Context, key string, out runtime.Object, preconditions *storage.Preconditions,
+	validate storage.ValidateObjectFunc, cached runtime.Object, opts storage.DeleteOptions,
+) error {
+	err := s.Interface.Delete(ctx, key, out, preconditions, validate, cached, opts)
+	s.guard.disk.done(0, 0)
+	if s.guard.memory != nil {
+		s.guard.memory.done(0, 0)
+	}
+	return err
 }
 
 // TransformToStorage implements value.Transformer.
@@ -134,27 +186,69 @@ func (s *guardedStorage) TransformToStorage(ctx context.Context, data []byte, da
 
 // TransformFromStorage implements value.Transformer.
 func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, dataContext value.Context) ([]byte, bool, error) {
+	if memory := s.guard.memory; memory != nil {
+		s.observe(int64(len(data)))
+		// A list that is not served by the watch cache holds its own copy of each object.
+		if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.list {
+			size, p := 2*int64(len(data)), maintenance
+			if isServer(ctx) { // revoking can require a scan of the records
+				p = essential
+			}
+			if err := memory.admit(ctx, size, p); err != nil {
+				op.refusal = err
+				return nil, false, err
+			}
+			memory.done(size, size)
+		}
+	}
 	return s.transformer.TransformFromStorage(ctx, data, dataContext)
+}
+
+// observe updates largest.
+func (s *guardedStorage) observe(size int64) {
+	for largest := s.largest.Load(); size > largest && !s.largest.CompareAndSwap(largest, size); {
+		largest = s.largest.Load()
+	}
 }
 
 // reserve admits a write of size encoded bytes.
 func (s *guardedStorage) reserve(op *operation, size int64) error {
-	disk := &s.guard.disk
-	if size += entryBytes; !disk.tryAdmit(op, size, ordinary) {
-		p := priorityOf(op, op.obj, op.old)
-		if err := disk.admit(op, size, p); err != nil && p == essential {
-			return nil // only etcd refuses those
-		} else if err != nil {
+	if memory := s.guard.memory; memory != nil {
+		if op.transient && size > maxTransientBytes && priorityOf(op, op.obj, op.old) == ordinary {
+			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxTransientBytes>>10, gctuner.DescribeLimit()))
+		}
+		// The watch cache and a controller may each keep a copy.
+		need := 2 * (heapSize(op.obj) + objectBytes)
+		if _, err := op.admit(memory, need); err != nil {
 			return err
 		}
+		op.memory = need
+		s.observe(size)
 	}
-	op.disk = size
+	p, err := op.admit(&s.guard.disk, size+entryBytes)
+	if err == nil {
+		op.disk = size + entryBytes
+	} else if p != essential { // only etcd refuses those
+		return err
+	}
 	return nil
+}
+
+// admit classifies the write only if space is short.
+func (o *operation) admit(m *meter, size int64) (priority, error) {
+	if m.tryAdmit(o, size, ordinary) {
+		return ordinary, nil
+	}
+	p := priorityOf(o, o.obj, o.old)
+	return p, m.admit(o, size, p)
 }
 
 func (s *guardedStorage) release(op *operation) {
 	if op.disk > 0 {
 		s.guard.disk.done(op.disk, op.disk)
-		op.disk = 0
 	}
+	if op.memory > 0 {
+		s.guard.memory.done(op.memory, op.memory)
+	}
+	op.disk, op.memory = 0, 0
 }

@@ -15,13 +15,23 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 )
 
 func configMap(name string, size int) *corev1.ConfigMap {
 	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, BinaryData: map[string][]byte{"data": make([]byte, size)}}
+}
+
+// protobufClient is much faster than JSON for large objects.
+func protobufClient(config *rest.Config) kubernetes.Interface {
+	config = rest.CopyConfig(config)
+	config.ContentType, config.DisableCompression = runtime.ContentTypeProtobuf, true
+	return kubernetes.NewForConfigOrDie(config)
 }
 
 // wantInsufficientStorage checks for a 507 that names a limit.
@@ -44,23 +54,24 @@ func TestFullDatabase(t *testing.T) {
 			t.Parallel()
 			ctx, s := t.Context(), connect(ts.StartProcess(t, t.TempDir(), flag(t)).Config)
 			alice := s.issue(t, loginSigner, "alice")
-			namespaces, configMaps, leases := s.kube.CoreV1().Namespaces(), s.kube.CoreV1().ConfigMaps("full"), s.kube.CoordinationV1().Leases("full")
+			namespaces, configMaps, leases := s.kube.CoreV1().Namespaces(), protobufClient(s.config).CoreV1().ConfigMaps("full"), s.kube.CoordinationV1().Leases("full")
 			_, err := namespaces.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "full"}}, metav1.CreateOptions{})
 			check(t, err)
 			lease, err := leases.Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "leader"}}, metav1.CreateOptions{})
 			check(t, err)
-			held := configMap("held", 500_000)
+			held := configMap("held", 900_000)
 			held.Finalizers = []string{"example.com/a", "example.com/b"}
-			_, err = configMaps.Create(ctx, held, metav1.CreateOptions{})
+			held, err = configMaps.Create(ctx, held, metav1.CreateOptions{})
 			check(t, err)
 
 			// Old revisions exceed the quota, and are discarded.
-			for i := range 70 {
-				_, err := configMaps.Patch(ctx, "held", types.MergePatchType, fmt.Appendf(nil, `{"data":{"n":"%d"}}`, i), metav1.PatchOptions{})
+			for range 40 {
+				held.BinaryData["data"][0]++
+				held, err = configMaps.Update(ctx, held, metav1.UpdateOptions{})
 				check(t, err)
 			}
 
-			for _, size := range []int{500_000, 20_000} {
+			for _, size := range []int{900_000, 100_000} {
 				var err error
 				for i := 0; err == nil && i < 1000; i++ {
 					_, err = configMaps.Create(ctx, configMap(fmt.Sprintf("fill-%d-%d", size, i), size), metav1.CreateOptions{})

@@ -1,0 +1,228 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
+	"k8s.io/apiserver/pkg/endpoints/request"
+
+	"github.com/pinnace-io/pinnace/internal/gctuner"
+)
+
+const (
+	// Requests for objects of up to smallBytes are limited only by API Priority and Fairness.
+	smallBytes = 8 << 10
+	// readCopies and writeCopies are how many copies of an object a request holds at its peak.
+	readCopies, writeCopies = 5, 12
+	// maxBodyBytes is assumed for a body of unknown length.
+	maxBodyBytes = 3 << 20
+	// queuedBodyBytes is what HTTP/2 buffers for a request that is not being read.
+	queuedBodyBytes = 256 << 10
+	queueTimeout    = 15 * time.Second
+
+	// watchBytes approximates the memory of an idle watch.
+	watchBytes = 64 << 10
+	// A user's first fewWatches watches count as reads, so they are admitted when memory is full of objects.
+	fewWatches = 16
+)
+
+// Shares of the Go memory limit, in millionths, because the limit can change.
+const (
+	whole             = 1_000_000
+	requestsShare     = whole / 5
+	userRequestsShare = requestsShare / 2
+	userQueueShare    = whole / 32
+	userWatchesShare  = whole / 4
+)
+
+func shareOf(bytes int64) int64 { return max(bytes/max(gctuner.Limit()/whole, 1), 1) }
+
+// account holds what one user's requests use.
+type account struct {
+	requests        *semaphore.Weighted
+	queued, watches *semaphore.Weighted
+	openWatches     atomic.Int64
+	// references is guarded by the mutex of accounts.
+	references int
+}
+
+// accounts has an account for each user with a request in flight.
+type accounts struct {
+	mu     sync.Mutex
+	byUser map[string]*account
+}
+
+func (a *accounts) open(user string) *account {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	found := a.byUser[user]
+	if found == nil {
+		found = &account{
+			requests: semaphore.NewWeighted(userRequestsShare), queued: semaphore.NewWeighted(userQueueShare), watches: semaphore.NewWeighted(userWatchesShare),
+		}
+		a.byUser[user] = found
+	}
+	found.references++
+	return found
+}
+
+func (a *accounts) close(user string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.byUser[user].references--; a.byUser[user].references == 0 {
+		delete(a.byUser, user)
+	}
+}
+
+// requestState is what the filter tells the storage about a list or a watch.
+type requestState struct {
+	account *account
+	format  listFormat
+	// response is the memory that is reserved for encoding a list.
+	response atomic.Int64
+}
+
+type requestKey struct{}
+
+// Filter limits the memory of requests in flight and of watches. It must run after authorization.
+func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.Handler {
+	if g.memory == nil {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		info, hasInfo := request.RequestInfoFrom(r.Context())
+		user, hasUser := request.UserFrom(r.Context())
+		// The server's own requests must not wait: some are made on behalf of a request that is in flight.
+		if !hasInfo || !hasUser || !info.IsResourceRequest || isServer(r.Context()) {
+			next.ServeHTTP(w, r)
+			return
+		}
+		state := &requestState{account: g.accounts.open(user.GetName())}
+		defer g.accounts.close(user.GetName())
+		admit := g.admitRequest
+		if info.Verb == "watch" {
+			admit = g.admitWatch
+		}
+		release, err := admit(r, info, state.account)
+		if err != nil {
+			if info.Verb == "watch" { // a connection for each refused watch would take as much memory as the watches
+				w.Header().Set("Connection", "close")
+			}
+			responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)
+			return
+		}
+		defer release()
+		r = r.WithContext(context.WithValue(r.Context(), requestKey{}, state))
+		if info.Verb == "list" {
+			state.format = chooseFormat(r)
+			defer func() { g.memory.done(state.response.Swap(0), 0) }()
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// admitRequest waits until the user and the server have memory for a request that may involve a large object.
+func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *account) (release func(), _ error) {
+	body, copies := r.ContentLength, int64(writeCopies)
+	if r.Method == http.MethodGet {
+		body, copies = 0, readCopies
+	} else if body < 0 {
+		body = maxBodyBytes
+	}
+	size := min(body, maxBodyBytes)
+	if largest, ok := g.largest.Load(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}); ok && info.Verb != "create" {
+		size = max(size, largest.(*atomic.Int64).Load())
+	}
+	if size <= smallBytes {
+		return func() {}, nil
+	}
+	busy := func() error {
+		return apierrors.NewTooManyRequests("too many concurrent requests for large objects to stay within "+gctuner.DescribeLimit(), 1)
+	}
+	if body > 0 {
+		buffered := min(shareOf(min(body, queuedBodyBytes)), userQueueShare)
+		if !user.queued.TryAcquire(buffered) {
+			return nil, busy()
+		}
+		defer user.queued.Release(buffered)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), queueTimeout)
+	defer cancel()
+	share := min(shareOf(copies*size), userRequestsShare)
+	if user.requests.Acquire(ctx, share) != nil {
+		return nil, busy()
+	}
+	if g.requests.Acquire(ctx, share) != nil {
+		user.requests.Release(share)
+		return nil, busy()
+	}
+	return func() {
+		g.requests.Release(share)
+		user.requests.Release(share)
+	}, nil
+}
+
+// admitWatch responds with 429 whichever limit is reached, because informers then back off instead of listing again.
+func (g *Guard) admitWatch(r *http.Request, _ *request.RequestInfo, user *account) (release func(), _ error) {
+	share := shareOf(watchBytes)
+	if !user.watches.TryAcquire(share) {
+		return nil, tooManyWatches()
+	}
+	release = func() {
+		user.openWatches.Add(-1)
+		user.watches.Release(share)
+	}
+	p := ordinary
+	if user.openWatches.Add(1) <= fewWatches {
+		p = maintenance
+	}
+	if err := g.memory.admit(r.Context(), watchBytes, p); err != nil {
+		release()
+		return nil, apierrors.NewTooManyRequests(err.Error(), 0)
+	}
+	g.memory.done(watchBytes, watchBytes)
+	return release, nil
+}
+
+func tooManyWatches() *apierrors.StatusError {
+	return apierrors.NewTooManyRequests(fmt.Sprintf("too many watches: those of one user may take %d%% of %s. Close watches, or raise the limit",
+		100*userWatchesShare/whole, gctuner.DescribeLimit()), 0)
+}
+
+// chooseFormat returns how the response to a list is encoded. If memory is short, it turns off the indentation that curl
+// and browsers get without asking for it, which requires r to be a copy.
+func chooseFormat(r *http.Request) listFormat {
+	accept, query := r.Header.Get("Accept"), r.URL.Query()
+	pretty, _ := strconv.ParseBool(query.Get("pretty"))
+	if agent := r.UserAgent(); query.Get("pretty") == "" &&
+		(strings.HasPrefix(agent, "curl") || strings.HasPrefix(agent, "Wget") || strings.HasPrefix(agent, "Mozilla/5.0")) {
+		memory := gctuner.ReadMemory()
+		if pretty = memory.Live < memory.Limit/5; !pretty {
+			query.Set("pretty", "false")
+			r.URL = new(*r.URL)
+			r.URL.RawQuery = query.Encode()
+		}
+	}
+	isTable := strings.Contains(accept, "as=Table")
+	switch {
+	case pretty, strings.HasPrefix(accept, runtime.ContentTypeYAML), isTable && query.Get("includeObject") == "Object":
+		return bufferedObjects
+	case isTable:
+		return bufferedMetadata
+	}
+	return streamed
+}

@@ -1,0 +1,88 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"fmt"
+	"reflect"
+	"sync"
+
+	"k8s.io/apiserver/pkg/storage/cacher"
+	"k8s.io/apiserver/pkg/storage/cacher/store"
+)
+
+// history is the ring buffer of past events in a watch cache. k8s.io/apiserver limits it to between 100 and 102,400 events
+// whatever their size, and only new events push out old ones, so deleting objects would take memory instead of freeing it.
+// There is no API to shorten it, so this type uses unexported fields.
+type history struct {
+	lock      sync.Locker
+	snapshots *store.WatchCacheStorage
+	// events is a slice of pointers. Event number i is at i modulo its length, for start <= i < end.
+	events     reflect.Value
+	start, end *int
+	// incomplete makes watches from before start fail with 410.
+	incomplete *bool
+
+	// trimmed is the value of end at the last trim.
+	trimmed int
+}
+
+// historyOf returns an error if k8s.io/apiserver has changed the fields.
+func historyOf(delegator *cacher.CacheDelegator) (h *history, err error) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("this version of k8s.io/apiserver cannot run with a memory limit; set GOMEMLIMIT=off: %v", reason)
+		}
+	}()
+	watchCache := field(field(reflect.ValueOf(delegator), "cacher"), "watchCache")
+	ring := field(watchCache, "history")
+	h = &history{
+		lock:       watchCache.Interface().(sync.Locker),
+		snapshots:  field(watchCache, "storage").Interface().(*store.WatchCacheStorage),
+		events:     field(ring, "cache"),
+		start:      field(ring, "startIndex").Addr().Interface().(*int),
+		end:        field(ring, "endIndex").Addr().Interface().(*int),
+		incomplete: field(ring, "removedEventSinceRelist").Addr().Interface().(*bool),
+	}
+	inspect(reflect.New(h.events.Type().Elem().Elem()))
+	return h, nil
+}
+
+// field returns a writable field of the struct that pointer refers to.
+func field(pointer reflect.Value, name string) reflect.Value {
+	f := pointer.Elem().FieldByName(name)
+	return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
+}
+
+// inspect returns the size and the resource version of an event.
+func inspect(event reflect.Value) (size int64, version uint64) {
+	return objectBytes + referencedSize(field(event, "Object")) + referencedSize(field(event, "PrevObject")), field(event, "ResourceVersion").Uint()
+}
+
+// trim drops the oldest events, as the watch cache does when the buffer is full, until the rest fits in keep bytes. The
+// newest always stays, because it marks the resource version from which watches can start.
+func (h *history) trim(keep int64) {
+	h.lock.Lock()
+	defer h.lock.Unlock()
+	if h.trimmed == *h.end {
+		return
+	}
+	h.trimmed = *h.end
+	first, oldest := *h.end, uint64(0)
+	for ; first > *h.start; first-- {
+		size, version := inspect(h.events.Index((first - 1) % h.events.Len()))
+		if keep -= size; keep < 0 && first < *h.end {
+			break
+		}
+		oldest = version
+	}
+	if first == *h.start {
+		return
+	}
+	for ; *h.start < first; *h.start++ {
+		h.events.Index(*h.start % h.events.Len()).SetZero()
+	}
+	*h.incomplete = true
+	h.snapshots.CompactSnapshotsLocked(oldest)
+}

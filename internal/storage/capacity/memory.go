@@ -1,0 +1,111 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"time"
+
+	"k8s.io/component-base/metrics"
+	"k8s.io/component-base/metrics/legacyregistry"
+
+	"github.com/pinnace-io/pinnace/internal/gctuner"
+)
+
+// Percentages of the Go memory limit. Above the ceiling of ordinary writes there must be space for requests in flight,
+// for garbage, and for loading everything at the next startup.
+const (
+	trimPercent        = 40
+	ordinaryPercent    = 55
+	maintenancePercent = 75
+	essentialPercent   = 90
+)
+
+const (
+	// objectBytes approximates what caches and etcd's index add to each object and to each event.
+	objectBytes = 2 << 10
+	// historyShare is the fraction of the limit that each watch cache keeps as history when it is trimmed.
+	historyShare = 256
+)
+
+//nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
+var registerMemoryMetric = sync.OnceFunc(func() {
+	legacyregistry.RawMustRegister(metrics.NewGaugeFunc(&metrics.GaugeOpts{
+		Name:           "pinnace_memory_usage_ratio",
+		Help:           "Memory in use as a fraction of the amount at which the server refuses new objects. 0 without a memory limit.",
+		StabilityLevel: metrics.ALPHA,
+	}, func() float64 {
+		if !gctuner.HasMemoryLimit() {
+			return 0
+		}
+		memory := gctuner.ReadMemory()
+		return float64(memory.Live) / float64(max(memory.Limit/100*ordinaryPercent, 1))
+	}))
+})
+
+// memorySource measures the memory of the process. The live heap is known only after a garbage collection.
+type memorySource struct {
+	mu          sync.Mutex
+	histories   []*history
+	collections uint64
+}
+
+func (m *memorySource) addHistory(h *history) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.histories = append(m.histories, h)
+}
+
+func (m *memorySource) read(context.Context) (reading, bool) {
+	memory := gctuner.ReadMemory()
+	percent := max(memory.Limit/100, 1)
+	if memory.Live > trimPercent*percent {
+		m.trim(memory.Limit)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	stale := m.collections == memory.Collections
+	m.collections = memory.Collections
+	return reading{used: memory.Live, stale: stale, ceilings: [priorities]int64{
+		ordinary: ordinaryPercent * percent, maintenance: maintenancePercent * percent, essential: essentialPercent * percent,
+	}}, true
+}
+
+func (m *memorySource) trim(limit int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, h := range m.histories {
+		h.trim(limit / historyShare)
+	}
+}
+
+func (m *memorySource) reclaim(context.Context) {
+	m.trim(gctuner.ReadMemory().Limit)
+	runtime.GC()
+}
+
+func (m *memorySource) refusal(used, ceiling int64) error {
+	return insufficientStorage("not enough memory: %d MiB are in use, and %s allows %d MiB for this request. "+
+		"Delete objects, close watches, or raise the limit", used>>20, gctuner.DescribeLimit(), ceiling>>20)
+}
+
+// Run keeps the histories of the watch caches short until ctx is done. They also grow without requests to this server,
+// from the writes of other replicas.
+func (g *Guard) Run(ctx context.Context) {
+	if g.memory == nil {
+		return
+	}
+	ticker := time.NewTicker(readPeriod / 2)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+			g.memory.refresh(ctx)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package testserver
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// StartWithMemoryLimit is StartProcess in a cgroup with a memory limit. Where it cannot create one, it sets GOMEMLIMIT to what
+// the server would derive. Either way, the test fails if the anonymous memory of the process exceeds the limit.
+func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...string) *Process {
+	t.Helper()
+	setup := fmt.Sprintf("export GOMEMLIMIT=%dMiB", limitMiB*85/100)
+	if cgroup := newCgroup(t, limitMiB); cgroup != "" {
+		setup = fmt.Sprintf("unset GOMEMLIMIT\necho $$ >%q", filepath.Join(cgroup, "cgroup.procs"))
+	}
+	script, content := filepath.Join(t.TempDir(), "pinnace"), fmt.Appendf(nil, "#!/bin/sh -e\n%s\nexec %q \"$@\"\n", setup, Binary(t))
+	// A child of a parallel test must not inherit the open file, or running it fails with ETXTBSY.
+	syscall.ForkLock.RLock()
+	err := os.WriteFile(script, content, 0o700)
+	syscall.ForkLock.RUnlock()
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := StartBinary(t, script, dataDir, args...)
+	peak := make(chan int, 1)
+	go func() {
+		var peakKiB int
+		for ; t.Context().Err() == nil; time.Sleep(20 * time.Millisecond) {
+			status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.Command.Process.Pid))
+			_, anonymous, _ := strings.Cut(string(status), "RssAnon:")
+			var kib int
+			if _, err := fmt.Sscan(anonymous, &kib); err != nil {
+				break // the process has exited
+			}
+			peakKiB = max(peakKiB, kib)
+		}
+		peak <- peakKiB >> 10
+	}()
+	t.Cleanup(func() {
+		got := <-peak
+		t.Logf("peak anonymous memory: %d MiB", got)
+		if got > limitMiB {
+			t.Errorf("the server exceeded its limit of %d MiB", limitMiB)
+		}
+	})
+	return p
+}
+
+// newCgroup creates a child of this process's cgroup, or returns "". That takes cgroup v1, because in v2 a cgroup with
+// processes cannot have children with limits.
+func newCgroup(t *testing.T, limitMiB int) string {
+	t.Helper()
+	cgroups, _ := os.ReadFile("/proc/self/cgroup")
+	_, own, v1 := strings.Cut(string(cgroups), ":memory:")
+	own, _, _ = strings.Cut(own, "\n")
+	dir := filepath.Join("/sys/fs/cgroup/memory", own, UniqueName(fmt.Sprintf("pinnace-test-%d", os.Getpid())))
+	if !v1 || os.Mkdir(dir, 0o700) != nil {
+		return ""
+	}
+	t.Cleanup(func() { // the killed process takes a moment to leave
+		for deadline := time.Now().Add(Timeout); os.Remove(dir) != nil && time.Now().Before(deadline); {
+			time.Sleep(10 * time.Millisecond)
+		}
+	})
+	for name, value := range map[string]int{"memory.limit_in_bytes": limitMiB << 20, "memory.swappiness": 0} {
+		if os.WriteFile(filepath.Join(dir, name), fmt.Append(nil, value), 0o600) != nil {
+			return ""
+		}
+	}
+	return dir
+}
