@@ -40,6 +40,9 @@ import (
 type API struct {
 	scheme.Served
 	Storage map[string]rest.Storage
+	// ServedAsStored promises that lists and watches return stored objects unmodified, whoever asks. Only then may one
+	// request be served the bytes that were encoded for another.
+	ServedAsStored bool
 }
 
 // root returns /api for the core group and /apis for all others.
@@ -110,7 +113,7 @@ func (i installer) install(apis []API) error {
 func cacheableObjects(apis []API) (objects []runtime.Object) {
 	for _, a := range apis {
 		for _, resource := range a.Resources {
-			if !resource.Stored() || resource.Transient {
+			if !a.ServedAsStored || !resource.Stored() || resource.Transient {
 				continue
 			}
 			if object := resource.New(); reflect.TypeOf(object).Elem().Name() == resource.Kind {
@@ -161,7 +164,7 @@ func (i installer) installGroup(a API, converter managedfields.TypeConverter) er
 // installVersion adjusts the codecs in its own copy of the installer.
 func (i installer) installVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) ([]apidiscoveryv2.APIResourceDiscovery, error) {
 	// The cache holds one encoding per hub object, so only the hub version can use it.
-	if gv != a.As {
+	if gv != a.As || !a.ServedAsStored {
 		i.codecs = listcache.New(i.scheme.Requests, nil, 0)
 	}
 	// Media types are configured per group version, not per resource.
@@ -181,7 +184,7 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	optimizeWatches := !hasDeprecations(i.scheme, a, gv)
 	for _, name := range slices.Sorted(maps.Keys(group.Storage)) {
 		if optimizeWatches {
-			if err := i.watches.Add(group, name, group.Storage[name], codecs); err != nil {
+			if err := i.watches.Add(group, name, group.Storage[name], codecs, a.ServedAsStored); err != nil {
 				return nil, err
 			}
 		}

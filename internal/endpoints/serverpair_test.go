@@ -88,7 +88,7 @@ func newServerPair(t *testing.T) *serverPair {
 	must(t, err)
 
 	apps := slices.IndexFunc(served, func(group scheme.Served) bool { return group.As == appsv1.SchemeGroupVersion })
-	api := API{Served: served[apps]}
+	api := API{Served: served[apps], ServedAsStored: true}
 	api.Storage, err = registry.Groups()[apps].Storage(registry.Deps{
 		Scheme: s.Scheme, GroupVersion: api.As, Clock: clock.RealClock{}, RESTOptions: config.RESTOptionsGetter,
 	})

@@ -5,11 +5,14 @@ package server
 
 import (
 	"fmt"
+	"reflect"
+	"slices"
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/endpoints"
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/storage"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -19,12 +22,15 @@ import (
 func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 	var apis []endpoints.API
 	for i, group := range c.Groups {
-		served := c.Served[i]
+		served, builtin, restOptions := c.Served[i], hasBuiltinStorage(group), c.Generic.RESTOptionsGetter
+		if !builtin {
+			restOptions = pinnacestorage.WithCopies(restOptions)
+		}
 		storage, err := group.Storage(registry.Deps{
 			Scheme:        c.Scheme.Scheme,
 			GroupVersion:  served.As,
 			Clock:         c.Clock,
-			RESTOptions:   c.Generic.RESTOptionsGetter,
+			RESTOptions:   restOptions,
 			Authenticator: c.Generic.Authentication.Authenticator,
 			Audiences:     c.Generic.Authentication.APIAudiences,
 			Authorizer:    c.Generic.Authorization.Authorizer,
@@ -49,7 +55,15 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		if served.As.Group != served.Name {
 			endpoints.HideShortNames(storage)
 		}
-		apis = append(apis, endpoints.API{Served: served, Storage: storage})
+		apis = append(apis, endpoints.API{Served: served, Storage: storage, ServedAsStored: builtin})
 	}
 	return endpoints.Install(server, endpoints.Config{Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches}, apis)
+}
+
+// hasBuiltinStorage reports whether only Pinnace's code creates the storage of a group. The name cannot tell, because a
+// custom server may wrap a built-in group.
+func hasBuiltinStorage(group registry.Group) bool {
+	return slices.ContainsFunc(registry.Groups(), func(builtin registry.Group) bool {
+		return reflect.ValueOf(builtin.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
+	})
 }

@@ -85,8 +85,8 @@ func acceptsKnownType(accept string) bool {
 }
 
 // Add registers a resource if it can be watched. Apart from the codecs, the RequestScope must match the one that
-// k8s.io/apiserver/pkg/endpoints/installer.go builds.
-func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs) error {
+// k8s.io/apiserver/pkg/endpoints/installer.go builds. share lets equivalent requests use one storage watch.
+func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs, share bool) error {
 	lister, lists := storage.(rest.Lister)
 	watcher, isWatched := storage.(rest.Watcher)
 	scoper, scoped := storage.(rest.Scoper)
@@ -101,7 +101,7 @@ func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage 
 	gvr := group.GroupVersion.WithResource(resource)
 	formats := map[string]*sharedwatch.Format{}
 	for _, info := range codecs.SupportedMediaTypes() {
-		if info.MediaType == runtime.ContentTypeJSON || info.MediaType == runtime.ContentTypeProtobuf {
+		if share && (info.MediaType == runtime.ContentTypeJSON || info.MediaType == runtime.ContentTypeProtobuf) {
 			formats[info.MediaType] = sharedwatch.NewFormat(codecs, info, group.GroupVersion)
 		}
 	}

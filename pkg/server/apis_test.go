@@ -1,0 +1,119 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package server
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
+	"k8s.io/apiserver/pkg/registry/rest"
+	clientrest "k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// wrappedShips hides fields from a list with the selector !guest, and filters watches.
+type wrappedShips struct {
+	*genericregistry.Store
+	watches *atomic.Int32
+}
+
+func isGuest(options *metainternalversion.ListOptions) bool {
+	return options.LabelSelector != nil && options.LabelSelector.String() == "!guest"
+}
+
+func (s wrappedShips) List(ctx context.Context, options *metainternalversion.ListOptions) (runtime.Object, error) {
+	list, err := s.Store.List(ctx, options)
+	if err == nil && isGuest(options) {
+		for i := range list.(*ShipList).Items {
+			ship := &list.(*ShipList).Items[i]
+			ship.Port = ""
+			delete(ship.Labels, "cargo")
+		}
+	}
+	return list, err
+}
+
+func (s wrappedShips) Watch(ctx context.Context, options *metainternalversion.ListOptions) (watch.Interface, error) {
+	if isGuest(options) { // the garbage collector also watches
+		s.watches.Add(1)
+	}
+	events, err := s.Store.Watch(ctx, options)
+	if err != nil {
+		return nil, err
+	}
+	return watch.Filter(events, func(event watch.Event) (watch.Event, bool) { return event, false }), nil
+}
+
+func TestWrappedStorageIsServedPerRequest(t *testing.T) {
+	t.Parallel()
+	var port, watches atomic.Int32
+	group := fleet()
+	group.Storage = func(deps registry.Deps) (map[string]rest.Storage, error) {
+		endpoints, err := fleet().Storage(deps)
+		store := endpoints["ships"].(*genericregistry.Store)
+		store.Decorator = func(object runtime.Object) {
+			if list, ok := object.(*ShipList); ok {
+				for i := range list.Items {
+					list.Items[i].Port = fmt.Sprint("port-", port.Load())
+				}
+			}
+		}
+		return map[string]rest.Storage{"ships": wrappedShips{store, &watches}}, err
+	}
+	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), group)
+	must(t, err)
+	s, err := New(t.Context(), c.Complete())
+	must(t, err)
+	run(t, s)
+	ready(t, s)
+	const ships = "/apis/fleet.test/v1/namespaces/default/ships"
+	send(t, s, testRequest{"POST", ships, "", `{"metadata":{"name":"first","labels":{"cargo":"tea"}}}`, http.StatusCreated})
+	list := func(query string) string { return send(t, s, testRequest{"GET", ships + query, "", "", http.StatusOK}) }
+
+	for _, want := range []string{"port-0", "port-1"} {
+		if got := list(""); !strings.Contains(got, want) || !strings.Contains(got, `"tea"`) {
+			t.Errorf("the full list lacks %s or the label: %s", want, got)
+		}
+		if got := list("?labelSelector=!guest"); strings.Contains(got, "port-") || strings.Contains(got, `"tea"`) {
+			t.Errorf("the guest's list has hidden fields: %s", got)
+		}
+		port.Add(1)
+	}
+
+	client, err := clientrest.HTTPClientFor(s.loopback)
+	must(t, err)
+	for range 3 {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+ships+"?watch=1&labelSelector=!guest&resourceVersion=1000000", nil)
+		must(t, err)
+		response, err := client.Do(request)
+		must(t, err)
+		defer response.Body.Close()
+	}
+	if got := watches.Load(); got != 3 {
+		t.Errorf("3 requests called Watch %d times", got)
+	}
+}
+
+func TestHasBuiltinStorage(t *testing.T) {
+	t.Parallel()
+	for _, group := range completed(t, t.TempDir(), nil).Extension().AllGroups() {
+		if !hasBuiltinStorage(group) {
+			t.Errorf("group %q is not recognized, so it has no list cache and no shared watches", group.Name)
+		}
+		wrapped := group
+		wrapped.Storage = func(deps registry.Deps) (map[string]rest.Storage, error) { return group.Storage(deps) }
+		if hasBuiltinStorage(wrapped) {
+			t.Errorf("group %q counts as built-in with wrapped storage", group.Name)
+		}
+	}
+}
