@@ -8,12 +8,17 @@ import (
 	"context"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/audit/policy"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
+	"k8s.io/apiserver/plugin/pkg/audit/buffered"
+	"k8s.io/apiserver/plugin/pkg/audit/truncate"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/configfiles"
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // Config configures audit logging.
@@ -22,7 +27,7 @@ type Config struct {
 	Options genericoptions.AuditOptions
 }
 
-// ApplyTo sets the audit policy and backend of config.
+// ApplyTo sets the audit policy, the backend and its health checks in config.
 func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) error {
 	o := c.Options
 	if o.LogOptions.Path == "" && o.WebhookOptions.ConfigFile == "" {
@@ -39,10 +44,58 @@ func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) er
 			return err
 		}
 	}
-	if err := o.ApplyTo(config); err != nil {
+	backend, err := newBackend(ctx, o, config)
+	if err != nil {
 		return fmt.Errorf("configuring audit logging (check --audit-log-path and --audit-webhook-config-file): %w", err)
 	}
 	config.AuditPolicyRuleEvaluator = policy.NewPolicyRuleEvaluator(p)
-	config.AuditBackend = boundedShutdownBackend{Backend: config.AuditBackend, logger: klog.FromContext(ctx)}
+	config.AuditBackend = boundedShutdownBackend{Backend: backend, logger: klog.FromContext(ctx)}
 	return applyRedaction(config, p)
+}
+
+// newBackend builds what AuditOptions.ApplyTo does, but with a monitoredSink directly around each sink, below its buffer.
+func newBackend(ctx context.Context, o genericoptions.AuditOptions, config *genericapiserver.Config) (audit.Backend, error) {
+	log, webhook := o, o
+	log.WebhookOptions.ConfigFile, webhook.LogOptions.Path = "", ""
+	if o.LogOptions.MaxSize == 0 && userfile.IsPipe(o.LogOptions.Path) {
+		klog.FromContext(ctx).Info("Opening the audit log, which waits until the pipe has a reader", "path", o.LogOptions.Path)
+	}
+	var backends []audit.Backend
+	for _, one := range []struct {
+		options  *genericoptions.AuditOptions
+		batch    *genericoptions.AuditBatchOptions
+		truncate *genericoptions.AuditTruncateOptions
+		version  string
+	}{
+		{&log, &log.LogOptions.BatchOptions, &log.LogOptions.TruncateOptions, o.LogOptions.GroupVersionString},
+		{&webhook, &webhook.WebhookOptions.BatchOptions, &webhook.WebhookOptions.TruncateOptions, o.WebhookOptions.GroupVersionString},
+	} {
+		mode, truncating := one.batch.Mode, one.truncate.Enabled
+		one.batch.Mode, one.truncate.Enabled = genericoptions.ModeBlockingStrict, false // leaves the sink unwrapped
+		if err := one.options.ApplyTo(config); err != nil {
+			return nil, err
+		}
+		if config.AuditBackend == nil {
+			continue
+		}
+		sink := &monitoredSink{Backend: config.AuditBackend, mode: mode}
+		config.HealthzChecks = append(config.HealthzChecks, sink)
+		// All replicas share a webhook, and batch mode exists to keep serving while it is down.
+		if one.options == &log || mode != genericoptions.ModeBatch {
+			config.AddReadyzChecks(sink)
+		}
+		var backend audit.Backend = sink
+		if mode == genericoptions.ModeBatch {
+			backend = buffered.NewBackend(backend, one.batch.BatchConfig)
+		}
+		if truncating {
+			version, err := schema.ParseGroupVersion(one.version)
+			if err != nil {
+				return nil, err
+			}
+			backend = truncate.NewBackend(backend, one.truncate.TruncateConfig, version)
+		}
+		backends = append(backends, backend)
+	}
+	return audit.Union(backends...), nil
 }

@@ -4,6 +4,7 @@
 package lifecycle
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -93,6 +94,33 @@ func TestShutdownWithBlockedAuditSink(t *testing.T) {
 	if err := p.Stop(t, syscall.SIGTERM); err != nil || !strings.Contains(p.Stderr.String(), "buffered events are lost") {
 		t.Errorf("exited with %v: %s", err, p.Stderr)
 	}
+}
+
+func TestRequestsWithBlockedAuditSink(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "pipe")
+	if err := syscall.Mkfifo(path, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	policy := filepath.Join(t.TempDir(), "policy.yaml")
+	ts.WriteFile(t, policy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata, nonResourceURLs: [/version]}]\n")
+	p := ts.StartProcess(t, t.TempDir(), "--audit-log-path="+path, "--audit-policy-file="+policy)
+	get := func(path string) ts.Response {
+		return ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: path})
+	}
+	ts.WantCode(t, get("/version"), http.StatusOK)
+	ts.WantCode(t, get("/readyz/audit-log"), http.StatusInternalServerError)
+	ts.WantCode(t, get("/livez"), http.StatusOK)
+
+	reader, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	if line, err := bufio.NewReader(reader).ReadString('\n'); !strings.Contains(line, "/version") {
+		t.Errorf("the pending event is lost: read %q, %v", line, err)
+	}
+	ts.Eventually(t, func() error { return ts.DiffError(http.StatusOK, get("/readyz").Code) })
 }
 
 func TestLogReaderExits(t *testing.T) {
