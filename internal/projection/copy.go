@@ -24,6 +24,8 @@ func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) 
 	if native != nil {
 		desired.ObjectMeta = *native.ObjectMeta.DeepCopy()
 	}
+	// Only the source decides when the copy is deleted. The garbage collector would delete it with a former owner.
+	desired.OwnerReferences = nil
 	desired.Labels = projectedLabels(source)
 	desired.Labels[sourceUIDLabel] = string(source.UID)
 	metav1.SetMetaDataAnnotation(&desired.ObjectMeta, sourceAnnotation, sourceName)
@@ -33,6 +35,20 @@ func desiredCopy(source, native *appsv1.DaemonSet, sourceName, revision string) 
 	// An adopted DaemonSet must not be pruned by the tool that created it.
 	maps.DeleteFunc(desired.Annotations, func(key, _ string) bool { return isTrackingKey(key) && !preventsPruning(key) })
 	return desired
+}
+
+// keepHostChanges keeps the spec or the pod template of native in desired, if neither the source nor a user has changed it
+// since it was written. Writing it again would undo the host's mutations on creation, and so restart the pods.
+func keepHostChanges(desired, source, native *appsv1.DaemonSet, r record, template string) {
+	// The record of a new copy is stored after its creation, and that write can fail.
+	unrecorded := r.CopyUID == "" && native.Generation == 1 &&
+		native.Annotations[sourceGenerationAnnotation] == desired.Annotations[sourceGenerationAnnotation]
+	switch {
+	case unrecorded, r.describes(native) && r.SourceGeneration == source.Generation:
+		desired.Spec = native.Spec
+	case r.describes(native) && r.Template == template:
+		desired.Spec.Template = native.Spec.Template
+	}
 }
 
 // detach turns a copy into an ordinary DaemonSet.

@@ -17,6 +17,9 @@ import (
 // maxRecordSize bounds the size of the record annotation, including its key.
 const maxRecordSize = 512
 
+// templateIDLength keeps a record within maxRecordSize.
+const templateIDLength = 22
+
 // record is the projection state of a source. It is stored in an annotation, and signed together with every field of
 // the source that affects the copy. A valid record proves that all writes to those fields were authorized.
 type record struct {
@@ -29,7 +32,10 @@ type record struct {
 	// copy: a mutating webhook could change the generation again with that very write.
 	CopyUID        types.UID `json:"copyUID,omitempty"`
 	CopyGeneration int64     `json:"copyGeneration,omitempty"`
-	// Adopting means that they describe a native DaemonSet that a user has asked to overwrite instead.
+	// SourceGeneration and Template identify the spec and the pod template that were written then.
+	SourceGeneration int64  `json:"sourceGeneration,omitempty"`
+	Template         string `json:"template,omitempty"`
+	// Adopting means that CopyUID and CopyGeneration describe a native DaemonSet that a user has asked to overwrite instead.
 	Adopting bool `json:"adopting,omitempty"`
 
 	// Deletion is the policy that the source was deleted with. The garbage collector removes the finalizers that
@@ -46,6 +52,12 @@ func (r record) owns(source, native *appsv1.DaemonSet) bool {
 // describes reports whether native has the recorded UID and generation.
 func (r record) describes(native *appsv1.DaemonSet) bool {
 	return native.UID == r.CopyUID && native.Generation == r.CopyGeneration
+}
+
+// templateID identifies the pod template of a stored source.
+func (k signingKey) templateID(source *appsv1.DaemonSet) (string, error) {
+	encoded, err := json.Marshal(source.Spec.Template)
+	return k.mac("template", string(encoded))[:templateIDLength], err
 }
 
 // revision identifies the content that source gives its copy. It cannot be predicted without the key.

@@ -148,6 +148,9 @@ func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.Daemo
 	if owner := metav1.GetControllerOf(native); owner != nil {
 		return record{}, apierrors.NewBadRequest(fmt.Sprintf("cannot adopt the native DaemonSet: it is controlled by %s %q", owner.Kind, owner.Name))
 	}
+	for _, owner := range native.OwnerReferences {
+		warning.AddWarning(ctx, "", fmt.Sprintf("adoption removes the owner %s %q from the native DaemonSet", owner.Kind, owner.Name))
+	}
 	return record{Adopting: true, CopyUID: native.UID, CopyGeneration: native.Generation}, nil
 }
 

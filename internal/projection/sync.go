@@ -78,10 +78,14 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 	if err != nil {
 		return err
 	}
+	template, err := c.key.templateID(source)
+	if err != nil {
+		return err
+	}
 	owned := native != nil && r.owns(source, native)
 	applied := r.Applied == revision && r.Pending == ""
 	// Specs are never compared: the host's defaults and webhooks can make them differ permanently.
-	if !owned || !applied || !r.describes(native) {
+	if !owned || !applied || !r.describes(native) || len(native.OwnerReferences) > 0 {
 		// Reverting needs no pending revision, because the copy keeps the one that is recorded.
 		if !applied {
 			if owned {
@@ -92,7 +96,11 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 				return err
 			}
 		}
-		written, err := c.writeNative(ctx, desiredCopy(source, native, c.sources.qualifiedName(source.Name), revision))
+		next := desiredCopy(source, native, c.sources.qualifiedName(source.Name), revision)
+		if owned {
+			keepHostChanges(next, source, native, r, template)
+		}
+		written, err := c.writeNative(ctx, next)
 		if err != nil {
 			desired := source.DeepCopy()
 			if owned {
@@ -109,7 +117,8 @@ func (c *controller) project(ctx context.Context, source, native *appsv1.DaemonS
 
 	desired := source.DeepCopy()
 	mirrorStatus(desired, native, true)
-	if err := c.key.sign(desired, record{Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation}); err != nil {
+	r = record{Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation, SourceGeneration: source.Generation, Template: template}
+	if err := c.key.sign(desired, r); err != nil {
 		return err
 	}
 	if err := c.report(ctx, source, desired, outcome{reasonSynced, "The native DaemonSet of the same name is up to date."}); err != nil {

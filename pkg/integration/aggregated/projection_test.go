@@ -41,6 +41,8 @@ func TestProjection(t *testing.T) {
 			"selector":       testAdoptingOtherSelector,
 			"rejected":       testRejectedCopy,
 			"mutated-copy":   testMutatedCopy,
+			"mutated-once":   testCopyMutatedOnCreate,
+			"owned":          testAdoptingOwnedDaemonSet,
 			"mutated-source": testMutatedSource,
 			"mutated-status": testMutatedSourceStatus,
 			"permissions":    testProjectionPermissions,
@@ -231,6 +233,37 @@ func testMutatedCopy(_ *testing.T, source daemonSetRef) {
 	source.resync()
 	source.awaitRollout()
 	source.native().expect("agent:1", 2) // every write would increment the generation
+}
+
+func testCopyMutatedOnCreate(_ *testing.T, source daemonSetRef) {
+	native := source.native()
+	native.awaitPolicy("agent:mutated")
+	source.start()
+	source.patch("{metadata: {labels: {team: a}}}")
+	native.await("the label", func(ds *appsv1.DaemonSet) bool { return ds.Labels["team"] == "a" })
+	native.expect("agent:mutated", 1)
+	source.patch("{spec: {revisionHistoryLimit: 3}}")
+	source.awaitRollout()
+	native.expect("agent:mutated", 2)
+	source.setImage("agent:2")
+	source.awaitRollout()
+	native.expect("agent:2", 3)
+}
+
+func testAdoptingOwnedDaemonSet(t *testing.T, source daemonSetRef) {
+	native := source.native()
+	owners := strings.Replace(native.ownedByNamespace(), ", controller: true", "", 1)
+	native.create(owners)
+	source.create("")
+	source.patch(adoptPatch)
+	source.awaitRollout()
+	if got := native.get().OwnerReferences; len(got) > 0 {
+		t.Fatalf("the adopted copy has the owners %v", got)
+	}
+	// An earlier release may have left owners on a copy.
+	native.patch("{metadata: {" + owners + "}}")
+	native.await("the removal of the owner", func(ds *appsv1.DaemonSet) bool { return len(ds.OwnerReferences) == 0 })
+	native.expect("agent:1", 1)
 }
 
 func testMutatedSource(_ *testing.T, source daemonSetRef) {

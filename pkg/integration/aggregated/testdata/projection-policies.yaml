@@ -73,3 +73,22 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: {name: rejected}
 spec: {policyName: rejected, validationActions: [Deny]}
+---
+# Changes the pod template of a copy only when it is created.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: mutated-once}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [mutated-once], operations: [CREATE]}
+  reinvocationPolicy: Never
+  mutations:
+  - patchType: JSONPatch
+    jsonPatch:
+      expression: '[JSONPatch{op: "add", path: "/spec/template/spec/containers/0/image", value: "agent:mutated"}]'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: mutated-once}
+spec: {policyName: mutated-once}
