@@ -70,7 +70,7 @@ invalid command line.`,
 	set.StringVar(&flags.suffix, "api-group-suffix", "",
 		"The server's --api-group-suffix. By default it is detected from the APIServices that reference the Service.")
 	set.StringVarP(&flags.output, "output", "o", "", "Output format: json. Defaults to text.")
-	set.DurationVar(&flags.timeout, "timeout", 10*time.Second, "Timeout for each check.")
+	durationFlag(set, &flags.timeout, "timeout", 10*time.Second, "Timeout for each check.")
 	return command
 }
 

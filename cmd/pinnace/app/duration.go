@@ -4,21 +4,18 @@
 package app
 
 import (
-	"errors"
-	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 const day = 24 * time.Hour
 
-// dayDuration is a flag for a non-negative duration that may start with a number of days.
+// dayDuration is a flag for a non-negative duration in the syntax of userfile.ParseDuration.
 type dayDuration time.Duration
-
-var leadingDays = regexp.MustCompile(`^(\d{1,5})d(.*)$`)
 
 func durationFlag(flags *pflag.FlagSet, target *time.Duration, name string, value time.Duration, usage string) {
 	*target = value
@@ -26,15 +23,9 @@ func durationFlag(flags *pflag.FlagSet, target *time.Duration, name string, valu
 }
 
 func (d *dayDuration) Set(text string) error {
-	var days int
-	if match := leadingDays.FindStringSubmatch(text); match != nil {
-		days, _ = strconv.Atoi(match[1])
-		text = "0s" + match[2]
-	}
-	rest, err := time.ParseDuration(text)
-	total := time.Duration(days)*day + rest
+	total, err := userfile.ParseDuration(text)
 	if err != nil || total < 0 {
-		return errors.New("must be a duration such as 30d, 12h or 90s")
+		return userfile.ErrDuration
 	}
 	*d = dayDuration(total)
 	return nil

@@ -8,9 +8,11 @@ import (
 	"errors"
 	"strings"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// Duration is a time.Duration that the file has as text, "1h30m". Text that is none is kept for Validate, which knows the field's path;
+// Duration is a time.Duration that the file has as text, "90d" or "1h30m". Text that is none is kept for Validate, which knows the field's path;
 // a decoder doesn't.
 type Duration struct {
 	time.Duration
@@ -24,7 +26,7 @@ func (d *Duration) UnmarshalJSON(value []byte) error {
 	var text string
 	err := json.Unmarshal(value, &text)
 	if err == nil {
-		d.Duration, err = time.ParseDuration(text)
+		d.Duration, err = userfile.ParseDuration(text)
 	}
 	if err != nil {
 		d.wrong = strings.Trim(string(value), `"`)

@@ -158,8 +158,8 @@ signers[5].signerName: Unsupported value: "kubernetes.io/*": supported values: "
 		},
 		"authorities of signers": {header + "signers: [{signerName: a.b/a}, {signerName: a.b/b, authority: x}]", `signers[0].authority: Required value
 signers[1].authority: Unsupported value: "x": supported values: "pinnace"`},
-		"durations that are none": {header + signer + "minDuration: 1d\n  maxDuration: 5", `signers[0].minDuration: Invalid value: "1d": must be a duration in hours, minutes and seconds such as "720h" or "1h30m"
-signers[0].maxDuration: Invalid value: "5": must be a duration in hours, minutes and seconds such as "720h" or "1h30m"`},
+		"durations that are none": {header + signer + "minDuration: 1day\n  maxDuration: 5", `signers[0].minDuration: Invalid value: "1day": must be a duration such as 30d, 1y or 1h30m
+signers[0].maxDuration: Invalid value: "5": must be a duration such as 30d, 1y or 1h30m`},
 		"durations that are too short": {header + signer + "minDuration: 9m\n  maxDuration: -1h", `signers[0].minDuration: Invalid value: "9m0s": must be at least 10m0s
 signers[0].maxDuration: Invalid value: "-1h0m0s": must be at least 10m0s`},
 		"a least that is the most": {header + signer + "minDuration: 9000h", `signers[0].maxDuration: Invalid value: "8760h0m0s": must be at least minDuration, 9000h0m0s`},
@@ -191,7 +191,7 @@ signers[0].approval[2].subresource: Unsupported value: "x": supported values: "n
 		"approval of kubelets": {header + kubelet + "approval: [{name: a, subresource: nodeclient}, {name: b, subresource: selfnodeclient, expression: x}]", ""},
 		"retention": {header + signer + "retention: {issued: 0s}\nretention: {pending: 59s, denied: x}", `signers[0].retention.issued: Invalid value: "0s": must be at least 1m0s
 retention.pending: Invalid value: "59s": must be at least 1m0s
-retention.denied: Invalid value: "x": must be a duration in hours, minutes and seconds such as "720h" or "1h30m"`},
+retention.denied: Invalid value: "x": must be a duration such as 30d, 1y or 1h30m`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/internal/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
@@ -326,7 +327,7 @@ func (r Retention) validate(path *field.Path) field.ErrorList {
 func (d *Duration) validate(least time.Duration, path *field.Path) field.ErrorList {
 	switch {
 	case d.wrong != "":
-		return field.ErrorList{field.Invalid(path, d.wrong, `must be a duration in hours, minutes and seconds such as "720h" or "1h30m"`)}
+		return field.ErrorList{field.Invalid(path, d.wrong, userfile.ErrDuration.Error())}
 	case d.Duration < least:
 		return field.ErrorList{field.Invalid(path, d.String(), "must be at least "+least.String())}
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/pflag"
 	cliflag "k8s.io/component-base/cli/flag"
 	logsapi "k8s.io/component-base/logs/api/v1"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // Parse sets what args say by the flags of AddFlags; what they don't mention stays as it is. The error is the first mistake.
@@ -108,6 +110,9 @@ func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	o.Tracing.AddFlags(observability)
 	logsapi.AddFlags(o.Logs, sets.FlagSet("Logs"))
 	overrideUsage(sets)
+	for _, flags := range sets.FlagSets {
+		userfile.ExtendDurationFlags(flags)
+	}
 }
 
 // overrideUsage replaces upstream help texts that are incomplete or wrong for Pinnace.
