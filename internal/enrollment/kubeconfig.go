@@ -13,7 +13,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/client-go/rest"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
@@ -59,18 +61,56 @@ func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clie
 	if err != nil {
 		return err
 	}
-	clusterName := cmp.Or(client.ClusterName, u.Program)
-	contextName := u.Name + "@" + clusterName
-	err = write(&clientcmdapi.Config{
-		Clusters:       map[string]*clientcmdapi.Cluster{clusterName: cluster},
-		AuthInfos:      map[string]*clientcmdapi.AuthInfo{u.Name: {ClientCertificateData: userfile.EncodeCertificates(chain...), ClientKeyData: keyPEM}},
-		Contexts:       map[string]*clientcmdapi.Context{contextName: {Cluster: clusterName, AuthInfo: u.Name}},
-		CurrentContext: contextName,
-	}, chain[0])
+	// This follows the wait for approval, during which a rotation may begin.
+	roots, err := client.ServerRoots(ctx)
 	if err != nil {
+		return fmt.Errorf("reading the server's roots: %w\nrun the same command again to resume", err)
+	}
+	if len(roots) > 0 && len(cluster.CertificateAuthorityData) > 0 {
+		cluster.CertificateAuthorityData = userfile.EncodeCertificates(roots...)
+	}
+	credentials := &clientcmdapi.AuthInfo{ClientCertificateData: userfile.EncodeCertificates(chain...), ClientKeyData: keyPEM}
+	switch err := client.CheckLogin(ctx, chain[0].Subject.CommonName, credentials.ClientCertificateData, keyPEM); {
+	case errors.Is(err, caclient.ErrLoginRejected):
+		return u.explainRejection(err, chain[0], keyPath)
+	case err != nil:
+		u.Report("Warning: could not check that the certificate logs in: %v", err)
+	}
+	if err := write(u.kubeconfig(client.ClusterName, cluster, credentials), chain[0]); err != nil {
 		return err
 	}
 	return os.RemoveAll(keyPath)
+}
+
+// kubeconfig names its entries after the server, so that it merges with the kubeconfigs of other servers. source is the
+// server's name in the kubeconfig of the command.
+func (u User) kubeconfig(source string, cluster *clientcmdapi.Cluster, credentials *clientcmdapi.AuthInfo) *clientcmdapi.Config {
+	clusterName, alias := source, cmp.Or(source, u.Program)
+	if userfile.IsGeneratedClusterName(source) {
+		alias = "pinnace"
+	}
+	// These names are the same for every server. Only a context keeps them, for scripts.
+	if slices.Contains([]string{"pinnace", u.Program, "kubernetes", "default"}, alias) {
+		clusterName = userfile.ClusterName(cluster.Server, cluster.CertificateAuthorityData, source)
+	}
+	name := u.Name + "@" + clusterName
+	context := &clientcmdapi.Context{Cluster: clusterName, AuthInfo: name}
+	return &clientcmdapi.Config{
+		Clusters:       map[string]*clientcmdapi.Cluster{clusterName: cluster},
+		AuthInfos:      map[string]*clientcmdapi.AuthInfo{name: credentials},
+		Contexts:       map[string]*clientcmdapi.Context{name: context, u.Name + "@" + alias: context},
+		CurrentContext: name,
+	}
+}
+
+// explainRejection leaves the key in place, because the server may be about to trust the CA.
+func (u User) explainRejection(err error, certificate *x509.Certificate, keyPath string) error {
+	err = fmt.Errorf("certificate %s from signer %s cannot log in: %w\nuse --signer=%s, or put the CA %q in the server's --client-ca-file if all its client certificates should log in",
+		certid.Serial(certificate.SerialNumber), u.Signer, err, certificatesv1.KubeAPIServerClientSignerName, certificate.Issuer)
+	if keyPath == "" {
+		return err
+	}
+	return fmt.Errorf("%w\nthe key is kept in %s; run the same command again to resume", err, keyPath)
 }
 
 // abandon removes the key if its CSR can no longer yield a usable certificate.

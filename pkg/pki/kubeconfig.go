@@ -14,10 +14,12 @@ import (
 	clientcmdv1 "k8s.io/client-go/tools/clientcmd/api/v1"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// clusterName is how the cluster and its context are called in a kubeconfig.
-const clusterName = "pinnace"
+// commonName names a second cluster and context that are the same for every server, for scripts.
+const commonName = "pinnace"
 
 // WriteKubeconfig writes a kubeconfig with which the administrator reaches the server at an https URL. It holds the
 // certificates and the key, has mode 0600, and replaces the file that is there. trusted are further PEM certificates
@@ -32,22 +34,19 @@ func (b *Bundle) writeKubeconfig(env env, path, serverURL string, trusted ...[]b
 		return fmt.Errorf("kubeconfig %s: server %q: %w", path, serverURL, err)
 	}
 	authorities := bytes.Join(append([][]byte{b.CA.CertPEM}, trusted...), []byte("\n"))
+	name := userfile.ClusterName(serverURL, b.CA.CertPEM, currentContext(path))
+	cluster := clientcmdv1.Cluster{Server: serverURL, CertificateAuthorityData: authorities}
+	user := clientcmdv1.AuthInfo{ClientCertificateData: b.Admin.CertPEM, ClientKeyData: b.Admin.KeyPEM}
 	content, err := yaml.Marshal(clientcmdv1.Config{
 		APIVersion: clientcmdv1.SchemeGroupVersion.String(),
 		Kind:       "Config",
-		Clusters: []clientcmdv1.NamedCluster{{
-			Name:    clusterName,
-			Cluster: clientcmdv1.Cluster{Server: serverURL, CertificateAuthorityData: authorities},
-		}},
-		AuthInfos: []clientcmdv1.NamedAuthInfo{{
-			Name:     adminName,
-			AuthInfo: clientcmdv1.AuthInfo{ClientCertificateData: b.Admin.CertPEM, ClientKeyData: b.Admin.KeyPEM},
-		}},
-		Contexts: []clientcmdv1.NamedContext{{
-			Name:    clusterName,
-			Context: clientcmdv1.Context{Cluster: clusterName, AuthInfo: adminName},
-		}},
-		CurrentContext: clusterName,
+		Clusters:   []clientcmdv1.NamedCluster{{Name: name, Cluster: cluster}, {Name: commonName, Cluster: cluster}},
+		AuthInfos:  []clientcmdv1.NamedAuthInfo{{Name: adminName + "@" + name, AuthInfo: user}, {Name: adminName, AuthInfo: user}},
+		Contexts: []clientcmdv1.NamedContext{
+			{Name: name, Context: clientcmdv1.Context{Cluster: name, AuthInfo: adminName + "@" + name}},
+			{Name: commonName, Context: clientcmdv1.Context{Cluster: commonName, AuthInfo: adminName}},
+		},
+		CurrentContext: name,
 	})
 	if err != nil {
 		return fmt.Errorf("kubeconfig %s: %w", path, err)
@@ -58,6 +57,18 @@ func (b *Bundle) writeKubeconfig(env env, path, serverURL string, trusted ...[]b
 		return nil // the disk may be full
 	}
 	return env.writeFile(path, content, keyMode)
+}
+
+// currentContext returns the current context of a kubeconfig, or "" if there is no readable one.
+func currentContext(path string) string {
+	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
+	var config clientcmdv1.Config
+	if content, err := os.ReadFile(path); err != nil || yaml.Unmarshal(content, &config) != nil {
+		return ""
+	}
+	return config.CurrentContext
 }
 
 // isWritten tells whether a file of this user's, which nobody else can read, has a content.

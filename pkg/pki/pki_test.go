@@ -784,7 +784,7 @@ func TestWriteKubeconfig(t *testing.T) {
 	}
 	raw, err := clientcmd.LoadFromFile(path)
 	must(t, err)
-	if raw.CurrentContext != "pinnace" || raw.Clusters["pinnace"] == nil || raw.AuthInfos["kubernetes-admin"] == nil || raw.Contexts["pinnace"] == nil {
+	if !strings.HasPrefix(raw.CurrentContext, "pinnace-127-0-0-1-") || raw.Clusters["pinnace"] == nil || raw.AuthInfos["kubernetes-admin"] == nil || raw.Contexts["pinnace"] == nil {
 		t.Errorf("kubeconfig: %+v", raw)
 	}
 }

@@ -9,9 +9,13 @@ import (
 	"io/fs"
 	"net/url"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 func newKubeconfig(o Options) *cobra.Command {
@@ -63,7 +67,25 @@ func readAdminKubeconfig(dataDir, server string) ([]byte, error) {
 		return nil, fmt.Errorf("reading %s: %w", path, err)
 	}
 	if server != "" {
-		config.Clusters[config.Contexts[config.CurrentContext].Cluster].Server = server
+		setServer(config, server)
 	}
 	return clientcmd.Write(*config)
+}
+
+// setServer changes the URL in an admin kubeconfig, and the names that derive from it.
+func setServer(config *clientcmdapi.Config, server string) {
+	for _, cluster := range config.Clusters {
+		cluster.Server = server
+	}
+	old := *config.Contexts[config.CurrentContext]
+	if !userfile.IsGeneratedClusterName(old.Cluster) {
+		return
+	}
+	cluster, user := config.Clusters[old.Cluster], config.AuthInfos[old.AuthInfo]
+	delete(config.Clusters, old.Cluster)
+	delete(config.AuthInfos, old.AuthInfo)
+	delete(config.Contexts, config.CurrentContext)
+	name := userfile.ClusterName(server, nil, old.Cluster)
+	context := &clientcmdapi.Context{Cluster: name, AuthInfo: strings.Replace(old.AuthInfo, old.Cluster, name, 1)}
+	config.Clusters[name], config.AuthInfos[context.AuthInfo], config.Contexts[name], config.CurrentContext = cluster, user, context, name
 }

@@ -30,9 +30,10 @@ func newKubeconfigCreate(o Options) *cobra.Command {
 		Use:   "create USER",
 		Short: "Get a client certificate and print a kubeconfig with it",
 		Long: `Get a client certificate for a user, and print a kubeconfig that holds only that
-user's credentials, and the server address and CA of your current context. It
-contains a private key, so a file that it is redirected to gets mode 0600. The
-user has no permissions until you bind a role.
+user's credentials, and the address and current roots of the server. It contains
+a private key, so a file that it is redirected to gets mode 0600. The command
+fails if the certificate does not log in. The user has no permissions until you
+bind a role.
 
 If the wait is interrupted, run the same command again to resume it. Until then
 the key is kept in your cache directory.

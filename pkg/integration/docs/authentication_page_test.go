@@ -61,7 +61,7 @@ func checkUserKubeconfig(t *testing.T, dir, user string) {
 		t.Fatal(err)
 	}
 	for name, credentials := range config.AuthInfos {
-		if name != user || bytes.Equal(credentials.ClientKeyData, adminKey) {
+		if !strings.HasPrefix(name+"@", user+"@") || bytes.Equal(credentials.ClientKeyData, adminKey) {
 			t.Errorf("%s.kubeconfig has another user's credentials in the entry %q", user, name)
 		}
 	}
