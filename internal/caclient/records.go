@@ -8,10 +8,13 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"golang.org/x/net/idna"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
@@ -27,7 +30,7 @@ type Filter struct {
 	// Signer may be "example.com/*".
 	Signer    string
 	Requester string
-	// Name is a part of the subject or of a SAN, in any case.
+	// Name is a part of the subject or of a SAN, in any case. A domain name may be in Unicode or in Punycode.
 	Name  string
 	State pkiv1alpha1.CertificateState
 	// Since selects certificates that were issued at most this long ago.
@@ -69,13 +72,30 @@ func (f Filter) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pk
 func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bool {
 	spec, left := record.Spec, record.Spec.NotAfter.Sub(now)
 	domain, _, _ := strings.Cut(spec.SignerName, "/")
-	hasName := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Name)) }
+	hasName := func(text string) bool {
+		return strings.Contains(strings.ToLower(text), strings.ToLower(f.Name)) || strings.Contains(comparableName(text), comparableName(f.Name))
+	}
 	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == domain+"/*") &&
 		(f.Requester == "" || f.Requester == spec.Requester) &&
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
 		(f.State == "" || f.State == f.StateOf(record, now)) &&
 		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
 		(f.ExpiresWithin == 0 || left >= 0 && left <= f.ExpiresWithin)
+}
+
+var internationalLabel = regexp.MustCompile(`xn--[a-z0-9-]+|[\pL\pM]*[^\x00-\x7f][\pL\pM]*`)
+
+// comparableName returns text in lowercase, with international labels in normalized Unicode and an address in canonical form.
+func comparableName(text string) string {
+	if address, err := netip.ParseAddr(text); err == nil {
+		return address.Unmap().String()
+	}
+	return internationalLabel.ReplaceAllStringFunc(strings.ToLower(text), func(label string) string {
+		if decoded, err := idna.Lookup.ToUnicode(label); err == nil {
+			return decoded
+		}
+		return label
+	})
 }
 
 // EachRecord calls visit for the matching records in the order of their names. It holds one page in memory.

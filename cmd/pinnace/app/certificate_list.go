@@ -25,8 +25,11 @@ import (
 const maxListedNames = 3
 
 type listFlags struct {
-	filter caclient.Filter
-	state  string
+	filter     caclient.Filter
+	state      string
+	notRenewed bool
+	// renewals is nil unless the flags ask for them, because finding them reads all records once more.
+	renewals map[string]caclient.Renewal
 }
 
 func newCertificateList(o Options) *cobra.Command {
@@ -38,11 +41,16 @@ func newCertificateList(o Options) *cobra.Command {
 A certificate must match all the filters that you set. The state Retired means
 that the server no longer has its CA key, so it must be issued again.
 
+With --expires-within, RENEWED-BY ("renewedBy" in JSON) shows the valid
+certificate that has replaced each one: a later one with the same signer, names
+and key. One with a new key counts if the same user requested it with
+"certificate renew", or in the second half of the old one's lifetime.
+
 The table shows up to three alternative names. JSON output has the whole
 records, in the order of their names, each with an added field "state".`,
 		Example: `  pinnace certificate list --since=7d
 
-  pinnace certificate list --state=valid --expires-within=30d --signer=pinnace.dev/serving`,
+  pinnace certificate list --state=valid --expires-within=30d --not-renewed --signer=pinnace.dev/serving`,
 		Args: noArgs,
 	}, 0, f.run)
 	flags := command.Flags()
@@ -52,6 +60,7 @@ records, in the order of their names, each with an added field "state".`,
 	flags.StringVar(&f.state, "state", "", "Only certificates in this state: valid, expired, revoked or retired.")
 	durationFlag(flags, &f.filter.Since, "since", 0, "Only certificates that were issued within this time, such as 7d.")
 	durationFlag(flags, &f.filter.ExpiresWithin, "expires-within", 0, "Only unexpired certificates that expire within this time.")
+	flags.BoolVar(&f.notRenewed, "not-renewed", false, "Only certificates that no valid certificate has replaced.")
 	return command
 }
 
@@ -82,8 +91,18 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 		return err
 	}
 	now := time.Now()
+	if f.notRenewed || f.filter.ExpiresWithin > 0 {
+		if f.renewals, err = caclient.Renewals(ctx, pki, f.filter, now); err != nil {
+			return err
+		}
+	}
 	each := func(visit func(*pkiv1alpha1.IssuedCertificate) error) error {
-		return caclient.EachRecord(ctx, pki, f.filter, now, visit)
+		return caclient.EachRecord(ctx, pki, f.filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
+			if _, renewed := f.renewals[record.Name]; renewed && f.notRenewed {
+				return nil
+			}
+			return visit(record)
+		})
 	}
 	if c.json {
 		return f.printRecordsJSON(c.OutOrStdout(), each, now)
@@ -95,13 +114,14 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
 	type item struct {
 		*pkiv1alpha1.IssuedCertificate
-		State pkiv1alpha1.CertificateState `json:"state"`
+		State     pkiv1alpha1.CertificateState `json:"state"`
+		RenewedBy caclient.Renewal             `json:"renewedBy,omitzero"`
 	}
 	const start = "{\n  \"items\": ["
 	out, separator := bufio.NewWriter(w), start
 	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
 		record.ManagedFields = nil
-		text, err := json.MarshalIndent(item{record, f.filter.StateOf(record, now)}, "    ", "  ")
+		text, err := json.MarshalIndent(item{record, f.filter.StateOf(record, now), f.renewals[record.Name]}, "    ", "  ")
 		if err == nil {
 			_, err = fmt.Fprintf(out, "%s\n    %s", separator, text)
 		}
@@ -121,15 +141,24 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 		text   string
 	}
 	var rows []row
+	showRenewals := f.renewals != nil && !f.notRenewed
 	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec, names := record.Spec, record.Spec.SubjectAltNames
 		if more := len(names) - maxListedNames; more > 0 {
 			names = append(names[:maxListedNames:maxListedNames], fmt.Sprintf("+%d", more))
 		}
-		rows = append(rows, row{record.CreationTimestamp.Time, tableRow(
+		cells := []string{
 			spec.SerialNumber, spec.Subject, strings.Join(names, ","), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time),
 			string(f.filter.StateOf(record, now)),
-		)})
+		}
+		if showRenewals {
+			renewal := f.renewals[record.Name]
+			if renewal.NewKey {
+				renewal.SerialNumber += " (new key)"
+			}
+			cells = append(cells, renewal.SerialNumber)
+		}
+		rows = append(rows, row{record.CreationTimestamp.Time, tableRow(cells...)})
 		return nil
 	})
 	if err != nil {
@@ -140,7 +169,11 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 		return nil
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return a.issued.Compare(b.issued) })
-	lines := []string{tableRow("SERIAL", "SUBJECT", "SANS", "SIGNER", "REQUESTER", "EXPIRES", "STATE")}
+	header := []string{"SERIAL", "SUBJECT", "SANS", "SIGNER", "REQUESTER", "EXPIRES", "STATE"}
+	if showRenewals {
+		header = append(header, "RENEWED-BY")
+	}
+	lines := []string{tableRow(header...)}
 	for _, row := range rows {
 		lines = append(lines, row.text)
 	}
