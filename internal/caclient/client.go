@@ -146,6 +146,16 @@ func (c *Client) PKI() (pkiclient.Interface, error) {
 	return group.pki, nil
 }
 
+// Restrict makes the client use only the installation that serves an API group of CSRs or of CAs.
+func (c *Client) Restrict(name string) error {
+	i := slices.IndexFunc(c.groups, func(g *Group) bool { return g.Name == name || g.pkiName == name })
+	if i < 0 {
+		return fmt.Errorf("API group %s is not served together with the CSRs of %s", name, groupNames(c.groups, " or "))
+	}
+	c.groups = c.groups[i : i+1]
+	return nil
+}
+
 // Groups returns the groups that serve CSRs.
 func (c *Client) Groups() []*Group { return slices.Clone(c.groups) }
 

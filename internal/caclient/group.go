@@ -21,7 +21,8 @@ type Group struct {
 	// clientset sends every request to this group, so only its CertificatesV1 is useful.
 	clientset kubernetes.Interface
 	// pki is nil unless Pinnace serves the group.
-	pki pkiclient.Interface
+	pki     pkiclient.Interface
+	pkiName string
 	// hasPeers is set if the server has other groups with CSRs.
 	hasPeers bool
 	report   Reporter
@@ -35,7 +36,7 @@ func newGroup(config *rest.Config, name, pkiGroup string, report Reporter) (*Gro
 	if err != nil {
 		return nil, err
 	}
-	group := &Group{Name: name, clientset: kubernetes.New(client), report: report}
+	group := &Group{Name: name, pkiName: pkiGroup, clientset: kubernetes.New(client), report: report}
 	if pkiGroup != "" {
 		group.pki, err = pkiclient.New(config, pkiGroup)
 	}

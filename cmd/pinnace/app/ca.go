@@ -10,14 +10,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/caclient"
-	"github.com/pinnace-io/pinnace/internal/enrollment"
-	"github.com/pinnace-io/pinnace/internal/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 func newCA(o Options) *cobra.Command {
-	return newCommandGroup("ca", "List and rotate CAs, and print their roots and CRLs",
+	group := newCommandGroup("ca", "List and rotate CAs, and print their roots and CRLs",
 		newCAList(o), newCABundle(o), newCACRL(o), newCARotate(o), newCARetire(o), newCAReplace(o))
+	for _, command := range group.Commands() {
+		withResourcePrefix(caPrefix, command)
+	}
+	return group
 }
 
 func (c *clientCommand) authorities(ctx context.Context) (caclient.Authorities, error) {
@@ -74,60 +76,4 @@ func nextPhaseTime(key pkiv1alpha1.AuthorityKey) string {
 		return ""
 	}
 	return formatTime(key.NextPhaseTime.Time)
-}
-
-func newCABundle(o Options) *cobra.Command {
-	return newClientCommand(o, &cobra.Command{
-		Use:   "bundle [SIGNER|CA]",
-		Short: "Print the roots of a signer or a CA",
-		Long: `Print the roots that clients must trust, as PEM. During a rotation there are
-several. A name with a slash is a signer; the default is pinnace.dev/serving.`,
-		Example: "  pinnace ca bundle example.com/device > ca.crt",
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return nil
-			}
-			return oneArg(cmd, args)
-		},
-	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
-		name := append(args, enrollment.DefaultSigner)[0]
-		client, err := c.connect(ctx)
-		if err != nil {
-			return err
-		}
-		roots, err := client.Roots(ctx, name)
-		if err != nil {
-			return err
-		}
-		return c.printPEM(name, userfile.EncodeCertificates(roots...))
-	})
-}
-
-func newCACRL(o Options) *cobra.Command {
-	return newClientCommand(o, &cobra.Command{
-		Use:   "crl NAME",
-		Short: "Print the revocation lists of a CA",
-		Long:  "Print a CA's certificate revocation lists (CRLs) as PEM, one for each key that\ncan have issued certificates.",
-		Example: `  pinnace ca crl pinnace-serving > ca.crl
-  openssl verify -crl_check -CRLfile ca.crl -CAfile web-ca.crt web.crt`,
-		Args: oneArg,
-	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
-		authorities, err := c.authorities(ctx)
-		if err != nil {
-			return err
-		}
-		crl, err := authorities.CRL(ctx, args[0])
-		if err != nil {
-			return err
-		}
-		return c.printPEM(args[0], crl)
-	})
-}
-
-func (c *clientCommand) printPEM(name string, content []byte) error {
-	if c.json {
-		return printJSON(c.OutOrStdout(), map[string]string{"name": name, "pem": string(content)})
-	}
-	_, err := c.OutOrStdout().Write(content)
-	return err
 }

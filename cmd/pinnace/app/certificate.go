@@ -22,7 +22,8 @@ const approvalTimeout = 15 * time.Minute
 
 func newCertificate(o Options) *cobra.Command {
 	command := newCommandGroup("certificate", "Request, approve, renew, list and revoke certificates",
-		newCertificateRequest(o), newCertificateApprove(o), newCertificateDeny(o), newCertificateRenew(o), newCertificateList(o), newCertificateRevoke(o))
+		newCertificateRequest(o), newCertificateApprove(o), newCertificateDeny(o), newCertificateRenew(o), newCertificateList(o),
+		withResourcePrefix(certificatePrefix, newCertificateRevoke(o)))
 	command.Aliases = []string{"cert"}
 	return command
 }

@@ -16,8 +16,9 @@ import (
 
 const decisionHelp = `
 
-Unlike kubectl certificate, this also works on renamed groups. If several groups
-have a CSR with the name, choose one with --api-group. A decision is final.`
+NAME may have a prefix such as csr/. Unlike kubectl certificate, this also works
+on renamed groups. If several groups have a CSR with the name, choose one with
+--api-group. A decision is final.`
 
 func newCertificateApprove(o Options) *cobra.Command {
 	return newDecisionCommand(o, certificatesv1.CertificateApproved, &cobra.Command{
@@ -49,6 +50,7 @@ type decidedCSR struct {
 func newDecisionCommand(o Options, kind certificatesv1.RequestConditionType, command *cobra.Command) *cobra.Command {
 	decision := caclient.Decision{Type: kind}
 	command.Args = someArgs
+	withResourcePrefix(csrPrefix, command)
 	command.Flags().StringVar(&decision.Reason, "reason", "Manually"+string(kind), "Reason to record in the CSR's condition, as one word.")
 	command.Flags().StringVar(&decision.Message, "message", "", "Explanation to record in the CSR's condition.")
 	return newClientCommand(o, command, 0, func(ctx context.Context, c *clientCommand, names []string) error {

@@ -29,6 +29,8 @@ type clientCommand struct {
 	connection caclient.Connection
 	json       bool
 	timeout    time.Duration
+	// group is the API group that the arguments name, if any.
+	group string
 }
 
 // newClientCommand adds the connection flags and --output to cmd. A positive timeout is the default of --timeout.
@@ -48,6 +50,10 @@ func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if c.json = *output == "json"; !c.json && *output != "" {
 			return usageError{fmt.Errorf("--output %q is not supported: use json, or omit it for text", *output)}
+		}
+		var err error
+		if args, c.group, err = trimResourcePrefixes(cmd, args); err != nil {
+			return usageError{err}
 		}
 		if dir := defaultLocalDataDir(o); dir != "" {
 			c.connection.Fallback = filepath.Join(dir, "admin.kubeconfig")
@@ -84,7 +90,11 @@ func printClientUsage(cmd *cobra.Command) error {
 }
 
 func (c *clientCommand) connect(ctx context.Context) (*caclient.Client, error) {
-	return c.connection.Connect(ctx, c.report)
+	client, err := c.connection.Connect(ctx, c.report)
+	if err != nil || c.group == "" {
+		return client, err
+	}
+	return client, client.Restrict(c.group)
 }
 
 // report prints a line of progress to standard error.

@@ -39,16 +39,36 @@ func TestTLSServerPage(t *testing.T) {
 	t.Parallel()
 	page{
 		path: "docs/tutorials/tls-server.md", tools: []string{"curl", "openssl"}, usesCLI: true,
+		edit: func(text string) string { return withFreePorts(t, text, "8443") },
+	}.run(t)
+}
+
+func TestTLSClientsPage(t *testing.T) {
+	t.Parallel()
+	page{
+		path: "docs/operations/tls-clients.md", tools: []string{"curl", "openssl", "nginx", "node", "keytool"}, usesCLI: true,
 		edit: func(text string) string {
-			listener, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer listener.Close()
-			_, port, _ := net.SplitHostPort(listener.Addr().String())
-			return strings.ReplaceAll(text, ":8443", ":"+port)
+			// Only root can create nginx's default directories.
+			const dirs = "client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;"
+			return withFreePorts(t, strings.Replace(text, "access_log off;", "access_log off; "+dirs, 1), "8443", "9443")
 		},
 	}.run(t)
+}
+
+// withFreePorts replaces ports in the text of a page.
+func withFreePorts(t *testing.T, text string, ports ...string) string {
+	t.Helper()
+	var pairs []string
+	for _, port := range ports {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer listener.Close()
+		_, free, _ := net.SplitHostPort(listener.Addr().String())
+		pairs = append(pairs, port, free)
+	}
+	return strings.NewReplacer(pairs...).Replace(text)
 }
 
 func TestNewUserPage(t *testing.T) {

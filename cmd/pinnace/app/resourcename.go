@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+)
+
+// resourceAnnotation holds a pattern for the prefix that a command's arguments may have, as in "csr/web" or the output
+// of "kubectl get -o name". Its first group is the API group.
+const resourceAnnotation = "pinnace.dev/resource"
+
+const (
+	csrPrefix         = `(?:csrs?|certificatesigningrequests?)(?:(?:\.v1)?\.(certificates\.[^/]+))?`
+	certificatePrefix = `issuedcertificates?(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?`
+	// "ca" takes no group, because ca.pki.example.com/name is a signer.
+	caPrefix = `(?:ca|certificateauthorit(?:y|ies)(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?)`
+)
+
+// withResourcePrefix lets the arguments of a client command have a prefix.
+func withResourcePrefix(prefix string, command *cobra.Command) *cobra.Command {
+	if command.Annotations == nil {
+		command.Annotations = map[string]string{}
+	}
+	command.Annotations[resourceAnnotation] = prefix
+	return command
+}
+
+// trimResourcePrefixes returns args without their prefixes, and the API group that those name, if any.
+func trimResourcePrefixes(command *cobra.Command, args []string) (names []string, group string, _ error) {
+	prefix := command.Annotations[resourceAnnotation]
+	if prefix == "" {
+		return args, "", nil
+	}
+	pattern := regexp.MustCompile(`(?i)^` + prefix + `/([^/]+)$`)
+	for _, arg := range args {
+		match := pattern.FindStringSubmatch(arg)
+		// "certificate revoke" also takes files.
+		if match == nil || prefix == certificatePrefix && datadir.Exists(arg) {
+			names = append(names, arg)
+			continue
+		}
+		if named := strings.ToLower(match[1]); named != "" {
+			if group != "" && group != named {
+				return nil, "", fmt.Errorf("the names are in two API groups, %s and %s; run the command once for each", group, named)
+			}
+			group = named
+		}
+		names = append(names, match[2])
+	}
+	return names, group, nil
+}
