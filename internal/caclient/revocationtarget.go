@@ -82,7 +82,11 @@ func clientCertificates(path string) ([]*x509.Certificate, error) {
 	}
 	var names []string
 	for name, user := range users {
-		if user.ClientCertificate != "" || len(user.ClientCertificateData) > 0 {
+		// admin.kubeconfig has its user both as NAME and as NAME@SERVER.
+		plain, _, qualified := strings.Cut(name, "@")
+		other, found := users[plain]
+		repeated := qualified && found && len(user.ClientCertificateData) > 0 && slices.Equal(other.ClientCertificateData, user.ClientCertificateData)
+		if !repeated && (user.ClientCertificate != "" || len(user.ClientCertificateData) > 0) {
 			names = append(names, name)
 		}
 	}
