@@ -27,6 +27,9 @@ const (
 	firstCleanupDelay = time.Minute
 	// restPerRecord limits cleanups to about 1% of a CPU, however short the retention.
 	restPerRecord = 5 * time.Millisecond
+	// maxRevocationDelay is the longest time for which a server must run before it deletes a revocation. It allows for a
+	// clock that is wrong at startup.
+	maxRevocationDelay = 24 * time.Hour
 )
 
 // Revocations is the current set of revocations.
@@ -50,6 +53,7 @@ type Cleaner struct {
 
 // Run cleans up periodically until ctx is done.
 func (c Cleaner) Run(ctx context.Context) {
+	started, startedAt := time.Now(), c.Clock.Now().Round(0)
 	period := min(max(c.Retention, minCleanupPeriod), maxCleanupPeriod)
 	for delay := min(period, firstCleanupDelay); ; {
 		select {
@@ -57,7 +61,12 @@ func (c Cleaner) Run(ctx context.Context) {
 			return
 		case <-time.After(wait.Jitter(delay, 0.1)):
 		}
-		scanned, err := c.clean(ctx)
+		// Deletion cannot be undone, so a clock that jumps forward does not count.
+		uptime, now := time.Since(started), c.Clock.Now().Round(0)
+		if steady := startedAt.Add(uptime); steady.Before(now) {
+			now = steady
+		}
+		scanned, err := c.clean(ctx, now.Add(-c.Retention), uptime >= min(c.Retention, maxRevocationDelay))
 		if err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to clean up certificate records; will retry")
 		}
@@ -66,13 +75,13 @@ func (c Cleaner) Run(ctx context.Context) {
 }
 
 // clean continues past objects that it cannot change, and returns the first error.
-func (c Cleaner) clean(ctx context.Context) (scanned int, first error) {
+func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations bool) (scanned int, first error) {
 	report := func(name string, err error) {
 		if first == nil && err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 			first = fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	cutoff, revocations := c.Clock.Now().Add(-c.Retention), c.Revocations.All()
+	revocations := c.Revocations.All()
 	revokedSerials := map[string]bool{}
 	for _, revocation := range revocations {
 		revokedSerials[revocation.Status.SerialNumber] = true
@@ -88,7 +97,8 @@ func (c Cleaner) clean(ctx context.Context) (scanned int, first error) {
 		}
 	}
 	for _, revocation := range revocations {
-		if revocation.Status.NotAfter.Time.Before(cutoff) {
+		// A revocation for keyCompromise keeps the key from being certified again.
+		if deleteRevocations && revocation.Status.NotAfter.Time.Before(cutoff) && revocation.Spec.Reason != pkiv1alpha1.ReasonKeyCompromise {
 			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
 		}
 	}
