@@ -19,8 +19,9 @@ import (
 )
 
 var (
-	// "openssl x509 -text" prints a long serial number with colons and a short one as "4096 (0x1000)". Windows uses spaces.
-	serialSyntax = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[: ][0-9a-f]{2})+))$`)
+	// "openssl x509 -text" prints a long serial number with colons and a short one as "4096 (0x1000)". Windows uses spaces,
+	// and Vault hyphens.
+	serialSyntax = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[-: ][0-9a-f]{2})+))$`)
 	// kubeconfigSyntax matches the key "users" in YAML or JSON.
 	kubeconfigSyntax = regexp.MustCompile(`(?m)^\s*users\s*:|"users"\s*:`)
 )
@@ -32,7 +33,7 @@ func ParseSerial(text string) (string, bool) {
 	if match == nil {
 		return "", false
 	}
-	number, ok := new(big.Int).SetString(strings.NewReplacer(":", "", " ", "").Replace(match[1]+match[2]), 16)
+	number, ok := new(big.Int).SetString(strings.NewReplacer(":", "", " ", "", "-", "").Replace(match[1]+match[2]), 16)
 	if !ok || number.BitLen() > 4*certid.MaxSerialDigits {
 		return "", false
 	}

@@ -19,7 +19,7 @@ func TestParseSerial(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"0abc": "0abc", "ABC": "0abc", "serial=0ABC\n": "0abc", "0xAbC": "0abc", "00:0a:bc": "0abc", "\u200e0a bc": "0abc",
-		"Serial Number:\n   0a:bc": "0abc", "Serial Number: 2748 (0xabc)": "0abc", "0": "00",
+		"Serial Number:\n   0a:bc": "0abc", "Serial Number: 2748 (0xabc)": "0abc", "0": "00", "0a-bc": "0abc",
 		"": "", "0x": "", "-1": "", "web.crt": "", "0a:b": "", "0abc 0abd": "", strings.Repeat("f", 130): "",
 	} {
 		if got, ok := ParseSerial(text); got != want || ok != (want != "") {

@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/util/dryrun"
@@ -22,13 +23,19 @@ import (
 
 // WithRecording makes the /status endpoint of CSRs record each certificate before it is stored, whichever signer sends it.
 // If the record cannot be written, the update fails. If the update fails afterwards, the record stays.
-func WithRecording(status certificatesigningrequest.StatusEndpoint, records Client) certificatesigningrequest.StatusEndpoint {
-	return recordingEndpoint{StatusEndpoint: status, records: records}
+//
+// checkKey can then still withhold a certificate from one of the server's own signers. It runs after the record is
+// written, so that a concurrent revocation of the key either finds the record or is seen by checkKey.
+func WithRecording(
+	status certificatesigningrequest.StatusEndpoint, records Client, checkKey func(context.Context, *x509.Certificate) error,
+) certificatesigningrequest.StatusEndpoint {
+	return recordingEndpoint{StatusEndpoint: status, records: records, checkKey: checkKey}
 }
 
 type recordingEndpoint struct {
 	certificatesigningrequest.StatusEndpoint
-	records Client
+	records  Client
+	checkKey func(context.Context, *x509.Certificate) error
 }
 
 // Update implements rest.Updater. The store calls validateUpdate last, so only an update that is valid and admitted is recorded.
@@ -60,12 +67,17 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 		return apierrors.NewBadRequest("status.certificate does not start with a certificate")
 	}
 	var issuedBy string
-	if user, ok := request.UserFrom(ctx); ok {
-		issuedBy = user.GetName()
+	if signer, ok := request.UserFrom(ctx); ok {
+		issuedBy = signer.GetName()
 	}
 	if err := e.records.create(ctx, certificates[0], csr, issuedBy); err != nil {
 		// The cause must not pass for a status of the CSR, such as NotFound.
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored because it could not be recorded: %v", err))
+	}
+	if issuedBy == user.APIServerUser {
+		if err := e.checkKey(ctx, certificates[0]); err != nil {
+			return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored: %v", err))
+		}
 	}
 	return nil
 }

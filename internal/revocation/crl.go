@@ -5,7 +5,7 @@ package revocation
 
 import (
 	"cmp"
-	"crypto/rand"
+	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -17,27 +17,23 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/authorities"
-	"github.com/pinnace-io/pinnace/internal/certid"
 	"github.com/pinnace-io/pinnace/internal/keyring"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 const (
-	// crlLifetime is how long a client may use a CRL, and crlRefresh how long the server reuses one that is still correct.
-	crlLifetime, crlRefresh = 24 * time.Hour, time.Hour
-	// crlBackdate allows for clock skew.
-	crlBackdate = 5 * time.Minute
+	// crlRefresh is how long the server reuses a CRL that is still correct.
+	crlRefresh = time.Hour
+	// maxSnapshotAttempts keeps a stream of revocations from delaying a CRL without end.
+	maxSnapshotAttempts = 3
 )
 
-var (
-	errNotSynced   = errors.New("the certificate revocations are not loaded yet")
-	errNoCRLSigner = errors.New("the CA certificate lacks the cRLSign key usage")
-)
+var errNotCurrent = errors.New("this replica signs no CRL")
 
 // CRLs signs a CRL for each CA key on demand. Nothing is stored, so a CRL has no size limit and needs no leader.
 type CRLs struct {
 	Catalog *authorities.Catalog
-	Set     *Set
+	Mirror  *Mirror
 	Clock   clock.PassiveClock
 
 	mu sync.Mutex
@@ -53,16 +49,29 @@ type signedCRL struct {
 	signedAt time.Time
 }
 
-// get returns a key's CRL in DER form.
-func (c *CRLs) get(key keyring.Key) ([]byte, error) {
-	select {
-	case <-c.Set.Synced():
-	default:
-		return nil, errNotSynced
+// confirm returns a time at which etcd had the revocations that the set has now. Numbering a CRL by that time keeps a
+// replica from giving a higher number to fewer revocations than another one has published.
+func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
+	for attempt := 1; ; attempt++ {
+		changed, now := c.Mirror.Changed(), c.Clock.Now()
+		if err := c.Mirror.Confirm(ctx); err != nil {
+			return now, fmt.Errorf("%w: %w", errNotCurrent, err)
+		}
+		if changed == c.Mirror.Changed() || attempt == maxSnapshotAttempts {
+			return now, nil
+		}
+	}
+}
+
+// get returns a key's CRL in DER form. It has every revocation that was acknowledged before the call.
+func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
+	confirmedAt, err := c.confirm(ctx)
+	if err != nil {
+		return nil, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if changed := c.Set.Changed(); changed != c.changed {
+	if changed := c.Mirror.Changed(); changed != c.changed {
 		c.cached, c.changed = map[string]signedCRL{}, changed
 	}
 	now, cacheKey := c.Clock.Now(), string(key.Certificate().Raw)
@@ -70,52 +79,31 @@ func (c *CRLs) get(key keyring.Key) ([]byte, error) {
 		return crl.der, nil
 	}
 	// A number that follows the clock also rises across replicas, and after an older backup is restored.
-	c.lastNumber = max(c.lastNumber+1, now.UnixMicro())
-	der, err := signCRL(key, c.Set.All(), c.lastNumber, now)
+	c.lastNumber = max(c.lastNumber+1, confirmedAt.UnixMicro())
+	der, err := key.SignCRL(crlEntries(c.Mirror.entries(), key.Certificate().RawSubject), c.lastNumber, now)
 	if err == nil {
 		c.cached[cacheKey] = signedCRL{der: der, signedAt: now}
 	}
 	return der, err
 }
 
-func signCRL(key keyring.Key, revocations []*pkiv1alpha1.CertificateRevocation, number int64, now time.Time) ([]byte, error) {
-	// crypto/x509 requires these two extensions, which RFC 5280 clients can do without.
-	issuer := *key.Certificate()
-	if issuer.KeyUsage == 0 {
-		issuer.KeyUsage = x509.KeyUsageCRLSign
-	}
-	if len(issuer.SubjectKeyId) == 0 {
-		var err error
-		if issuer.SubjectKeyId, err = certid.SubjectKeyID(issuer.PublicKey); err != nil {
-			return nil, err
-		}
-	}
-	if issuer.KeyUsage&x509.KeyUsageCRLSign == 0 {
-		return nil, errNoCRLSigner
-	}
-
-	var entries []x509.RevocationListEntry
-	for _, revocation := range revocations {
-		if serial, ok := new(big.Int).SetString(revocation.Status.SerialNumber, 16); ok && hasIssuer(revocation.Status, issuer.RawSubject) {
-			entries = append(entries, x509.RevocationListEntry{
-				SerialNumber: serial, RevocationTime: revocation.CreationTimestamp.Time, ReasonCode: reasonCode(revocation.Spec.Reason),
-			})
-		}
-	}
-	// A serial number can be revoked twice, with and without its certificate. The first revocation counts.
-	slices.SortFunc(entries, func(a, b x509.RevocationListEntry) int {
-		return cmp.Or(a.SerialNumber.Cmp(b.SerialNumber), a.RevocationTime.Compare(b.RevocationTime))
+func crlEntries(revocations []*entry, issuer []byte) []x509.RevocationListEntry {
+	// A serial number can be revoked more than once. keyCompromise takes precedence, and then the first revocation.
+	slices.SortFunc(revocations, func(a, b *entry) int {
+		return cmp.Or(cmp.Compare(a.Status.SerialNumber, b.Status.SerialNumber), a.CreationTimestamp.Compare(b.CreationTimestamp.Time))
 	})
-	entries = slices.CompactFunc(entries, func(a, b x509.RevocationListEntry) bool { return a.SerialNumber.Cmp(b.SerialNumber) == 0 })
-
-	template := &x509.RevocationList{
-		Number: big.NewInt(number), ThisUpdate: now.Add(-crlBackdate), NextUpdate: now.Add(crlLifetime), RevokedCertificateEntries: entries,
+	var entries []x509.RevocationListEntry
+	for _, e := range revocations {
+		serial, ok := new(big.Int).SetString(e.Status.SerialNumber, 16)
+		switch last := len(entries) - 1; {
+		case !ok || !e.covers(issuer):
+		case last < 0 || entries[last].SerialNumber.Cmp(serial) != 0:
+			entries = append(entries, x509.RevocationListEntry{SerialNumber: serial, RevocationTime: e.CreationTimestamp.Time, ReasonCode: reasonCode(e.Spec.Reason)})
+		case e.compromised():
+			entries[last].ReasonCode = reasonCode(e.Spec.Reason)
+		}
 	}
-	der, err := x509.CreateRevocationList(rand.Reader, template, &issuer, key.Signer)
-	if err != nil {
-		return nil, fmt.Errorf("signing the CRL: %w", err)
-	}
-	return der, nil
+	return entries
 }
 
 // reasonCode returns the CRLReason of RFC 5280, section 5.3.1.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/keyring"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -43,18 +44,18 @@ func (crlEndpoint) NewConnectOptions() (runtime.Object, bool, string) { return n
 func (crlEndpoint) ProducesMIMETypes(string) []string                 { return []string{pemContentType} }
 func (crlEndpoint) ProducesObject(string) any                         { return "" }
 
-func (e crlEndpoint) Connect(_ context.Context, name string, _ runtime.Object, _ rest.Responder) (http.Handler, error) {
+func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object, _ rest.Responder) (http.Handler, error) {
 	authority, found := e.crls.Catalog.Get(name)
 	if !found {
 		return nil, apierrors.NewNotFound(e.resource, name)
 	}
 	var body []byte
 	for _, key := range authority.Ring.Keys {
-		der, err := e.crls.get(key)
+		der, err := e.crls.get(ctx, key)
 		switch {
-		case errors.Is(err, errNotSynced):
+		case errors.Is(err, errNotCurrent):
 			return nil, apierrors.NewServiceUnavailable(err.Error())
-		case errors.Is(err, errNoCRLSigner):
+		case errors.Is(err, keyring.ErrNoCRLSign):
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("CA %q has no CRL: %v", name, err))
 		case err != nil:
 			return nil, err

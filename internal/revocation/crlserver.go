@@ -12,6 +12,8 @@ import (
 
 	"golang.org/x/net/netutil"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/keyring"
 )
 
 // The listener is unauthenticated, so these limits keep it from using up what the API needs.
@@ -40,9 +42,11 @@ func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {
 			if r.PathValue("file") != key.ID()+".crl" {
 				continue
 			}
-			switch der, err := c.get(key); {
-			case errors.Is(err, errNoCRLSigner):
+			switch der, err := c.get(r.Context(), key); {
+			case errors.Is(err, keyring.ErrNoCRLSign):
 				http.Error(w, err.Error(), http.StatusNotFound)
+			case errors.Is(err, errNotCurrent): // the cause names etcd's address, and this client is anonymous
+				http.Error(w, errNotCurrent.Error()+" until its revocations are current", http.StatusServiceUnavailable)
 			case err != nil:
 				http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			default:

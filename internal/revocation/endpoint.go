@@ -7,20 +7,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/util/dryrun"
 	"k8s.io/apiserver/pkg/warning"
-	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/authorities"
@@ -35,8 +35,10 @@ import (
 const (
 	// verbRevoke is the verb on signers that allows revoking their certificates.
 	verbRevoke = "revoke"
-	// observeTimeout bounds how long a response waits for this replica to enforce the revocation.
-	observeTimeout = 2 * time.Second
+	// auditAnnotation lists the revocations that a request made or repeated. The request itself has no name.
+	auditAnnotation = "pki.pinnace.dev/revocations"
+	// compromiseSuffix names the revocation for keyCompromise of a certificate that was revoked for another reason before.
+	compromiseSuffix = ".key-compromise"
 )
 
 // Config configures the endpoint of CertificateRevocations.
@@ -45,7 +47,7 @@ type Config struct {
 	Group, CSRGroup string
 	Catalog         *authorities.Catalog
 	Records         certrecords.Client
-	Set             *Set
+	Mirror          *Mirror
 	// ClientCA, if set, is a CA without a key here whose certificates can be revoked for this server's own logins.
 	ClientCA   dynamiccertificates.CAContentProvider
 	Authorizer authorizer.Authorizer
@@ -63,28 +65,92 @@ type endpoint struct {
 	config Config
 }
 
-// Create implements rest.Creater.
+// creation is the state of one create request, which can revoke several certificates.
+type creation struct {
+	*endpoint
+	validate rest.ValidateObjectFunc
+	options  *metav1.CreateOptions
+	// names are the revocations that hold so far.
+	names []string
+}
+
+// Create implements rest.Creater. It responds, with success or AlreadyExists, only once this replica enforces the
+// revocation. Each step can be repeated, so a second request completes one that was interrupted.
 func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
 	revocation := obj.(*pkiv1alpha1.CertificateRevocation)
 	target, err := e.config.complete(ctx, revocation)
 	if err != nil {
 		return nil, err
 	}
-	created, err := e.REST.Create(ctx, revocation, validate, options)
-	if err != nil || dryrun.IsDryRun(options.DryRun) {
-		return created, err
+	if dryrun.IsDryRun(options.DryRun) {
+		return e.REST.Create(ctx, revocation, validate, options)
 	}
-	if target.record != nil {
-		// The cleaner repeats this if it fails.
-		if err := e.config.Records.MarkRevoked(ctx, target.record.Name, created.(*pkiv1alpha1.CertificateRevocation)); err != nil && !apierrors.IsNotFound(err) {
-			klog.FromContext(ctx).Error(err, "Failed to mark a certificate record as revoked; will retry", "record", target.record.Name)
+	c := &creation{endpoint: e, validate: validate, options: options}
+	defer func() {
+		if len(c.names) > 0 {
+			audit.AddAuditAnnotation(ctx, auditAnnotation, strings.Join(c.names, ","))
+		}
+	}()
+	created, err := c.revoke(ctx, revocation, target)
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return nil, err
+	}
+	if revocation.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise {
+		if err := c.revokeKey(ctx, target); err != nil {
+			return nil, err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, observeTimeout)
-	defer cancel()
-	e.config.Set.waitFor(ctx, revocation.Name)
-	return created, nil
+	return created, err
 }
+
+// revoke stores a completed revocation, waits until this replica enforces it, and updates the certificate's record.
+func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.CertificateRevocation, t target) (runtime.Object, error) {
+	mirror := c.config.Mirror
+	created, createErr := c.REST.Create(ctx, revocation.DeepCopy(), c.validate, c.options)
+	if createErr != nil && !apierrors.IsAlreadyExists(createErr) {
+		return nil, createErr
+	}
+	c.names = append(c.names, revocation.Name)
+	stored, err := c.enforced(ctx, revocation.Name)
+	if err == nil && stored.unreadable != nil {
+		created, createErr = c.REST.Create(ctx, revocation.DeepCopy(), c.validate, &metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+		if err = createErr; err == nil {
+			err = mirror.store.replace(ctx, stored, created)
+		}
+		if err == nil {
+			stored, err = c.enforced(ctx, revocation.Name)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if revocation.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise && !stored.compromised() && !strings.HasSuffix(revocation.Name, compromiseSuffix) {
+		revocation.Name += compromiseSuffix
+		return c.revoke(ctx, revocation, t)
+	}
+	if t.record != nil && (t.record.Status.RevocationTime == nil || stored.compromised() && t.record.Status.RevocationReason != stored.Spec.Reason) {
+		if err := c.config.Records.MarkRevoked(ctx, t.record.Name, stored.CertificateRevocation); err != nil && !apierrors.IsNotFound(err) {
+			// The cleaner repeats this.
+			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s is revoked, but its record does not show that yet: %v", stored.Status.SerialNumber, err))
+		}
+	}
+	return created, createErr
+}
+
+// enforced returns a stored revocation once this replica enforces it.
+func (c *creation) enforced(ctx context.Context, name string) (*entry, error) {
+	err := c.config.Mirror.sync(ctx)
+	if err == nil {
+		if stored := c.config.Mirror.get(name); stored != nil {
+			return stored, nil
+		}
+		err = errors.New("it is missing from etcd")
+	}
+	return nil, apierrors.NewServiceUnavailable(fmt.Sprintf("revocation %s may not be in effect yet; repeat the request: %v", name, err))
+}
+
+// GetCorruptObjDeleter implements rest.CorruptObjectDeleterProvider. The resource's Delete hook honors the option.
+func (e *endpoint) GetCorruptObjDeleter() rest.GracefulDeleter { return e.REST }
 
 // Update implements rest.Updater. Server-side apply must not create a revocation, because that would bypass Create.
 func (e *endpoint) Update(

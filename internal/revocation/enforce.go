@@ -15,18 +15,20 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 )
 
-// syncTimeout is how long a request waits for the revocations at startup.
-const syncTimeout = 5 * time.Second
-
 // Enforcer rejects revoked client certificates on every request, whatever the connection or an authenticator has cached.
+// It rejects all of them while this replica may have missed a revocation.
 type Enforcer struct {
-	set *Set
+	// KeysConfirmedAt, if set, returns when the client CAs were last known to be current.
+	KeysConfirmedAt func() time.Time
+
+	mirror *Mirror
 	// clientCAs authenticate clients. casChanged is signaled when they are reloaded.
 	clientCAs  dynamiccertificates.CAContentProvider
 	casChanged chan struct{}
@@ -40,8 +42,8 @@ type openWatch struct {
 }
 
 // NewEnforcer returns an Enforcer. It needs Authenticator, Filter and Run to take full effect.
-func NewEnforcer(set *Set, clientCAs dynamiccertificates.CAContentProvider) *Enforcer {
-	e := &Enforcer{set: set, clientCAs: clientCAs, casChanged: make(chan struct{}, 1)}
+func NewEnforcer(mirror *Mirror, clientCAs dynamiccertificates.CAContentProvider) *Enforcer {
+	e := &Enforcer{mirror: mirror, clientCAs: clientCAs, casChanged: make(chan struct{}, 1)}
 	clientCAs.AddListener(e)
 	return e
 }
@@ -57,7 +59,7 @@ func (e *Enforcer) Enqueue() {
 // check also covers intermediates, because a signer can issue CA certificates.
 func (e *Enforcer) check(chain []*x509.Certificate) error {
 	for _, certificate := range chain {
-		if revocation := e.set.Lookup(certificate); revocation != nil {
+		if revocation := e.mirror.Lookup(certificate); revocation != nil {
 			return fmt.Errorf("the client certificate is revoked by CertificateRevocation %s", revocation.Name)
 		}
 	}
@@ -81,25 +83,48 @@ func (e *Enforcer) Authenticator(next authenticator.Request) authenticator.Reque
 	})
 }
 
-// Filter covers what authentication cannot: it holds back requests with a client certificate until the revocations are
-// loaded, rejects those that were revoked while they were queued, and lets Run end their watches.
-func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerializer) http.Handler {
+// Ready is the readiness check. It fails while this replica may have missed a revocation or the retirement of a CA key.
+func (e *Enforcer) Ready(*http.Request) error {
+	if err := e.mirror.Check(); err != nil {
+		return err
+	}
+	if e.KeysConfirmedAt != nil && tooOld(e.KeysConfirmedAt()) {
+		return fmt.Errorf("the CA keys have not been confirmed for over %s", maxAge)
+	}
+	return nil
+}
+
+// waitReady delays a request instead of failing it if the process has just started or resumed.
+func (e *Enforcer) waitReady(r *http.Request) error {
+	if e.Ready(r) == nil {
+		return nil
+	}
+	if err := e.mirror.Confirm(r.Context()); err != nil {
+		return err
+	}
+	_ = wait.PollUntilContextTimeout(r.Context(), progressPeriod, confirmTimeout, true, func(context.Context) (bool, error) { return e.Ready(r) == nil, nil })
+	return e.Ready(r)
+}
+
+// Filter covers what authentication cannot: it responds to client certificates with 503 while the replica is not Ready,
+// rejects those that were revoked while their request was queued, and ends their watches when they expire or Run says so.
+func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerializer, longRunning request.LongRunningRequestCheck) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		chain := peerCertificates(r)
 		if len(chain) == 0 || isProbe(r) {
 			next.ServeHTTP(w, r)
 			return
 		}
-		if !e.waitForSync(r.Context()) {
-			err := apierrors.NewServiceUnavailable("client certificates cannot be checked until the certificate revocations are loaded")
+		if err := e.waitReady(r); err != nil {
 			w.Header().Set("Retry-After", "1")
-			responsewriters.ErrorNegotiated(err, serializer, schema.GroupVersion{}, w, r)
+			responsewriters.ErrorNegotiated(apierrors.NewServiceUnavailable("client certificates cannot be checked: "+err.Error()), serializer, schema.GroupVersion{}, w, r)
 			return
 		}
 		// Registering before the check leaves no moment in which a revocation could be missed.
-		if info, ok := request.RequestInfoFrom(r.Context()); ok && info.Verb == "watch" {
+		if info, ok := request.RequestInfoFrom(r.Context()); ok && longRunning(r, info) {
 			ctx, cancel := context.WithCancel(r.Context())
 			defer cancel()
+			defer time.AfterFunc(time.Until(expiry(chain)), cancel).Stop()
 			watch := &openWatch{chain: chain, end: cancel}
 			e.watches.Store(watch, nil)
 			defer e.watches.Delete(watch)
@@ -113,37 +138,42 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 	})
 }
 
+// expiry returns when a chain expires. An intermediate that has already expired cannot have been used to verify it.
+func expiry(chain []*x509.Certificate) time.Time {
+	first := chain[0].NotAfter
+	for _, intermediate := range chain[1:] {
+		if intermediate.NotAfter.Before(first) && time.Now().Before(intermediate.NotAfter) {
+			first = intermediate.NotAfter
+		}
+	}
+	return first
+}
+
 // isProbe reports whether a request asks why the server is not ready, which must work while revocations are loading.
 func isProbe(r *http.Request) bool {
 	first, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	return first == "readyz" || first == "livez" || first == "healthz"
 }
 
-func (e *Enforcer) waitForSync(ctx context.Context) bool {
-	select {
-	case <-e.set.Synced():
-		return true
-	default:
-	}
-	select {
-	case <-e.set.Synced():
-		return true
-	case <-ctx.Done():
-	case <-time.After(syncTimeout):
-	}
-	return false
-}
-
-// Run ends the watches of certificates that are revoked, or whose CA is retired, until ctx is done. Their clients get
-// 401 when they reconnect.
+// Run ends the watches of certificates that are revoked or whose CA is retired, and all of them while the replica is not
+// Ready, until ctx is done.
 func (e *Enforcer) Run(ctx context.Context) {
+	ticker := time.NewTicker(confirmPeriod)
+	defer ticker.Stop()
+	var seen <-chan struct{}
 	for {
-		changed := e.set.Changed()
-		e.endWatches(func(chain []*x509.Certificate) bool { return e.check(chain) != nil })
+		if changed := e.mirror.Changed(); changed != seen {
+			seen = changed
+			e.endWatches(func(chain []*x509.Certificate) bool { return e.check(chain) != nil })
+		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-changed:
+		case <-seen:
+		case <-ticker.C:
+			if e.Ready(nil) != nil {
+				e.endWatches(func([]*x509.Certificate) bool { return true })
+			}
 		case <-e.casChanged:
 			if options, ok := e.clientCAs.VerifyOptions(); ok {
 				e.endWatches(func(chain []*x509.Certificate) bool { return verifiedIssuer(chain, options) == nil })

@@ -4,8 +4,10 @@
 package revocation
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"math/big"
 	"net/http"
 	"net/http/httptest"
@@ -13,39 +15,105 @@ import (
 	"testing/synctest"
 	"time"
 
+	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/client-go/kubernetes/scheme"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
+// filterTest sends requests through an Enforcer's filter. A request for /watch lasts until the filter ends it.
+type filterTest struct {
+	*testing.T
+	*Enforcer
+}
+
+func newFilterTest(t *testing.T, exclusive bool) filterTest {
+	f := filterTest{t, NewEnforcer(NewMirror(exclusive), dynamiccertificates.NewUnionCAContentProvider())}
+	go f.Enforcer.Run(t.Context())
+	return f
+}
+
+// want checks the status code, and returns how long the request took on the fake clock.
+func (f filterTest) want(code int, path string, chain ...*x509.Certificate) time.Duration {
+	f.Helper()
+	isWatch := func(r *http.Request, _ *request.RequestInfo) bool { return r.URL.Path == "/watch" }
+	filter := f.Filter(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if isWatch(r, nil) {
+			<-r.Context().Done()
+		}
+	}), scheme.Codecs, isWatch)
+	ctx, cancel := context.WithTimeout(request.WithRequestInfo(f.Context(), &request.RequestInfo{}), time.Hour)
+	defer cancel()
+	r, w, began := httptest.NewRequestWithContext(ctx, http.MethodGet, path, nil), httptest.NewRecorder(), time.Now()
+	r.TLS = &tls.ConnectionState{PeerCertificates: chain}
+	if filter.ServeHTTP(w, r); w.Code != code {
+		f.Errorf("%s with %d certificates: got %d, want %d", path, len(chain), w.Code, code)
+	}
+	return time.Since(began)
+}
+
+func certificate(issuer string, lifetime time.Duration) *x509.Certificate {
+	return &x509.Certificate{SerialNumber: big.NewInt(1), RawIssuer: []byte(issuer), NotAfter: time.Now().Add(lifetime)}
+}
+
 func TestFilterWaitsForRevocationsAtStartup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		set := NewSet()
-		filter := NewEnforcer(set, dynamiccertificates.NewUnionCAContentProvider()).Filter(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), scheme.Codecs)
-		want := func(code int, path string, chain ...*x509.Certificate) {
-			t.Helper()
-			r, w := httptest.NewRequest(http.MethodGet, path, nil), httptest.NewRecorder()
-			r.TLS = &tls.ConnectionState{PeerCertificates: chain}
-			if filter.ServeHTTP(w, r); w.Code != code {
-				t.Errorf("%s with %d certificates: got %d, want %d", path, len(chain), w.Code, code)
-			}
-		}
-		revoked := &x509.Certificate{SerialNumber: big.NewInt(1), RawIssuer: []byte("a")}
-		otherCA := &x509.Certificate{SerialNumber: big.NewInt(1), RawIssuer: []byte("b")}
-
-		want(http.StatusServiceUnavailable, "/api", revoked)
-		want(http.StatusOK, "/readyz", revoked)
-		want(http.StatusOK, "/api")
+		f, revoked, otherCA := newFilterTest(t, true), certificate("a", time.Hour), certificate("b", time.Hour)
+		f.want(http.StatusServiceUnavailable, "/api", revoked)
+		f.want(http.StatusOK, "/readyz", revoked)
+		f.want(http.StatusOK, "/api")
 
 		time.AfterFunc(time.Second, func() {
 			status := pkiv1alpha1.CertificateRevocationStatus{SerialNumber: "01", Issuers: [][]byte{revoked.RawIssuer}}
-			if err := (*reflectorStore)(set).Replace([]any{&pkiv1alpha1.CertificateRevocation{Status: status}}, ""); err != nil {
-				t.Error(err)
-			}
+			f.mirror.update([]*entry{newEntry(&pkiv1alpha1.CertificateRevocation{Status: status})}, nil)
+			f.mirror.confirmed(time.Now())
 		})
-		want(http.StatusUnauthorized, "/api", revoked)
-		want(http.StatusOK, "/api", otherCA)
-		want(http.StatusUnauthorized, "/api", otherCA, revoked)
+		f.want(http.StatusUnauthorized, "/api", revoked)
+		f.want(http.StatusOK, "/api", otherCA)
+		f.want(http.StatusUnauthorized, "/api", otherCA, revoked)
+	})
+}
+
+func TestFilterRejectsCertificatesWithoutConfirmation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, valid := newFilterTest(t, false), certificate("a", time.Hour)
+		f.mirror.confirmed(time.Now())
+		f.mirror.failed(errors.New("no leader"))
+		f.want(http.StatusOK, "/api", valid)
+		if took := f.want(http.StatusOK, "/watch", valid); took != maxAge+confirmPeriod {
+			t.Errorf("the watch ended after %s, want %s", took, maxAge+confirmPeriod)
+		}
+		f.want(http.StatusServiceUnavailable, "/api", valid)
+		f.want(http.StatusOK, "/api")
+
+		// A process that resumes after a pause delays requests until the next confirmation.
+		time.AfterFunc(time.Second, func() { f.mirror.confirmed(time.Now()) })
+		f.want(http.StatusOK, "/api", valid)
+	})
+}
+
+func TestFilterRejectsCertificatesWithOutdatedKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		enforcer := NewEnforcer(NewMirror(true), dynamiccertificates.NewUnionCAContentProvider())
+		enforcer.KeysConfirmedAt = func() time.Time { return time.Now().Add(-2 * maxAge) }
+		enforcer.mirror.confirmed(time.Now())
+		filterTest{t, enforcer}.want(http.StatusServiceUnavailable, "/api", certificate("a", time.Hour))
+	})
+}
+
+func TestWatchEndsWhenItsCertificateExpires(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFilterTest(t, true)
+		f.mirror.confirmed(time.Now())
+		for _, lifetimes := range [][]time.Duration{{10 * time.Minute}, {20 * time.Minute, 10 * time.Minute}, {10 * time.Minute, -time.Minute}} {
+			var chain []*x509.Certificate
+			for _, lifetime := range lifetimes {
+				chain = append(chain, certificate("a", lifetime))
+			}
+			if took := f.want(http.StatusOK, "/watch", chain...); took != 10*time.Minute {
+				t.Errorf("with a chain that expires in %v, the watch ended after %s, want 10m", lifetimes, took)
+			}
+		}
 	})
 }

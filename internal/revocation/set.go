@@ -6,129 +6,55 @@ package revocation
 
 import (
 	"bytes"
-	"context"
+	"crypto"
 	"crypto/x509"
 	"maps"
 	"slices"
 	"sync"
-	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/authentication/user"
-	"k8s.io/client-go/tools/cache"
-	"k8s.io/klog/v2"
+	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/certid"
-	"github.com/pinnace-io/pinnace/internal/pkiclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const (
-	// retryPeriod replaces an informer's backoff of up to 30 seconds, during which a revoked certificate would still work.
-	retryPeriod = 250 * time.Millisecond
-	// logPeriod limits the errors that those retries log.
-	logPeriod = 30 * time.Second
-)
-
-// Set is this replica's copy of all revocations. It is safe for concurrent use.
+// Set is this replica's copy of all revocations, which a Mirror maintains. It is safe for concurrent use.
 type Set struct {
-	synced chan struct{}
-
 	mu sync.RWMutex
-	// byName holds the objects, without their certificates. bySerial and byAdminKey index it.
-	byName               map[string]*pkiv1alpha1.CertificateRevocation
-	bySerial, byAdminKey index
+	// byName holds the entries. bySerial and byKey index it.
+	byName          map[string]*entry
+	bySerial, byKey index
 	// changed is closed and replaced after each change.
 	changed chan struct{}
 }
 
-type index map[string][]*pkiv1alpha1.CertificateRevocation
-
-func (i index) add(key string, revocation *pkiv1alpha1.CertificateRevocation) {
-	if key != "" {
-		i[key] = append(i[key], revocation)
-	}
+// entry is a revocation without its certificate.
+type entry struct {
+	*pkiv1alpha1.CertificateRevocation
+	// keyID identifies the certificate's key if the revocation applies to that too.
+	keyID string
+	// revision is the etcd revision of the stored value.
+	revision int64
+	// unreadable is why that value cannot be decoded. Only the name, and the serial number in it, are known then.
+	unreadable error
 }
 
-func (i index) remove(key string, revocation *pkiv1alpha1.CertificateRevocation) {
-	if i[key] = slices.DeleteFunc(i[key], func(r *pkiv1alpha1.CertificateRevocation) bool { return r == revocation }); len(i[key]) == 0 {
-		delete(i, key)
-	}
-}
-
-// NewSet returns an empty set, which Run fills.
-func NewSet() *Set {
-	return &Set{
-		synced: make(chan struct{}), changed: make(chan struct{}),
-		byName: map[string]*pkiv1alpha1.CertificateRevocation{}, bySerial: index{}, byAdminKey: index{},
-	}
-}
-
-// Run keeps the set up to date until ctx is done.
-func (s *Set) Run(ctx context.Context, client pkiclient.Interface) {
-	source := cache.NewListWatchFromClient(client.RESTClient(), "certificaterevocations", metav1.NamespaceAll, fields.Everything())
-	var lastLogged time.Time
-	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		// A new reflector starts with a consistent read, so the set never goes back in time.
-		reflector := cache.NewReflectorWithOptions(consistentLister{source}, &pkiv1alpha1.CertificateRevocation{}, (*reflectorStore)(s), cache.ReflectorOptions{
-			Name: "certificaterevocations", Backoff: &wait.Backoff{Duration: 10 * time.Millisecond, Factor: 2, Steps: 10, Cap: retryPeriod},
-		})
-		if err := reflector.ListAndWatchWithContext(ctx); err != nil && ctx.Err() == nil && time.Since(lastLogged) > logPeriod {
-			lastLogged = time.Now()
-			klog.FromContext(ctx).Error(err, "Failed to watch certificate revocations; retrying")
-		}
-	}, retryPeriod)
-}
-
-// consistentLister replaces the resourceVersion "0" of a reflector's first list, which allows stale data.
-type consistentLister struct{ *cache.ListWatch }
-
-// ListWithContext implements cache.ListerWithContext.
-func (l consistentLister) ListWithContext(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-	options.ResourceVersion = ""
-	return l.ListWatch.ListWithContext(ctx, options)
-}
-
-// Synced returns a channel that is closed once the set has been filled.
-func (s *Set) Synced() <-chan struct{} { return s.synced }
-
-// Changed returns a channel that is closed by the next change.
-func (s *Set) Changed() <-chan struct{} {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.changed
-}
-
-// All returns every revocation, in no order. The objects must not be modified.
-func (s *Set) All() []*pkiv1alpha1.CertificateRevocation {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return slices.Collect(maps.Values(s.byName))
-}
-
-// Lookup returns the revocation that applies to a certificate, or nil. It matches issuer and serial number rather than
-// a fingerprint, which the holder can change by altering an ECDSA signature.
-func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if len(s.byName) == 0 {
-		return nil
-	}
-	for _, revocation := range s.bySerial[certid.Serial(certificate.SerialNumber)] {
-		if hasIssuer(revocation.Status, certificate.RawIssuer) {
-			return revocation
+func newEntry(revocation *pkiv1alpha1.CertificateRevocation) *entry {
+	e := &entry{CertificateRevocation: revocation, keyID: revocation.Status.AdminKeyID}
+	if e.compromised() {
+		if chain, err := cert.ParseCertsPEM([]byte(revocation.Spec.Certificate)); err == nil {
+			e.keyID = certid.Key(chain[0])
 		}
 	}
-	if len(s.byAdminKey) > 0 && isAdmin(certificate) {
-		if revocations := s.byAdminKey[certid.Key(certificate)]; len(revocations) > 0 {
-			return revocations[0]
-		}
-	}
-	return nil
+	revocation.Spec.Certificate = ""
+	return e
 }
+
+func (e *entry) compromised() bool { return e.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise }
+
+// covers reports whether the entry applies to certificates of an issuer. An unreadable one applies to all.
+func (e *entry) covers(issuer []byte) bool { return e.unreadable != nil || hasIssuer(e.Status, issuer) }
 
 func hasIssuer(status pkiv1alpha1.CertificateRevocationStatus, name []byte) bool {
 	return slices.ContainsFunc(status.Issuers, func(issuer []byte) bool { return bytes.Equal(issuer, name) })
@@ -138,78 +64,111 @@ func isAdmin(certificate *x509.Certificate) bool {
 	return slices.Contains(certificate.Subject.Organization, user.SystemPrivilegedGroup)
 }
 
-// waitFor blocks until the set has a revocation or ctx is done.
-func (s *Set) waitFor(ctx context.Context, name string) {
-	for {
-		s.mu.RLock()
-		found, changed := s.byName[name] != nil, s.changed
-		s.mu.RUnlock()
-		if found {
-			return
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return
-		}
+type index map[string][]*entry
+
+func (i index) add(key string, e *entry) {
+	if key != "" {
+		i[key] = append(i[key], e)
 	}
 }
 
-// reflectorStore is the side of a Set that a reflector writes to.
-type reflectorStore Set
-
-func (s *reflectorStore) Add(obj any) error {
-	s.change(func() { s.put(obj.(*pkiv1alpha1.CertificateRevocation)) })
-	return nil
+func (i index) remove(key string, e *entry) {
+	if i[key] = slices.DeleteFunc(i[key], func(other *entry) bool { return other == e }); len(i[key]) == 0 {
+		delete(i, key)
+	}
 }
 
-func (s *reflectorStore) Update(obj any) error { return s.Add(obj) }
-
-func (s *reflectorStore) Delete(obj any) error {
-	s.change(func() { s.remove(obj.(*pkiv1alpha1.CertificateRevocation).Name) })
-	return nil
+func newSet() *Set {
+	return &Set{changed: make(chan struct{}), byName: map[string]*entry{}, bySerial: index{}, byKey: index{}}
 }
 
-func (s *reflectorStore) Replace(objects []any, _ string) error {
-	s.change(func() {
-		clear(s.byName)
-		clear(s.bySerial)
-		clear(s.byAdminKey)
-		for _, obj := range objects {
-			s.put(obj.(*pkiv1alpha1.CertificateRevocation))
+// Changed returns a channel that is closed by the next change.
+func (s *Set) Changed() <-chan struct{} {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.changed
+}
+
+// All returns every readable revocation, in no order. The objects must not be modified.
+func (s *Set) All() (all []*pkiv1alpha1.CertificateRevocation) {
+	for _, e := range s.entries() {
+		if e.unreadable == nil {
+			all = append(all, e.CertificateRevocation)
 		}
-		select {
-		case <-s.synced:
-		default:
-			close(s.synced)
+	}
+	return all
+}
+
+func (s *Set) entries() []*entry {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return slices.Collect(maps.Values(s.byName))
+}
+
+func (s *Set) get(name string) *entry {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.byName[name]
+}
+
+// Lookup returns the revocation that applies to a certificate, or nil. It matches issuer and serial number rather than
+// a fingerprint, which the holder can change by altering an ECDSA signature.
+//
+// A compromised key matches only under the same issuer, because the revoker may have no rights to other CAs.
+func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if len(s.byName) == 0 {
+		return nil
+	}
+	for _, e := range s.bySerial[certid.Serial(certificate.SerialNumber)] {
+		if e.covers(certificate.RawIssuer) {
+			return e.CertificateRevocation
 		}
-	})
+	}
+	if len(s.byKey) == 0 {
+		return nil
+	}
+	for _, e := range s.byKey[certid.Key(certificate)] {
+		if e.Status.AdminKeyID != "" && isAdmin(certificate) || e.compromised() && e.covers(certificate.RawIssuer) {
+			return e.CertificateRevocation
+		}
+	}
 	return nil
 }
 
-func (*reflectorStore) Resync() error { return nil }
+// Compromised reports whether a certificate for a key was revoked for keyCompromise.
+func (s *Set) Compromised(key crypto.PublicKey) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if len(s.byKey) == 0 {
+		return false
+	}
+	der, err := x509.MarshalPKIXPublicKey(key)
+	return err == nil && slices.ContainsFunc(s.byKey[certid.Hash(der)], (*entry).compromised)
+}
 
-func (s *reflectorStore) change(apply func()) {
+// update stores and removes entries in one step.
+func (s *Set) update(stored []*entry, removed []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	apply()
+	for _, name := range removed {
+		s.remove(name)
+	}
+	for _, e := range stored {
+		s.remove(e.Name)
+		s.byName[e.Name] = e
+		s.bySerial.add(e.Status.SerialNumber, e)
+		s.byKey.add(e.keyID, e)
+	}
 	close(s.changed)
 	s.changed = make(chan struct{})
 }
 
-func (s *reflectorStore) put(obj *pkiv1alpha1.CertificateRevocation) {
-	s.remove(obj.Name)
-	revocation := *obj
-	revocation.Spec.Certificate = ""
-	s.byName[revocation.Name] = &revocation
-	s.bySerial.add(revocation.Status.SerialNumber, &revocation)
-	s.byAdminKey.add(revocation.Status.AdminKeyID, &revocation)
-}
-
-func (s *reflectorStore) remove(name string) {
+func (s *Set) remove(name string) {
 	if old := s.byName[name]; old != nil {
 		delete(s.byName, name)
 		s.bySerial.remove(old.Status.SerialNumber, old)
-		s.byAdminKey.remove(old.Status.AdminKeyID, old)
+		s.byKey.remove(old.keyID, old)
 	}
 }

@@ -9,10 +9,12 @@ import (
 	"context"
 	"crypto/x509"
 	"fmt"
+	"math/big"
 	"slices"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/authentication/user"
@@ -27,8 +29,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// adminLifetime exceeds the lifetime of the administrator's certificates.
-const adminLifetime = 366 * 24 * time.Hour
+const (
+	// adminLifetime exceeds the lifetime of the administrator's certificates.
+	adminLifetime = 366 * 24 * time.Hour
+	// maxSerialBits is the largest positive integer in the 20 octets that RFC 5280 allows.
+	maxSerialBits = 159
+	// minDecimalDigits is the length from which a random hexadecimal number is all but certain to contain a letter.
+	minDecimalDigits = 24
+)
 
 // target is the certificate that a revocation refers to.
 type target struct {
@@ -51,32 +59,51 @@ func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocat
 		if err != nil {
 			return target{}, field.Invalid(path.Child("certificate"), field.OmitValueType{}, err.Error())
 		}
-		return c.resolveCertificate(ctx, chain, path.Child("certificate"))
+		return c.resolveCertificate(ctx, chain, spec.Reason, path.Child("certificate"))
 	}
 
 	authority, known := c.Catalog.Get(spec.Authority)
 	if spec.Authority != "" && !known {
 		return target{}, field.NotFound(path.Child("authority"), spec.Authority)
 	}
+	return c.resolveSerial(ctx, spec, authority, path.Child("serialNumber"))
+}
+
+// resolveSerial finds the certificate with a serial number. authority is the zero value if the spec names none.
+func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec, authority authorities.Authority, path *field.Path) (target, error) {
+	invalid := func(format string, args ...any) (target, error) {
+		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf(format, args...))
+	}
 	records, err := c.Records.FindSerial(ctx, spec.SerialNumber)
+	decimal, isDecimal := new(big.Int).SetString(spec.SerialNumber, 10)
+	if isDecimal = isDecimal && len(spec.SerialNumber) >= minDecimalDigits; err == nil && len(records) == 0 && isDecimal {
+		records, err = c.Records.FindSerial(ctx, certid.Serial(decimal))
+	}
 	if err != nil {
 		return target{}, err
 	}
 	var found []*x509.Certificate
 	for _, record := range records {
-		certificate, err := x509.ParseCertificate(record.Spec.Certificate)
-		if err == nil && (!known || issuerIn(authority, certificate) != nil) {
+		switch certificate, err := x509.ParseCertificate(record.Spec.Certificate); {
+		case err != nil:
+		case spec.Authority == "" || issuerIn(authority, certificate) != nil:
 			found = append(found, certificate)
+		case record.Spec.IssuedBy == user.APIServerUser:
+			return invalid("this certificate was issued by %q, which is not a key of authority %q", record.Spec.Issuer, spec.Authority)
 		}
 	}
-	path = path.Child("serialNumber")
+	number, _ := new(big.Int).SetString(spec.SerialNumber, 16) // validated
 	switch {
 	case len(found) == 1:
-		return c.resolveCertificate(ctx, found, path)
+		return c.resolveCertificate(ctx, found, spec.Reason, path)
 	case len(found) > 1:
-		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf("%d certificates have this serial number; give the certificate itself", len(found)))
-	case !known:
-		return target{}, field.Invalid(path, spec.SerialNumber, "no record has this serial number; give the certificate itself, or name the authority that issued it")
+		return invalid("%d certificates have this serial number; give the certificate itself", len(found))
+	case isDecimal:
+		return invalid("no record has this serial number, which appears to be decimal; give the certificate itself, or the hexadecimal form %s", certid.Serial(decimal))
+	case number.BitLen() > maxSerialBits:
+		return invalid("no record has this serial number, and it exceeds 20 octets; if it is a fingerprint, give the certificate itself")
+	case spec.Authority == "":
+		return invalid("no record has this serial number; give the certificate itself or, if you are sure of the number, name the authority that issued it")
 	}
 	return c.unknownCertificate(authority, spec.SerialNumber), nil
 }
@@ -113,7 +140,7 @@ func (c Config) unknownCertificate(authority authorities.Authority, serial strin
 
 // resolveCertificate trusts nothing in the certificate until a known CA's signature is verified. Otherwise a forgery
 // with another certificate's issuer and serial number would revoke that one.
-func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificate, path *field.Path) (t target, err error) {
+func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificate, reason pkiv1alpha1.RevocationReason, path *field.Path) (t target, err error) {
 	certificate := chain[0]
 	invalid := func(format string, args ...any) (target, error) {
 		return target{}, field.Invalid(path, field.OmitValueType{}, fmt.Sprintf(format, args...))
@@ -125,7 +152,8 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		SerialNumber: certid.Serial(certificate.SerialNumber), Subject: certrecords.Name(certificate.RawSubject),
 		Issuers: [][]byte{certificate.RawIssuer}, NotAfter: metav1.NewTime(certificate.NotAfter),
 	}}
-	if t.record, err = c.Records.Find(ctx, certificate); err != nil {
+	// An unreadable record must not prevent the revocation.
+	if t.record, err = c.Records.Find(ctx, certificate); err != nil && !apierrors.IsInternalError(err) && !apierrors.IsStoreReadError(err) {
 		return target{}, err
 	}
 
@@ -144,12 +172,18 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 			t.status.NotAfter = metav1.NewTime(last)
 		}
 	}
-	if now.After(t.status.NotAfter.Time) {
+	// A key outlives its certificates and their CA.
+	compromised := reason == pkiv1alpha1.ReasonKeyCompromise
+	if now.After(t.status.NotAfter.Time) && !compromised {
 		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
 	}
 	if t.status.Authority == "" {
 		issuer := c.clientIssuer(chain)
 		if issuer == nil && t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
+			if compromised {
+				t.nameSuffix, t.signers = certid.Hash(certificate.RawIssuer), []string{t.record.Spec.SignerName}
+				return t, nil
+			}
 			return invalid("the key of its issuer %q was retired or removed from the configuration, so the server no longer trusts it or signs its CRL",
 				certrecords.Name(certificate.RawIssuer))
 		} else if issuer == nil {

@@ -89,12 +89,14 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 }
 
 // withoutCache returns the resources that are too numerous to keep in memory: those with a TTL, and certificate records.
+// Revocations are mirrored by their own component, which tolerates an unreadable object as a watch cache does not.
 func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {
 		for _, resource := range group.Resources {
 			_, isRecord := resource.New().(*pkiv1alpha1.IssuedCertificate)
-			resources[schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}] = resource.Transient || isRecord
+			_, isRevocation := resource.New().(*pkiv1alpha1.CertificateRevocation)
+			resources[schema.GroupResource{Group: group.As.Group, Resource: resource.Plural}] = resource.Transient || isRecord || isRevocation
 		}
 	}
 	return resources

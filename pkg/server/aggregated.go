@@ -215,7 +215,7 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 		CSRClient:   func(userAgent string) (rest.Interface, error) { return m.servedRESTClient(native, userAgent) },
 		SignersFile: m.options.SignersConfigFile,
 		Authorities: m.authoritiesConfig(),
-		Signing:     signing.Options{Clock: m.Clock},
+		Signing:     signing.Options{Clock: m.Clock, Compromised: m.compromisedKeys()},
 	}
 	config.Namespace, config.Service = m.options.Cluster.ServiceName()
 	if config.GroupVersion, err = m.servedAs(native); err != nil {

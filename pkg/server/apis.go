@@ -51,7 +51,9 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 				return err
 			}
 		}
-		c.extendCertificateEndpoints(storage)
+		if err := c.extendCertificateEndpoints(storage); err != nil {
+			return err
+		}
 		if served.As.Group != served.Name {
 			endpoints.HideShortNames(storage)
 		}

@@ -5,6 +5,7 @@ package server
 
 import (
 	"context"
+	"crypto"
 	"errors"
 	"fmt"
 	"net"
@@ -34,7 +35,7 @@ type certificateServices struct {
 	group, csrGroup string
 	catalog         *authorities.Catalog
 	records         certrecords.Client
-	revocations     *revocation.Set
+	revocations     *revocation.Mirror
 	crls            *revocation.CRLs
 	// enforcer and clientCA are set in standalone mode. In aggregated mode, kube-apiserver authenticates clients.
 	enforcer *revocation.Enforcer
@@ -58,25 +59,22 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		}
 		return nil
 	}
-	s := &certificateServices{group: served.Group, csrGroup: csrs.Group, catalog: &authorities.Catalog{}, revocations: revocation.NewSet()}
+	s := &certificateServices{group: served.Group, csrGroup: csrs.Group, catalog: &authorities.Catalog{}, revocations: revocation.NewMirror(c.options.Embedded())}
 	c.certificates = s
 	client, err := c.pkiClient("certificate-records")
 	if err != nil {
 		return err
 	}
 	s.records = certrecords.Client{API: client.IssuedCertificates()}
-	s.crls = &revocation.CRLs{Catalog: s.catalog, Set: s.revocations, Clock: configClock{c}}
+	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: configClock{c}}
 
 	// A hook's context lasts until requests have drained, so revocations keep taking effect during shutdown.
 	c.postStartHooks = append(c.postStartHooks, postStartHook{"load-certificate-revocations", func(ctx genericapiserver.PostStartHookContext) error {
-		go s.revocations.Run(ctx, client)
+		go s.revocations.Run(ctx)
 		if s.enforcer != nil {
 			go s.enforcer.Run(ctx)
 		}
-		select {
-		case <-s.revocations.Synced():
-		case <-ctx.Done():
-		}
+		s.revocations.WaitLoaded(ctx)
 		return nil
 	}})
 	c.tasks = append(c.tasks, certrecords.Cleaner{
@@ -104,23 +102,37 @@ func (c *Config) authoritiesConfig() controllermanager.AuthoritiesConfig {
 	return controllermanager.AuthoritiesConfig{Catalog: c.certificates.catalog, Client: c.pkiClient}
 }
 
+// compromisedKeys returns the keys that the signers must refuse.
+func (c *Config) compromisedKeys() func(crypto.PublicKey) bool {
+	if c.certificates == nil {
+		return nil
+	}
+	return c.certificates.revocations.Compromised
+}
+
 // extendCertificateEndpoints adds what needs I/O, and so cannot be in a strategy, to the generated endpoints of a group.
-func (c *Config) extendCertificateEndpoints(storage map[string]rest.Storage) {
+func (c *Config) extendCertificateEndpoints(storage map[string]rest.Storage) error {
 	const status, revocations = "certificatesigningrequests/status", "certificaterevocations"
 	s := c.certificates
 	if s == nil {
-		return
+		return nil
 	}
 	if endpoint, ok := storage[status].(certificatesigningrequest.StatusEndpoint); ok {
-		storage[status] = certificatesigningrequest.CountIssued(certrecords.WithRecording(endpoint, s.records))
+		storage[status] = certificatesigningrequest.CountIssued(certrecords.WithRecording(endpoint, s.records, s.revocations.CheckKey))
 	}
 	if endpoint, ok := storage[revocations].(*revocationstorage.REST); ok {
+		options, err := c.Generic.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: s.group, Resource: revocations}, endpoint.New())
+		if err != nil {
+			return err
+		}
+		s.revocations.Open(c.backend.(revocation.Etcd), options) // both backends implement it
 		storage[revocations] = revocation.Config{
-			Group: s.group, CSRGroup: s.csrGroup, Catalog: s.catalog, Records: s.records, Set: s.revocations,
+			Group: s.group, CSRGroup: s.csrGroup, Catalog: s.catalog, Records: s.records, Mirror: s.revocations,
 			ClientCA: s.clientCA, Authorizer: c.Generic.Authorization.Authorizer, Clock: c.Clock,
 		}.Endpoint(endpoint)
 		storage["certificateauthorities/crl"] = s.crls.Subresource(s.group)
 	}
+	return nil
 }
 
 // withRevocationCheck adds the enforcer's filter, if there is one.
@@ -128,5 +140,5 @@ func (c *Config) withRevocationCheck(handler http.Handler, config *genericapiser
 	if c.certificates == nil || c.certificates.enforcer == nil {
 		return handler
 	}
-	return c.certificates.enforcer.Filter(handler, config.Serializer)
+	return c.certificates.enforcer.Filter(handler, config.Serializer, config.LongRunningFunc)
 }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/apiserver/pkg/server/healthz"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -178,6 +179,7 @@ func (m standaloneMode) applyRevocation(extraCA dynamiccertificates.CAContentPro
 	}
 	s.catalog.Own, s.clientCA, s.enforcer = m.pki.Ring, extraCA, revocation.NewEnforcer(s.revocations, m.Generic.SecureServing.ClientCA)
 	m.Generic.Authentication.Authenticator = s.enforcer.Authenticator(m.Generic.Authentication.Authenticator)
+	m.Generic.AddReadyzChecks(healthz.NamedCheck("certificate-revocations", s.enforcer.Ready))
 	m.tasks = append(m.tasks, func(ctx context.Context) { m.pki.ReplaceRevokedAdmin(ctx, s.revocations) })
 }
 
@@ -231,9 +233,10 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		CAs:          m.pki.Authorities(),
 		Authorities:  m.authoritiesConfig(),
 		Signing: signing.Options{
-			Dir:      filepath.Join(m.options.DataDir, signerCADir),
-			Believed: m.trustedCAs,
-			Clock:    m.Clock,
+			Dir:         filepath.Join(m.options.DataDir, signerCADir),
+			Believed:    m.trustedCAs,
+			Clock:       m.Clock,
+			Compromised: m.compromisedKeys(),
 		},
 	}
 	if m.options.Embedded() { // there can be no other replica

@@ -27,11 +27,15 @@ func newCertificateRevoke(o Options) *cobra.Command {
 		Long: `Revoke a certificate. This cannot be undone, and repeating it is not an error.
 
 FILE is a certificate in PEM or DER form, or a kubeconfig with one client
-certificate. SERIAL is hexadecimal, as openssl prints it.
+certificate. SERIAL is hexadecimal, as openssl prints it, or decimal.
 
-A standalone server rejects the certificate from then on, and the CA lists it in
-its CRL. Other programs notice only if they check that CRL. kube-apiserver reads
-no CRL, so a certificate that logs in to a cluster keeps working there.`,
+A standalone server rejects the certificate from then on, its other replicas
+within 10 seconds, and the CA lists it in its CRL. Other programs notice only if
+they check that CRL. kube-apiserver reads no CRL, so a certificate that logs in
+to a cluster keeps working there.
+
+--reason=keyCompromise also revokes every other certificate for the same key, and
+no signer certifies that key again. The certificate may then be an expired one.`,
 		Example: `  pinnace certificate revoke ada.kubeconfig --reason=keyCompromise
 
   pinnace certificate revoke "$(openssl x509 -in web.crt -noout -serial)"`,
@@ -82,6 +86,11 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	if err != nil {
 		return err
 	}
+	// The server names a revocation after the authority only if it does not know the certificate.
+	unknown := f.authority != "" && strings.Contains(revocation.Name+".", "."+f.authority+".")
+	if unknown {
+		c.report("Warning: no known certificate has this serial number. If it is mistyped or a fingerprint, the certificate is still valid; revoke its file to be sure.")
+	}
 	if c.json {
 		return printJSON(c.OutOrStdout(), revocation)
 	}
@@ -89,6 +98,10 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	name = cmp.Or(revocation.Status.SerialNumber, name)
 	if subject := revocation.Status.Subject; subject != "" {
 		name += " (" + subject + ")"
+	}
+	if unknown {
+		c.printLine("Serial number %s is on the CRL of CA %s", name, f.authority)
+		return nil
 	}
 	if !created {
 		c.printLine("Certificate %s is already revoked", name)

@@ -238,6 +238,8 @@ func testRevoke(t *testing.T, s session) {
 		t.Errorf("the CRL does not list the certificate: %v", err)
 	}
 
+	s.ok("certificate revoke 0123456789abcdef --authority=serving", "^Warning: no known certificate.*\nSerial number 0123456789abcdef is on the CRL of CA serving\n$")
+
 	// This user may read only the CRL.
 	s.newUser("ray", "--group=requesters").fails("certificate renew @leaked --force", "was revoked at")
 	s.fails("certificate renew @leaked --approve --new-key --watch", "was revoked at.*--force --new-key")

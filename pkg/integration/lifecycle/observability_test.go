@@ -62,7 +62,7 @@ var checks = map[string][]string{
 		"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness",
 	},
 	"readyz": {
-		"ping", "log", "serving-certificate", "etcd", "etcd-readiness", "poststarthook/start-apiserver-admission-initializer",
+		"ping", "log", "serving-certificate", "certificate-revocations", "etcd", "etcd-readiness", "poststarthook/start-apiserver-admission-initializer",
 		"poststarthook/generic-apiserver-start-informers", "informer-sync", "poststarthook/priority-and-fairness-config-consumer",
 		"poststarthook/priority-and-fairness-filter",
 		"poststarthook/storage-object-count-tracker-hook", "poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "poststarthook/rbac/bootstrap-roles", "poststarthook/start-system-namespaces-controller", "poststarthook/storage-readiness", "shutdown",
@@ -70,7 +70,7 @@ var checks = map[string][]string{
 }
 
 // ours lists the health checks that only Pinnace has.
-var ours = []string{"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "serving-certificate"}
+var ours = []string{"poststarthook/load-certificate-revocations", "poststarthook/max-in-flight-filter", "serving-certificate", "certificate-revocations"}
 
 func TestHealthVerbose(t *testing.T) {
 	t.Parallel()

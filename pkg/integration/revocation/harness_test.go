@@ -5,9 +5,6 @@ package revocation
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"errors"
@@ -121,9 +118,14 @@ func (c credential) serial() string { return certid.Serial(c.SerialNumber) }
 // approvedCSR creates and approves a CSR for 10 minutes. It returns the key too.
 func (s server) approvedCSR(t *testing.T, signer, name string) (*certificatesv1.CertificateSigningRequest, []byte) {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	keyPEM, err := keyutil.MakeEllipticPrivateKeyPEM()
 	check(t, err)
-	keyPEM, err := keyutil.MarshalPrivateKeyToPEM(key)
+	return s.approvedCSRForKey(t, signer, name, keyPEM), keyPEM
+}
+
+func (s server) approvedCSRForKey(t *testing.T, signer, name string, keyPEM []byte) *certificatesv1.CertificateSigningRequest {
+	t.Helper()
+	key, err := keyutil.ParsePrivateKeyPEM(keyPEM)
 	check(t, err)
 	request, err := cert.MakeCSR(key, &pkix.Name{CommonName: name}, []string{name}, nil)
 	check(t, err)
@@ -142,12 +144,17 @@ func (s server) approvedCSR(t *testing.T, signer, name string) (*certificatesv1.
 	created.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: "True"}}
 	approved, err := client.UpdateApproval(t.Context(), created.Name, created, metav1.UpdateOptions{})
 	check(t, err)
-	return approved, keyPEM
+	return approved
 }
 
 func (s server) issue(t *testing.T, signer, name string) credential {
 	t.Helper()
 	approved, keyPEM := s.approvedCSR(t, signer, name)
+	return s.awaitCertificate(t, approved, keyPEM)
+}
+
+func (s server) awaitCertificate(t *testing.T, approved *certificatesv1.CertificateSigningRequest, keyPEM []byte) credential {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), ts.Timeout)
 	defer cancel()
 	certPEM, err := csr.WaitForCertificate(ctx, s.kube, approved.Name, approved.UID)

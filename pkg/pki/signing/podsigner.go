@@ -39,6 +39,8 @@ type PodSigner struct {
 	rules     []rule
 	clientCAs func() []*x509.Certificate // may be nil
 	clock     clock.PassiveClock
+
+	compromised keyBlocklist
 }
 
 // PodCertificate is the outcome of PodSigner.Issue.
@@ -207,7 +209,7 @@ func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto
 		refusal.Reason = certificatesv1.PodCertificateRequestConditionUnsupportedKeyType
 		return nil, refusal
 	}
-	return stub.PublicKey, nil
+	return stub.PublicKey, s.compromised.check(stub.PublicKey)
 }
 
 // setValidity uses whole seconds, because the times in the status must equal those in the certificate.

@@ -4,17 +4,32 @@
 package signing
 
 import (
+	"crypto"
 	"fmt"
 	"strings"
 	"unicode/utf8"
 )
 
-// RefusalReason is the reason of every Refusal of a CSR, and the one that kube-controller-manager gives.
-const RefusalReason = "SignerValidationFailure"
+const (
+	// RefusalReason is the reason for a CSR that the signer's policy does not allow, as in kube-controller-manager.
+	RefusalReason = "SignerValidationFailure"
+	// KeyCompromisedReason is the reason for a key whose certificate was revoked for keyCompromise.
+	KeyCompromisedReason = "KeyCompromised"
+)
+
+// keyBlocklist reports whether a key must not be certified. It may be nil.
+type keyBlocklist func(crypto.PublicKey) bool
+
+func (blocked keyBlocklist) check(key crypto.PublicKey) error {
+	if blocked != nil && blocked(key) {
+		return &Refusal{Reason: KeyCompromisedReason, Message: "a certificate for this key was revoked for keyCompromise; use a new key"}
+	}
+	return nil
+}
 
 // Refusal is why a request will never be signed: what its condition Failed says.
 type Refusal struct {
-	// Reason is RefusalReason or, for a pod, one of the reasons that PodCertificateRequest defines.
+	// Reason is RefusalReason, KeyCompromisedReason or, for a pod, one of the reasons that PodCertificateRequest defines.
 	Reason string
 	// Message names the rule and the value.
 	Message string

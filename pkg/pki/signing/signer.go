@@ -28,6 +28,8 @@ type Signer struct {
 	approvals []Approval
 	clientCAs func() []*x509.Certificate // may be nil
 	clock     clock.PassiveClock
+
+	compromised keyBlocklist
 }
 
 // newSigner compiles the expressions of a signer. It has no authority yet.
@@ -83,6 +85,9 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 	}
 	if err := csrsignature.Recheck(request); err != nil {
 		return Result{}, refuse("spec.request is not signed by its own key: %v", err)
+	}
+	if err := s.compromised.check(request.PublicKey); err != nil {
+		return Result{}, err
 	}
 	parsed, err := s.read(csr, request)
 	if err != nil {

@@ -34,6 +34,8 @@ type Options struct {
 	Own pki.KeyPair
 	// Believed returns the CAs by whose signature this server knows who somebody is, besides Own. Default: none.
 	Believed func() []*x509.Certificate
+	// Compromised, if set, reports whether a key must not be certified.
+	Compromised func(crypto.PublicKey) bool
 	// Loaded, if set, was made from the same configuration. Its CAs from files are reused instead of being read again.
 	Loaded *Signers
 	// Clock tells the time. Default: the real one.
@@ -93,6 +95,7 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	for i, signer := range all {
 		path := field.NewPath("signers").Index(i)
 		signer.clock, signer.authority, signer.clientCAs = o.Clock, authorities[signer.config.Authority], o.Believed
+		signer.compromised = o.Compromised
 		switch a := signer.authority; {
 		case a == nil && signer.config.Authority == signers.OwnAuthority:
 			errs = append(errs, field.Invalid(path.Child("authority"), signers.OwnAuthority, "this server has no CA of its own; add one to authorities"))
@@ -110,6 +113,7 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	}
 	for _, pod := range pods {
 		pod.clock, pod.authority, pod.clientCAs = o.Clock, authorities[pod.config.Authority], o.Believed
+		pod.compromised = o.Compromised
 	}
 	for i, pod := range pods {
 		if pod.authority == nil {

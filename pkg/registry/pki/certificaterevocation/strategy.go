@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
+	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -90,8 +91,12 @@ func ValidateSpec(spec pkiv1alpha1.CertificateRevocationSpec) field.ErrorList {
 	return errs
 }
 
-// Delete deletes a revocation only if its certificate has expired, whoever asks.
+// Delete deletes a revocation only if its certificate has expired, whoever asks. The unsafe deletion of an unreadable
+// object needs a verb of its own, and is refused for a readable one.
 func Delete(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, bool, error) {
+	if o := request.Options; o != nil && ptr.Deref(o.IgnoreStoreReadErrorWithClusterBreakingPotential, false) {
+		return genericregistry.NewCorruptObjectDeleter(store).Delete(ctx, request.Name, request.Validate, o)
+	}
 	validate := func(ctx context.Context, obj runtime.Object) error {
 		if expiry := obj.(*pkiv1alpha1.CertificateRevocation).Status.NotAfter; !request.Clock.Now().After(expiry.Time) {
 			return apierrors.NewForbidden(store.DefaultQualifiedResource, request.Name,

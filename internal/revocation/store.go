@@ -1,0 +1,122 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/storage/value"
+	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+)
+
+// pageSize bounds the memory of a list.
+const pageSize = 500
+
+// Etcd gives access to etcd without a registry.
+type Etcd interface {
+	KV() clientv3.KV
+	NewWatcher() (clientv3.Watcher, error)
+}
+
+// store reads the stored revocations one by one. Through the registry, one unreadable value would hide all others.
+type store struct {
+	Etcd
+	prefix      string
+	codec       runtime.Codec
+	transformer value.Transformer
+}
+
+func newStore(client Etcd, options generic.RESTOptions) store {
+	config := options.StorageConfig
+	s := store{
+		Etcd: client, prefix: path.Join("/", cmp.Or(config.Prefix, etcd.DefaultPrefix), options.ResourcePrefix) + "/",
+		codec: config.Codec, transformer: config.Transformer,
+	}
+	if s.transformer == nil {
+		s.transformer = identity.NewEncryptCheckTransformer()
+	}
+	return s
+}
+
+// revision returns etcd's current revision, by a linearizable read.
+func (s store) revision(ctx context.Context) (int64, error) {
+	response, err := s.KV().Get(ctx, s.prefix, clientv3.WithCountOnly())
+	if err != nil {
+		return 0, err
+	}
+	return response.Header.Revision, nil
+}
+
+// list returns all entries at the current revision.
+func (s store) list(ctx context.Context) (entries []*entry, revision int64, _ error) {
+	for from := s.prefix; ; {
+		pageCtx, cancel := context.WithTimeout(ctx, confirmTimeout)
+		page, err := s.KV().Get(pageCtx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(s.prefix)), clientv3.WithLimit(pageSize), clientv3.WithRev(revision))
+		cancel()
+		if err != nil {
+			return nil, 0, err
+		}
+		revision = cmp.Or(revision, page.Header.Revision)
+		for _, kv := range page.Kvs {
+			entries, from = append(entries, s.entry(ctx, kv)), string(kv.Key)+"\x00"
+		}
+		if !page.More {
+			return entries, revision, nil
+		}
+	}
+}
+
+func (s store) name(kv *mvccpb.KeyValue) string { return strings.TrimPrefix(string(kv.Key), s.prefix) }
+
+// entry decodes a value. If that fails, the entry still revokes the serial number with which its name starts.
+func (s store) entry(ctx context.Context, kv *mvccpb.KeyValue) *entry {
+	name := s.name(kv)
+	serial, _, _ := strings.Cut(name, ".")
+	revocation := &pkiv1alpha1.CertificateRevocation{}
+	content, _, err := s.transformer.TransformFromStorage(ctx, kv.Value, value.DefaultContext(kv.Key))
+	if err == nil {
+		err = runtime.DecodeInto(s.codec, content, revocation)
+	}
+	if err == nil && (revocation.Name != name || revocation.Status.SerialNumber != serial || len(revocation.Status.Issuers) == 0) {
+		err = errors.New("the stored object does not match its name")
+	}
+	if err != nil {
+		revocation = &pkiv1alpha1.CertificateRevocation{
+			ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.Now()}, Status: pkiv1alpha1.CertificateRevocationStatus{SerialNumber: serial},
+		}
+	}
+	e := newEntry(revocation)
+	e.revision, e.unreadable = kv.ModRevision, err
+	return e
+}
+
+// replace overwrites an unreadable value. Deleting it first would leave a moment in which the certificate is valid.
+func (s store) replace(ctx context.Context, old *entry, revocation runtime.Object) error {
+	key := s.prefix + old.Name
+	content, err := runtime.Encode(s.codec, revocation)
+	if err == nil {
+		content, err = s.transformer.TransformToStorage(ctx, content, value.DefaultContext(key))
+	}
+	if err == nil {
+		// If the comparison fails, another request has repaired it.
+		_, err = s.KV().Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(key), "=", old.revision)).Then(clientv3.OpPut(key, string(content))).Commit()
+	}
+	if err != nil {
+		return fmt.Errorf("replacing the unreadable revocation %s: %w", old.Name, err)
+	}
+	return nil
+}

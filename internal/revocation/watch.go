@@ -1,0 +1,196 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+// progressPeriod repeats a progress request, which etcd ignores while the watch is catching up.
+const progressPeriod = 50 * time.Millisecond
+
+var (
+	errWatchStalled = errors.New("the watch does not reach etcd's current revision")
+	errRolledBack   = errors.New("etcd has an older revision than before")
+)
+
+func (m *Mirror) list(ctx context.Context) error {
+	began := time.Now()
+	entries, revision, err := m.store.list(ctx)
+	if err != nil {
+		return err
+	}
+	var removed []string
+	for _, e := range m.entries() {
+		removed = append(removed, e.Name)
+	}
+	m.update(entries, removed)
+	m.setStatus(func(s *status) { s.revision = revision })
+	m.confirmed(began)
+	return nil
+}
+
+// read is the first half of a confirmation.
+type read struct {
+	began, ended time.Time
+	revision     int64
+	err          error
+}
+
+// listAndWatch applies changes and makes confirmations until the watch fails or must be replaced.
+func (m *Mirror) listAndWatch(ctx context.Context) error {
+	if m.currentStatus().revision == 0 {
+		if err := m.list(ctx); err != nil {
+			return err
+		}
+	}
+	watcher, err := m.store.NewWatcher()
+	if err != nil {
+		return err
+	}
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer watcher.Close()
+	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
+	defer cancel()
+
+	// Calls to the watcher block while its member is unresponsive, so they run beside the loop that detects that.
+	reads, watchEnded, progressWanted := make(chan read), make(chan error, 1), make(chan struct{}, 1)
+	wg.Go(func() { m.readRevisions(ctx, reads) })
+	wg.Go(func() { watchEnded <- m.watch(ctx, watcher) })
+	wg.Go(func() {
+		for range progressWanted {
+			_ = watcher.RequestProgress(ctx) // a failure shows as a stalled watch
+		}
+	})
+	defer close(progressWanted)
+
+	relist := time.NewTicker(logPeriod)
+	defer relist.Stop()
+	m.requestConfirmation()
+	var pending []read
+	for {
+		s := m.currentStatus()
+		pending = slices.DeleteFunc(pending, func(r read) bool {
+			if r.revision <= s.revision {
+				m.confirmed(r.began)
+			}
+			return r.revision <= s.revision
+		})
+		var repeat <-chan time.Time
+		if len(pending) > 0 {
+			// The allowance follows etcd's latency, so that a slow member does not count as an unresponsive one.
+			if r := pending[0]; time.Since(r.ended) > confirmPeriod+r.ended.Sub(r.began) {
+				return errWatchStalled
+			}
+			select {
+			case progressWanted <- struct{}{}:
+			default:
+			}
+			repeat = time.After(progressPeriod)
+		}
+		select {
+		case r := <-reads:
+			if errors.Is(r.err, errRolledBack) {
+				return m.relistAfter(cancel, watchEnded, r.err)
+			} else if r.err != nil {
+				m.failed(r.err)
+			} else {
+				pending = append(pending, r)
+			}
+		case <-relist.C:
+			if len(m.unreadable()) > 0 { // the cause may have been a missing encryption key
+				return m.relistAfter(cancel, watchEnded, nil)
+			}
+		case err := <-watchEnded:
+			return err
+		case <-s.updated:
+		case <-repeat:
+		}
+	}
+}
+
+// relistAfter ends the watch, so that it cannot set the revision again, and makes the next attempt start with a list.
+func (m *Mirror) relistAfter(cancel context.CancelFunc, watchEnded <-chan error, err error) error {
+	cancel()
+	<-watchEnded
+	m.setStatus(func(s *status) { s.revision = 0 })
+	return err
+}
+
+// readRevisions sends reads until ctx is done. Requested ones run one at a time. Periodic ones may overlap, so that an
+// unresponsive member delays only the reads that go to it.
+func (m *Mirror) readRevisions(ctx context.Context, reads chan<- read) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	for {
+		var periodic <-chan time.Time
+		if !m.exclusive {
+			periodic = time.After(wait.Jitter(confirmPeriod/2, 1))
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-m.wanted:
+		case <-periodic:
+		}
+		done := make(chan struct{})
+		wg.Go(func() {
+			defer close(done)
+			select {
+			case reads <- m.read(ctx):
+			case <-ctx.Done():
+			}
+		})
+		select {
+		case <-done:
+		case <-ctx.Done():
+		case <-time.After(retryPeriod):
+		}
+	}
+}
+
+func (m *Mirror) read(ctx context.Context) read {
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	known, r := m.currentStatus().revision, read{began: time.Now()}
+	if r.revision, r.err = m.store.revision(ctx); r.err == nil && r.revision < known {
+		r.err = errRolledBack
+	}
+	r.ended = time.Now()
+	return r
+}
+
+// watch applies changes until the watch ends.
+func (m *Mirror) watch(ctx context.Context, watcher clientv3.Watcher) error {
+	for response := range watcher.Watch(ctx, m.store.prefix, clientv3.WithPrefix(), clientv3.WithRev(m.currentStatus().revision+1)) {
+		if response.CompactRevision != 0 {
+			m.setStatus(func(s *status) { s.revision = 0 })
+			return nil
+		}
+		if err := response.Err(); err != nil {
+			return err
+		}
+		var revision int64
+		if response.IsProgressNotify() {
+			revision = response.Header.Revision
+		}
+		for _, event := range response.Events {
+			if revision = event.Kv.ModRevision; event.Type == clientv3.EventTypeDelete {
+				m.update(nil, []string{m.store.name(event.Kv)})
+			} else {
+				m.update([]*entry{m.store.entry(ctx, event.Kv)}, nil)
+			}
+		}
+		m.setStatus(func(s *status) { s.revision = max(s.revision, revision) })
+	}
+	return errors.New("the watch has ended")
+}

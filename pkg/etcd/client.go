@@ -1,0 +1,33 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package etcd
+
+import (
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+// KV returns a client that bypasses the registries. It is valid until Close.
+func (e *Embedded) KV() clientv3.KV { return e.client.KV }
+
+// NewWatcher returns a watcher with a stream of its own. The caller must close it.
+func (e *Embedded) NewWatcher() (clientv3.Watcher, error) {
+	client, err := e.gate.NewClient(e.etcd.Server)
+	if err != nil {
+		return nil, err
+	}
+	return embeddedWatcher{Watcher: client.Watcher, close: func() { e.gate.CloseClient(client.Client) }}, nil
+}
+
+type embeddedWatcher struct {
+	clientv3.Watcher
+	close func()
+}
+
+func (w embeddedWatcher) Close() error {
+	w.close()
+	return nil
+}
+
+// NewWatcher returns a watcher with a stream of its own, which may go to any member. The caller must close it.
+func (x *External) NewWatcher() (clientv3.Watcher, error) { return clientv3.NewWatcher(x.client), nil }
