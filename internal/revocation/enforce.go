@@ -20,6 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/apiserver/pkg/server/healthz"
 )
 
 // Enforcer rejects revoked client certificates on every request, whatever the connection or an authenticator has cached.
@@ -83,8 +84,12 @@ func (e *Enforcer) Authenticator(next authenticator.Request) authenticator.Reque
 	})
 }
 
-// Ready is the readiness check. It fails while this replica may have missed a revocation or the retirement of a CA key.
-func (e *Enforcer) Ready(*http.Request) error {
+// ReadyCheck fails while this replica may have missed a revocation or the retirement of a CA key.
+func (e *Enforcer) ReadyCheck() healthz.HealthChecker {
+	return healthz.NamedCheck("certificate-revocations", func(*http.Request) error { return e.ready() })
+}
+
+func (e *Enforcer) ready() error {
 	if err := e.mirror.Check(); err != nil {
 		return err
 	}
@@ -96,17 +101,17 @@ func (e *Enforcer) Ready(*http.Request) error {
 
 // waitReady delays a request instead of failing it if the process has just started or resumed.
 func (e *Enforcer) waitReady(r *http.Request) error {
-	if e.Ready(r) == nil {
+	if e.ready() == nil {
 		return nil
 	}
 	if err := e.mirror.Confirm(r.Context()); err != nil {
 		return err
 	}
-	_ = wait.PollUntilContextTimeout(r.Context(), progressPeriod, confirmTimeout, true, func(context.Context) (bool, error) { return e.Ready(r) == nil, nil })
-	return e.Ready(r)
+	_ = wait.PollUntilContextTimeout(r.Context(), progressPeriod, confirmTimeout, true, func(context.Context) (bool, error) { return e.ready() == nil, nil })
+	return e.ready()
 }
 
-// Filter covers what authentication cannot: it responds to client certificates with 503 while the replica is not Ready,
+// Filter covers what authentication cannot: it responds to client certificates with 503 while the replica is not ready,
 // rejects those that were revoked while their request was queued, and ends their watches when they expire or Run says so.
 func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerializer, longRunning request.LongRunningRequestCheck) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -156,7 +161,7 @@ func isProbe(r *http.Request) bool {
 }
 
 // Run ends the watches of certificates that are revoked or whose CA is retired, and all of them while the replica is not
-// Ready, until ctx is done.
+// ready, until ctx is done.
 func (e *Enforcer) Run(ctx context.Context) {
 	ticker := time.NewTicker(confirmPeriod)
 	defer ticker.Stop()
@@ -171,7 +176,7 @@ func (e *Enforcer) Run(ctx context.Context) {
 			return
 		case <-seen:
 		case <-ticker.C:
-			if e.Ready(nil) != nil {
+			if e.ready() != nil {
 				e.endWatches(func([]*x509.Certificate) bool { return true })
 			}
 		case <-e.casChanged:

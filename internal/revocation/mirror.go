@@ -15,11 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/keyring"
 )
 
 const (
 	// maxAge is how long a replica relies on a confirmation. It covers an etcd election, which takes 1 to 2 s by default.
-	maxAge = 10 * time.Second
+	maxAge = keyring.MaxStaleness
 	// confirmPeriod is the time between confirmations that no request has asked for.
 	confirmPeriod = time.Second
 	// confirmTimeout is how long a request waits for a confirmation.

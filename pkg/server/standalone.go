@@ -179,7 +179,8 @@ func (m standaloneMode) applyRevocation(extraCA dynamiccertificates.CAContentPro
 	}
 	s.catalog.Own, s.clientCA, s.enforcer = m.pki.Ring, extraCA, revocation.NewEnforcer(s.revocations, m.Generic.SecureServing.ClientCA)
 	m.Generic.Authentication.Authenticator = s.enforcer.Authenticator(m.Generic.Authentication.Authenticator)
-	m.Generic.AddReadyzChecks(healthz.NamedCheck("certificate-revocations", s.enforcer.Ready))
+	s.enforcer.KeysConfirmedAt = m.pki.KeysConfirmedAt
+	m.Generic.AddReadyzChecks(s.enforcer.ReadyCheck())
 	m.tasks = append(m.tasks, func(ctx context.Context) { m.pki.ReplaceRevokedAdmin(ctx, s.revocations) })
 }
 
@@ -246,6 +247,9 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 			ClientConfig:  m.loopbackConfig(),
 			Namespace:     metav1.NamespaceSystem,
 			CAFingerprint: m.pki.Ring().Origin,
+		}
+		if m.certificates != nil { // a replica that has missed the replacement of a key must not sign with it
+			config.LeaderElection.StorageChecks = []healthz.HealthChecker{m.certificates.enforcer.ReadyCheck()}
 		}
 	}
 	manager, err := controllermanager.New(ctx, config)
