@@ -60,14 +60,15 @@ func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
 		if err != nil {
 			return Kept{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
 		}
-	}
-	if needKeys {
-		k.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
-			`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)
-	}
-	if needDatabase {
-		k.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
-			`was replaced. Revoke them again`)
+		// Earlier data cannot show that nothing has changed since.
+		if source == dataDir && needKeys {
+			k.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
+				`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)
+		}
+		if source == dataDir && needDatabase {
+			k.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
+				`was replaced. Revoke them again`)
+		}
 	}
 	return k.Kept, context.Cause(ctx)
 }

@@ -62,7 +62,10 @@ func TestRestoreMergesKeys(t *testing.T) {
 	staged := stage(first)
 	switched, diverged := staged.Switched(later), stage(first).Switched(later)
 	retired := switched.Without(first.Active().ID())
-	names := map[string]string{first.Active().ID(): "first", switched.Active().ID(): "second", diverged.Active().ID(): "other"}
+	replaced, err := staged.Replaced("pinnace", time.Now())
+	must(t, err)
+	leaked := diverged.Without(first.Active().ID())
+	names := map[string]string{replaced.Active().ID(): "new", first.Active().ID(): "first", switched.Active().ID(): "second", diverged.Active().ID(): "other"}
 	for name, tc := range map[string]struct {
 		archived, replaced keyring.Ring
 		lost               string
@@ -74,6 +77,9 @@ func TestRestoreMergesKeys(t *testing.T) {
 		"rotation has switched":         {archived: staged, replaced: switched, want: "first=Retiring second=Active"},
 		"retired":                       {archived: first, replaced: retired, want: "second=Active"},
 		"retired and the key is lost":   {archived: switched, replaced: retired, lost: "ca.key", want: "second=Active"},
+		"replaced during a rotation":    {archived: staged, replaced: replaced, want: "new=Active"},
+		"diverged before a replacement": {archived: leaked, replaced: replaced, want: "new=Active"},
+		"the backup has a replacement":  {archived: replaced, replaced: leaked, want: "new=Active", wantArchivedLeaves: true},
 		"the admin key is lost":         {archived: first, replaced: first, lost: "admin.key", want: "first=Active"},
 		"the backup is newer":           {archived: retired, replaced: switched, want: "second=Active", wantArchivedLeaves: true},
 		"diverged":                      {archived: diverged, replaced: switched, want: "first=Retiring second=Active other=Retiring"},
@@ -183,4 +189,18 @@ func TestBackupOfAFullDisk(t *testing.T) {
 	_, err = Restorer{DataDir: scratch}.FromArchive(t.Context(), &archive)
 	must(t, err)
 	wantValues(t, scratch, values)
+}
+
+func TestRestoreWarnsDespiteEarlierReplacedData(t *testing.T) {
+	t.Parallel()
+	source, target := t.TempDir(), t.TempDir()
+	ensurePKI(t, source)
+	restoreFrom(t, source, target)
+	if got := restoreFrom(t, source, target).Warnings; len(got) > 0 {
+		t.Errorf("warnings = %q, want none", got)
+	}
+	must(t, os.RemoveAll(filepath.Join(target, datadir.PKIDir)))
+	if got := restoreFrom(t, source, target).Warnings; len(got) != 1 || !strings.Contains(got[0], "may be trusted again") {
+		t.Errorf("warnings = %q, want one about retired keys", got)
+	}
 }

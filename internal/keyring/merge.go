@@ -47,14 +47,20 @@ func (r Ring) IsAhead(other Ring) bool {
 	if slices.Contains(other.Former, r.Active().ID()) {
 		return false
 	}
+	if slices.Contains(r.Former, other.Active().ID()) {
+		return true
+	}
+	if r.SharingEpoch != other.SharingEpoch { // one ring has been replaced after a leak
+		return r.SharingEpoch > other.SharingEpoch
+	}
 	if key, ok := other.key(r.Active().ID()); ok && key.Phase == Retiring {
 		return false
 	}
-	return r.Supersedes(other) || slices.Contains(r.Former, other.Active().ID())
+	return r.Supersedes(other)
 }
 
 // Merged returns r without the keys that a related ring has removed. A key that has signed only there is added as
-// Retiring, unless r has removed a key that the other ring still has: both keys may have leaked together.
+// Retiring, unless r was replaced since or has removed a key that the other ring still has: the key may have leaked too.
 func (r Ring) Merged(other Ring) (Ring, error) {
 	if slices.Contains(other.Former, r.Active().ID()) {
 		return Ring{}, errors.New("each copy of the CA has retired the key with which the other signs")
@@ -65,7 +71,8 @@ func (r Ring) Merged(other Ring) (Ring, error) {
 			merged = merged.Without(id)
 		}
 	}
-	outdated := slices.ContainsFunc(other.Keys, func(key Key) bool { return slices.Contains(r.Former, key.ID()) })
+	outdated := r.SharingEpoch > other.SharingEpoch ||
+		slices.ContainsFunc(other.Keys, func(key Key) bool { return slices.Contains(r.Former, key.ID()) })
 	for _, key := range other.Keys {
 		if r.Knows(key.ID()) || key.Phase == Pending || outdated {
 			continue
