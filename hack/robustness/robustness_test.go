@@ -28,8 +28,8 @@ import (
 )
 
 var (
-	seed    = flag.Uint64("seed", 1, "seed for the order and targets of faults, and for the clients' choices")
-	rounds  = flag.Uint("rounds", 1, "how many times to inject each fault")
+	seed    = flag.Uint64("seed", 1, "seed for the order and targets of faults and steps, and for the clients' choices")
+	rounds  = flag.Uint("rounds", 1, "how many times to run each fault or step")
 	binary  = flag.String("binary", "../../bin/pinnace", "the pinnace binary to test")
 	results = flag.String("results", "../../bin/robustness", "directory for logs, and for the history of a failed test")
 )
@@ -40,9 +40,6 @@ func TestAggregated(t *testing.T) { testFaults(t, cluster.Aggregated, externalFa
 
 func testFaults(t *testing.T, start topology, faults faults) {
 	t.Parallel()
-	if *rounds == 0 {
-		t.Fatal("-rounds must be at least 1")
-	}
 	r := startRun(t, start)
 	defer r.saveIfFailed()
 	names := slices.Repeat(slices.Sorted(maps.Keys(faults)), int(*rounds))
@@ -99,6 +96,22 @@ func TestDetectsDataLoss(t *testing.T) {
 
 type topology func(*testing.T, cluster.Config) *cluster.Cluster
 
+// clusterConfig checks the flags and empties the test's log directory.
+func clusterConfig(t *testing.T) cluster.Config {
+	if *rounds == 0 {
+		t.Fatal("-rounds must be at least 1")
+	}
+	dir, err := filepath.Abs(filepath.Join(*results, t.Name()))
+	if err == nil {
+		err = errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("starting with -seed=%d; logs are in %s", *seed, dir)
+	return cluster.Config{Binary: *binary, LogDir: dir}
+}
+
 // run is a cluster under load.
 type run struct {
 	*cluster.Cluster
@@ -110,14 +123,10 @@ type run struct {
 
 func startRun(t *testing.T, start topology) *run {
 	r := &run{t: t, random: rand.New(rand.NewPCG(*seed, 0))}
-	dir, err := filepath.Abs(filepath.Join(*results, t.Name()))
-	r.check(err)
-	r.check(os.RemoveAll(dir))
-	r.check(os.MkdirAll(dir, 0o755))
-	t.Logf("starting with -seed=%d; logs are in %s", *seed, dir)
-	r.Cluster = start(t, cluster.Config{Binary: *binary, LogDir: dir})
+	r.Cluster = start(t, clusterConfig(t))
 	// client-go would log every interrupted response.
 	quiet := klog.NewContext(t.Context(), klog.Logger{})
+	var err error
 	r.traffic, err = traffic.Start(quiet, traffic.Config{Seed: *seed, Endpoints: r.Endpoints, GroupSuffix: r.GroupSuffix, SignerName: r.SignerName})
 	r.check(err)
 	t.Cleanup(func() { r.traffic.Stop() })

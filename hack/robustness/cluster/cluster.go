@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -31,12 +32,16 @@ const (
 	attemptTimeout = 30 * time.Second
 )
 
-// Config locates the files of a Cluster.
+// Config configures a Cluster.
 type Config struct {
 	// Binary is the pinnace binary.
 	Binary string
 	// LogDir gets one log file per process.
 	LogDir string
+	// Flags are added to those of each standalone server.
+	Flags []string
+	// QuotaBytes, if set, is the size at which the database is full.
+	QuotaBytes int
 }
 
 // Cluster is one or more Pinnace servers with the same data.
@@ -61,6 +66,8 @@ type Server struct {
 	*Process
 	DataDir string
 	Admin   *rest.Config
+	// Link is the server's network path to etcd. Only Linked sets it.
+	Link *Link
 }
 
 func newCluster(t *testing.T, config Config) *Cluster {
@@ -70,7 +77,11 @@ func newCluster(t *testing.T, config Config) *Cluster {
 // Standalone starts one server with embedded etcd.
 func Standalone(t *testing.T, config Config) *Cluster {
 	c := newCluster(t, config)
-	c.add(c.StartStandalone(c.NewDataDir(), "--etcd-compaction-interval=2s"))
+	args := []string{"--etcd-compaction-interval=2s"}
+	if c.QuotaBytes != 0 {
+		args = append(args, fmt.Sprint("--etcd-quota-bytes=", c.QuotaBytes))
+	}
+	c.add(c.StartStandalone(c.NewDataDir(), args...))
 	return c
 }
 
@@ -78,15 +89,30 @@ func Standalone(t *testing.T, config Config) *Cluster {
 func Replicated(t *testing.T, config Config) *Cluster {
 	c := newCluster(t, config)
 	c.startEtcd()
-	c.add(c.StartStandalone(c.NewDataDir(), c.Etcd.flagFor(0)))
+	c.startReplicas(c.Etcd.flagFor(0), c.Etcd.flagFor(1))
+	return c
+}
+
+// Linked starts two standalone servers that each reach all three etcd members through their own Link.
+func Linked(t *testing.T, config Config) *Cluster {
+	c := newCluster(t, config)
+	c.startEtcd()
+	first, second := c.startLink(), c.startLink()
+	c.startReplicas(first.flag, second.flag)
+	c.Servers[0].Link, c.Servers[1].Link = first, second
+	return c
+}
+
+// startReplicas starts two servers with the same CA. Each gets one flag, which selects its etcd endpoints.
+func (c *Cluster) startReplicas(first, second string) {
+	c.add(c.StartStandalone(c.NewDataDir(), first))
 	dataDir := c.NewDataDir()
 	for _, name := range []string{"pki/ca.crt", "pki/ca.key"} {
 		content, err := os.ReadFile(filepath.Join(c.Servers[0].DataDir, name))
 		c.check(err)
 		c.writeFile(filepath.Join(dataDir, name), content)
 	}
-	c.add(c.StartStandalone(dataDir, c.Etcd.flagFor(1)))
-	return c
+	c.add(c.StartStandalone(dataDir, second))
 }
 
 func (c *Cluster) add(server *Server) {
@@ -98,7 +124,7 @@ func (c *Cluster) NewDataDir() string { return filepath.Join(c.t.TempDir(), "dat
 
 // StartStandalone starts a server and waits until it is ready. It does not add it to Servers.
 func (c *Cluster) StartStandalone(dataDir string, args ...string) *Server {
-	server := c.startServer("standalone", dataDir, c.reservePort(), args...)
+	server := c.startServer("standalone", dataDir, c.reservePort(), slices.Concat(args, c.Flags)...)
 	c.Await(server.name+" to be ready", func(ctx context.Context) (err error) {
 		kubeconfig, err := os.ReadFile(filepath.Join(dataDir, "admin.kubeconfig"))
 		if err != nil {

@@ -12,7 +12,9 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
@@ -50,7 +52,8 @@ func (c *Cluster) startEtcd() {
 		m, name := &e.members[i], fmt.Sprint("etcd-", i)
 		m.Process = c.startProcess(name, filepath.Join(assets, "etcd"), "--name="+name, "--data-dir="+c.NewDataDir(),
 			"--listen-client-urls="+m.clientURL, "--advertise-client-urls="+m.clientURL,
-			"--listen-peer-urls="+m.peerURL, "--initial-advertise-peer-urls="+m.proxyURL, "--initial-cluster="+strings.Join(peers, ","))
+			"--listen-peer-urls="+m.peerURL, "--initial-advertise-peer-urls="+m.proxyURL, "--initial-cluster="+strings.Join(peers, ","),
+			fmt.Sprint("--quota-backend-bytes=", c.QuotaBytes))
 		m.client, err = clientv3.New(clientv3.Config{Endpoints: []string{m.clientURL}, Logger: zap.NewNop()})
 		c.check(err)
 		c.t.Cleanup(func() { _ = m.client.Close() })
@@ -67,13 +70,16 @@ func (e *Etcd) flagFor(replica int) string {
 	return "--etcd-servers=" + e.members[1].clientURL + "," + e.members[2].clientURL
 }
 
-// KillLeader makes a member the leader and kills it. It restarts the member once the others have elected a new leader.
-func (e *Etcd) KillLeader(i int) {
-	id := e.makeLeader(i)
+// KillLeader makes a member the leader and kills it. It restarts the member once the others have elected a new leader,
+// and returns how long that election took.
+func (e *Etcd) KillLeader(i int) time.Duration {
+	id, killed := e.makeLeader(i), time.Now()
 	e.members[i].Stop(syscall.SIGKILL)
 	e.awaitLeader("a new etcd leader", (i+1)%EtcdMembers, func(leader uint64) bool { return leader != 0 && leader != id })
+	election := time.Since(killed)
 	e.members[i].Start()
 	e.awaitHealthy()
+	return election
 }
 
 // Partition makes member 0 the leader and cuts it off from its peers, but not from replica 0. It returns once both sides
@@ -99,6 +105,33 @@ func (e *Etcd) Compact() {
 		if err == nil {
 			_, err = m.client.Compact(ctx, status.Header.Revision, clientv3.WithCompactPhysical())
 		}
+		if errors.Is(err, rpctypes.ErrCompacted) {
+			return nil
+		}
+		return err
+	})
+}
+
+// Reclaim does what an operator must do after deleting objects from a full etcd: it compacts, defragments and disarms
+// the alarms.
+func (e *Etcd) Reclaim() {
+	e.Compact()
+	for _, m := range e.members {
+		e.cluster.Await(m.name+" to defragment", func(ctx context.Context) error {
+			_, err := m.client.Defragment(ctx, m.clientURL)
+			return err
+		})
+	}
+	e.cluster.Await("etcd to disarm its alarms", func(ctx context.Context) error {
+		_, err := e.members[0].client.AlarmDisarm(ctx, &clientv3.AlarmMember{})
+		return err
+	})
+}
+
+// Do applies an operation directly to etcd. It may apply it more than once.
+func (e *Etcd) Do(op clientv3.Op) {
+	e.cluster.Await("a write to etcd", func(ctx context.Context) error {
+		_, err := e.members[0].client.Do(ctx, op)
 		return err
 	})
 }

@@ -70,6 +70,11 @@ func (n *peerNetwork) isolate(member string) {
 
 // startLoadBalancer stands in for a Service: it forwards each TCP connection to the next backend. It returns its port.
 func (c *Cluster) startLoadBalancer(backends []string) int {
+	return c.listen(func(i int, client net.Conn) { forward(client, backends[i%len(backends)]) })
+}
+
+// listen serves each TCP connection, with its sequence number, in a new goroutine. It returns the port.
+func (c *Cluster) listen(serve func(int, net.Conn)) int {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	c.check(err)
 	c.t.Cleanup(func() { c.check(listener.Close()) })
@@ -79,7 +84,7 @@ func (c *Cluster) startLoadBalancer(backends []string) int {
 			if err != nil {
 				return
 			}
-			go forward(client, backends[i%len(backends)])
+			go serve(i, client)
 		}
 	}()
 	return listener.Addr().(*net.TCPAddr).Port

@@ -1,0 +1,184 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+func publishRoot(r *run) error { return r.publishRoot(pick(r, allCAs()...)) }
+
+func (r *run) publishRoot(ca authority) error {
+	p := r.anyReplica()
+	if err := r.must(p, "ca", "rotate", ca.name, "--publish-for=24h"); err != nil {
+		return err
+	}
+	if len(r.keysIn(p, ca, pkiv1alpha1.KeyPending)) != 1 {
+		return fmt.Errorf("%s has no Pending key", ca.name)
+	}
+	return nil
+}
+
+func rotate(r *run) error { return r.rotate(pick(r, allCAs()...)) }
+
+func (r *run) rotate(ca authority) error {
+	p := r.anyReplica()
+	before := r.keysIn(p, ca, pkiv1alpha1.KeyActive)
+	if err := r.must(p, "ca", "rotate", ca.name, "--publish-for=0s"); err != nil {
+		return err
+	}
+	if slices.Equal(before, r.keysIn(p, ca, pkiv1alpha1.KeyActive)) {
+		return fmt.Errorf("%s has the same Active key", ca.name)
+	}
+	r.verify()
+	return nil
+}
+
+// retire retires a key that has a valid certificate.
+func retire(r *run) error {
+	ca := pick(r, loginCA(), loginCA(), servingCA())
+	if _, err := r.request(r.must, ca); err != nil {
+		return err
+	}
+	if err := r.rotate(ca); err != nil {
+		return err
+	}
+	p := r.anyReplica()
+	retiring := r.keysIn(p, ca, pkiv1alpha1.KeyRetiring)
+	if err := r.must(p, "ca", "retire", ca.name); err != nil {
+		return err
+	}
+	r.markRetired(p, retiring)
+	return nil
+}
+
+func replaceOne(r *run) error {
+	ca := pick(r, allCAs()...)
+	return r.replace(ca.name, ca)
+}
+
+// replaceAll responds to the leak of backups that were taken during a rotation.
+func replaceAll(r *run) error {
+	if err := r.publishRoot(loginCA()); err != nil {
+		return err
+	}
+	r.verify()
+	r.do("back up")
+	if err := r.replace("--all", allCAs()...); err != nil {
+		return err
+	}
+	maps.Copy(r.discarded, r.archived)
+	return nil
+}
+
+// replace must discard every key that the CAs have ever had.
+func (r *run) replace(argument string, cas ...authority) error {
+	var keys []string
+	for key, ca := range r.caKeys {
+		if slices.Contains(cas, ca) {
+			keys = append(keys, key)
+		}
+	}
+	p := r.anyReplica()
+	commands := [][]string{{"ca", "replace", argument}}
+	if help, _ := r.command(r.t.Context(), r.Cluster.Binary, "ca", "--help").Output(); !bytes.Contains(help, []byte("  replace ")) {
+		// Releases without the command document this procedure.
+		commands = nil
+		for _, ca := range cas {
+			commands = append(commands, []string{"ca", "rotate", ca.name, "--publish-for=0s"}, []string{"ca", "retire", ca.name})
+		}
+	}
+	for _, args := range commands {
+		if err := r.must(p, args...); err != nil {
+			return err
+		}
+	}
+	r.markRetired(p, keys)
+	return nil
+}
+
+func (r *run) markRetired(p *replica, keys []string) {
+	for _, key := range keys {
+		r.retired[key] = true
+	}
+	r.acknowledged, r.handler = time.Now(), p
+}
+
+// keysIn returns the IDs of a CA's keys in a phase.
+func (r *run) keysIn(p *replica, ca authority, phase pkiv1alpha1.KeyPhase) (ids []string) {
+	var keys []pkiv1alpha1.AuthorityKey
+	r.check(r.retry(func() (err error) {
+		keys, err = r.keys(p, ca)
+		return err
+	}))
+	for _, key := range keys {
+		if key.Phase == phase {
+			ids = append(ids, keyIDOf(r.rootOf(key)))
+		}
+	}
+	return ids
+}
+
+// provideCA puts a root that looks like a generated one, and is due for rotation, in the data directories. The server
+// must leave it alone. The step removes the CA again.
+func provideCA(r *run) error {
+	name := r.newName("devices")
+	certificatePEM, keyPEM := r.newOldRoot(name + "-ca")
+	files := map[string][]byte{}
+	for _, p := range r.replicas {
+		dir := filepath.Join(p.DataDir, "pki", "authorities", name)
+		r.check(os.MkdirAll(dir, 0o700))
+		defer os.RemoveAll(dir)
+		files[filepath.Join(dir, "ca.crt")], files[filepath.Join(dir, "ca.key")] = certificatePEM, keyPEM
+	}
+	for path, content := range files {
+		r.check(os.WriteFile(path, content, 0o600))
+	}
+	p := r.anyReplica()
+	r.writeSigners(name)
+	errs := []error{r.must(p, "ca", "bundle", name)}
+	if r.try(p, "ca", "rotate", name, "--publish-for=0s") == nil {
+		errs = append(errs, errors.New("the server has rotated a provided CA"))
+	}
+	for path, want := range files {
+		if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, want) {
+			errs = append(errs, fmt.Errorf("the server has changed %s", path))
+		}
+	}
+	r.writeSigners("")
+	for _, p := range r.replicas {
+		errs = append(errs, r.retry(func() error {
+			if _, err := p.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+name+"/crl", ""); statusOf(err) != http.StatusNotFound {
+				return errors.Join(fmt.Errorf("%s still has the CA %s", p.name, name), err)
+			}
+			return nil
+		}))
+	}
+	return errors.Join(errs...)
+}
+
+// writeSigners configures the CAs of the model, and one more if extra is not empty.
+func (r *run) writeSigners(extra string) {
+	if extra != "" {
+		extra = "{name: " + extra + "}"
+	}
+	r.write(signersFile, fmt.Appendf(nil, `
+apiVersion: pinnace.dev/v1alpha1
+kind: SignersConfiguration
+authorities: [{name: %[3]s}, %[5]s]
+signers: [{authority: %[1]s, signerName: %[2]s}, {authority: %[3]s, signerName: %[4]s}]
+`, loginCA().name, loginCA().signer, servingCA().name, servingCA().signer, extra))
+}

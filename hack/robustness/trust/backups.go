@@ -1,0 +1,142 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+import (
+	"archive/tar"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/json"
+	"encoding/pem"
+	"errors"
+	"io"
+	"strings"
+	"syscall"
+	"time"
+
+	"k8s.io/client-go/util/keyutil"
+)
+
+// backUp backs up every replica, and adds what the keys in the archives are good for to the model.
+func backUp(r *run) error {
+	for _, p := range r.replicas {
+		archive := r.newName("backup") + ".tar.gz"
+		if err := r.must(p, "backup", archive); err != nil {
+			return err
+		}
+		r.backups[p] = append(r.backups[p], archive)
+		files := r.unpack(archive)
+		for _, name := range []string{"serving", "admin"} {
+			pair, err := tls.X509KeyPair(files["pki/"+name+".crt"], files["pki/"+name+".key"])
+			r.check(err)
+			r.archived[publicKeyOf(pair.Leaf)] = name + ".key"
+		}
+		_, err := r.add(r.newName("archived-admin"), loginCA(), files["pki/admin.crt"], files["pki/admin.key"])
+		r.check(err)
+		r.signWithArchived(loginCA(), files, "pki/")
+		r.signWithArchived(servingCA(), files, "pki/authorities/"+servingCA().name+"/")
+	}
+	return nil
+}
+
+// restoreAndRotate loses the record of a certificate, and then rotates the key that signed it.
+func restoreAndRotate(r *run) error {
+	r.do("back up")
+	ca, p := pick(r, allCAs()...), r.anyReplica()
+	if _, err := r.request(r.must, ca); err != nil {
+		return err
+	}
+	if err := r.restore(p, pick(r, r.backups[p][len(r.backups[p])-1], pick(r, r.backups[p]...))); err != nil {
+		return err
+	}
+	r.verify()
+	return r.rotate(ca)
+}
+
+func restoreOldest(r *run) error {
+	p := r.anyReplica()
+	return r.restore(p, r.backups[p][0])
+}
+
+// restore leaves the model unchanged: a restore must undo no revocation or retirement, and distrust no certificate.
+func (r *run) restore(p *replica, archive string) error {
+	r.stop(p, pick(r, syscall.SIGTERM, syscall.SIGKILL))
+	defer p.Start()
+	return r.must(p, "restore", archive, "--overwrite")
+}
+
+// unpack returns the files of an archive that are in pki/.
+func (r *run) unpack(archive string) map[string][]byte {
+	uncompressed, err := gzip.NewReader(bytes.NewReader(r.read(archive)))
+	r.check(err)
+	for files, entries := map[string][]byte{}, tar.NewReader(uncompressed); ; {
+		header, err := entries.Next()
+		if errors.Is(err, io.EOF) {
+			return files
+		}
+		r.check(err)
+		if strings.HasPrefix(header.Name, "pki/") {
+			files[header.Name], err = io.ReadAll(entries)
+			r.check(err)
+		}
+	}
+}
+
+// signWithArchived signs a certificate with each key of a CA in a backup, including a Pending one. The certificate must be
+// rejected once its key is retired.
+func (r *run) signWithArchived(ca authority, files map[string][]byte, dir string) {
+	type key struct{ Certificate, PrivateKey string }
+	ring := struct{ Keys []key }{[]key{{Certificate: string(files[dir+"ca.crt"])}}}
+	if state := files[dir+"rotation.json"]; state != nil {
+		r.check(json.Unmarshal(state, &ring))
+	}
+	for _, key := range ring.Keys {
+		// The private key of the Active certificate is in its own file.
+		issuer, err := tls.X509KeyPair([]byte(key.Certificate), []byte(cmp.Or(key.PrivateKey, string(files[dir+"ca.key"]))))
+		r.check(err)
+		id := keyIDOf(issuer.Leaf)
+		if r.signedWith[id] {
+			continue
+		}
+		r.caKeys[id], r.signedWith[id] = ca, true
+		name := r.newName("signed-with-backup")
+		certificatePEM, keyPEM := r.sign(&x509.Certificate{
+			Subject: pkix.Name{CommonName: name}, NotBefore: issuer.Leaf.NotBefore, NotAfter: issuer.Leaf.NotAfter,
+			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
+		}, &issuer)
+		_, err = r.add(name, ca, certificatePEM, keyPEM)
+		r.check(err)
+	}
+}
+
+// newOldRoot returns a name-constrained root in the last tenth of its lifetime.
+func (r *run) newOldRoot(commonName string) (certificatePEM, keyPEM []byte) {
+	return r.sign(&x509.Certificate{
+		Subject: pkix.Name{CommonName: commonName}, NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().AddDate(1, 0, 0),
+		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign, BasicConstraintsValid: true, IsCA: true, PermittedDNSDomains: []string{"test"},
+	}, nil)
+}
+
+// sign certifies a new key. If issuer is nil, the certificate is self-signed.
+func (r *run) sign(template *x509.Certificate, issuer *tls.Certificate) (certificatePEM, keyPEM []byte) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	r.check(err)
+	if issuer == nil {
+		issuer = &tls.Certificate{Leaf: template, PrivateKey: key}
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, issuer.Leaf, key.Public(), issuer.PrivateKey)
+	r.check(err)
+	keyPEM, err = keyutil.MarshalPrivateKeyToPEM(key)
+	r.check(err)
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), keyPEM
+}

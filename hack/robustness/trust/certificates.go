@@ -1,0 +1,211 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+func issue(r *run) error {
+	for _, ca := range allCAs() {
+		if _, err := r.request(r.must, ca); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func renew(r *run) error {
+	old, err := r.anyValid(pick(r, allCAs()...))
+	if err != nil {
+		return err
+	}
+	newKey := pick(r, false, true)
+	c, err := r.renew(r.must, old, fmt.Sprint("--new-key=", newKey))
+	if err == nil && (c.Leaf.Equal(old.Leaf) || newKey == (publicKeyOf(c.Leaf) == publicKeyOf(old.Leaf))) {
+		return fmt.Errorf("%s does not have the requested key and a new serial number", c.name)
+	}
+	return err
+}
+
+func revoke(r *run) error {
+	c, err := r.anyValid(loginCA())
+	if err != nil {
+		return err
+	}
+	return r.revoke(r.must, c, c.name+".crt")
+}
+
+// revokeByNumber uses each notation that tools print.
+func revokeByNumber(r *run) error {
+	var errs []error
+	for _, notation := range []string{"hexadecimal", "decimal", "fingerprint"} {
+		// Only a new certificate is sure to have a record.
+		c, err := r.request(r.must, pick(r, allCAs()...))
+		if err != nil {
+			return err
+		}
+		switch authority := "--authority=" + c.ca.name; notation {
+		case "hexadecimal":
+			errs = append(errs, r.revoke(r.must, c, c.serial()))
+		case "decimal":
+			errs = append(errs, r.revoke(r.must, c, c.Leaf.SerialNumber.String(), authority))
+		case "fingerprint":
+			// This may fail. If it succeeds, the checks expect the certificate to be revoked.
+			_ = r.revoke(r.try, c, fmt.Sprintf("%x", sha256.Sum256(c.Leaf.Raw)), authority)
+		}
+		r.verify()
+	}
+	return errors.Join(errs...)
+}
+
+// revokeKey gets three certificates for one key, from both CAs, and reports one of them as compromised.
+func revokeKey(r *run) error {
+	first, err := r.request(r.must, loginCA())
+	if err != nil {
+		return err
+	}
+	renewed, err := r.renew(r.must, first)
+	if err != nil {
+		return err
+	}
+	serving, err := r.request(r.must, servingCA(), "--key="+first.name+".key")
+	if err != nil {
+		return err
+	}
+	c := pick(r, first, renewed, serving)
+	if err := r.revoke(r.must, c, c.name+".crt", "--reason=keyCompromise"); err != nil {
+		return err
+	}
+	first.revoked, renewed.revoked, serving.revoked, r.compromised[publicKeyOf(c.Leaf)] = true, true, true, true
+	return nil
+}
+
+// reuseKey asks for a certificate for every compromised key. Each command must fail or use another key.
+func reuseKey(r *run) error {
+	if len(filter(r.certificates, r.compromisedAndIssued)) == 0 {
+		r.do("revoke a key")
+	}
+	var errs []error
+	for _, old := range filter(r.certificates, r.compromisedAndIssued) {
+		renewed, _ := r.renew(r.try, old)
+		requested, _ := r.request(r.try, pick(r, allCAs()...), "--key="+old.name+".key")
+		for _, c := range []*certificate{renewed, requested} {
+			if c != nil && r.compromised[publicKeyOf(c.Leaf)] {
+				errs = append(errs, fmt.Errorf("%s certifies the compromised key of %s", c.name, old.name))
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func (r *run) compromisedAndIssued(c *certificate) bool {
+	return c.issued && r.compromised[publicKeyOf(c.Leaf)]
+}
+
+func revokeAdmin(r *run) error {
+	certificatePEM, keyPEM, _, err := r.anyReplica().admin()
+	r.check(err)
+	c, err := r.add(r.newName("admin"), loginCA(), certificatePEM, keyPEM)
+	r.check(err)
+	if err := r.revoke(r.must, c, c.name+".crt", "--reason=keyCompromise"); err != nil {
+		return err
+	}
+	r.compromised[publicKeyOf(c.Leaf)] = true
+	r.verify()
+	// After the loss of a data directory, the audit log is the only list of what must be revoked again.
+	return r.retry(func() error {
+		log, err := os.ReadFile(filepath.Join(r.Cluster.LogDir, auditFile))
+		if err == nil && !bytes.Contains(log, []byte(c.serial())) {
+			return fmt.Errorf("the audit log lacks the serial number of %s", c.name)
+		}
+		return err
+	})
+}
+
+// runner is run.must or run.try.
+type runner func(p *replica, args ...string) error
+
+// anyValid returns a valid certificate of a CA, and requests one if there is none.
+func (r *run) anyValid(ca authority) (*certificate, error) {
+	if valid := filter(r.certificates, func(c *certificate) bool { return c.ca == ca && r.valid(c) }); len(valid) > 0 {
+		return pick(r, valid...), nil
+	}
+	return r.request(r.must, ca)
+}
+
+// request gets a certificate that outlives all earlier ones, so that it alone decides how long its root is needed.
+func (r *run) request(pinnace runner, ca authority, flags ...string) (*certificate, error) {
+	name, subject := r.newName("server"), "--dns="
+	if ca == loginCA() {
+		name, subject = r.newName("user"), "--common-name="
+	}
+	args := []string{"certificate", "request", name, subject + name + ".test", "--signer=" + ca.signer, "--approve", fmt.Sprintf("--duration=%dh", 24+r.names)}
+	if err := pinnace(r.anyReplica(), append(args, flags...)...); err != nil {
+		return nil, err
+	}
+	for _, flag := range flags {
+		if file, ok := strings.CutPrefix(flag, "--key="); ok {
+			r.write(name+".key", r.read(file))
+		}
+	}
+	return r.addIssued(name, ca)
+}
+
+// renew renews a copy of a certificate's files.
+func (r *run) renew(pinnace runner, old *certificate, flags ...string) (*certificate, error) {
+	name := r.newName("renewed")
+	for _, suffix := range []string{".crt", ".key", "-ca.crt"} {
+		r.write(name+suffix, r.read(old.name+suffix))
+	}
+	r.write("."+name+".state", r.read("."+old.name+".state"))
+	r.note("  %s is a copy of %s", name, old.name)
+	if err := pinnace(r.anyReplica(), append([]string{"certificate", "renew", name, "--force", "--approve"}, flags...)...); err != nil {
+		return nil, err
+	}
+	return r.addIssued(name, old.ca)
+}
+
+// addIssued adds the files that a command has written to the model, and checks that they fit together.
+func (r *run) addIssued(name string, ca authority) (*certificate, error) {
+	c, err := r.add(name, ca, r.read(name+".crt"), r.read(name+".key"))
+	if err != nil {
+		return nil, err
+	}
+	c.issued = true
+	if out, err := r.command(r.t.Context(), "openssl", "verify", "-no-CApath", "-no-CAstore", "-CAfile", name+"-ca.crt", name+".crt").CombinedOutput(); err != nil {
+		return c, fmt.Errorf("%s-ca.crt does not verify %[1]s.crt: %w: %s", name, err, out)
+	}
+	return c, nil
+}
+
+func (r *run) add(name string, ca authority, certificatePEM, keyPEM []byte) (*certificate, error) {
+	pair, err := tls.X509KeyPair(certificatePEM, keyPEM)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	r.write(name+".crt", certificatePEM)
+	c := &certificate{Certificate: pair, name: name, ca: ca}
+	r.certificates = append(r.certificates, c)
+	return c, nil
+}
+
+func (r *run) revoke(pinnace runner, c *certificate, args ...string) error {
+	p := r.anyReplica()
+	if err := pinnace(p, append([]string{"certificate", "revoke"}, args...)...); err != nil {
+		return err
+	}
+	c.revoked, r.acknowledged, r.handler = true, time.Now(), p
+	return nil
+}

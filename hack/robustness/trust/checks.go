@@ -1,0 +1,296 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+import (
+	"bytes"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"math/big"
+	"net/http"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// check compares one replica with the model.
+type check struct {
+	name string
+	run  func(*run, *view)
+	// always is set if the check also applies to a replica that is starting or cannot reach etcd.
+	always bool
+}
+
+func checks() []check {
+	return []check{
+		{name: "readiness", run: checkReadiness, always: true},
+		{name: "logins", run: checkLogins, always: true},
+		{name: "crls", run: checkCRLs, always: true},
+		{name: "roots", run: checkRoots},
+		{name: "openssl", run: checkOpenSSL},
+		{name: "records", run: checkRecords},
+		{name: "server keys", run: checkServerKeys},
+	}
+}
+
+// view is what a replica publishes.
+type view struct {
+	*replica
+	// bundles and crls are PEM. A CRL is missing if the replica refused it.
+	bundles, crls map[authority][]byte
+	keys          map[authority][]pkiv1alpha1.AuthorityKey
+	// records has the state of each IssuedCertificate, by serial number.
+	records map[string]pkiv1alpha1.CertificateState
+	// err is set if the replica is not ready or the view is incomplete.
+	err error
+
+	// fail reports a difference from the model, which is a violation if it is observed after the deadline.
+	fail func(deadline time.Time, format string, args ...any)
+	// limit is the deadline for results that have no stated bound.
+	limit time.Time
+}
+
+func (v *view) never(format string, args ...any)      { v.fail(time.Time{}, format, args...) }
+func (v *view) eventually(format string, args ...any) { v.fail(v.limit, format, args...) }
+
+func (r *run) observe(p *replica) *view {
+	v := &view{replica: p, bundles: map[authority][]byte{}, crls: map[authority][]byte{}, keys: map[authority][]pkiv1alpha1.AuthorityKey{}}
+	var errs []error
+	for _, ca := range allCAs() {
+		crl, err := p.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+ca.name+"/crl", "")
+		if errs = append(errs, err); err == nil {
+			v.crls[ca] = crl
+		}
+	}
+	if _, v.err = p.observer.do(http.MethodGet, "/readyz", ""); v.err != nil || !p.connected() {
+		return v
+	}
+	for _, ca := range allCAs() {
+		var bundle certificatesv1.ClusterTrustBundle
+		err := p.observer.get("/apis/certificates.k8s.io/v1/clustertrustbundles/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle)
+		v.bundles[ca] = []byte(bundle.Spec.TrustBundle)
+		errs = append(errs, err)
+		v.keys[ca], err = r.keys(p, ca)
+		errs = append(errs, err)
+	}
+	v.records, v.err = records(p)
+	v.err = errors.Join(append(errs, v.err)...)
+	return v
+}
+
+// keys returns the keys that a CA lists now, and adds them to the model.
+func (r *run) keys(p *replica, ca authority) ([]pkiv1alpha1.AuthorityKey, error) {
+	var object pkiv1alpha1.CertificateAuthority
+	err := p.observer.get(pkiPath+"certificateauthorities/"+ca.name, &object)
+	for _, key := range object.Status.Keys {
+		r.caKeys[keyIDOf(r.rootOf(key))] = ca
+	}
+	return object.Status.Keys, err
+}
+
+func (r *run) rootOf(key pkiv1alpha1.AuthorityKey) *x509.Certificate {
+	roots, err := parsePEM([]byte(key.Root), x509.ParseCertificate)
+	r.check(err)
+	return roots[0]
+}
+
+func records(p *replica) (map[string]pkiv1alpha1.CertificateState, error) {
+	var list pkiv1alpha1.IssuedCertificateList
+	err := p.observer.get(pkiPath+"issuedcertificates", &list)
+	states := map[string]pkiv1alpha1.CertificateState{}
+	for _, record := range list.Items {
+		states[record.Spec.SerialNumber] = record.State(time.Now())
+	}
+	return states, err
+}
+
+// checkReadiness checks that a replica is ready if and only if it reaches etcd.
+func checkReadiness(r *run, v *view) {
+	switch {
+	case v.connected() && v.err != nil && !r.unreadable:
+		v.eventually("is not available: %v", v.err)
+	case !v.connected() && v.err == nil:
+		v.fail(v.cutAt.Add(staleness), "is ready without etcd")
+	}
+}
+
+// checkLogins presents every client certificate, in a new handshake and on a connection from an earlier step.
+func checkLogins(r *run, v *view) {
+	for _, c := range filter(r.certificates, func(c *certificate) bool { return c.ca == loginCA() }) {
+		if v.open[c] == nil {
+			v.open[c] = r.newClient(v.replica, &c.Certificate)
+		}
+		for _, err := range []error{r.login(v.replica, &c.Certificate), v.open[c].login()} {
+			switch reason := r.distrust(c); {
+			case err == nil && reason != "":
+				v.fail(r.rejectBy(c, v.replica), "accepts %s, which %s, while %s", c.name, reason, v.state())
+			case err == nil && !v.connected():
+				v.fail(v.cutAt.Add(staleness), "accepts certificates without etcd: %s", c.name)
+			case err != nil && statusOf(err) == 0:
+				v.eventually("does not respond: %v", err)
+			case err != nil && v.connected() && r.valid(c) && !r.unreadable:
+				v.eventually("rejects %s, which is valid: %v", c.name, err)
+			}
+		}
+	}
+}
+
+func (v *view) state() string {
+	switch {
+	case !v.connected():
+		return "cut off"
+	case v.err != nil:
+		return "starting or reconnecting"
+	}
+	return "ready"
+}
+
+// checkCRLs checks that a CRL has every acknowledged revocation, and every entry of the CRLs with lower numbers.
+func checkCRLs(r *run, v *view) {
+	for _, content := range v.crls {
+		crls, err := parsePEM(content, x509.ParseRevocationList)
+		if err != nil {
+			v.never("serves an invalid CRL: %v", err)
+		}
+		for _, crl := range crls {
+			issuer := string(crl.AuthorityKeyId)
+			for _, c := range r.certificates {
+				if c.revoked && issuerOf(c.Leaf) == issuer && !r.retired[issuer] && !lists(crl, c.Leaf.SerialNumber) {
+					v.never("serves a CRL without %s, which is revoked, while %s", c.name, v.state())
+				}
+			}
+			if slices.ContainsFunc(r.crls[issuer], func(seen *x509.RevocationList) bool { return bytes.Equal(seen.Raw, crl.Raw) }) {
+				continue
+			}
+			for _, other := range r.crls[issuer] {
+				if dropsEntry(other, crl) || dropsEntry(crl, other) {
+					v.never("serves a CRL of %s, and the higher of two numbers lacks an entry: %d, %d", crl.Issuer, crl.Number, other.Number)
+				}
+			}
+			r.crls[issuer] = append(r.crls[issuer], crl)
+			for _, entry := range crl.RevokedCertificateEntries {
+				if entry.RevocationTime.After(crl.ThisUpdate) {
+					v.never("serves a CRL with a revocationDate after thisUpdate: %s, %s", entry.RevocationTime, crl.ThisUpdate)
+				}
+			}
+		}
+	}
+}
+
+func lists(crl *x509.RevocationList, serial *big.Int) bool {
+	return slices.ContainsFunc(crl.RevokedCertificateEntries, func(entry x509.RevocationListEntry) bool { return entry.SerialNumber.Cmp(serial) == 0 })
+}
+
+// dropsEntry reports whether a client would prefer next, although it lacks an entry of previous.
+func dropsEntry(previous, next *x509.RevocationList) bool {
+	return next.Number.Cmp(previous.Number) >= 0 &&
+		slices.ContainsFunc(previous.RevokedCertificateEntries, func(entry x509.RevocationListEntry) bool { return !lists(next, entry.SerialNumber) })
+}
+
+// checkRoots checks that no retired root is published, and that no root is scheduled to leave before a valid certificate
+// expires. It also waits for replicas to agree, so that the next step starts from a known state.
+func checkRoots(r *run, v *view) {
+	for _, ca := range allCAs() {
+		for _, key := range v.keys[ca] {
+			root := r.rootOf(key)
+			if r.retired[keyIDOf(root)] {
+				v.eventually("lists the retired key %s: it is %s", root.Subject, key.Phase)
+			}
+			for _, c := range filter(r.certificates, r.valid) {
+				if end := key.NextPhaseTime; key.Phase == pkiv1alpha1.KeyRetiring && issuerOf(c.Leaf) == keyIDOf(root) && end != nil && end.Time.Before(c.Leaf.NotAfter) {
+					v.eventually("will remove the root of %s before it expires: at %s, not %s", c.name, end.UTC(), c.Leaf.NotAfter)
+				}
+			}
+		}
+		roots, err := parsePEM(v.bundles[ca], x509.ParseCertificate)
+		r.check(err)
+		for _, root := range roots {
+			if r.retired[keyIDOf(root)] {
+				v.never("publishes the retired root %s", root.Subject)
+			}
+		}
+	}
+}
+
+// checkOpenSSL verifies every certificate against the published roots and CRLs.
+func checkOpenSSL(r *run, v *view) {
+	for _, ca := range allCAs() {
+		certificates := filter(r.certificates, func(c *certificate) bool { return c.ca == ca })
+		if len(certificates) == 0 {
+			continue
+		}
+		args := []string{"verify", "-no-CApath", "-no-CAstore", "-CAfile", r.write("roots.pem", v.bundles[ca]), "-crl_check", "-CRLfile", r.write("crls.pem", v.crls[ca])}
+		for _, c := range certificates {
+			args = append(args, c.name+".crt")
+		}
+		out, err := r.command(r.t.Context(), "openssl", args...).Output()
+		if _, failed := errors.AsType[*exec.ExitError](err); !failed {
+			r.check(err)
+		}
+		lines := strings.Split(string(out), "\n")
+		for _, c := range certificates {
+			switch accepted := slices.Contains(lines, c.name+".crt: OK"); {
+			case accepted && r.retired[issuerOf(c.Leaf)]:
+				v.never("lets OpenSSL accept %s, which %s", c.name, r.distrust(c))
+			case accepted && c.revoked:
+				v.never("lets OpenSSL accept %s, which %s", c.name, r.distrust(c))
+			case !accepted && r.valid(c):
+				v.eventually("lets OpenSSL reject %s, which is valid", c.name)
+			}
+		}
+	}
+}
+
+// checkRecords checks the state of the records. A restore may have removed some.
+func checkRecords(r *run, v *view) {
+	for _, c := range r.certificates {
+		state, found := v.records[c.serial()]
+		if found && !r.retired[issuerOf(c.Leaf)] && (c.revoked && state != pkiv1alpha1.StateRevoked || r.valid(c) && state != pkiv1alpha1.StateValid) {
+			v.eventually("lists %s as %s", c.name, state)
+		}
+	}
+}
+
+// checkServerKeys checks that admin.kubeconfig works, that the server's certificate is from a published root, and that
+// neither has a key that must be discarded.
+func checkServerKeys(r *run, v *view) {
+	certificatePEM, keyPEM, rootsPEM, err := v.admin()
+	r.check(err)
+	admin, err := tls.X509KeyPair(certificatePEM, keyPEM)
+	r.check(err)
+	if err := r.login(v.replica, &admin); err != nil {
+		v.eventually("rejects its admin.kubeconfig: %v", err)
+	}
+	for _, key := range v.keys[loginCA()] {
+		if root := r.rootOf(key); key.Phase == pkiv1alpha1.KeyActive && issuerOf(admin.Leaf) != keyIDOf(root) {
+			v.eventually("has an admin.kubeconfig that is not from the Active key: %s, not %s", admin.Leaf.Issuer, root.Subject)
+		}
+	}
+	fresh := r.newClient(v.replica, nil)
+	defer fresh.transport.CloseIdleConnections()
+	if err := fresh.login(); fresh.served == nil {
+		v.eventually("does not respond: %v", err)
+		return
+	}
+	for source, content := range map[string][]byte{"its admin.kubeconfig": rootsPEM, "the trust bundle": v.bundles[loginCA()]} {
+		roots := x509.NewCertPool()
+		roots.AppendCertsFromPEM(content)
+		if _, err := fresh.served.Verify(x509.VerifyOptions{Roots: roots, DNSName: "127.0.0.1"}); err != nil {
+			v.eventually("has a serving certificate that %s does not trust: %v", source, err)
+		}
+	}
+	for _, c := range []*x509.Certificate{fresh.served, admin.Leaf} {
+		if file := r.discarded[publicKeyOf(c)]; file != "" {
+			v.eventually("still uses the %s of a backup after all CAs were replaced", file)
+		}
+	}
+}

@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/hex"
+	"time"
+)
+
+// staleness is the documented time for which a replica may use its revocations without confirming them with etcd.
+const staleness = 10 * time.Second
+
+// authority is a generated CA and its signer.
+type authority struct{ name, signer string }
+
+// loginCA issues the certificates that log in to Pinnace.
+func loginCA() authority   { return authority{"pinnace", "kubernetes.io/kube-apiserver-client"} }
+func servingCA() authority { return authority{"pinnace-serving", "pinnace.dev/serving"} }
+func allCAs() []authority  { return []authority{loginCA(), servingCA()} }
+
+// certificate is one that the test has the key of.
+type certificate struct {
+	tls.Certificate
+	// name is unique. The files name.crt and name.key never change.
+	name string
+	ca   authority
+	// issued is false for a certificate that has no CSR. Nothing promises that it keeps working.
+	issued bool
+	// revoked is set once a command has acknowledged the revocation.
+	revoked bool
+	// rejected is set once every replica has rejected the certificate. None may accept it again.
+	rejected bool
+}
+
+// model is what the commands have acknowledged so far, and what clients have seen. No step takes anything back.
+type model struct {
+	certificates []*certificate
+	// backups are the archives of each replica, oldest first.
+	backups map[*replica][]string
+	// caKeys has the CA of each CA key that has ever been seen, by subject key ID. retired has those that are distrusted.
+	caKeys  map[string]authority
+	retired map[string]bool
+	// signedWith has the CA keys from backups with which the test has signed a certificate.
+	signedWith map[string]bool
+	// compromised has the public keys that were revoked with the reason keyCompromise.
+	compromised map[string]bool
+	// archived has the file names of the serving and administrator's keys in backups, by public key. discarded has those
+	// that a replacement of all CAs has followed.
+	archived, discarded map[string]string
+	// crls has the distinct CRLs of each CA key.
+	crls map[string][]*x509.RevocationList
+	// unreadable is set while etcd has a revocation that cannot be decoded. Replicas may then be unavailable.
+	unreadable bool
+
+	// acknowledged is when the last command that distrusts certificates returned. handler is the replica on which it must
+	// have had its effect by then, if any.
+	acknowledged time.Time
+	handler      *replica
+}
+
+func newModel() model {
+	return model{
+		backups: map[*replica][]string{}, caKeys: map[string]authority{}, retired: map[string]bool{}, compromised: map[string]bool{},
+		signedWith: map[string]bool{}, archived: map[string]string{}, discarded: map[string]string{}, crls: map[string][]*x509.RevocationList{},
+	}
+}
+
+func issuerOf(c *x509.Certificate) string    { return string(c.AuthorityKeyId) }
+func keyIDOf(root *x509.Certificate) string  { return string(root.SubjectKeyId) }
+func publicKeyOf(c *x509.Certificate) string { return string(c.RawSubjectPublicKeyInfo) }
+
+// distrust returns why a certificate must be rejected, or "" if it need not be.
+func (m *model) distrust(c *certificate) string {
+	switch {
+	case m.retired[issuerOf(c.Leaf)]:
+		return "is from a retired key"
+	case c.revoked:
+		return "is revoked"
+	case m.compromised[publicKeyOf(c.Leaf)]:
+		return "has a compromised key"
+	}
+	return ""
+}
+
+// valid reports whether a certificate must be accepted. None expires during a test.
+func (m *model) valid(c *certificate) bool { return c.issued && m.distrust(c) == "" }
+
+// rejectBy returns when a replica must reject a distrusted certificate at the latest.
+func (m *model) rejectBy(c *certificate, replica *replica) time.Time {
+	if c.rejected || replica == m.handler {
+		return time.Time{}
+	}
+	return m.acknowledged.Add(staleness)
+}
+
+// settle records that all checks have passed.
+func (m *model) settle() {
+	for _, c := range m.certificates {
+		c.rejected = m.distrust(c) != ""
+	}
+}
+
+// serial returns the serial number as OpenSSL and the records have it.
+func (c *certificate) serial() string { return hex.EncodeToString(c.Leaf.SerialNumber.Bytes()) }

@@ -1,0 +1,48 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+// step runs commands or injects a fault, and updates the model with what was acknowledged. It returns an error if a
+// command had the wrong result. The checks run after each step, and after each step that it runs in turn.
+type step struct {
+	name string
+	run  func(*run) error
+	// external is set if the step needs external etcd and two replicas.
+	external bool
+}
+
+func steps() []step {
+	return []step{
+		// certificates.go
+		{name: "issue", run: issue},
+		{name: "renew", run: renew},
+		{name: "revoke", run: revoke},
+		{name: "revoke by number", run: revokeByNumber},
+		{name: "revoke a key", run: revokeKey},
+		{name: "reuse a compromised key", run: reuseKey},
+		{name: "revoke the administrator", run: revokeAdmin},
+		// authorities.go
+		{name: "publish a new root", run: publishRoot},
+		{name: "rotate", run: rotate},
+		{name: "retire", run: retire},
+		{name: "replace one CA", run: replaceOne},
+		{name: "replace all CAs", run: replaceAll},
+		{name: "provide a CA", run: provideCA},
+		// backups.go
+		{name: "back up", run: backUp},
+		{name: "restore and rotate", run: restoreAndRotate},
+		{name: "restore the oldest backup", run: restoreOldest},
+		// faults.go
+		{name: "kill", run: kill},
+		{name: "fill the database", run: fillDatabase},
+		{name: "partition", run: partition, external: true},
+		{name: "elect an etcd leader", run: elect, external: true},
+		{name: "store an unreadable revocation", run: storeUnreadable, external: true},
+	}
+}
+
+// anyReplica returns a replica that can reach etcd.
+func (r *run) anyReplica() *replica { return pick(r, filter(r.replicas, (*replica).connected)...) }

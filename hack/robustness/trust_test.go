@@ -1,0 +1,33 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package robustness
+
+import (
+	"flag"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pinnace-io/pinnace/hack/robustness/cluster"
+	"github.com/pinnace-io/pinnace/hack/robustness/trust"
+)
+
+var (
+	steps     = flag.String("steps", "", "comma-separated steps for a trust test to run instead of a random sequence")
+	keepGoing = flag.Bool("keep-going", false, "continue a trust test after a violation")
+	patience  = flag.Duration("patience", 3*time.Minute, "how long a trust test waits for a result that has no stated bound")
+)
+
+func TestTrustStandalone(t *testing.T) { testTrust(t, cluster.Standalone) }
+func TestTrustReplicated(t *testing.T) { testTrust(t, cluster.Linked) }
+
+func testTrust(t *testing.T, start topology) {
+	t.Parallel()
+	trust.Run(t, trust.Config{
+		Cluster: clusterConfig(t), Start: start, Seed: *seed, Rounds: int(*rounds), KeepGoing: *keepGoing, Patience: *patience,
+		Steps: strings.FieldsFunc(*steps, func(r rune) bool { return r == ',' }),
+	})
+}
