@@ -139,3 +139,28 @@ func TestIsGeneratedName(t *testing.T) {
 		}
 	}
 }
+
+func TestIsGenerated(t *testing.T) {
+	generated := rotate(t)[3].Active()
+	for name, c := range map[string]struct {
+		change func(*x509.Certificate)
+		want   bool
+	}{
+		"the generated profile": {func(*x509.Certificate) {}, true},
+		"name constraints":      {func(c *x509.Certificate) { c.PermittedDNSDomains = []string{"example.test"} }, false},
+		"exactly 3650 days":     {func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(lifetime) }, false},
+		"other key usages":      {func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCertSign }, false},
+	} {
+		template := *generated.Certificate()
+		c.change(&template)
+		der, err := x509.CreateCertificate(rand.Reader, &template, &template, generated.Signer.Public(), generated.Signer)
+		check(t, err)
+		certificate, err := x509.ParseCertificate(der)
+		check(t, err)
+		ring, err := New([]*x509.Certificate{certificate}, generated.Signer)
+		check(t, err)
+		if got := ring.IsGenerated("test"); got != c.want {
+			t.Errorf("%s: IsGenerated = %t, want %t", name, got, c.want)
+		}
+	}
+}

@@ -174,7 +174,7 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 	first, second := newIntermediate("first"), newIntermediate("second")
 	configure("{name: unused}, {name: corp, "+first+"}", "{signerName: example.com/unused, authority: unused}")
 	config := ts.StartProcess(t, s.dir, "--signers-config="+filepath.Join(files, "signers")).Config
-	awaitMessage := func(want bool) {
+	awaitMessage := func(t *testing.T, want bool) {
 		t.Helper()
 		ts.Eventually(t, func() error {
 			status := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities"})
@@ -193,10 +193,10 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 	})
 	t.Run("a replaced intermediate is reported", func(t *testing.T) {
 		configure("{name: corp, "+second+"}", "")
-		awaitMessage(true)
+		awaitMessage(t, true)
 		adminOf(t, s.dir).ok("ca list", `Warning: CA corp: key \w+ of "CN=intermediate" was replaced`)
 		configure("{name: corp, "+second+"}, {name: corp-old, "+first+"}", "")
-		awaitMessage(false)
+		awaitMessage(t, false)
 	})
 	t.Run("the old root outlasts certificates without a record", func(t *testing.T) {
 		s := adminOf(t, s.dir)
