@@ -113,7 +113,7 @@ func TestCertificateCommands(t *testing.T) {
 		"apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: old}, {name: new}]"+fmt.Sprintf(podSigner, "new"))
 	awaitBundles("example.com:pods:new", "example.com:pods:old", "example.com:web:web")
 	run(0, "ca retire old", "example.com/pods no longer uses CA old, but still trusts")
-	run(1, "ca replace --all", `removed key of CA old; [^\n]*k8s.io/example.com:pods:old"\nCA web is no longer configured[^\n]*example.test/example.com:web:web"`+
+	run(1, "ca replace --all", `removed key of CA old; [^\n]*k8s.io/example.com:pods:old"\nerror: CA web is no longer configured[^\n]*example.test/example.com:web:web"`+
 		`.*Replaced CA new.*Replaced CA old.*Recreate the pods`)
 
 	page, err := os.ReadFile("../../../docs/operations/ca-rotation.md")
