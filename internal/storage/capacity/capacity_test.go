@@ -128,7 +128,7 @@ func TestTrimHistory(t *testing.T) {
 	must(t, corev1.AddToScheme(scheme))
 	codecs := serializer.NewCodecFactory(scheme)
 	codec := codecs.CodecForVersions(codecs.LegacyCodec(corev1.SchemeGroupVersion), codecs.UniversalDeserializer(), corev1.SchemeGroupVersion, corev1.SchemeGroupVersion)
-	key := func(obj runtime.Object) (string, error) { return storage.NoNamespaceKeyFunc("/secrets", obj) }
+	key := func(obj runtime.Object) (string, error) { return storage.NoNamespaceKeyFunc("/secrets/", obj) }
 	s, destroy, err := backend.Decorator()(storagebackend.NewDefaultConfig("", codec).ForResource(corev1.Resource("secrets")), "/secrets", key,
 		func() runtime.Object { return &corev1.Secret{} }, func() runtime.Object { return &corev1.SecretList{} }, storage.DefaultClusterScopedAttr, nil, nil)
 	must(t, err)
@@ -146,8 +146,8 @@ func TestTrimHistory(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	var versions []string
-	for round := range 3 { // the buffer has 100 slots, so it wraps around
-		for n := range 45 {
+	for round := range 2 { // the buffer has 100 slots, so it grows and shrinks
+		for n := range 105 {
 			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%d-%d", round, n)}, Data: map[string][]byte{"a": make([]byte, 20_000)}}
 			must(t, s.Create(ctx, "/secrets/"+secret.Name, secret, secret, 0))
 			versions = append(versions, secret.ResourceVersion)

@@ -5,10 +5,7 @@ package capacity
 
 import (
 	"context"
-	"fmt"
 	"net/http"
-	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,11 +30,6 @@ const (
 	// queuedBodyBytes is what HTTP/2 buffers for a request that is not being read.
 	queuedBodyBytes = 256 << 10
 	queueTimeout    = 15 * time.Second
-
-	// watchBytes approximates the memory of an idle watch.
-	watchBytes = 64 << 10
-	// A user's first fewWatches watches count as reads, so they are admitted when memory is full of objects.
-	fewWatches = 16
 )
 
 // Shares of the Go memory limit, in millionths, because the limit can change.
@@ -150,25 +142,27 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 	if size <= smallBytes {
 		return func() {}, nil
 	}
-	busy := func() error {
-		return apierrors.NewTooManyRequests("too many concurrent requests for large objects to stay within "+gctuner.DescribeLimit(), 1)
-	}
 	if body > 0 {
 		buffered := min(shareOf(min(body, queuedBodyBytes)), userQueueShare)
 		if !user.queued.TryAcquire(buffered) {
-			return nil, busy()
+			return nil, tooManyRequests()
 		}
 		defer user.queued.Release(buffered)
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), queueTimeout)
+	return g.acquire(r.Context(), user, copies*size)
+}
+
+// acquire waits for size bytes of the memory for requests in flight.
+func (g *Guard) acquire(ctx context.Context, user *account, size int64) (release func(), _ error) {
+	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 	defer cancel()
-	share := min(shareOf(copies*size), userRequestsShare)
+	share := min(shareOf(size), userRequestsShare)
 	if user.requests.Acquire(ctx, share) != nil {
-		return nil, busy()
+		return nil, tooManyRequests()
 	}
 	if g.requests.Acquire(ctx, share) != nil {
 		user.requests.Release(share)
-		return nil, busy()
+		return nil, tooManyRequests()
 	}
 	return func() {
 		g.requests.Release(share)
@@ -176,53 +170,6 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 	}, nil
 }
 
-// admitWatch responds with 429 whichever limit is reached, because informers then back off instead of listing again.
-func (g *Guard) admitWatch(r *http.Request, _ *request.RequestInfo, user *account) (release func(), _ error) {
-	share := shareOf(watchBytes)
-	if !user.watches.TryAcquire(share) {
-		return nil, tooManyWatches()
-	}
-	release = func() {
-		user.openWatches.Add(-1)
-		user.watches.Release(share)
-	}
-	p := ordinary
-	if user.openWatches.Add(1) <= fewWatches {
-		p = maintenance
-	}
-	if err := g.memory.admit(r.Context(), watchBytes, p); err != nil {
-		release()
-		return nil, apierrors.NewTooManyRequests(err.Error(), 0)
-	}
-	g.memory.done(watchBytes, watchBytes)
-	return release, nil
-}
-
-func tooManyWatches() *apierrors.StatusError {
-	return apierrors.NewTooManyRequests(fmt.Sprintf("too many watches: those of one user may take %d%% of %s. Close watches, or raise the limit",
-		100*userWatchesShare/whole, gctuner.DescribeLimit()), 0)
-}
-
-// chooseFormat returns how the response to a list is encoded. If memory is short, it turns off the indentation that curl
-// and browsers get without asking for it, which requires r to be a copy.
-func chooseFormat(r *http.Request) listFormat {
-	accept, query := r.Header.Get("Accept"), r.URL.Query()
-	pretty, _ := strconv.ParseBool(query.Get("pretty"))
-	if agent := r.UserAgent(); query.Get("pretty") == "" &&
-		(strings.HasPrefix(agent, "curl") || strings.HasPrefix(agent, "Wget") || strings.HasPrefix(agent, "Mozilla/5.0")) {
-		memory := gctuner.ReadMemory()
-		if pretty = memory.Live < memory.Limit/5; !pretty {
-			query.Set("pretty", "false")
-			r.URL = new(*r.URL)
-			r.URL.RawQuery = query.Encode()
-		}
-	}
-	isTable := strings.Contains(accept, "as=Table")
-	switch {
-	case pretty, strings.HasPrefix(accept, runtime.ContentTypeYAML), isTable && query.Get("includeObject") == "Object":
-		return bufferedObjects
-	case isTable:
-		return bufferedMetadata
-	}
-	return streamed
+func tooManyRequests() error {
+	return apierrors.NewTooManyRequests("too many concurrent requests for large objects to stay within "+gctuner.DescribeLimit(), 1)
 }

@@ -12,15 +12,18 @@ import (
 	"k8s.io/apiserver/pkg/storage/cacher/store"
 )
 
+// minCapacity is the smallest capacity that k8s.io/apiserver uses.
+const minCapacity = 100
+
 // history is the ring buffer of past events in a watch cache. k8s.io/apiserver limits it to between 100 and 102,400 events
 // whatever their size, and only new events push out old ones, so deleting objects would take memory instead of freeing it.
 // There is no API to shorten it, so this type uses unexported fields.
 type history struct {
 	lock      sync.Locker
 	snapshots *store.WatchCacheStorage
-	// events is a slice of pointers. Event number i is at i modulo its length, for start <= i < end.
-	events     reflect.Value
-	start, end *int
+	// events is a slice of pointers. Event number i is at i modulo capacity, for start <= i < end.
+	events               reflect.Value
+	capacity, start, end *int
 	// incomplete makes watches from before start fail with 410.
 	incomplete *bool
 
@@ -41,6 +44,7 @@ func historyOf(delegator *cacher.CacheDelegator) (h *history, err error) {
 		lock:       watchCache.Interface().(sync.Locker),
 		snapshots:  field(watchCache, "storage").Interface().(*store.WatchCacheStorage),
 		events:     field(ring, "cache"),
+		capacity:   field(ring, "capacity").Addr().Interface().(*int),
 		start:      field(ring, "startIndex").Addr().Interface().(*int),
 		end:        field(ring, "endIndex").Addr().Interface().(*int),
 		incomplete: field(ring, "removedEventSinceRelist").Addr().Interface().(*bool),
@@ -71,7 +75,7 @@ func (h *history) trim(keep int64) {
 	h.trimmed = *h.end
 	first, oldest := *h.end, uint64(0)
 	for ; first > *h.start; first-- {
-		size, version := inspect(h.events.Index((first - 1) % h.events.Len()))
+		size, version := inspect(h.events.Index((first - 1) % *h.capacity))
 		if keep -= size; keep < 0 && first < *h.end {
 			break
 		}
@@ -80,9 +84,13 @@ func (h *history) trim(keep int64) {
 	if first == *h.start {
 		return
 	}
-	for ; *h.start < first; *h.start++ {
-		h.events.Index(*h.start % h.events.Len()).SetZero()
+	// The queues of new watches grow with the capacity, so that shrinks too. The watch cache doubles it when needed.
+	capacity := min(*h.capacity, max(minCapacity, 2*(*h.end-first)))
+	kept := reflect.MakeSlice(h.events.Type(), capacity, capacity)
+	for i := first; i < *h.end; i++ {
+		kept.Index(i % capacity).Set(h.events.Index(i % *h.capacity))
 	}
-	*h.incomplete = true
+	h.events.Set(kept)
+	*h.capacity, *h.start, *h.incomplete = capacity, first, true
 	h.snapshots.CompactSnapshotsLocked(oldest)
 }

@@ -81,7 +81,8 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 		if err != nil {
 			return nil, nil, err
 		}
-		if delegator, ok := inner.(*cacher.CacheDelegator); ok && g.memory != nil {
+		delegator, cached := inner.(*cacher.CacheDelegator)
+		if cached && g.memory != nil {
 			h, err := historyOf(delegator)
 			if err != nil {
 				destroy()
@@ -89,7 +90,7 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 			}
 			g.heap.addHistory(h)
 		}
-		s.Interface = inner
+		s.Interface, s.cached = inner, cached
 		return s, destroy, nil
 	}
 }
@@ -100,6 +101,8 @@ type guardedStorage struct {
 	storage.Interface
 	guard       *Guard
 	transformer value.Transformer
+	// cached is true if the storage has a watch cache.
+	cached bool
 	// largest is the size of the largest object that has been read or written, if there is a memory limit.
 	largest *atomic.Int64
 }
@@ -223,7 +226,7 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 			return err
 		}
 		op.memory = need
-		s.observe(size)
+		s.observe(max(size, need/4)) // an object with many small fields takes far more than its encoding
 	}
 	p, err := op.admit(&s.guard.disk, size+entryBytes)
 	if err == nil {

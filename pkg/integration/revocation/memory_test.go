@@ -4,6 +4,7 @@
 package revocation
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -129,6 +131,13 @@ func TestMemoryLimit(t *testing.T) {
 			t.Errorf("got %d Secrets, want %d", len(list.Items), stored)
 		}
 	}
+	// Each of these watches starts with all Secrets, and its client reads none.
+	burst, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for range 50 {
+		go func() { _, _ = secrets.Watch(burst, metav1.ListOptions{}) }()
+	}
+	<-burst.Done()
 	wantAll(other)
 	ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/api/v1/secrets", Accept: ts.ContentYAML}, http.StatusInsufficientStorage)
 	s.mustRevoke(t, login)

@@ -5,14 +5,15 @@ package capacity
 
 import (
 	"context"
+	"net/http"
+	"strconv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
-	"k8s.io/apiserver/pkg/storage/cacher"
 
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 )
@@ -29,8 +30,6 @@ const (
 const (
 	// bufferCopies is how many copies of a list exist while it is encoded in memory.
 	bufferCopies = 8
-	// eventCopies is how many copies of an object a watch holds until its client has read it.
-	eventCopies = 3
 	// pageShare is the fraction of the memory limit for one page of a resource without a watch cache.
 	pageShare = 32
 )
@@ -43,7 +42,7 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 	if _, ok := request.UserFrom(ctx); !ok { // the server loads its revocations, which must not fail
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
-	if _, cached := s.Interface.(*cacher.CacheDelegator); !cached {
+	if !s.cached {
 		opts.Predicate.Limit = min(opts.Predicate.Limit, gctuner.Limit()/pageShare/max(s.largest.Load(), 1)+1)
 	}
 	for {
@@ -90,57 +89,26 @@ func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Objec
 	return nil
 }
 
-// Watch implements storage.Interface. It counts large objects toward the user's share of memory for watches.
-func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
-	w, err := s.Interface.Watch(ctx, key, opts)
-	if err != nil || s.largest.Load() <= smallBytes {
-		return w, err
-	}
-	state, ok := ctx.Value(requestKey{}).(*requestState)
-	if !ok {
-		return w, nil
-	}
-	events := make(chan watch.Event)
-	proxy := watch.NewProxyWatcher(events)
-	go func() {
-		defer close(events)
-		defer w.Stop()
-		forward(ctx, w.ResultChan(), events, proxy.StopChan(), state.account)
-	}()
-	return proxy, nil
-}
-
-// forward passes events on until the watch ends. It reserves memory for the largest one, because it cannot tell whether a
-// client has stopped reading.
-func forward(ctx context.Context, from <-chan watch.Event, to chan<- watch.Event, stop <-chan struct{}, user *account) {
-	var reserved int64
-	defer func() { user.watches.Release(reserved) }()
-	for ok := true; ok; {
-		var event watch.Event
-		select {
-		case event, ok = <-from:
-			if !ok {
-				return
-			}
-		case <-stop:
-			return
-		}
-		// All watches share the encoding of a live event. Each encodes its initial events by itself.
-		if _, shared := event.Object.(runtime.CacheableObject); !shared {
-			if share := min(shareOf(eventCopies*heapSize(event.Object)), userWatchesShare/2); share > reserved {
-				if ok = user.watches.TryAcquire(share - reserved); ok {
-					reserved = share
-				} else {
-					event = watch.Event{Type: watch.Error, Object: &tooManyWatches().ErrStatus}
-				}
-			}
-		}
-		select {
-		case to <- event:
-		case <-stop:
-			return
-		case <-ctx.Done():
-			return
+// chooseFormat returns how the response to a list is encoded. If memory is short, it turns off the indentation that curl
+// and browsers get without asking for it, which requires r to be a copy.
+func chooseFormat(r *http.Request) listFormat {
+	accept, query := r.Header.Get("Accept"), r.URL.Query()
+	pretty, _ := strconv.ParseBool(query.Get("pretty"))
+	if agent := r.UserAgent(); query.Get("pretty") == "" &&
+		(strings.HasPrefix(agent, "curl") || strings.HasPrefix(agent, "Wget") || strings.HasPrefix(agent, "Mozilla/5.0")) {
+		memory := gctuner.ReadMemory()
+		if pretty = memory.Live < memory.Limit/5; !pretty {
+			query.Set("pretty", "false")
+			r.URL = new(*r.URL)
+			r.URL.RawQuery = query.Encode()
 		}
 	}
+	isTable := strings.Contains(accept, "as=Table")
+	switch {
+	case pretty, strings.HasPrefix(accept, runtime.ContentTypeYAML), isTable && query.Get("includeObject") == "Object":
+		return bufferedObjects
+	case isTable:
+		return bufferedMetadata
+	}
+	return streamed
 }

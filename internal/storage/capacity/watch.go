@@ -1,0 +1,172 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package capacity
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/storage"
+
+	"github.com/pinnace-io/pinnace/internal/gctuner"
+)
+
+const (
+	// watchBytes approximates the memory of an idle watch.
+	watchBytes = 64 << 10
+	// A user's first fewWatches watches count as reads, so they are admitted when memory is full of objects.
+	fewWatches = 16
+
+	// eventCopies is how many copies of an object a watch holds until its client has read it. Before that, the watch cache
+	// queues a copy of each of the next initial events, which makes initialCopies.
+	eventCopies, initialCopies = 5, 20
+	// Without a watch cache, each watch has its own etcd watch, decoders and queues.
+	uncachedCopies, uncachedWatchBytes = 200, 512 << 10
+	// The initial events are over after a pause of initialPause. A client must accept each within stallTimeout.
+	initialPause, stallTimeout = 100 * time.Millisecond, 5 * time.Second
+)
+
+// admitWatch responds with 429 whichever limit is reached, because informers then back off instead of listing again.
+func (g *Guard) admitWatch(r *http.Request, _ *request.RequestInfo, user *account) (release func(), _ error) {
+	share := shareOf(watchBytes)
+	if !user.watches.TryAcquire(share) {
+		return nil, tooManyWatches()
+	}
+	release = func() {
+		user.openWatches.Add(-1)
+		user.watches.Release(share)
+	}
+	p := ordinary
+	if user.openWatches.Add(1) <= fewWatches {
+		p = maintenance
+	}
+	if err := g.memory.admit(r.Context(), watchBytes, p); err != nil {
+		release()
+		return nil, apierrors.NewTooManyRequests(err.Error(), 0)
+	}
+	g.memory.done(watchBytes, watchBytes)
+	return release, nil
+}
+
+func tooManyWatches() *apierrors.StatusError {
+	return apierrors.NewTooManyRequests(fmt.Sprintf("too many watches: those of one user may take %d%% of %s. Close watches, or raise the limit",
+		100*userWatchesShare/whole, gctuner.DescribeLimit()), 0)
+}
+
+// Watch implements storage.Interface. If the resource has large objects or no watch cache, a watch counts as a request in
+// flight while it sends its initial events.
+func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
+	largest := s.largest.Load()
+	if s.guard.memory == nil || s.cached && largest <= smallBytes {
+		return s.Interface.Watch(ctx, key, opts)
+	}
+	state, ok := ctx.Value(requestKey{}).(*requestState)
+	if !ok {
+		return s.Interface.Watch(ctx, key, opts)
+	}
+	initial := initialCopies * largest
+	if !s.cached {
+		initial = gctuner.Limit()/pageShare + uncachedCopies*largest
+	}
+	release, err := s.guard.acquire(ctx, state.account, initial)
+	if err != nil {
+		return nil, err
+	}
+	w := &largeWatch{user: state.account, events: make(chan watch.Event), initialized: sync.OnceFunc(release)}
+	if !s.cached && !w.reserve(uncachedWatchBytes) {
+		release()
+		return nil, tooManyWatches()
+	}
+	source, err := s.Interface.Watch(ctx, key, opts)
+	if err != nil {
+		release()
+		w.user.watches.Release(w.reserved)
+		return nil, err
+	}
+	ctx, w.stop = context.WithCancel(ctx)
+	go func() {
+		w.forward(ctx, source.ResultChan())
+		source.Stop()
+		w.initialized()
+		close(w.events)
+		<-ctx.Done() // the handler may still be writing an event
+		w.user.watches.Release(w.reserved)
+	}()
+	return w, nil
+}
+
+// largeWatch is a watch that may send large objects.
+type largeWatch struct {
+	user        *account
+	events      chan watch.Event
+	stop        context.CancelFunc
+	initialized func()
+	// reserved is the share of the largest event. It is kept, because a client that has stopped reading looks like an idle one.
+	reserved int64
+}
+
+// ResultChan implements watch.Interface.
+func (w *largeWatch) ResultChan() <-chan watch.Event { return w.events }
+
+// Stop implements watch.Interface.
+func (w *largeWatch) Stop() { w.stop() }
+
+func (w *largeWatch) forward(ctx context.Context, source <-chan watch.Event) {
+	for pause := time.After(initialPause); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-pause:
+			w.initialized()
+		case event, ok := <-source:
+			if !ok {
+				return
+			}
+			// All watches share a live event and its encoding. Each has its own copies of initial events.
+			var stalled <-chan time.Time
+			if _, shared := event.Object.(runtime.CacheableObject); !shared {
+				stalled = time.After(stallTimeout)
+				if ok = w.reserve(eventCopies * heapSize(event.Object)); !ok {
+					event = watch.Event{Type: watch.Error, Object: &tooManyWatches().ErrStatus}
+				}
+			}
+			if !w.send(ctx, event, stalled) || !ok {
+				return
+			}
+			if stalled != nil {
+				pause = time.After(initialPause)
+			}
+		}
+	}
+}
+
+func (w *largeWatch) send(ctx context.Context, event watch.Event, stalled <-chan time.Time) bool {
+	select {
+	case w.events <- event:
+		return true
+	case <-stalled:
+	case <-ctx.Done():
+	}
+	return false
+}
+
+// reserve raises what the watch takes of the user's share to size bytes.
+func (w *largeWatch) reserve(size int64) bool {
+	share := min(shareOf(size), userWatchesShare/2)
+	if size <= watchBytes || share <= w.reserved {
+		return true
+	}
+	if !w.user.watches.TryAcquire(share - w.reserved) {
+		return false
+	}
+	w.reserved = share
+	return true
+}
