@@ -5,6 +5,7 @@ package caclient
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/pem"
@@ -29,8 +30,9 @@ func (e *RevokedError) Error() string {
 	return fmt.Sprintf("certificate %s was revoked at %s", e.Serial, e.Time.UTC().Format(time.RFC3339))
 }
 
-// ErrRevocationUnknown means that nothing tells whether a certificate is revoked.
-var ErrRevocationUnknown = errors.New("it has no record or CRL that you may read")
+// ErrRevocationUnknown means that the server has no answer, as for the certificate of an external signer. A request that
+// fails is a different error.
+var ErrRevocationUnknown = errors.New("it has no record that you may read, and no CRL")
 
 // CheckRevocation returns a *RevokedError if the first certificate of a chain is revoked. roots help to find its issuer.
 //
@@ -39,24 +41,36 @@ func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certif
 	if g.pki == nil {
 		return nil // only Pinnace revokes certificates
 	}
-	serial := certid.Serial(chain[0].SerialNumber)
+	serial, noRevocation := certid.Serial(chain[0].SerialNumber), false
 	if issuer := RootOf(chain[:1], slices.Concat(chain[1:], roots)); issuer != nil {
 		switch revocation, err := g.pki.CertificateRevocations().Get(ctx, serial+"."+certid.Key(issuer), metav1.GetOptions{}); {
 		case err == nil:
 			return &RevokedError{Serial: serial, Time: revocation.CreationTimestamp.Time}
-		case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
-			return fmt.Errorf("checking whether the certificate is revoked: %w", err)
+		case apierrors.IsNotFound(err):
+			noRevocation = true
+		case !apierrors.IsForbidden(err):
+			return checkFailed(err)
 		}
 	}
 	switch record, err := g.Record(ctx, chain[0]); {
 	case errors.Is(err, ErrNoRecord):
 		return g.checkCRL(ctx, chain)
 	case err != nil:
-		return err
+		return checkFailed(err)
 	case record.Status.RevocationTime != nil:
 		return &RevokedError{Serial: serial, Time: record.Status.RevocationTime.Time}
+	case noRevocation:
+		return nil
+	}
+	// The record is updated after the revocation is stored, so it can be behind.
+	if err := g.checkCRL(ctx, chain); !errors.Is(err, ErrRevocationUnknown) {
+		return err
 	}
 	return nil
+}
+
+func checkFailed(err error) error {
+	return fmt.Errorf("cannot check whether the certificate is revoked: %w", err)
 }
 
 // checkCRL does not verify the CRL's signature: it comes from the server over TLS, and can only stop a renewal.
@@ -64,27 +78,47 @@ func (g *Group) checkCRL(ctx context.Context, chain []*x509.Certificate) error {
 	authorities := Authorities{pki: g.pki}
 	list, err := authorities.List(ctx)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrRevocationUnknown, err)
+		return checkFailed(err)
 	}
-	result := ErrRevocationUnknown
+	var failure error
+	unknown := ErrRevocationUnknown
+	// Several CAs can share a root. Only the CRL of the certificate's issuer is needed.
 	for _, authority := range list.Items {
 		if roots, _ := rootsOf(&authority); RootOf(chain, roots) == nil {
 			continue
 		}
-		// A CA that may not sign CRLs must not block renewal.
+		var crl *x509.RevocationList
 		content, err := authorities.CRL(ctx, authority.Name)
-		if err != nil {
-			result = fmt.Errorf("%w: %w", ErrRevocationUnknown, err)
+		if err == nil {
+			crl, err = crlOfIssuer(content, chain[0])
 		}
-		for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
-			if crl, err := x509.ParseRevocationList(block.Bytes); err == nil && bytes.Equal(crl.RawIssuer, chain[0].RawIssuer) {
-				if result = findInCRL(crl, chain[0]); result != nil {
-					return result
-				}
-			}
+		switch {
+		case crl != nil:
+			return findInCRL(crl, chain[0])
+		case apierrors.IsBadRequest(err): // a CA that may not sign CRLs must not block renewal
+			unknown = fmt.Errorf("%w: %w", ErrRevocationUnknown, err)
+		case err != nil:
+			failure = checkFailed(fmt.Errorf("reading the CRL of CA %s: %w", authority.Name, err))
 		}
 	}
-	return result
+	return cmp.Or(failure, unknown)
+}
+
+// crlOfIssuer returns the PEM CRL that covers a certificate, or nil if all are from other issuers.
+func crlOfIssuer(content []byte, certificate *x509.Certificate) (*x509.RevocationList, error) {
+	for {
+		block, rest := pem.Decode(content)
+		if block == nil {
+			return nil, errors.New("the response is not a PEM CRL")
+		}
+		crl, err := x509.ParseRevocationList(block.Bytes)
+		if err != nil || bytes.Equal(crl.RawIssuer, certificate.RawIssuer) {
+			return crl, err
+		}
+		if content = bytes.TrimSpace(rest); len(content) == 0 {
+			return nil, nil
+		}
+	}
 }
 
 func findInCRL(crl *x509.RevocationList, certificate *x509.Certificate) error {
