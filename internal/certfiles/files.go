@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package certfiles reads and replaces the files NAME.key, NAME.crt and NAME-ca.crt. Wherever the process is killed, each
-// file is complete and the key matches the certificate.
+// file is complete and the key matches the certificate. Files keep their permissions, encoding, links and bind mounts.
 package certfiles
 
 import (
@@ -86,11 +86,30 @@ func (s Set) locked(ctx context.Context, change func() error) error {
 	return change()
 }
 
-// ReadKey reads a private key.
+// CanWrite fails if the certificate, the roots that are new, or a new key could not be written after issuance.
+func (s Set) CanWrite(roots []*x509.Certificate, newKey bool) error {
+	errs := []error{canReplace(s.Certificate())}
+	if newKey {
+		errs = append(errs, canReplace(s.Key()))
+	}
+	if stored, _ := ReadCertificates(s.Roots()); hasNew(roots, stored) {
+		errs = append(errs, canReplace(s.Roots()), s.checkRootsFit(len(roots)))
+	}
+	return errors.Join(errs...)
+}
+
+func hasNew(roots, stored []*x509.Certificate) bool {
+	return slices.ContainsFunc(roots, func(root *x509.Certificate) bool { return !slices.ContainsFunc(stored, root.Equal) })
+}
+
+// ReadKey reads a private key in PEM or DER form.
 func ReadKey(path string) (crypto.Signer, error) {
 	content, err := userfile.Read(path)
 	if err != nil {
 		return nil, err
+	}
+	if key := parseDERKey(content); key != nil {
+		return key, nil
 	}
 	key, _, err := userfile.PrivateKey(content)
 	if err != nil {
@@ -131,10 +150,10 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 		return err
 	}
 	return s.locked(ctx, func() error {
-		if _, err := os.Lstat(path); err == nil {
+		if datadir.Exists(resolve(path)) {
 			return fmt.Errorf("%s already exists", path)
 		}
-		return atomicfile.Write(path, content, keyMode)
+		return atomicfile.Write(resolve(path), content, keyMode)
 	})
 }
 
@@ -142,16 +161,19 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
 	// Another order is no change, so that certificates which share the file do not keep reloading each other.
 	stored, _ := ReadCertificates(s.Roots())
-	isNew := func(root *x509.Certificate) bool { return !slices.ContainsFunc(stored, root.Equal) }
-	if len(roots) == len(stored) && !slices.ContainsFunc(roots, isNew) {
+	if len(roots) == len(stored) && !hasNew(roots, stored) {
 		return false, nil
+	}
+	if err := s.checkRootsFit(len(roots)); err != nil {
+		return false, err
 	}
 	if beforeChange != nil {
 		if err := beforeChange(); err != nil {
 			return false, err
 		}
 	}
-	return true, replace(s.Roots(), userfile.EncodeCertificates(roots...))
+	err := replace(s.Roots(), encodeLike(s.Roots(), roots))
+	return err == nil, err
 }
 
 // RemoveNextKey abandons a key that has yet to replace Key.
@@ -161,7 +183,7 @@ func (s Set) RemoveNextKey(ctx context.Context) error {
 
 // WriteCertificate replaces the certificate. If it is for NextKey, that becomes Key at the same instant.
 func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
-	content := userfile.EncodeCertificates(chain...)
+	content := encodeLike(s.Certificate(), chain)
 	return s.locked(ctx, func() error {
 		if err := s.finishSwap(); err != nil {
 			return err

@@ -4,9 +4,13 @@
 package certfiles
 
 import (
+	"bytes"
+	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -22,12 +26,71 @@ const (
 	maxAttributeSize = 64 << 10
 )
 
-// replace writes a public file. It keeps the permissions of an existing one, and follows a symbolic link.
-func replace(path string, content []byte) error {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
+// resolve returns the absolute path of the file that path leads to. That file need not exist.
+func resolve(path string) string {
+	const maxLinks = 40
+	if !filepath.IsAbs(path) {
+		dir, _ := os.Getwd()
+		path = dir + "/" + path
+	}
+	for range maxLinks {
+		// Cleaning the path first would misplace a ".." that follows a link.
+		dir, name := filepath.Split(path)
+		if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+			path = filepath.Join(resolved, name)
+		}
+		target, err := os.Readlink(path)
+		if err != nil {
+			break
+		}
+		if !filepath.IsAbs(target) {
+			target = filepath.Dir(path) + "/" + target
+		}
 		path = target
 	}
-	return writeLike(path, content, path, certificateMode)
+	return path
+}
+
+// canReplace returns the reason why replace would fail.
+func canReplace(path string) error {
+	needed := resolve(path)
+	if !isMounted(needed) {
+		needed = filepath.Dir(needed)
+	}
+	if err := unix.Access(needed, unix.W_OK); err != nil {
+		return fmt.Errorf("cannot replace %s, because %s is not writable: %w", path, needed, err)
+	}
+	return nil
+}
+
+// replace writes a public file. It keeps the permissions of an existing one, and follows a symbolic link.
+func replace(path string, content []byte) error {
+	return replaceWithMode(path, content, certificateMode)
+}
+
+// replaceWithMode is replace with the mode for a file that does not exist.
+func replaceWithMode(path string, content []byte, mode fs.FileMode) error {
+	if path = resolve(path); isMounted(path) {
+		return overwrite(path, content)
+	}
+	return writeLike(path, content, path, mode)
+}
+
+// overwrite keeps a file's inode. One write covers all of the old content, so a PEM file is valid if it is not truncated.
+func overwrite(path string, content []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	info, err := file.Stat()
+	if err == nil {
+		padding := bytes.Repeat([]byte("\n"), max(0, int(info.Size())-len(content)))
+		_, err = file.Write(slices.Concat(content, padding))
+	}
+	if err == nil {
+		err = file.Truncate(int64(len(content)))
+	}
+	return errors.Join(err, file.Sync(), file.Close())
 }
 
 // writeLike writes a file with the owner, mode and ACL of model, so that the service that reads it keeps its access.

@@ -25,13 +25,22 @@ type State struct {
 	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`
 }
 
+// Pending identifies a CSR whose certificate is not installed yet.
+type Pending struct {
+	// Order is derived from the CSR's content.
+	Order string `json:"order"`
+	Name  string `json:"name"`
+	UID   string `json:"uid"`
+}
+
 // stateFile is the content of .NAME.state.
 type stateFile struct {
 	State
 	// Certificate is a hash, which keeps State from applying to a certificate that was copied over its own.
 	Certificate string `json:"certificate,omitempty"`
 	// Roots are hashes of all roots that came from a trust bundle.
-	Roots []string `json:"roots,omitempty"`
+	Roots   []string `json:"roots,omitempty"`
+	Pending Pending  `json:"pending,omitzero"`
 }
 
 func (f stateFile) stateOf(certificate *x509.Certificate) State {
@@ -74,6 +83,17 @@ func (s Set) UpdateState(ctx context.Context, certificate *x509.Certificate, cha
 		file.State, file.Certificate = file.stateOf(certificate), certid.Hash(certificate.Raw)
 		change(&file.State)
 	})
+}
+
+// Pending returns what was passed to SetPending last.
+func (s Set) Pending() Pending {
+	file, _ := s.readState()
+	return file.Pending
+}
+
+// SetPending saves a CSR for a later run. The zero value clears it.
+func (s Set) SetPending(ctx context.Context, pending Pending) error {
+	return s.updateState(ctx, func(file *stateFile) { file.Pending = pending })
 }
 
 // MarkManaged records that roots came from a trust bundle, so that they may be removed when they leave it.

@@ -4,6 +4,7 @@
 package certfiles
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -21,18 +22,52 @@ import (
 //	NAME.crt -> .NAME.swap/current/NAME.crt
 //	.NAME.swap/current -> old, and then new
 //
-// Afterwards they become regular files again.
+// Afterwards they become regular files again. A name that was a symbolic link or a bind-mounted file is saved in
+// .NAME.swap/keep. After the switch, its file gets the new content, and it returns to its place.
 
 func (s Set) swapDir() string { return s.hidden(".swap") }
+
+// inSwap returns the path of a file's entry in a directory of the swap.
+func (s Set) inSwap(dir, path string) string {
+	return filepath.Join(s.swapDir(), dir, filepath.Base(path))
+}
 
 // CanSwap fails if the key cannot be replaced together with the certificate.
 func (s Set) CanSwap() error {
 	for _, path := range []string{s.Key(), s.Certificate()} {
-		if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
+		if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 			return fmt.Errorf("%s is not a regular file, so the key and the certificate cannot be replaced together", path)
+		}
+		if !isLink(path) && isMountPoint(resolve(path)) {
+			return fmt.Errorf("%s is a mount point, so the key and the certificate cannot be replaced together: mount their directory instead", path)
+		}
+	}
+	if key, _ := os.ReadFile(s.Key()); bytes.Contains(key, []byte("ENCRYPTED PRIVATE KEY-----")) || bytes.Contains(key, []byte("4,ENCRYPTED")) {
+		return fmt.Errorf("%s is encrypted, but a new key would not be: use --csr, or remove that file", s.Key())
+	}
+	return s.refuseSharedKey()
+}
+
+// refuseSharedKey fails if a link makes the key that of another certificate too, which would no longer match it.
+func (s Set) refuseSharedKey() error {
+	key, dir := resolve(s.Key()), filepath.Dir(string(s))
+	paths := []string{key}
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		paths = append(paths, filepath.Join(dir, entry.Name()))
+	}
+	for _, path := range paths {
+		name, isKey := strings.CutSuffix(path, ".key")
+		if other := Set(name).Certificate(); isKey && resolve(path) == key && datadir.Exists(other) && resolve(other) != resolve(s.Certificate()) {
+			return fmt.Errorf("%s is also the key of %s, which would not match a new one: replace the link with a copy", s.Key(), other)
 		}
 	}
 	return nil
+}
+
+func isLink(path string) bool {
+	_, err := os.Readlink(path)
+	return err == nil
 }
 
 // swap replaces the key with NextKey, and the certificate with content.
@@ -60,29 +95,49 @@ func (s Set) swapSteps(certificate []byte) []func() error {
 	}
 }
 
-// stage fills the directories old and new.
+// stage fills the directories old, new and keep.
 func (s Set) stage(certificate []byte) error {
-	key, err := os.ReadFile(s.NextKey())
+	next, err := ReadKey(s.NextKey())
 	if err != nil {
 		return err
 	}
-	oldDir, newDir := filepath.Join(s.swapDir(), "old"), filepath.Join(s.swapDir(), "new")
-	for _, dir := range []string{s.swapDir(), oldDir, newDir} {
+	key, err := encodeKeyLike(s.Key(), next)
+	if err != nil {
+		return err
+	}
+	oldDir, newDir, keepDir := filepath.Join(s.swapDir(), "old"), filepath.Join(s.swapDir(), "new"), filepath.Join(s.swapDir(), "keep")
+	for _, dir := range []string{s.swapDir(), oldDir, newDir, keepDir} {
 		// The files' own modes protect them. Whoever can read them now must be able to reach them, whatever the umask.
 		if err := errors.Join(os.Mkdir(dir, 0o711), os.Chmod(dir, 0o711)); err != nil {
 			return err
 		}
 	}
 	for _, path := range []string{s.Key(), s.Certificate()} {
-		if err := os.Link(path, filepath.Join(oldDir, filepath.Base(path))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := s.stageOld(path); err != nil {
 			return err
 		}
 	}
 	return errors.Join(
-		writeLike(filepath.Join(newDir, filepath.Base(s.Key())), key, s.Key(), keyMode),
-		writeLike(filepath.Join(newDir, filepath.Base(s.Certificate())), certificate, s.Certificate(), certificateMode),
-		datadir.Sync(oldDir),
+		writeLike(s.inSwap("new", s.Key()), key, s.Key(), keyMode),
+		writeLike(s.inSwap("new", s.Certificate()), certificate, s.Certificate(), certificateMode),
+		datadir.Sync(oldDir), datadir.Sync(keepDir),
 	)
+}
+
+func (s Set) stageOld(path string) error {
+	old, keep := s.inSwap("old", path), s.inSwap("keep", path)
+	target, err := os.Readlink(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err == nil && filepath.IsAbs(target):
+		return errors.Join(os.Symlink(target, old), os.Symlink(target, keep))
+	case err == nil:
+		return errors.Join(os.Symlink("../../"+target, old), os.Symlink(target, keep))
+	case isMounted(resolve(path)):
+		return errors.Join(os.Link(path, old), os.Link(path, keep))
+	}
+	return os.Link(path, old)
 }
 
 // throughCurrent returns the target of the link at path. It is relative, so it also works in a container's mount.
@@ -104,11 +159,41 @@ func (s Set) unlink(path string) error {
 	if target, _ := os.Readlink(path); !strings.HasPrefix(target, filepath.Base(s.swapDir())+"/") {
 		return nil
 	}
-	err := rename(filepath.Join(s.swapDir(), "current", filepath.Base(path)), path)
+	if datadir.Exists(s.inSwap("keep", path)) {
+		return s.putBack(path)
+	}
+	err := rename(s.inSwap("current", path), path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return os.Remove(path) // there was no such file before the swap
 	}
 	return err
+}
+
+// putBack returns a symbolic link or a bind-mounted file to its place, with the current content.
+func (s Set) putBack(path string) error {
+	if s.isSwitched() {
+		content, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		switch old := s.inSwap("old", path); {
+		case !isLink(old):
+			err = overwrite(old, content)
+		case path == s.Key():
+			err = replaceWithMode(old, content, keyMode)
+		default:
+			err = replace(old, content)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return rename(s.inSwap("keep", path), path)
+}
+
+func (s Set) isSwitched() bool {
+	current, _ := os.Readlink(filepath.Join(s.swapDir(), "current"))
+	return current == "new"
 }
 
 // finishSwap keeps whichever pair is current, and removes what else a swap has left.
@@ -119,7 +204,7 @@ func (s Set) finishSwap() error {
 	if err := errors.Join(s.unlink(s.Key()), s.unlink(s.Certificate())); err != nil {
 		return err
 	}
-	if current, _ := os.Readlink(filepath.Join(s.swapDir(), "current")); current == "new" {
+	if s.isSwitched() {
 		if err := os.RemoveAll(s.NextKey()); err != nil {
 			return err
 		}

@@ -1,0 +1,82 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certfiles
+
+import (
+	"bytes"
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/rsa"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/pem"
+	"fmt"
+	"os"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// A file that is replaced keeps its encoding, because the program that reads it may know no other.
+
+// isDER reports whether a file holds one certificate without PEM markers: binary, or plain base64.
+func isDER(content []byte) bool {
+	_, _, err := userfile.CertificatesOrDER(content)
+	_, _, pemErr := userfile.Certificates(content)
+	return err == nil && pemErr != nil
+}
+
+// HoldsChain is false if the certificate file is in DER form, so that WriteCertificate omits intermediate CAs.
+func (s Set) HoldsChain() bool {
+	content, _ := os.ReadFile(s.Certificate())
+	return !isDER(content)
+}
+
+// encodeLike encodes certificates like the file at path. The DER form has only the first.
+func encodeLike(path string, certificates []*x509.Certificate) []byte {
+	old, _ := os.ReadFile(path)
+	if !isDER(old) {
+		return userfile.EncodeCertificates(certificates...)
+	}
+	if _, err := x509.ParseCertificate(old); err == nil {
+		return certificates[0].Raw
+	}
+	return append(base64.StdEncoding.AppendEncode(nil, certificates[0].Raw), '\n')
+}
+
+// checkRootsFit fails rather than drop a root, or change the form of the file.
+func (s Set) checkRootsFit(count int) error {
+	if old, _ := os.ReadFile(s.Roots()); count > 1 && isDER(old) {
+		return fmt.Errorf("%s is in DER form, which has no place for %d roots: remove it, and it is written as PEM", s.Roots(), count)
+	}
+	return nil
+}
+
+// parseDERKey returns nil if der is not an unencrypted key.
+func parseDERKey(der []byte) crypto.Signer {
+	key, _, _ := userfile.PrivateKey(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
+	return key
+}
+
+// encodeKeyLike encodes a key like the file at path: as PEM or DER, and as PKCS #8 or in the form of its algorithm.
+func encodeKeyLike(path string, key crypto.Signer) (_ []byte, err error) {
+	old, _ := os.ReadFile(path)
+	binary := parseDERKey(old) != nil
+	_, pkcs8Err := x509.ParsePKCS8PrivateKey(old)
+	traditional := binary && pkcs8Err != nil || bytes.Contains(old, []byte("BEGIN RSA PRIVATE KEY")) || bytes.Contains(old, []byte("BEGIN EC PRIVATE KEY"))
+
+	block := &pem.Block{}
+	if rsaKey, ok := key.(*rsa.PrivateKey); ok && traditional {
+		block.Type, block.Bytes = "RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(rsaKey)
+	} else if ecKey, ok := key.(*ecdsa.PrivateKey); ok && traditional {
+		block.Type = "EC PRIVATE KEY"
+		block.Bytes, err = x509.MarshalECPrivateKey(ecKey)
+	} else {
+		block.Type = "PRIVATE KEY"
+		block.Bytes, err = x509.MarshalPKCS8PrivateKey(key)
+	}
+	if binary {
+		return block.Bytes, err
+	}
+	return pem.EncodeToMemory(block), err
+}

@@ -1,0 +1,75 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certfiles
+
+import (
+	"crypto/ecdsa"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/pem"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(content)
+}
+
+func TestFilesKeepTheirEncoding(t *testing.T) {
+	t.Parallel()
+	before, after := newPair(t), newPair(t)
+	for name, encode := range map[string]func([]byte) string{
+		"binary": func(der []byte) string { return string(der) },
+		"base64": func(der []byte) string { return base64.StdEncoding.EncodeToString(der) + "\n" },
+	} {
+		s := Set(filepath.Join(t.TempDir(), "web"))
+		write(t, s.Certificate(), []byte(encode(before.Certificate.Raw)), 0o644)
+		write(t, s.Roots(), []byte(encode(before.Certificate.Raw)), 0o644)
+		if _, err := s.WriteRoots(slices.Concat(chainOf(t, before), chainOf(t, after)), nil); err == nil || !strings.Contains(err.Error(), "no place for 2 roots") {
+			t.Errorf("%s: the error for two roots is %v", name, err)
+		}
+		_, err := s.WriteRoots(chainOf(t, after), nil)
+		if err := errors.Join(err, s.WriteCertificate(t.Context(), chainOf(t, after))); err != nil {
+			t.Fatal(err)
+		}
+		if want := encode(after.Certificate.Raw); read(t, s.Certificate()) != want || read(t, s.Roots()) != want {
+			t.Errorf("%s: the files have another encoding", name)
+		}
+	}
+}
+
+func TestNewKeyKeepsItsEncoding(t *testing.T) {
+	t.Parallel()
+	pair, s := newPair(t), Set(filepath.Join(t.TempDir(), "web"))
+	write(t, s.NextKey(), pair.KeyPEM, 0o600)
+	key, err := ReadKey(s.NextKey())
+	if err != nil {
+		t.Fatal(err)
+	}
+	der, err := x509.MarshalECPrivateKey(key.(*ecdsa.PrivateKey))
+	pkcs8, pkcs8Err := EncodeKey(key)
+	if err := errors.Join(err, pkcs8Err); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string][]byte{"SEC 1": pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), "DER": der, "PKCS #8": pkcs8} {
+		write(t, s.Key(), want, 0o600)
+		write(t, s.NextKey(), pkcs8, 0o600)
+		if err := s.WriteCertificate(t.Context(), chainOf(t, pair)); err != nil || read(t, s.Key()) != string(want) {
+			t.Errorf("%s: the key has another encoding: %v", name, err)
+		}
+	}
+	write(t, s.Key(), pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: der}), 0o600)
+	if err := s.CanSwap(); err == nil || !strings.Contains(err.Error(), "is encrypted") {
+		t.Errorf("the error for an encrypted key is %v", err)
+	}
+}
