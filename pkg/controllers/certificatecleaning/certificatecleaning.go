@@ -15,6 +15,7 @@ package certificatecleaning
 import (
 	"context"
 	"crypto/x509"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -113,6 +114,9 @@ func endOf(csr *certificatesv1.CertificateSigningRequest, retention signing.Rete
 	if since.After(now.Add(skew)) {
 		since = csr.CreationTimestamp.Time
 	}
+	if isAwaited(csr) {
+		retention.Issued, retention.Failed = max(retention.Issued, awaitedRetention), max(retention.Failed, awaitedRetention)
+	}
 	kept := map[certificaterequests.State]time.Duration{
 		certificaterequests.Pending: retention.Pending, certificaterequests.Denied: retention.Denied, certificaterequests.Failed: retention.Failed,
 		certificaterequests.Unissued: retention.Unissued, certificaterequests.Issued: retention.Issued,
@@ -133,6 +137,17 @@ func endOf(csr *certificatesv1.CertificateSigningRequest, retention signing.Rete
 		return chain[0].NotAfter, expired
 	}
 	return end, string(state)
+}
+
+// awaitedRetention lets a monthly job collect its certificate.
+const awaitedRetention = 32 * 24 * time.Hour
+
+// isAwaited is false after automatic approval, which is prompt. A requester alone therefore cannot extend the retention.
+func isAwaited(csr *certificatesv1.CertificateSigningRequest) bool {
+	return csr.Annotations[certificaterequests.AwaitedAnnotation] == "true" &&
+		slices.ContainsFunc(csr.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool {
+			return c.Type == certificatesv1.CertificateApproved && c.Reason != "AutoApproved"
+		})
 }
 
 // came returns when a certificate had been issued at the latest: with the approval, or when those of most signers are that begin with it, unless it

@@ -46,6 +46,10 @@ func TestEndOf(t *testing.T) {
 	long.Issued = 200 * 365 * 24 * time.Hour
 	approved := certificatesv1.CertificateApproved
 	late := gen.WithCertificate(gen.CertificateBetween(t, now.Add(-time.Minute), now.Add(time.Minute)))
+	awaited := func(csr *certificatesv1.CertificateSigningRequest) {
+		csr.Annotations = map[string]string{"pinnace.dev/awaited": "true"}
+	}
+	automatic := func(csr *certificatesv1.CertificateSigningRequest) { csr.Status.Conditions[0].Reason = "AutoApproved" }
 	for name, test := range map[string]struct {
 		of        []gen.CSROption
 		retention signing.Retention
@@ -57,6 +61,12 @@ func TestEndOf(t *testing.T) {
 		"failed":   {[]gen.CSROption{decided(certificatesv1.CertificateFailed, now)}, retention, now.Add(3 * time.Hour), "failed"},
 		"unissued": {[]gen.CSROption{decided(approved, now)}, retention, now.Add(4 * time.Hour), "unissued"},
 		"issued":   {[]gen.CSROption{decided(approved, now), certificate}, retention, now.Add(5 * time.Hour), "issued"},
+
+		"awaited and pending":                {[]gen.CSROption{awaited}, retention, now.Add(time.Hour), "pending"},
+		"awaited and approved manually":      {[]gen.CSROption{awaited, decided(approved, now), certificate}, retention, now.AddDate(0, 0, 32), "issued"},
+		"awaited and approved automatically": {[]gen.CSROption{awaited, decided(approved, now), automatic, certificate}, retention, now.Add(5 * time.Hour), "issued"},
+		"awaited and expiring":               {[]gen.CSROption{awaited, decided(approved, now), late}, retention, now.Add(time.Minute), "expired"},
+
 		"a certificate that ends before": {
 			[]gen.CSROption{decided(approved, now), certificate}, long, time.Date(2120, 1, 1, 0, 0, 0, 0, time.UTC), "expired",
 		},
