@@ -6,6 +6,7 @@ package caclient
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const (
@@ -26,8 +28,16 @@ const (
 	maxPoll   = 30 * time.Second
 )
 
+// ErrDeleted means that a CSR was deleted during the wait for its certificate.
+var ErrDeleted = errors.New("was deleted before it got a certificate")
+
 // RefusedError means that a CSR was denied, or that its signer refused it.
-type RefusedError struct{ message string }
+type RefusedError struct {
+	// KeyCompromised is set if the signer refuses every CSR for the key.
+	KeyCompromised bool
+
+	message string
+}
 
 func (e *RefusedError) Error() string { return e.message }
 
@@ -37,9 +47,12 @@ func Refusal(csr *certificatesv1.CertificateSigningRequest) *RefusedError {
 		reason := strings.Join(strings.Fields(cmp.Or(condition.Message, condition.Reason, "no reason given")), " ")
 		switch condition.Type {
 		case certificatesv1.CertificateDenied:
-			return &RefusedError{fmt.Sprintf("CSR %s was denied: %s", csr.Name, reason)}
+			return &RefusedError{message: fmt.Sprintf("CSR %s was denied: %s", csr.Name, reason)}
 		case certificatesv1.CertificateFailed:
-			return &RefusedError{fmt.Sprintf("signer %s refused CSR %s: %s", csr.Spec.SignerName, csr.Name, reason)}
+			return &RefusedError{
+				KeyCompromised: condition.Reason == signing.KeyCompromisedReason,
+				message:        fmt.Sprintf("signer %s refused CSR %s: %s", csr.Spec.SignerName, csr.Name, reason),
+			}
 		}
 	}
 	return nil
@@ -75,7 +88,7 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("%w while waiting for %s", context.Cause(ctx), awaited(csr))
 		case apierrors.IsNotFound(err), err == nil && current.UID != uid:
-			return nil, fmt.Errorf("CSR %s was deleted before it got a certificate", name)
+			return nil, fmt.Errorf("CSR %s %w", name, ErrDeleted)
 		case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
 			return nil, fmt.Errorf("reading CSR %s: %w", name, err)
 		case err != nil:

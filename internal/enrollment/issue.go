@@ -3,8 +3,7 @@
 
 // Package enrollment gets certificates through CSRs: it requests them, renews them, and builds kubeconfigs with them.
 //
-// A pending request has no state besides its key. A CSR's name derives from its content, so a command that is run again
-// finds the CSR of the interrupted run.
+// A CSR's name derives from its content, so a command that is run again finds the CSR of the interrupted run.
 package enrollment
 
 import (
@@ -14,6 +13,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -23,7 +23,6 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/client-go/util/cert"
 	csrutil "k8s.io/client-go/util/certificate/csr"
 	"k8s.io/utils/ptr"
@@ -32,6 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certfiles"
 	"github.com/pinnace-io/pinnace/internal/certid"
 	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
 // DefaultSigner is the signer for TLS servers in the default configuration.
@@ -59,6 +59,10 @@ type order struct {
 	replaces *x509.Certificate
 	// roots are the signer's, if they are known.
 	roots []*x509.Certificate
+	// intermediates are those of the previous certificate.
+	intermediates []*x509.Certificate
+	// files save the CSR for a later run. They may be empty.
+	files certfiles.Set
 }
 
 func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.CertificateRequest, error) {
@@ -69,52 +73,86 @@ func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.Ce
 	return x509.ParseCertificateRequest(der)
 }
 
+// issued is the result of an order.
+type issued struct {
+	csr   string
+	chain []*x509.Certificate
+	// earlier is set if the certificate is from before this run.
+	earlier bool
+}
+
 // issue submits or resumes a CSR, and returns its name and its certificate chain.
 func (o Options) issue(ctx context.Context, group *caclient.Group, order order) (string, []*x509.Certificate, error) {
-	csr, err := o.submit(ctx, group, order)
+	got, err := o.obtain(ctx, group, order)
 	if err != nil {
 		return "", nil, err
 	}
-	issuedEarlier := len(csr.Status.Certificate) > 0
+	if !certfiles.SameKey(order.request.PublicKey, got.chain[0].PublicKey) {
+		return "", nil, fmt.Errorf("signer %s put a certificate for a different key in CSR %s", o.Signer, got.csr)
+	}
+	o.warnAboutDifferences(order, got.chain[0])
+	if got.earlier {
+		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, got.chain, order.roots))
+	}
+	return got.csr, got.chain, err
+}
+
+func (o Options) obtain(ctx context.Context, group *caclient.Group, order order) (issued, error) {
+	got, err := o.fromRecord(ctx, group, order)
+	if err != nil || got.chain != nil {
+		return got, err
+	}
+	// Without a usable record, the CSR is the only place where a later run can get the certificate.
+	awaited := !o.Approve && (got.earlier || order.replaces == nil || !group.MayListRecords(ctx))
+	csr, resumed, err := o.submit(ctx, group, order, awaited)
+	if err != nil {
+		return issued{}, err
+	}
+	o.savePending(ctx, order, csr)
+	got, err = o.await(ctx, group, csr)
+	// By default a pending CSR is deleted after 24 hours, which is just when a daily run has resumed it.
+	if resumed && errors.Is(err, caclient.ErrDeleted) {
+		o.Report("Submitting a new CSR, because %v", err)
+		return o.obtain(ctx, group, order)
+	}
+	return got, err
+}
+
+// await approves a CSR if it should, and waits for its certificate.
+func (o Options) await(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issued, error) {
+	got := issued{csr: csr.Name, earlier: len(csr.Status.Certificate) > 0}
 	if o.Approve {
 		approved, err := group.Decide(ctx, csr, caclient.Decision{Type: certificatesv1.CertificateApproved, Reason: "ApprovedByRequester"})
 		if apierrors.IsForbidden(err) {
 			err = fmt.Errorf("%w\nan approver can run: %s %s", err, o.Program, group.ApproveArguments(csr.Name))
 		}
 		if err != nil {
-			return "", nil, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
+			return issued{}, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
 		}
 		csr = approved
 	}
-	issued, err := group.Wait(ctx, csr, o.Program)
+	content, err := group.Wait(ctx, csr, o.Program)
 	if err != nil {
-		return "", nil, err
+		return issued{}, err
 	}
-	chain, err := cert.ParseCertsPEM(issued)
-	if err != nil {
-		return "", nil, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
+	if got.chain, err = cert.ParseCertsPEM(content); err != nil {
+		return issued{}, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
 	}
-	if !certfiles.SameKey(order.request.PublicKey, chain[0].PublicKey) {
-		return "", nil, fmt.Errorf("signer %s put a certificate for a different key in CSR %s", o.Signer, csr.Name)
-	}
-	if lifetime := chain[0].NotAfter.Sub(chain[0].NotBefore); lifetime < o.Duration-backdate {
-		o.Report("Warning: signer %s shortened the lifetime to %s", o.Signer, duration.HumanDuration(lifetime))
-	}
-	if issuedEarlier {
-		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, chain, order.roots))
-	}
-	return csr.Name, chain, err
+	return got, nil
 }
 
 // submit returns the usable CSR for an order, which it creates if there is none. A requester may not delete CSRs, so it
 // moves on to another name if one is taken.
-func (o Options) submit(ctx context.Context, group *caclient.Group, order order) (*certificatesv1.CertificateSigningRequest, error) {
+func (o Options) submit(ctx context.Context, group *caclient.Group, order order, awaited bool) (_ *certificatesv1.CertificateSigningRequest, resumed bool, _ error) {
 	want := &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
 		Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),
 		SignerName: o.Signer, Usages: order.usages,
 	}}
 	if o.Duration > 0 {
 		want.Spec.ExpirationSeconds = csrutil.DurationToExpirationSeconds(o.Duration)
+	}
+	if awaited {
+		want.Annotations = map[string]string{certificaterequests.AwaitedAnnotation: "true"}
 	}
 	var refusal *caclient.RefusedError
 	for attempt := 0; ; {
@@ -135,15 +173,18 @@ func (o Options) submit(ctx context.Context, group *caclient.Group, order order)
 			if csr, err = group.CSRs().Create(ctx, want, metav1.CreateOptions{}); apierrors.IsAlreadyExists(err) {
 				continue
 			}
-			return csr, err
+			return csr, false, err
 		}
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		if sameOrder(csr, want, order.request) {
 			if refusal = caclient.Refusal(csr); refusal == nil && !isOutdated(csr, order.roots) {
 				o.Report("Resuming CSR %s", csr.Name)
-				return csr, nil
+				return csr, true, nil
+			}
+			if refusal != nil && refusal.KeyCompromised {
+				return nil, false, refusal
 			}
 		}
 		attempt++

@@ -126,9 +126,9 @@ func readRequest(path string) (*x509.CertificateRequest, error) {
 	return request, nil
 }
 
-// abandonIfRevoked removes the next key if err says that the certificate which was issued for it is revoked.
+// abandonIfRevoked removes the next key if err says that it is compromised, or that its certificate is revoked.
 func (s KeySource) abandonIfRevoked(ctx context.Context, err error, files certfiles.Set) error {
-	if s.New && isRevoked(err) {
+	if s.New && needsNewKey(err) {
 		return cmp.Or(files.RemoveNextKey(ctx), err)
 	}
 	return err
@@ -136,9 +136,11 @@ func (s KeySource) abandonIfRevoked(ctx context.Context, err error, files certfi
 
 // advise adds to the error of an unfinished request what the user can do next.
 func (s KeySource) advise(ctx context.Context, err error, files certfiles.Set) error {
-	switch revoked := isRevoked(err); {
+	switch revoked := needsNewKey(err); {
 	case revoked && s.New:
 		return fmt.Errorf("%w\nits key %s is removed: run the command again to request a certificate for another key", err, files.NextKey())
+	case revoked && s.RequestFile+s.KeyFile != "" && !datadir.Exists(files.Certificate()):
+		return fmt.Errorf("%w\nits key may be compromised: replace %s with one for a new key", err, s.path(files))
 	case revoked && s.RequestFile+s.KeyFile != "":
 		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, files.Certificate())
 	case revoked:

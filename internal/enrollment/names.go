@@ -24,6 +24,18 @@ import (
 // maxCommonName is the limit of RFC 5280.
 const maxCommonName = 64
 
+// Extensions of RFC 5280, section 4.2.
+const (
+	oidSubjectKeyID        = "2.5.29.14"
+	oidKeyUsage            = "2.5.29.15"
+	oidSubjectAltName      = "2.5.29.17"
+	oidBasicConstraints    = "2.5.29.19"
+	oidCRLDistribution     = "2.5.29.31"
+	oidAuthorityKeyID      = "2.5.29.35"
+	oidExtendedKeyUsage    = "2.5.29.37"
+	oidAuthorityInfoAccess = "1.3.6.1.5.5.7.1.1"
+)
+
 // Names are the subject and the subject alternative names of a certificate, as a user typed them.
 type Names struct {
 	Subject                pkix.Name
@@ -73,7 +85,7 @@ func (n Names) Template() (*x509.CertificateRequest, error) {
 }
 
 func dnsName(text string) (string, error) {
-	if net.ParseIP(text) != nil {
+	if net.ParseIP(strings.Trim(text, "[].")) != nil {
 		return "", fmt.Errorf("--dns %q is an IP address: use --ip", text)
 	}
 	name := strings.ToLower(strings.TrimSuffix(text, "."))
@@ -124,9 +136,9 @@ func templateOf(certificate *x509.Certificate) *x509.CertificateRequest {
 	template := &x509.CertificateRequest{RawSubject: certificate.RawSubject}
 	for _, extension := range certificate.Extensions {
 		switch extension.Id.String() {
-		case "2.5.29.14", "2.5.29.35", "2.5.29.31", "1.3.6.1.5.5.7.1.1": // key identifiers, and the CA's URLs
-		case "2.5.29.15", "2.5.29.37": // usages, which are in the CSR's spec
-		case "2.5.29.19": // basic constraints
+		case oidSubjectKeyID, oidAuthorityKeyID, oidCRLDistribution, oidAuthorityInfoAccess:
+		case oidKeyUsage, oidExtendedKeyUsage: // these are in the CSR's spec
+		case oidBasicConstraints:
 			if certificate.IsCA {
 				template.ExtraExtensions = append(template.ExtraExtensions, extension)
 			}

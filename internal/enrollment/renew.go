@@ -46,12 +46,15 @@ type Renewal struct {
 
 	// holdUntil postpones renewal.
 	holdUntil time.Time
+	// warned has the warnings that Watch does not repeat.
+	warned []string
 }
 
 // renewalState is what one pass has read from the files and the server.
 type renewalState struct {
 	chain   []*x509.Certificate
 	key     *heldKey
+	client  *caclient.Client
 	group   *caclient.Group
 	bundles caclient.Bundles
 	// sameSigner is false if the certificate may be from another signer than the one to ask.
@@ -97,6 +100,7 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 	if err != nil {
 		return err
 	}
+	state.client = client
 	issuer, err := findSigner(ctx, client, r.Files, state.chain)
 	if err != nil && r.Signer == "" {
 		return err
@@ -116,17 +120,17 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 }
 
 // update changes the files. The end of waiting interrupts only the wait for a certificate.
-func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Result, error) {
-	result := Result{SignerName: r.Signer}
+func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (result Result, err error) {
+	defer func() { r.warnAboutLogin(state, result) }()
+	result.SignerName = r.Signer
 	roots := state.bundles.Roots(r.Signer)
-	var err error
 	// Another signer's roots are written only together with its certificate.
 	if state.sameSigner {
 		if result.CAUpdated, err = r.writeRoots(ctx, r.Files, state.chain, roots, r.markReload); err != nil {
 			return result, err
 		}
 	}
-	result.describe(r.Files, r.Key, state.chain[0], r.Before)
+	result.describe(r.Files, r.Key, state.chain[0], r.renewBefore(state.chain[0]))
 	if len(roots) == 0 && result.CAFile != "" {
 		r.Report("Warning: not refreshing %s, because %v", result.CAFile, state.bundles.Missing(r.Signer))
 	}
@@ -165,19 +169,6 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (Resu
 	return result, r.reload()
 }
 
-func (r *Renewal) isDue(chain, roots []*x509.Certificate) bool {
-	switch now := time.Now(); {
-	case now.Before(r.holdUntil):
-		return false
-	case r.Force, !now.Before(dueAt(chain[0], r.Before)):
-		return true
-	case isDistrusted(chain, roots):
-		r.Report("Renewing %s, because its root is not in the trust bundle of signer %s", r.Files.Certificate(), r.Signer)
-		return true
-	}
-	return false
-}
-
 // revokedAdvice needs two flags to be given, so that a routine renewal with --new-key does not undo a revocation.
 func (r *Renewal) revokedAdvice(err error) error {
 	if r.Key.RequestFile+r.Key.KeyFile != "" {
@@ -188,6 +179,9 @@ func (r *Renewal) revokedAdvice(err error) error {
 
 func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result) (err error) {
 	old, key, roots := state.chain[0], state.key, state.bundles.Roots(r.Signer)
+	if err := r.Files.CanWrite(roots, r.Key.New); err != nil {
+		return err
+	}
 	if key == nil {
 		if key, err = r.Key.generate(ctx, r.Files, cmp.Or(r.Key.Type, keyTypeOf(old.PublicKey))); err != nil {
 			return err
@@ -202,14 +196,17 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	options := r.Options
 	options.Duration = cmp.Or(r.Duration, requestedLifetime(state.chain, roots))
 	name, chain, err := options.issue(ctx, state.group, order{
-		name: filepath.Base(string(r.Files)), request: request, usages: usagesOf(old), replaces: old, roots: roots,
+		name: filepath.Base(string(r.Files)), files: r.Files, request: request, usages: usagesOf(old),
+		replaces: old, intermediates: state.chain[1:], roots: roots,
 	})
 	if err != nil {
 		return r.Key.advise(ctx, r.Key.abandonIfRevoked(ctx, err, r.Files), r.Files)
 	}
 	if !r.Key.New || !r.Force {
-		if err := r.refuseRevokedMeanwhile(ctx, state.group, r.Files, state.chain, chain, roots); err != nil {
+		if err := r.refuseRevokedMeanwhile(ctx, state.group, r.Files, state.chain, chain, roots); isRevoked(err) {
 			return r.revokedAdvice(err)
+		} else if err != nil {
+			return err
 		}
 	}
 	if roots, err = r.currentRoots(ctx, state.group, chain); err != nil {
@@ -222,11 +219,11 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	if err != nil {
 		return err
 	}
-	if err := r.Files.WriteCertificate(ctx, chain); err != nil {
+	if err := r.writeCertificate(ctx, r.Files, chain); err != nil {
 		return err
 	}
 	result.Issued, result.CSR, result.CAUpdated = true, name, result.CAUpdated || updated
-	result.describe(r.Files, r.Key, chain[0], r.Before)
+	result.describe(r.Files, r.Key, chain[0], r.renewBefore(chain[0]))
 	result.distrusted = isDistrusted(chain, roots)
 	r.saveIssued(ctx, r.Files, chain[0], request)
 	return nil

@@ -20,15 +20,19 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// Request gets a certificate and writes its files. An empty Signer means DefaultSigner.
+// Request gets a certificate and writes its files. An empty Signer means that of the existing certificate, or else
+// DefaultSigner.
 type Request struct {
 	Options
 	Files certfiles.Set
 	Key   KeySource
 	// Template has the names, unless Key has a RequestFile.
 	Template *x509.CertificateRequest
-	// Usages default to those of a TLS server or client.
+	// Usages default to those in the request file, those of the existing certificate, or those of a TLS server or client.
 	Usages []certificatesv1.KeyUsage
+
+	// issuer is the signer of the existing certificate, if that is known.
+	issuer string
 }
 
 // Run makes the request. It calls connect once the files are checked.
@@ -42,7 +46,9 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 		return Result{}, err
 	}
 	chosen := r.Signer != ""
-	r.Signer = cmp.Or(r.Signer, DefaultSigner)
+	if err := r.chooseSigner(ctx, client, previous); err != nil {
+		return Result{}, err
+	}
 	group, err := client.GroupFor(r.Signer)
 	if err != nil {
 		return Result{}, err
@@ -53,17 +59,23 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 	}
 	roots := bundles.Roots(r.Signer)
 	if len(roots) == 0 {
-		if !chosen {
+		if !chosen && r.Signer == DefaultSigner {
 			return Result{}, fmt.Errorf("%w\nchoose a signer of %s with --signer, or another server with --kubeconfig",
 				bundles.Missing(r.Signer), client.Config.Host)
 		}
 		// An external signer need not publish its roots.
 		r.Report("Warning: not writing %s, because %v", r.Files.Roots(), bundles.Missing(r.Signer))
 	}
+	if r.issuer == "" && caclient.RootOf(previous, roots) != nil {
+		r.issuer = r.Signer
+	}
 	if previous == nil {
 		err = refuseForeignRoots(r.Files, roots)
 	} else {
 		key, err = r.checkPrevious(ctx, group, key, previous, roots)
+	}
+	if err == nil {
+		err = r.Files.CanWrite(roots, r.Key.New)
 	}
 	if err != nil {
 		return Result{}, err
@@ -81,6 +93,47 @@ func (r Request) Run(ctx context.Context, connect Connector) (Result, error) {
 	}
 	result, err := r.issueAndWrite(ctx, group, key, previous, roots)
 	return result, r.Key.advise(ctx, err, r.Files)
+}
+
+// chooseSigner sets Signer and issuer.
+func (r *Request) chooseSigner(ctx context.Context, client *caclient.Client, previous []*x509.Certificate) error {
+	// A self-signed certificate is a placeholder, which has no signer to keep.
+	if previous == nil || caclient.RootOf(previous[:1], previous[:1]) != nil {
+		r.Signer = cmp.Or(r.Signer, DefaultSigner)
+		return nil
+	}
+	issuer, err := findSigner(ctx, client, r.Files, previous)
+	if err != nil && (r.Signer == "" || !errors.Is(err, errUnknownSigner)) {
+		return err
+	}
+	if r.Signer == "" && issuer != DefaultSigner {
+		r.Report("Keeping signer %s, which issued %s", issuer, r.Files.Certificate())
+	}
+	r.Signer, r.issuer = cmp.Or(r.Signer, issuer), issuer
+	return nil
+}
+
+// chooseUsages reports a choice that the command line does not show. previous may be nil.
+func (r Request) chooseUsages(request *x509.CertificateRequest, previous *x509.Certificate) []certificatesv1.KeyUsage {
+	if len(r.Usages) > 0 {
+		return r.Usages
+	}
+	if usages := requestedUsages(r.Signer, request); usages != nil {
+		return usages
+	}
+	usages := defaultUsages(r.Signer, request)
+	if previous == nil {
+		return usages
+	}
+	switch kept := keptUsages(previous, request); {
+	case len(kept) == 0, slices.Equal(kept, usages):
+	case r.Signer == r.issuer:
+		r.Report("Keeping the usages %q of %s; set --usage to change them", kept, r.Files.Certificate())
+		return kept
+	default:
+		r.Report("Warning: %s has the usages %q, but %q are requested from signer %s; set --usage to choose", r.Files.Certificate(), kept, usages, r.Signer)
+	}
+	return usages
 }
 
 // readFiles returns the existing key and certificate, each of which may be nil.
@@ -125,19 +178,18 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 	if err != nil {
 		return Result{}, err
 	}
-	order := order{name: filepath.Base(string(r.Files)), request: request, usages: r.Usages, roots: roots}
-	if len(order.usages) == 0 {
-		order.usages = defaultUsages(r.Signer, request)
-	}
-	if slices.Contains(order.usages, certificatesv1.UsageServerAuth) && !hasHost(request) && len(request.URIs) == 0 {
-		r.Report("Warning: most TLS clients reject a server certificate that has no DNS name or IP address among its alternative names")
-	}
+	order := order{name: filepath.Base(string(r.Files)), files: r.Files, request: request, roots: roots}
 	if previous != nil {
-		order.replaces = previous[0]
+		order.replaces, order.intermediates = previous[0], previous[1:]
 	}
+	order.usages = r.chooseUsages(request, order.replaces)
+	r.warnAboutNames(order)
 	result := Result{Issued: true, SignerName: r.Signer}
 	var chain []*x509.Certificate
 	if result.CSR, chain, err = r.issue(ctx, group, order); err != nil {
+		if _, refused := errors.AsType[*caclient.RefusedError](err); refused && len(r.Usages) == 0 && !slices.Equal(order.usages, defaultUsages(r.Signer, request)) {
+			err = fmt.Errorf("%w\nthe CSR asked for the usages %q; set --usage to ask for others", err, order.usages)
+		}
 		return Result{}, r.Key.abandonIfRevoked(ctx, err, r.Files)
 	}
 	if previous != nil && !r.Key.New {
@@ -152,7 +204,7 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 	if result.CAUpdated, err = r.writeRoots(ctx, r.Files, previous, roots, nil); err != nil {
 		return Result{}, err
 	}
-	if err := r.Files.WriteCertificate(ctx, chain); err != nil {
+	if err := r.writeCertificate(ctx, r.Files, chain); err != nil {
 		return Result{}, err
 	}
 	r.saveIssued(ctx, r.Files, chain[0], request)

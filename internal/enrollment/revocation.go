@@ -29,8 +29,11 @@ func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, file
 
 // refuseRevokedMeanwhile checks the installed certificate again after a wait, which may have taken days.
 func (o Options) refuseRevokedMeanwhile(ctx context.Context, group *caclient.Group, files certfiles.Set, installed, issued, roots []*x509.Certificate) error {
-	if err := o.checkInstalled(ctx, group, files, installed, roots); isRevoked(err) {
+	switch err := o.checkInstalled(ctx, group, files, installed, roots); {
+	case isRevoked(err):
 		return fmt.Errorf("%w\nthe new certificate %s is not installed: revoke it too", err, certid.Serial(issued[0].SerialNumber))
+	case err != nil && !errors.Is(err, caclient.ErrRevocationUnknown):
+		return fmt.Errorf("%w\nthe new certificate is not installed yet: run the same command again", err)
 	}
 	return nil
 }
@@ -54,6 +57,12 @@ func (o Options) keyAfterRevocation(ctx context.Context, files certfiles.Set, re
 func isRevoked(err error) bool {
 	_, revoked := errors.AsType[*caclient.RevokedError](err)
 	return revoked
+}
+
+// needsNewKey reports whether an error would recur with the same key.
+func needsNewKey(err error) bool {
+	refusal, refused := errors.AsType[*caclient.RefusedError](err)
+	return isRevoked(err) || refused && refusal.KeyCompromised
 }
 
 // allowUnknownRevocation turns a revocation check that has no answer into a message.

@@ -11,11 +11,20 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certid"
 )
 
+// writeCertificate installs a chain.
+func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chain []*x509.Certificate) error {
+	if len(chain) > 1 && !files.HoldsChain() {
+		o.Report("Warning: %s is in DER form, which has no place for the intermediate CA %s", files.Certificate(), chain[1].Subject)
+	}
+	return files.WriteCertificate(ctx, chain)
+}
+
 // saveIssued records where the certificate that was just written came from.
 func (o Options) saveIssued(ctx context.Context, files certfiles.Set, certificate *x509.Certificate, request *x509.CertificateRequest) {
 	o.warnIfUnsaved(files.UpdateState(ctx, certificate, func(state *certfiles.State) {
 		state.SignerName, state.Request = o.Signer, requestHash(request)
 	}))
+	o.warnIfUnsaved(files.SetPending(ctx, certfiles.Pending{}))
 }
 
 // warnIfUnsaved keeps a state file that cannot be written from stopping a renewal.

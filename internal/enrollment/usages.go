@@ -4,7 +4,10 @@
 package enrollment
 
 import (
+	"cmp"
 	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/asn1"
 	"fmt"
 	"slices"
 	"strings"
@@ -47,22 +50,109 @@ func ParseUsages(texts []string) ([]certificatesv1.KeyUsage, error) {
 			usages = append(usages, known[i])
 		}
 	}
-	if len(usages) > 0 && !slices.ContainsFunc(usages, func(usage certificatesv1.KeyUsage) bool { return slices.Contains(keyUsages(), usage) }) {
-		usages = slices.Insert(usages, 0, certificatesv1.UsageDigitalSignature)
+	return withKeyUsage(usages), nil
+}
+
+func isKeyUsage(usage certificatesv1.KeyUsage) bool { return slices.Contains(keyUsages(), usage) }
+
+func withKeyUsage(usages []certificatesv1.KeyUsage) []certificatesv1.KeyUsage {
+	if len(usages) > 0 && !slices.ContainsFunc(usages, isKeyUsage) {
+		return slices.Insert(usages, 0, certificatesv1.UsageDigitalSignature)
 	}
-	return usages, nil
+	return usages
 }
 
 // defaultUsages are those of a TLS server if the signer or the names suggest one, and otherwise those of a client.
 func defaultUsages(signer string, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
-	forClients := signer == certificatesv1.KubeAPIServerClientSignerName || signer == certificatesv1.KubeAPIServerClientKubeletSignerName
-	switch {
-	case forClients, signer != DefaultSigner && !hasHost(request):
-		return []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth}
-	case request.PublicKeyAlgorithm == x509.RSA:
-		return []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageKeyEncipherment, certificatesv1.UsageServerAuth}
+	purpose := purposeOf(signer)
+	if purpose == "" && hasHost(request) {
+		purpose = certificatesv1.UsageServerAuth
 	}
-	return []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth}
+	return tlsUsages(request, cmp.Or(purpose, certificatesv1.UsageClientAuth))
+}
+
+// purposeOf returns the only extended key usage that a well-known signer allows, or "".
+func purposeOf(signer string) certificatesv1.KeyUsage {
+	switch signer {
+	case certificatesv1.KubeAPIServerClientSignerName, certificatesv1.KubeAPIServerClientKubeletSignerName:
+		return certificatesv1.UsageClientAuth
+	case DefaultSigner, certificatesv1.KubeletServingSignerName:
+		return certificatesv1.UsageServerAuth
+	}
+	return ""
+}
+
+// tlsUsages adds the key usages that TLS needs to extended key usages.
+func tlsUsages(request *x509.CertificateRequest, purposes ...certificatesv1.KeyUsage) []certificatesv1.KeyUsage {
+	usages := []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature}
+	if request.PublicKeyAlgorithm == x509.RSA && slices.Contains(purposes, certificatesv1.UsageServerAuth) {
+		usages = append(usages, certificatesv1.UsageKeyEncipherment)
+	}
+	return append(usages, purposes...)
+}
+
+// purposesIn returns the extended key usages among usages, and whether they are those of a TLS server or client.
+func purposesIn(usages []certificatesv1.KeyUsage) (purposes []certificatesv1.KeyUsage, onlyTLS bool) {
+	purposes = slices.DeleteFunc(slices.Clone(usages), isKeyUsage)
+	isOther := func(usage certificatesv1.KeyUsage) bool {
+		return usage != certificatesv1.UsageServerAuth && usage != certificatesv1.UsageClientAuth
+	}
+	return purposes, len(purposes) > 0 && !slices.ContainsFunc(purposes, isOther) && !slices.Contains(usages, certificatesv1.UsageCertSign)
+}
+
+// requestedUsages returns the usages to submit for the extensions of a request, or nil if they name no purpose.
+//
+// The templates of common tools ask for more than TLS needs, such as "data encipherment" or both purposes. That is left
+// out where a signer would refuse the whole CSR for it, and reported after issuance.
+func requestedUsages(signer string, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
+	usages, _ := usagesIn(request.Extensions)
+	switch purposes, onlyTLS := purposesIn(usages); {
+	case slices.Contains(purposes, purposeOf(signer)):
+		return tlsUsages(request, purposeOf(signer))
+	case onlyTLS:
+		return tlsUsages(request, purposes...)
+	case len(purposes) > 0, slices.Contains(usages, certificatesv1.UsageCertSign):
+		return withKeyUsage(usages)
+	}
+	return nil
+}
+
+// keptUsages returns the usages of a previous certificate. Those of TLS depend on the algorithm of the key.
+func keptUsages(previous *x509.Certificate, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
+	usages := usagesOf(previous)
+	if purposes, onlyTLS := purposesIn(usages); onlyTLS && previous.PublicKeyAlgorithm != request.PublicKeyAlgorithm {
+		return tlsUsages(request, purposes...)
+	}
+	return usages
+}
+
+// usagesIn reads the usage extensions, which crypto/x509 does not parse in a request. unknown has the OIDs that a CSR
+// cannot ask for.
+func usagesIn(extensions []pkix.Extension) (known, unknown []certificatesv1.KeyUsage) {
+	for _, extension := range extensions {
+		switch extension.Id.String() {
+		case oidKeyUsage:
+			var bits asn1.BitString
+			_, _ = asn1.Unmarshal(extension.Value, &bits) // a malformed extension asks for nothing
+			for bit, usage := range keyUsages() {
+				if bits.At(bit) == 1 {
+					known = append(known, usage)
+				}
+			}
+		case oidExtendedKeyUsage:
+			var oids []asn1.ObjectIdentifier
+			_, _ = asn1.Unmarshal(extension.Value, &oids)
+			for value, usage := range extendedUsages() {
+				if others := slices.DeleteFunc(oids, x509.ExtKeyUsage(value).OID().EqualASN1OID); len(others) < len(oids) {
+					known, oids = append(known, usage), others
+				}
+			}
+			for _, oid := range oids {
+				unknown = append(unknown, certificatesv1.KeyUsage(oid.String()))
+			}
+		}
+	}
+	return known, unknown
 }
 
 func hasHost(request *x509.CertificateRequest) bool {

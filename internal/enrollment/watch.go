@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/pinnace-io/pinnace/internal/caclient"
@@ -22,16 +23,20 @@ const (
 	minPause = 200 * time.Millisecond
 	// maxRetry is the longest pause after an error. It is short, because no watch follows the roots meanwhile.
 	maxRetry = 30 * time.Second
+	// maxRejections is how many attempts in a row may get 401. They take 15 seconds, in which a token can be rotated.
+	maxRejections = 5
 )
 
 // Watch renews the certificate whenever it is due, and refreshes the roots whenever the trust bundle changes, until ctx
-// is done. It retries errors, except those of local files at the start, an unknown signer and a revoked certificate.
+// is done. It retries errors, except those of local files at the start, an unknown signer, a revoked certificate or key,
+// and credentials that keep being rejected.
+//
 // changed is called with the first result, and with each one that changed a file.
 func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Result)) error {
 	if _, err := r.readFiles(ctx); err != nil {
 		return err
 	}
-	first, retry := true, time.Second
+	first, retry, rejections := true, time.Second, 0
 	for ctx.Err() == nil {
 		err := r.pass(ctx, connect, func(result Result) {
 			if first || result.Issued || result.CAUpdated {
@@ -39,9 +44,14 @@ func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Res
 			}
 			first = false
 		})
+		if rejections++; !apierrors.IsUnauthorized(err) {
+			rejections = 0
+		}
 		switch {
 		case ctx.Err() != nil:
-		case isRevoked(err), errors.Is(err, errUnknownSigner), errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
+		case rejections == maxRejections:
+			return fmt.Errorf("%w\n%s is no longer renewed: replace the credentials in your kubeconfig, and run the command again", err, r.Files.Certificate())
+		case needsNewKey(err), errors.Is(err, errUnknownSigner), errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
 			return err
 		case err != nil:
 			for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", retry, err), "\n") {
@@ -89,6 +99,8 @@ func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)
 	// A refusal would recur, and a certificate that is due at once would be renewed without end.
 	_, refused := errors.AsType[*caclient.RefusedError](err)
 	switch {
+	case needsNewKey(err):
+		return err
 	case refused:
 		r.Report("Next attempt in %s: %v", recheckPeriod, err)
 		r.holdUntil = time.Now().Add(recheckPeriod)

@@ -33,14 +33,16 @@ func newCertificateRenew(o Options) *cobra.Command {
 		Long: `Refresh NAME-ca.crt from the signer's trust bundle, and renew NAME.crt if it is
 due: when a third of its lifetime remains, or its root is no longer trusted.
 The new certificate has the same key, names, usages and lifetime. Its CSR needs
-approval like any other.
+approval like any other. If that comes after --timeout, the next run installs
+the certificate.
 
-Files are replaced atomically and keep their permissions. Even if the command is
-killed, the key matches the certificate.
+Files are replaced atomically and keep their permissions and encoding. Even if
+the command is killed, the key matches the certificate.
 
 A revoked certificate is an error, unless you set both --force and --new-key.
 If its root is retired before any run has seen the revocation, only a user who
-may read records still sees it.`,
+may read records still sees it. If the revocation cannot be checked, the command
+fails.`,
 		Example: `  # From a timer or cron
   pinnace certificate renew /etc/nginx/tls/web --reload-command="nginx -s reload"
 
@@ -50,12 +52,13 @@ may read records still sees it.`,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, approvalTimeout, f.run)
 	flags := command.Flags()
-	flags.BoolVar(&f.watch, "watch", false, "Keep running: renew whenever it is due, follow the trust bundle, and retry errors. --timeout does not apply.")
+	flags.BoolVar(&f.watch, "watch", false, "Keep running: renew whenever it is due, follow the trust bundle, and retry errors. "+
+		"It exits if the certificate is revoked or your login is rejected. --timeout does not apply.")
 	flags.BoolVar(&f.renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
 	flags.StringVar(&f.reload, "reload-command", "",
 		"Shell command to run after any file has changed. If it fails or takes over 5 minutes, it is run again the next time.")
 	flags.StringVar(&f.renewal.Signer, "signer", "", "The signer to ask. Defaults to the one that issued the certificate.")
-	durationFlag(flags, &f.renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime.")
+	durationFlag(flags, &f.renewal.Before, "renew-before", 0, "Renew when this much time remains, instead of a third of the lifetime. Ignored, with a warning, unless it is shorter than the lifetime.")
 	durationFlag(flags, &f.renewal.Duration, "duration", 0, "Lifetime to ask for. Defaults to that of the current certificate.")
 	addApproveFlag(flags, &f.renewal.Options)
 	addKeyFlags(flags, &f.renewal.Key)

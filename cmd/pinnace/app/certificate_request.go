@@ -30,7 +30,8 @@ func newCertificateRequest(o Options) *cobra.Command {
     NAME-ca.crt  the signer's roots, which the certificate's peers must trust
 
 NAME can include a directory. An existing NAME.key is reused unless you set
---new-key. If the wait is interrupted, run the same command again to resume it.
+--new-key. If NAME.crt exists, its signer and usages are kept unless you set
+others. If the wait is interrupted, run the same command again to resume it.
 
 In a cluster, the CSR for a kubernetes.io signer goes to certificates.k8s.io,
 and any other to the group that Pinnace serves.`,
@@ -55,8 +56,9 @@ and any other to the group that Pinnace serves.`,
 	flags.StringArrayVar(&subject.Province, "province", nil, "The subject's ST.")
 	flags.StringArrayVar(&subject.Locality, "locality", nil, "The subject's L.")
 	flags.StringSliceVar(&f.usages, "usage", nil,
-		"Key usages, such as server-auth,client-auth. Defaults to server-auth for the default signer or with a DNS name or IP address, and otherwise to client-auth.")
-	flags.StringVar(&f.request.Signer, "signer", "", "The signer to ask. Defaults to "+enrollment.DefaultSigner+".")
+		"Key usages, such as server-auth,client-auth. Defaults to those in the --csr file, or else those of NAME.crt. "+
+			"Without either, it is server-auth for the default signer or with a DNS name or IP address, and otherwise client-auth.")
+	flags.StringVar(&f.request.Signer, "signer", "", "The signer to ask. Defaults to the one that issued NAME.crt, or else "+enrollment.DefaultSigner+".")
 	durationFlag(flags, &f.request.Duration, "duration", 0, "Lifetime to ask for, such as 30d or 12h. Defaults to the signer's maximum.")
 	addApproveFlag(flags, &f.request.Options)
 	addKeyFlags(flags, &f.request.Key)

@@ -191,7 +191,7 @@ func testRenew(t *testing.T, s session) {
 	first, key := s.verify("app"), s.read("app.key")
 	const reload = "--reload-command=echo >> @reloads"
 	s.start("certificate renew @app.crt --approve", reload).exits(0, `^\S+app.crt is due for renewal at`)
-	s.start("certificate renew @app --approve --renew-before=2h", "--reload-command=exit 3").exits(exitFailure, "reload command failed.*exit status 3.*Renewed")
+	s.start("certificate renew @app --approve --force", "--reload-command=exit 3").exits(exitFailure, "reload command failed.*exit status 3.*Renewed")
 	for range 2 {
 		s.start("certificate renew @app --approve", reload).exits(0, "is due for renewal")
 	}

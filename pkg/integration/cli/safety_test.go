@@ -16,6 +16,9 @@ func TestRenewalSafety(t *testing.T) {
 	runWithServer(t, map[string]func(*testing.T, session){
 		"revoked next key": testRevokedNextKey, "leaked next key": testLeakedNextKey, "revocation while waiting": testRevocationWhileWaiting,
 		"emergency rotation": testEmergencyRotation, "foreign roots": testForeignRoots, "other signer": testOtherSigner, "slow reload": testSlowReload,
+		"unavailable CRL": testUnavailableCRL, "late approval": testLateApproval, "expiring login": testExpiringLogin, "renew before": testRenewBefore,
+		"compromised key": testCompromisedKey, "file forms": testFileForms,
+		"request file": testRequestFile, "unusable names": testUnusableNames, "second request": testSecondRequest,
 	})
 }
 

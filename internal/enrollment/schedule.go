@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/duration"
+)
+
+func (r *Renewal) isDue(chain, roots []*x509.Certificate) bool {
+	switch now := time.Now(); {
+	case now.Before(r.holdUntil):
+		return false
+	case r.Force, !now.Before(dueAt(chain[0], r.renewBefore(chain[0]))):
+		return true
+	case isDistrusted(chain, roots):
+		r.Report("Renewing %s, because its root is not in the trust bundle of signer %s", r.Files.Certificate(), r.Signer)
+		return true
+	}
+	return false
+}
+
+// renewBefore returns Before, or zero for the default if the certificate would be due from the moment of its issuance.
+// That is not an error, because a signer can shorten the lifetime while nobody is watching.
+func (r *Renewal) renewBefore(certificate *x509.Certificate) time.Duration {
+	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
+	if r.Before == 0 || r.Before < lifetime-backdate {
+		return r.Before
+	}
+	r.warnOnce("--renew-before is not shorter than the lifetime of %s (%s); renewing when a third of it remains instead",
+		r.Files.Certificate(), duration.HumanDuration(lifetime))
+	return 0
+}
+
+// warnAboutLogin warns while there is still time to replace credentials that will not last until the next renewal.
+func (r *Renewal) warnAboutLogin(state renewalState, result Result) {
+	expiry := state.client.LoginExpiry()
+	if expiry.IsZero() || result.RenewAfter.IsZero() || state.chain[0].Equal(state.client.LoginCertificate()) {
+		return
+	}
+	// A daily job renews up to a day after the certificate is due.
+	if margin := min(24*time.Hour, result.NotAfter.Sub(result.RenewAfter)/2); expiry.Before(result.RenewAfter.Add(margin)) {
+		r.warnOnce("your login expires at %s, too early for the renewal that is due at %s: replace the credentials in your kubeconfig before then",
+			expiry.UTC().Format(time.RFC3339), result.RenewAfter.UTC().Format(time.RFC3339))
+	}
+}
+
+func (r *Renewal) warnOnce(format string, args ...any) {
+	if warning := fmt.Sprintf(format, args...); !slices.Contains(r.warned, warning) {
+		r.warned = append(r.warned, warning)
+		r.Report("Warning: %s", warning)
+	}
+}
