@@ -40,9 +40,10 @@ func TestReleasedCertificates(t *testing.T) {
 		return keys
 	}
 	patch := `{"spec":{"publishFor":"0s","rotateKeyID":"` + awaitKeys(pkiv1alpha1.KeyActive)[0].ID + `"}}`
+	requested := time.Now()
 	_, err := client.CertificateAuthorities().Patch(t.Context(), "devices", types.MergePatchType, []byte(patch), metav1.PatchOptions{})
 	check(t, err)
-	if trusted := time.Until(awaitKeys(pkiv1alpha1.KeyRetiring)[0].NextPhaseTime.Time); trusted < 720*time.Hour {
+	if trusted := awaitKeys(pkiv1alpha1.KeyRetiring)[0].NextPhaseTime.Sub(requested); trusted < 720*time.Hour {
 		t.Errorf("the old root is trusted for %s, want at least the signer's maxDuration", trusted)
 	}
 
