@@ -88,7 +88,8 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 		case err != nil:
 		case spec.Authority == "" || issuerIn(authority, certificate) != nil:
 			found = append(found, certificate)
-		case record.Spec.IssuedBy == user.APIServerUser:
+		case record.Spec.IssuedBy == user.APIServerUser && !hasIssuer(c.unknownCertificate(authority, spec.SerialNumber).status, certificate.RawIssuer):
+			// A revocation under this authority's names would not apply to it.
 			return invalid("this certificate was issued by %q, which is not a key of authority %q", record.Spec.Issuer, spec.Authority)
 		}
 	}
