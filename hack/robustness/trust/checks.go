@@ -30,11 +30,13 @@ type check struct {
 	always bool
 }
 
+// checks starts with those that read nothing from etcd. A read waits for a replica to reconnect, and so would hide what
+// the replica accepts until then.
 func checks() []check {
 	return []check{
-		{name: "readiness", run: checkReadiness, always: true},
 		{name: "logins", run: checkLogins, always: true},
 		{name: "crls", run: checkCRLs, always: true},
+		{name: "readiness", run: checkReadiness, always: true},
 		{name: "roots", run: checkRoots},
 		{name: "openssl", run: checkOpenSSL},
 		{name: "records", run: checkRecords},
@@ -42,7 +44,7 @@ func checks() []check {
 	}
 }
 
-// view is what a replica publishes.
+// view is what a replica publishes. checkCRLs and checkReadiness fill it for the later checks.
 type view struct {
 	*replica
 	// bundles and crls are PEM. A CRL is missing if the replica refused it.
@@ -64,27 +66,25 @@ func (v *view) eventually(format string, args ...any) { v.fail(v.limit, format, 
 
 func (r *run) observe(p *replica) *view {
 	v := &view{replica: p, bundles: map[authority][]byte{}, crls: map[authority][]byte{}, keys: map[authority][]pkiv1alpha1.AuthorityKey{}}
-	var errs []error
-	for _, ca := range allCAs() {
-		crl, err := p.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+ca.name+"/crl", "")
-		if errs = append(errs, err); err == nil {
-			v.crls[ca] = crl
-		}
-	}
-	if _, v.err = p.observer.do(http.MethodGet, "/readyz", ""); v.err != nil || !p.connected() {
-		return v
-	}
+	_, v.err = p.observer.do(http.MethodGet, "/readyz", "")
+	return v
+}
+
+// load reads the objects that describe the CAs and their certificates.
+func (r *run) load(v *view) (err error) {
+	p := v.replica
 	for _, ca := range allCAs() {
 		var bundle certificatesv1.ClusterTrustBundle
-		err := p.observer.get("/apis/certificates.k8s.io/v1/clustertrustbundles/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle)
+		if err := p.observer.get("/apis/certificates.k8s.io/v1/clustertrustbundles/"+strings.ReplaceAll(ca.signer, "/", ":")+":"+ca.name, &bundle); err != nil {
+			return err
+		}
 		v.bundles[ca] = []byte(bundle.Spec.TrustBundle)
-		errs = append(errs, err)
-		v.keys[ca], err = r.keys(p, ca)
-		errs = append(errs, err)
+		if v.keys[ca], err = r.keys(p, ca); err != nil {
+			return err
+		}
 	}
-	v.records, v.err = records(p)
-	v.err = errors.Join(append(errs, v.err)...)
-	return v
+	v.records, err = records(p)
+	return err
 }
 
 // keys returns the keys that a CA lists now, and adds them to the model.
@@ -115,6 +115,9 @@ func records(p *replica) (map[string]pkiv1alpha1.CertificateState, error) {
 
 // checkReadiness checks that a replica is ready if and only if it reaches etcd.
 func checkReadiness(r *run, v *view) {
+	if v.connected() && v.err == nil {
+		v.err = r.load(v)
+	}
 	switch {
 	case v.connected() && v.err != nil && !r.unreadable:
 		v.eventually("is not available: %v", v.err)
@@ -156,7 +159,15 @@ func (v *view) state() string {
 
 // checkCRLs checks that a CRL has every acknowledged revocation, and every entry of the CRLs with lower numbers.
 func checkCRLs(r *run, v *view) {
-	for _, content := range v.crls {
+	for _, ca := range allCAs() {
+		content, err := v.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+ca.name+"/crl", "")
+		if err != nil {
+			if v.connected() {
+				v.err = err
+			}
+			continue
+		}
+		v.crls[ca] = content
 		crls, err := parsePEM(content, x509.ParseRevocationList)
 		if err != nil {
 			v.never("serves an invalid CRL: %v", err)
