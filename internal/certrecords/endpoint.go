@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -76,6 +77,8 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 	}
 	if issuedBy == user.APIServerUser {
 		if err := e.checkKey(ctx, certificates[0]); err != nil {
+			// The record would publish the certificate.
+			err = errors.Join(err, e.records.delete(ctx, certificates[0]))
 			return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored: %v", err))
 		}
 	}

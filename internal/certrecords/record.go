@@ -55,6 +55,14 @@ func (c Client) create(ctx context.Context, certificate *x509.Certificate, csr *
 	return nil
 }
 
+func (c Client) delete(ctx context.Context, certificate *x509.Certificate) error {
+	record, err := c.Find(ctx, certificate)
+	if record == nil {
+		return err
+	}
+	return c.API.Delete(ctx, record.Name, *metav1.NewPreconditionDeleteOptions(string(record.UID)))
+}
+
 func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, issuedBy string) *pkiv1alpha1.IssuedCertificate {
 	spec := pkiv1alpha1.IssuedCertificateSpec{
 		SerialNumber: certid.Serial(certificate.SerialNumber),

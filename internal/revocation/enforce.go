@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -33,6 +34,8 @@ type Enforcer struct {
 	// clientCAs authenticate clients. casChanged is signaled when they are reloaded.
 	clientCAs  dynamiccertificates.CAContentProvider
 	casChanged chan struct{}
+	// casChangedAt is when that last happened.
+	casChangedAt atomic.Pointer[time.Time]
 	// watches is the set of open *openWatch.
 	watches sync.Map
 }
@@ -51,6 +54,7 @@ func NewEnforcer(mirror *Mirror, clientCAs dynamiccertificates.CAContentProvider
 
 // Enqueue implements dynamiccertificates.Listener.
 func (e *Enforcer) Enqueue() {
+	e.casChangedAt.Store(new(time.Now()))
 	select {
 	case e.casChanged <- struct{}{}:
 	default: // already signaled
@@ -112,7 +116,8 @@ func (e *Enforcer) waitReady(r *http.Request) error {
 }
 
 // Filter covers what authentication cannot: it responds to client certificates with 503 while the replica is not ready,
-// rejects those that were revoked while their request was queued, and ends their watches when they expire or Run says so.
+// rejects those that were revoked or lost their CA while their request waited, and ends their watches when they expire or
+// Run says so.
 func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerializer, longRunning request.LongRunningRequestCheck) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		chain := peerCertificates(r)
@@ -135,12 +140,24 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 			defer e.watches.Delete(watch)
 			r = r.WithContext(ctx)
 		}
-		if e.check(chain) != nil {
+		if e.check(chain) != nil || e.casChangedSince(r) && !e.trusted(chain) {
 			responsewriters.ErrorNegotiated(apierrors.NewUnauthorized("Unauthorized"), serializer, schema.GroupVersion{}, w, r)
 			return
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// casChangedSince reports whether a request may have been authenticated with earlier CAs.
+func (e *Enforcer) casChangedSince(r *http.Request) bool {
+	received, _ := request.ReceivedTimestampFrom(r.Context())
+	changed := e.casChangedAt.Load()
+	return changed != nil && !changed.Before(received)
+}
+
+func (e *Enforcer) trusted(chain []*x509.Certificate) bool {
+	options, ok := e.clientCAs.VerifyOptions()
+	return ok && verifiedIssuer(chain, options) != nil
 }
 
 // expiry returns when a chain expires. An intermediate that has already expired cannot have been used to verify it.

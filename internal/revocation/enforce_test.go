@@ -102,6 +102,17 @@ func TestFilterRejectsCertificatesWithOutdatedKeys(t *testing.T) {
 	})
 }
 
+func TestFilterRejectsCARetiredWhileWaiting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFilterTest(t, false)
+		time.AfterFunc(time.Second, func() {
+			f.Enqueue() // no CA is left
+			f.mirror.confirmed(time.Now())
+		})
+		f.want(http.StatusUnauthorized, "/api", certificate("retired", time.Hour))
+	})
+}
+
 func TestWatchEndsWhenItsCertificateExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFilterTest(t, true)
