@@ -77,7 +77,7 @@ func testKubeconfigMerging(t *testing.T, s session) {
 	if context := merged.Contexts["max@pinnace"]; context == nil || merged.Clusters[context.Cluster].Server != merged.Clusters["pinnace"].Server {
 		t.Errorf("the context max@pinnace does not lead to the first server: %v", context)
 	}
-	other.ok("certificate revoke "+other.kubeconfig, "^Revoked")
+	other.ok("certificate revoke "+other.kubeconfig, "Revoked certificate")
 }
 
 func testKubeconfigWithoutLogin(t *testing.T, s session) {
