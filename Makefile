@@ -116,7 +116,7 @@ e2e: ## Test the installations in kind clusters; SCENARIO selects one
 .PHONY: robustness
 robustness: build kube-binaries ## Check consistency and trust under crashes, pauses and partitions (TEST_FLAGS='-seed=2 -rounds=5')
 	go -C hack/robustness test -vet=off ./history
-	go -C hack/robustness test -vet=off -count=1 -v -parallel=5 -timeout=50m . $(TEST_FLAGS)
+	go -C hack/robustness test -vet=off -count=1 -v -parallel=6 -timeout=50m . $(TEST_FLAGS)
 
 .PHONY: cover
 cover: ## Report coverage of pkg/registry and pkg/apis; fail below 90%

@@ -7,6 +7,7 @@ package robustness
 
 import (
 	"flag"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -21,13 +22,21 @@ var (
 	patience  = flag.Duration("patience", 3*time.Minute, "how long a trust test waits for a result that has no stated bound")
 )
 
-func TestTrustStandalone(t *testing.T) { testTrust(t, cluster.Standalone) }
-func TestTrustReplicated(t *testing.T) { testTrust(t, cluster.Linked) }
+func TestTrustStandalone(t *testing.T) { testTrust(t, cluster.Standalone, 0, 1) }
 
-func testTrust(t *testing.T, start topology) {
+// TestTrustReplicated divides the steps between two clusters, because many of them wait for a lease or a deadline.
+func TestTrustReplicated(t *testing.T) {
+	t.Parallel()
+	const shards = 2
+	for shard := range shards {
+		t.Run(strconv.Itoa(shard), func(t *testing.T) { testTrust(t, cluster.Linked, shard, shards) })
+	}
+}
+
+func testTrust(t *testing.T, start topology, shard, shards int) {
 	t.Parallel()
 	trust.Run(t, trust.Config{
 		Cluster: clusterConfig(t), Start: start, Seed: *seed, Rounds: int(*rounds), KeepGoing: *keepGoing, Patience: *patience,
-		Steps: strings.FieldsFunc(*steps, func(r rune) bool { return r == ',' }),
+		Shard: shard, Shards: shards, Steps: strings.FieldsFunc(*steps, func(r rune) bool { return r == ',' }),
 	})
 }

@@ -7,6 +7,7 @@ package trust
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -160,12 +161,12 @@ func provideCA(r *run) error {
 	}
 	r.writeSigners("")
 	for _, p := range r.replicas {
-		errs = append(errs, r.retry(func() error {
+		r.cluster.Await(p.name+" to unload "+name, func(context.Context) error {
 			if _, err := p.observer.do(http.MethodGet, pkiPath+"certificateauthorities/"+name+"/crl", ""); statusOf(err) != http.StatusNotFound {
-				return errors.Join(fmt.Errorf("%s still has the CA %s", p.name, name), err)
+				return errors.Join(errors.New("its CRL still exists"), err)
 			}
 			return nil
-		}))
+		})
 	}
 	return errors.Join(errs...)
 }

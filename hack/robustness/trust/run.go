@@ -33,6 +33,8 @@ type Config struct {
 	// Seed selects the order and the targets of the steps. Each of the Rounds runs every step that the topology supports.
 	Seed   uint64
 	Rounds int
+	// The sequence is dealt out to Shards clusters. Shard is the number of this one, from 0.
+	Shard, Shards int
 	// Steps, if set, replaces the random sequence of a round.
 	Steps []string
 	// KeepGoing continues after a violation, and reports each one once.
@@ -62,7 +64,7 @@ type run struct {
 // Run starts a cluster, runs the steps, and fails the test if a check does.
 func Run(t *testing.T, config Config) {
 	r := &run{
-		Config: config, model: newModel(), t: t, random: rand.New(rand.NewPCG(config.Seed, 0)), dir: t.TempDir(), reported: map[string]bool{},
+		Config: config, model: newModel(), t: t, random: rand.New(rand.NewPCG(config.Seed, uint64(1+config.Shard))), dir: t.TempDir(), reported: map[string]bool{},
 	}
 	defer func() {
 		r.check(os.WriteFile(filepath.Join(r.Cluster.LogDir, "steps.log"), []byte(strings.Join(r.trace, "\n")+"\n"), 0o644))
@@ -93,9 +95,13 @@ func (r *run) plan() []string {
 		return slices.Concat([]string{"back up"}, slices.Repeat(r.Steps, r.Rounds))
 	}
 	names = slices.Repeat(names, r.Rounds)
-	r.random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	rand.New(rand.NewPCG(r.Seed, 0)).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 	// The first backup predates everything and the last step restores it, so every sequence tries to undo all its steps.
-	return slices.Concat([]string{"back up"}, names, []string{"restore the oldest backup"})
+	plan := []string{"back up"}
+	for i := r.Shard; i < len(names); i += r.Shards {
+		plan = append(plan, names[i])
+	}
+	return append(plan, "restore the oldest backup")
 }
 
 func (r *run) start() {
