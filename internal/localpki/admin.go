@@ -19,9 +19,9 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// revokedMarker exists while the administrator's key and certificate are being removed. If a crash left only the key,
-// it would be certified again.
-const revokedMarker = "admin.revoked"
+// revokedSuffix ends the name of a file that exists while the admin or serving key and certificate are being removed. If a
+// crash left only the key, it would be certified again.
+const revokedSuffix = ".revoked"
 
 // Revocations is the current set of revocations.
 type Revocations interface {
@@ -32,13 +32,13 @@ type Revocations interface {
 }
 
 // ReplaceRevokedAdmin gives the administrator a new key, certificate and kubeconfig whenever the certificate is revoked,
-// until ctx is done.
+// until ctx is done. It does the same for the generated serving certificate.
 func (m *Manager) ReplaceRevokedAdmin(ctx context.Context, revocations Revocations) {
 	for {
 		changed := revocations.Changed()
 		var retry <-chan time.Time
-		if err := m.replaceAdminIfRevoked(ctx, revocations); err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Failed to replace the revoked admin certificate; will retry")
+		if err := m.replaceRevoked(ctx, revocations); err != nil && ctx.Err() == nil {
+			klog.FromContext(ctx).Error(err, "Failed to replace a revoked admin or serving certificate; will retry")
 			m.Enqueue() // in case only the kubeconfig is missing
 			retry = time.After(renewRetry)
 		}
@@ -51,29 +51,39 @@ func (m *Manager) ReplaceRevokedAdmin(ctx context.Context, revocations Revocatio
 	}
 }
 
-func (m *Manager) replaceAdminIfRevoked(ctx context.Context, revocations Revocations) error {
+func (m *Manager) replaceRevoked(ctx context.Context, revocations Revocations) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if revocations.Lookup(m.bundle.Admin.Certificate) == nil {
-		return nil
+	var revoked bool
+	for leaf, certificate := range map[string]*x509.Certificate{"admin": m.bundle.Admin.Certificate, "serving": m.bundle.Serving.Certificate} {
+		if revocations.Lookup(certificate) == nil {
+			continue
+		}
+		revoked = true
+		klog.FromContext(ctx).Error(nil, "A certificate of the server is revoked; replacing it and its key", "certificate", leaf, "kubeconfig", m.kubeconfig)
+		if err := atomicfile.Write(filepath.Join(m.config.Dir, leaf+revokedSuffix), nil, datadir.FileMode); err != nil {
+			return err
+		}
 	}
-	klog.FromContext(ctx).Error(nil, "The admin certificate is revoked; writing a new key and kubeconfig", "kubeconfig", m.kubeconfig)
-	if err := atomicfile.Write(filepath.Join(m.config.Dir, revokedMarker), nil, datadir.FileMode); err != nil {
-		return err
+	if !revoked {
+		return nil
 	}
 	return m.renewLocked(ctx)
 }
 
-func (m *Manager) removeRevokedAdmin() error {
-	if !datadir.Exists(filepath.Join(m.config.Dir, revokedMarker)) {
-		return nil
-	}
-	for _, name := range []string{"admin.crt", "admin.key", revokedMarker} {
-		if err := os.Remove(filepath.Join(m.config.Dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
+func (m *Manager) removeRevoked() error {
+	for _, leaf := range []string{"admin", "serving"} {
+		base := filepath.Join(m.config.Dir, leaf)
+		if !datadir.Exists(base + revokedSuffix) {
+			continue
 		}
-		if err := datadir.Sync(m.config.Dir); err != nil {
-			return err
+		for _, suffix := range []string{".crt", ".key", revokedSuffix} {
+			if err := os.Remove(base + suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+			if err := datadir.Sync(m.config.Dir); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -36,7 +36,7 @@ func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error
 	if err := m.rings.prepare(ctx, signers.OwnAuthority); err != nil {
 		return nil, nil, err
 	}
-	if err := m.removeRevokedAdmin(); err != nil {
+	if err := m.removeRevoked(); err != nil {
 		return nil, nil, err
 	}
 	ring, found, err := m.rings.dir(signers.OwnAuthority).Load(ctx)

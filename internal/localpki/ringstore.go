@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"path/filepath"
 	"sync"
 	"time"
@@ -125,8 +126,9 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
 		case !s.unrelated[authority]:
 			s.unrelated[authority] = true
-			klog.FromContext(ctx).Error(nil, "Another replica has a different key for this CA; move the directory away and restart to use that one",
-				"authority", authority, "directory", s.dir(authority))
+			klog.FromContext(ctx).Error(nil, "etcd has a different key for this CA. To use that one, move the directory away and restart. "+
+				"To use this one, for example because the other has leaked, stop all replicas, copy the directory to each, and delete the etcd key",
+				"authority", authority, "directory", s.dir(authority), "etcdKey", path.Join(s.shared.prefix, authority))
 		}
 		return local, nil
 	}

@@ -31,6 +31,8 @@ certificates stop working, and this cannot be undone.
 Replacing the CA "pinnace" also replaces the serving key, the administrator's key
 and the key that replicas share. Run it with the admin.kubeconfig in the data
 directory, which the server rewrites, and while all replicas are running.
+A replica of a release without this command keeps trusting the previous keys,
+and is not detected: finish a rolling upgrade first.
 
 The command waits until no replica trusts the previous keys, and prints what must
 be reissued. It fails if something that it cannot change still trusts them.`,
@@ -168,6 +170,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 		if authority.Name == signers.OwnAuthority {
 			write(`- Replace all copies of admin.kubeconfig, and reissue every other kubeconfig with "pinnace kubeconfig create".`)
 			write("- Copy ca.crt, ca.key and rotation.json in <data-dir>/pki to any replica that is not running.")
+			write("- Stop any replica of a release without this command now: it still trusts the discarded keys. Upgrade it, and copy those files to it.")
 		}
 		write(`- Give the clients of CA %s its new root from "pinnace ca bundle %[1]s", and remove the previous ones.`, authority.Name)
 		if len(authority.Status.SignerNames) > 0 {
