@@ -25,6 +25,8 @@ import (
 type Config struct {
 	// Options.PolicyFile is read twice, so it must not be a pipe. options.OpenFiles ensures that.
 	Options genericoptions.AuditOptions
+	// StayReady keeps a blocked sink out of /readyz. An unready extension server breaks its host's discovery.
+	StayReady bool
 }
 
 // ApplyTo sets the audit policy, the backend and its health checks in config.
@@ -44,7 +46,7 @@ func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) er
 			return err
 		}
 	}
-	backend, err := newBackend(ctx, o, config)
+	backend, err := c.newBackend(ctx, o, config)
 	if err != nil {
 		return fmt.Errorf("configuring audit logging (check --audit-log-path and --audit-webhook-config-file): %w", err)
 	}
@@ -54,7 +56,7 @@ func (c Config) ApplyTo(ctx context.Context, config *genericapiserver.Config) er
 }
 
 // newBackend builds what AuditOptions.ApplyTo does, but with a monitoredSink directly around each sink, below its buffer.
-func newBackend(ctx context.Context, o genericoptions.AuditOptions, config *genericapiserver.Config) (audit.Backend, error) {
+func (c Config) newBackend(ctx context.Context, o genericoptions.AuditOptions, config *genericapiserver.Config) (audit.Backend, error) {
 	log, webhook := o, o
 	log.WebhookOptions.ConfigFile, webhook.LogOptions.Path = "", ""
 	if o.LogOptions.MaxSize == 0 && userfile.IsPipe(o.LogOptions.Path) {
@@ -81,7 +83,7 @@ func newBackend(ctx context.Context, o genericoptions.AuditOptions, config *gene
 		sink := &monitoredSink{Backend: config.AuditBackend, mode: mode}
 		config.HealthzChecks = append(config.HealthzChecks, sink)
 		// All replicas share a webhook, and batch mode exists to keep serving while it is down.
-		if one.options == &log || mode != genericoptions.ModeBatch {
+		if !c.StayReady && (one.options == &log || mode != genericoptions.ModeBatch) {
 			config.AddReadyzChecks(sink)
 		}
 		var backend audit.Backend = sink

@@ -253,7 +253,7 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	if err := o.Tracing.ApplyTo(nil, config); err != nil {
 		return fmt.Errorf("--tracing-config-file: %w", err)
 	}
-	if err := (audit.Config{Options: *o.Audit}).ApplyTo(ctx, config); err != nil {
+	if err := (audit.Config{Options: *o.Audit, StayReady: c.proxied}).ApplyTo(ctx, config); err != nil {
 		return err
 	}
 	if err := c.applyExtension(); err != nil {
