@@ -155,6 +155,16 @@ groups:
         Search the server log for "ListAndWatch error". If it says "corrupt object", it names the key that cannot be decoded or
         decrypted. Otherwise check etcd. See docs/operations/troubleshooting.md#a-stored-object-is-corrupt.
 
+  - alert: PinnaceRevocationsUnavailable
+    expr: pinnace_revocations_current{job=~"pinnace.*"} == 0 or pinnace_revocations_unreadable{job=~"pinnace.*"} > 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.instance }} cannot confirm or read its certificate revocations.'
+      description: >-
+        The server log names the cause. Without etcd, the replica signs no CRL and, in standalone mode, accepts no client
+        certificate. See docs/operations/revocation.md#replicas-and-outages.
+
   # Without a schedule, this expects a daily "pinnace backup" once there has been one. "for" allows for the first backup and a retry.
   - alert: PinnaceBackupOverdue
     expr: |

@@ -136,6 +136,18 @@ tests:
     - {labels: '{alertname="PinnaceStorageFull"}', value: 1}
     - {labels: '{alertname="PinnaceErrors"}', value: 1}
 
+- name: revocations are outdated or unreadable
+  interval: 30s
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x30'}
+  - {series: 'pinnace_revocations_current{job="pinnace", instance="a"}', values: '1x9 0x20'}
+  - {series: 'pinnace_revocations_unreadable{job="pinnace", instance="b"}', values: '0x9 1x20'}
+  promql_expr_test:
+  - {eval_time: 6m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 8m
+    expr: count by (alertname) (ALERTS{alertstate="firing"})
+    exp_samples: [{labels: '{alertname="PinnaceRevocationsUnavailable"}', value: 2}]
+
 - name: memory fills up
   interval: 30s
   input_series:
