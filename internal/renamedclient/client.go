@@ -5,16 +5,23 @@
 package renamedclient
 
 import (
+	"net/http"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 )
 
 // New returns a REST client with which the typed client for native reaches the same kinds in the group served. codecs
 // must know them under that name. The client has no rate limit.
 func New(config *rest.Config, codecs serializer.CodecFactory, native, served schema.GroupVersion) (rest.Interface, error) {
+	if handler := config.WarningHandler; handler != nil {
+		config = rest.CopyConfig(config)
+		config.Wrap(func(next http.RoundTripper) http.RoundTripper { return warningTransport{next, handler} })
+	}
 	httpClient, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return nil, err
@@ -30,6 +37,27 @@ func New(config *rest.Config, codecs serializer.CodecFactory, native, served sch
 		Negotiator:   runtime.NewClientNegotiator(codecs.WithoutConversion(), served),
 	}, nil, httpClient)
 }
+
+// warningTransport delivers the server's warnings, because rest.NewRESTClient takes no handler and would log them.
+type warningTransport struct {
+	next    http.RoundTripper
+	handler rest.WarningHandler
+}
+
+func (t warningTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	response, err := t.next.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	warnings, _ := utilnet.ParseWarningHeaders(response.Header["Warning"]) // like client-go, skip malformed ones
+	for _, warning := range warnings {
+		t.handler.HandleWarningHeader(warning.Code, warning.Agent, warning.Text)
+	}
+	response.Header.Del("Warning")
+	return response, nil
+}
+
+func (t warningTransport) WrappedRoundTripper() http.RoundTripper { return t.next }
 
 // ForKinds is like New for a JSON client of the given kinds.
 func ForKinds(config *rest.Config, native schema.GroupVersion, group string, kinds ...runtime.Object) (rest.Interface, error) {
