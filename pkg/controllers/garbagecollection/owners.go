@@ -9,6 +9,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
 const (
@@ -74,7 +76,7 @@ func (o *owners) list(ctx context.Context, kind *kind, namespace string) (map[ty
 	if there > references*listed {
 		return nil, nil //nolint:nilnil // as above
 	}
-	list, err := o.collector.metadata.Resource(kind.resource).Namespace(namespace).List(ctx, metav1.ListOptions{})
+	list, err := metadatalist.List(ctx, o.collector.metadata.Resource(kind.resource).Namespace(namespace))
 	if err != nil {
 		return nil, err
 	}

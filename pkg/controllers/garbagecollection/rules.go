@@ -17,6 +17,8 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
 // attend does what has to be done about an object now, which most often is nothing.
@@ -109,7 +111,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 		if source.upTo(owner.version) || owner.kind.namespaced && !source.kind.namespaced {
 			continue
 		}
-		list, err := c.metadata.Resource(source.kind.resource).Namespace(owner.namespace).List(ctx, metav1.ListOptions{})
+		list, err := metadatalist.List(ctx, c.metadata.Resource(source.kind.resource).Namespace(owner.namespace))
 		if err != nil {
 			return nil, err
 		}

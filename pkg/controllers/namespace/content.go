@@ -14,6 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/metadata"
+
+	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
 // findings are what came out of an attempt to empty a namespace.
@@ -85,7 +87,7 @@ func (c *Controller) purge(ctx context.Context, namespace instance, resource sch
 		}
 		return nil, client.DeleteCollection(ctx, deleteOptions(nil), metav1.ListOptions{})
 	}
-	list, err := client.List(ctx, metav1.ListOptions{})
+	list, err := metadatalist.List(ctx, client)
 	if err != nil || len(list.Items) == 0 {
 		return nil, err
 	}
@@ -100,7 +102,7 @@ func (c *Controller) purge(ctx context.Context, namespace instance, resource sch
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	if list, err = client.List(ctx, metav1.ListOptions{}); err != nil {
+	if list, err = metadatalist.List(ctx, client); err != nil {
 		return nil, err
 	}
 	return list.Items, nil
