@@ -10,6 +10,7 @@ import (
 	"math"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync/atomic"
 	"time"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -24,7 +25,17 @@ const (
 )
 
 // FollowCgroup derives the Go memory limit from the cgroup's, now and until ctx is done, unless GOMEMLIMIT is set.
-func FollowCgroup(ctx context.Context) { follow(ctx, memlimit.FromCgroup) }
+// It also declares that the process is a server; see EnforcesLimit.
+func FollowCgroup(ctx context.Context) {
+	isServer.Store(true)
+	follow(ctx, memlimit.FromCgroup)
+}
+
+var isServer atomic.Bool //nolint:gochecknoglobals // the memory limit is process-wide too
+
+// EnforcesLimit reports whether servers should refuse requests to stay within the memory limit. They do not inside another
+// program, such as a test, whose own memory would count.
+func EnforcesLimit() bool { return isServer.Load() && HasMemoryLimit() }
 
 func follow(ctx context.Context, provider memlimit.Provider) {
 	if HasMemoryLimit() { // from GOMEMLIMIT, or from a program that embeds the server

@@ -112,7 +112,7 @@ func (c EmbeddedConfig) withDefaults() EmbeddedConfig {
 	if c.free == nil {
 		c.free = datadir.FreeBytes
 	}
-	if c.memoryLimit == 0 && gctuner.HasMemoryLimit() {
+	if c.memoryLimit == 0 && gctuner.EnforcesLimit() {
 		c.memoryLimit = gctuner.Limit()
 	}
 	if c.Exit == nil {

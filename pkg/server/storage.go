@@ -78,8 +78,8 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		return err
 	}
 	c.backend = external
-	// Without compaction, someone else maintains this etcd.
-	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0})
+	// Without compaction, someone else maintains this etcd. In aggregated mode, it may be the cluster's.
+	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0 && o.Cluster == nil})
 	return waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout)
 }
 

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -161,5 +162,12 @@ func TestTrimHistory(t *testing.T) {
 		if event := from(versions[last-3]); event.Type != watch.Error || !apierrors.IsResourceExpired(apierrors.FromObject(event.Object)) {
 			t.Errorf("a watch of a dropped event got %s, want 410", event.Type)
 		}
+	}
+
+	guarded := &guardedStorage{history: h, largest: new(atomic.Int64)}
+	guarded.largest.Store(1 << 20) // of an object that has been deleted
+	guarded.remeasure()
+	if got := guarded.largest.Load(); got < 20_000 || got > 25_000 {
+		t.Errorf("the largest object has %d bytes, want just over 20,000", got)
 	}
 }

@@ -119,8 +119,8 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 		}
 		defer release()
 		r = r.WithContext(context.WithValue(r.Context(), requestKey{}, state))
-		if info.Verb == "list" {
-			state.format = chooseFormat(r)
+		if info.Verb == "list" || info.Verb == "deletecollection" {
+			state.format = chooseFormat(r, s)
 			defer func() { g.memory.done(state.response.Swap(0), 0) }()
 		}
 		next.ServeHTTP(w, r)

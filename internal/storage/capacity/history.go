@@ -94,3 +94,22 @@ func (h *history) trim(keep int64) {
 	*h.capacity, *h.start, *h.incomplete = capacity, first, true
 	h.snapshots.CompactSnapshotsLocked(oldest)
 }
+
+// largestObject returns the size of the largest object in the watch cache.
+func (h *history) largestObject() (largest int64) {
+	for _, element := range h.snapshots.List() {
+		largest = max(largest, heapSize(element.(*store.Element).Object))
+	}
+	return largest
+}
+
+// largestEvent returns the size of the largest object that a watch can get from the history.
+func (h *history) largestEvent() (largest int64) {
+	h.lock.Lock()
+	defer h.lock.Unlock()
+	for i := *h.start; i < *h.end; i++ {
+		size, _ := inspect(h.events.Index(i % *h.capacity))
+		largest = max(largest, size-objectBytes)
+	}
+	return largest
+}

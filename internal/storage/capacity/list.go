@@ -6,12 +6,12 @@ package capacity
 import (
 	"context"
 	"net/http"
-	"strconv"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
 
@@ -54,7 +54,7 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 		if op.refusal == nil {
 			return err
 		}
-		if opts.Predicate.Limit <= 1 {
+		if opts.Predicate.Limit <= 1 || isDeleteCollection(ctx) {
 			return insufficientStorage("%v. A list takes less memory with the parameter limit, and as compact JSON or protobuf", op.refusal)
 		}
 		opts.Predicate.Limit = max(min(opts.Predicate.Limit, int64(meta.LenList(list)))/4, 1)
@@ -62,6 +62,12 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 			return err
 		}
 	}
+}
+
+// isDeleteCollection reports whether all pages end up in one response, so that shorter ones would not help.
+func isDeleteCollection(ctx context.Context) bool {
+	info, ok := request.RequestInfoFrom(ctx)
+	return ok && info.Verb == "deletecollection"
 }
 
 // reserveResponse reserves the memory for encoding a list. The filter releases it.
@@ -89,26 +95,37 @@ func (s *guardedStorage) reserveResponse(ctx context.Context, list runtime.Objec
 	return nil
 }
 
-// chooseFormat returns how the response to a list is encoded. If memory is short, it turns off the indentation that curl
+// anyConversion accepts conversions such as to a Table, as the endpoints do.
+type anyConversion struct {
+	negotiation.EndpointRestrictions
+}
+
+// AllowsMediaTypeTransform implements negotiation.EndpointRestrictions.
+func (anyConversion) AllowsMediaTypeTransform(_, _ string, target *schema.GroupVersionKind) bool {
+	return target == nil || target.Group == metav1.GroupName
+}
+
+// chooseFormat returns how a list is encoded in the response. If memory is short, it turns off the indentation that curl
 // and browsers get without asking for it, which requires r to be a copy.
-func chooseFormat(r *http.Request) listFormat {
-	accept, query := r.Header.Get("Accept"), r.URL.Query()
-	pretty, _ := strconv.ParseBool(query.Get("pretty"))
-	if agent := r.UserAgent(); query.Get("pretty") == "" &&
-		(strings.HasPrefix(agent, "curl") || strings.HasPrefix(agent, "Wget") || strings.HasPrefix(agent, "Mozilla/5.0")) {
-		memory := gctuner.ReadMemory()
-		if pretty = memory.Live < memory.Limit/5; !pretty {
-			query.Set("pretty", "false")
-			r.URL = new(*r.URL)
-			r.URL.RawQuery = query.Encode()
-		}
+func chooseFormat(r *http.Request, s runtime.NegotiatedSerializer) listFormat {
+	query := r.URL.Query()
+	if memory := gctuner.ReadMemory(); query.Get("pretty") == "" && memory.Live > memory.Limit/5 {
+		query.Set("pretty", "false")
+		r.URL = new(*r.URL)
+		r.URL.RawQuery = query.Encode()
 	}
-	isTable := strings.Contains(accept, "as=Table")
+	options, info, err := negotiation.NegotiateOutputMediaType(r, s, anyConversion{negotiation.DefaultEndpointRestrictions})
+	if err != nil {
+		return streamed // the endpoint reports it
+	}
+	isTable := options.Convert != nil && options.Convert.Kind == "Table"
+	pretty := info.Serializer.Identifier() != options.Accepted.Serializer.Identifier()
+	streams := !pretty && (info.MediaType == runtime.ContentTypeJSON || info.MediaType == runtime.ContentTypeProtobuf)
 	switch {
-	case pretty, strings.HasPrefix(accept, runtime.ContentTypeYAML), isTable && query.Get("includeObject") == "Object":
-		return bufferedObjects
-	case isTable:
+	case isTable && query.Get("includeObject") != "Object":
 		return bufferedMetadata
+	case isTable || !streams:
+		return bufferedObjects
 	}
 	return streamed
 }

@@ -29,6 +29,8 @@ const (
 	objectBytes = 2 << 10
 	// historyShare is the fraction of the limit that each watch cache keeps as history when it is trimmed.
 	historyShare = 256
+	// remeasurePeriod is how often resources that had large objects are checked for them again.
+	remeasurePeriod = 30 * time.Second
 )
 
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
@@ -38,7 +40,7 @@ var registerMemoryMetric = sync.OnceFunc(func() {
 		Help:           "Memory in use as a fraction of the amount at which the server refuses new objects. 0 without a memory limit.",
 		StabilityLevel: metrics.ALPHA,
 	}, func() float64 {
-		if !gctuner.HasMemoryLimit() {
+		if !gctuner.EnforcesLimit() {
 			return 0
 		}
 		memory := gctuner.ReadMemory()
@@ -49,14 +51,14 @@ var registerMemoryMetric = sync.OnceFunc(func() {
 // memorySource measures the memory of the process. The live heap is known only after a garbage collection.
 type memorySource struct {
 	mu          sync.Mutex
-	histories   []*history
+	cached      []*guardedStorage
 	collections uint64
 }
 
-func (m *memorySource) addHistory(h *history) {
+func (m *memorySource) add(s *guardedStorage) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.histories = append(m.histories, h)
+	m.cached = append(m.cached, s)
 }
 
 func (m *memorySource) read(context.Context) (reading, bool) {
@@ -77,8 +79,17 @@ func (m *memorySource) read(context.Context) (reading, bool) {
 func (m *memorySource) trim(limit int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, h := range m.histories {
-		h.trim(limit / historyShare)
+	for _, s := range m.cached {
+		s.history.trim(limit / historyShare)
+	}
+}
+
+func (m *memorySource) remeasure() {
+	m.mu.Lock()
+	cached := m.cached
+	m.mu.Unlock()
+	for _, s := range cached {
+		s.remeasure()
 	}
 }
 
@@ -100,10 +111,14 @@ func (g *Guard) Run(ctx context.Context) {
 	}
 	ticker := time.NewTicker(readPeriod / 2)
 	defer ticker.Stop()
+	remeasure := time.NewTicker(remeasurePeriod)
+	defer remeasure.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
+		case <-remeasure.C:
+			g.heap.remeasure()
 		case <-ticker.C:
 			g.memory.refresh(ctx)
 		}

@@ -18,7 +18,7 @@ const (
 	// readPeriod is the age at which a reading is replaced. It exceeds etcd's commit interval of 100 ms.
 	readPeriod = 200 * time.Millisecond
 	// reclaimWait bounds how long a request waits for space to be reclaimed.
-	reclaimWait = 10 * time.Second
+	reclaimWait = 20 * time.Second
 	// reclaimPause is the pause after reclaiming, as a multiple of its duration.
 	reclaimPause = 3
 	// reclaimValidity is how long a reclaim need not be repeated if this server changes nothing.
@@ -48,6 +48,8 @@ type source interface {
 // overestimates usage, so it reclaims space and reads again before it refuses a request.
 type meter struct {
 	source source
+	// minPause is the shortest time between two reclaims.
+	minPause time.Duration
 
 	mu     sync.Mutex
 	last   reading
@@ -165,7 +167,7 @@ func (m *meter) reclaim(ctx context.Context) {
 		m.mu.Unlock()
 	}
 	close(reclaimed)
-	time.Sleep(reclaimPause * time.Since(started))
+	time.Sleep(max(m.minPause, reclaimPause*time.Since(started)))
 }
 
 // insufficientStorage returns a 507 error. Clients do not retry it automatically.

@@ -22,6 +22,8 @@ const (
 
 	statusTimeout      = 500 * time.Millisecond
 	maintenanceTimeout = 10 * time.Minute
+	// externalPause is the time between compactions of an external etcd, each of which all replicas have to follow.
+	externalPause = 3 * time.Second
 	// recompactAfter is when an unchanged database is compacted again. A backup keeps pages from being freed.
 	recompactAfter = 10 * time.Second
 )

@@ -58,7 +58,10 @@ type Guard struct {
 func New(config Config) *Guard {
 	registerMemoryMetric()
 	g := &Guard{disk: meter{source: &quotaSource{Config: config}}}
-	if gctuner.HasMemoryLimit() {
+	if config.Reclaim && !config.Embedded {
+		g.disk.minPause = externalPause
+	}
+	if gctuner.EnforcesLimit() {
 		g.memory, g.requests, g.accounts.byUser = &meter{source: &g.heap}, semaphore.NewWeighted(requestsShare), map[string]*account{}
 	}
 	return g
@@ -88,7 +91,8 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 				destroy()
 				return nil, nil, err
 			}
-			g.heap.addHistory(h)
+			s.history = h
+			g.heap.add(s)
 		}
 		s.Interface, s.cached = inner, cached
 		return s, destroy, nil
@@ -103,8 +107,11 @@ type guardedStorage struct {
 	transformer value.Transformer
 	// cached is true if the storage has a watch cache.
 	cached bool
-	// largest is the size of the largest object that has been read or written, if there is a memory limit.
-	largest *atomic.Int64
+	// The rest is used only if there is a memory limit. history is nil without a watch cache.
+	history *history
+	// largest is at least the size of the largest object, and observed that of the largest one since the last remeasure.
+	largest  *atomic.Int64
+	observed atomic.Int64
 }
 
 // operation is the context of a call to the storage, and links it to the calls to the transformer.
@@ -209,9 +216,25 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 
 // observe updates largest.
 func (s *guardedStorage) observe(size int64) {
-	for largest := s.largest.Load(); size > largest && !s.largest.CompareAndSwap(largest, size); {
-		largest = s.largest.Load()
+	for _, limit := range [...]*atomic.Int64{&s.observed, s.largest} {
+		for old := limit.Load(); size > old && !limit.CompareAndSwap(old, size); {
+			old = limit.Load()
+		}
 	}
+}
+
+// remeasure lowers largest once the large objects have left the watch cache.
+func (s *guardedStorage) remeasure() {
+	largest := s.observed.Swap(0) // these may not have reached the cache yet
+	if before := s.largest.Load(); before <= smallBytes || largest > before/2 {
+		return
+	}
+	if largest = max(largest, s.history.largestObject()); largest > s.largest.Load()/2 {
+		return
+	}
+	s.history.trim(gctuner.Limit() / historyShare)
+	s.largest.Store(max(largest, s.history.largestEvent()))
+	s.observe(s.observed.Load())
 }
 
 // reserve admits a write of size encoded bytes.

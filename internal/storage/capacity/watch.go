@@ -91,6 +91,10 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 		w.user.watches.Release(w.reserved)
 		return nil, err
 	}
+	// Without a watch cache, live events look like initial ones, and may never pause.
+	if w.cached = s.cached; opts.ResourceVersion == "" || opts.ResourceVersion == "0" || opts.SendInitialEvents != nil {
+		w.initialUntil = time.Now().Add(stallTimeout)
+	}
 	ctx, w.stop = context.WithCancel(ctx)
 	go func() {
 		w.forward(ctx, source.ResultChan())
@@ -109,6 +113,9 @@ type largeWatch struct {
 	events      chan watch.Event
 	stop        context.CancelFunc
 	initialized func()
+	// Unless cached is true, events after initialUntil count as live.
+	cached       bool
+	initialUntil time.Time
 	// reserved is the share of the largest event. It is kept, because a client that has stopped reading looks like an idle one.
 	reserved int64
 }
@@ -141,7 +148,7 @@ func (w *largeWatch) forward(ctx context.Context, source <-chan watch.Event) {
 			if !w.send(ctx, event, stalled) || !ok {
 				return
 			}
-			if stalled != nil {
+			if stalled != nil && (w.cached || time.Now().Before(w.initialUntil)) {
 				pause = time.After(initialPause)
 			}
 		}
