@@ -148,7 +148,7 @@ func TestRestoreKeepsOnlyTrustObjects(t *testing.T) {
 		prefix, bundles = "/r/pki.example.com/certificaterevocations/", "/r/clustertrustbundles/example.com:web:"
 		encrypted       = "k8s:enc:aescbc:v1:second:data"
 	)
-	source := newDatabase(t, map[string]string{prefix + "01": "k8s\x00", bundles + "pinnace": "pki.pinnace.dev/authority", bundles + "own": "k8s\x00"})
+	source := newDatabase(t, map[string]string{prefix + "01": "k8s\x00", bundles + "files": "pki.pinnace.dev/authority", bundles + "own": "k8s\x00"})
 	target := newDatabase(t, map[string]string{
 		prefix + "01": "garbage", prefix + "02": "garbage", prefix + "03": encrypted, "/r/secrets/certificaterevocations/name": encrypted,
 	})
@@ -158,10 +158,11 @@ func TestRestoreKeepsOnlyTrustObjects(t *testing.T) {
 	wantValues(t, target, map[string]string{prefix + "01": "k8s\x00", prefix + "02": "garbage", prefix + "03": encrypted, bundles + "own": "k8s\x00"})
 	if diff := cmp.Diff(Kept{
 		Notes: []string{
-			"ClusterTrustBundle example.com:web:pinnace stays deleted.",
+			"ClusterTrustBundle example.com:web:files stays deleted.",
 			"Kept what is newer than the backup: 2 revocations, 0 certificate records.",
 			"Some kept objects need the encryption key aescbc:v1:second in --encryption-provider-config.",
 		},
+		Warnings: []string{"ClusterTrustBundle example.com:web:own is back; if it was deleted on purpose, delete it again"},
 	}, result.Kept); diff != "" {
 		t.Errorf("report (-want +got):\n%s", diff)
 	}
@@ -202,5 +203,20 @@ func TestRestoreWarnsDespiteEarlierReplacedData(t *testing.T) {
 	must(t, os.RemoveAll(filepath.Join(target, datadir.PKIDir)))
 	if got := restoreFrom(t, source, target).Warnings; len(got) != 1 || !strings.Contains(got[0], "may be trusted again") {
 		t.Errorf("warnings = %q, want one about retired keys", got)
+	}
+}
+
+func TestRestoreKeepsASwappedCA(t *testing.T) {
+	t.Parallel()
+	source, target, other := t.TempDir(), t.TempDir(), t.TempDir()
+	ensurePKI(t, source)
+	ensurePKI(t, other)
+	own, swapped := loadRing(t, source, "pinnace"), loadRing(t, other, "pinnace")
+	must(t, ringDir(source, "devices").Save(t.Context(), own))
+	must(t, ringDir(target, "pinnace").Save(t.Context(), own))
+	must(t, ringDir(target, "devices").Save(t.Context(), swapped))
+	restoreFrom(t, source, target)
+	if !sameRing(loadRing(t, target, "devices"), swapped) {
+		t.Error("the backup's key is back")
 	}
 }

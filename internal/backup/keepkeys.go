@@ -23,8 +23,8 @@ import (
 type comparison struct {
 	// related and unrelated describe the server's own CA. Neither is set if it cannot be read.
 	related, unrelated bool
-	// current are the authorities for which the replaced data is at least as new.
-	current []string
+	// current are the authorities for which the replaced data is at least as new, and behind those for which it is older.
+	current, behind []string
 }
 
 func ringDir(dataDir, authority string) keyring.Dir {
@@ -57,6 +57,9 @@ func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ e
 		case !found:
 			k.notef("Kept CA %q, which is not in the backup.", authority)
 			archived = replaced
+		case c.related && !replaced.IsRelated(archived): // a user has swapped the files, perhaps after a leak
+			k.reportKeys(authority, archived, replaced, replaced)
+			archived, found = replaced, false
 		case !replaced.IsRelated(archived):
 			if own || !c.unrelated {
 				k.warnf("CA %q in the backup has no key in common with the one that was in %s, whose certificates are no longer trusted", authority, source)
@@ -76,6 +79,8 @@ func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ e
 		k.reportKeys(authority, archived, replaced, merged)
 		if isCurrent {
 			c.current = append(c.current, authority)
+		} else {
+			c.behind = append(c.behind, authority)
 		}
 		// The certificates come first: once the ring is saved, it may be ahead.
 		if own && isCurrent {

@@ -45,14 +45,16 @@ func resourceOf(key string) string {
 	return ""
 }
 
-// publishes reports whether an object publishes the keys of one of the current CAs.
-func (c comparison) publishes(kv *mvccpb.KeyValue) bool {
+// publishes reports whether an object publishes the keys of a CA for which the replaced data is at least as new. Only
+// the database can show that for a CA outside the data directory.
+func (c comparison) publishes(kv *mvccpb.KeyValue, sameDatabase bool) bool {
 	name := path.Base(string(kv.Key))
 	switch resourceOf(string(kv.Key)) {
 	case authorities:
 		return slices.Contains(c.current, name)
 	case trustBundles: // the server's are named <signer>:<authority>, and have a label
-		return slices.ContainsFunc(c.current, func(authority string) bool { return strings.HasSuffix(name, ":"+authority) }) &&
+		authority := name[strings.LastIndex(name, ":")+1:]
+		return (slices.Contains(c.current, authority) || sameDatabase && !slices.Contains(c.behind, authority)) &&
 			(encryptedValue.Match(kv.Value) || bytes.Contains(kv.Value, []byte("pki.pinnace.dev/authority")))
 	}
 	return false
@@ -87,8 +89,8 @@ func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ er
 	sameDatabase := isSameDatabase(dir, sourceDir)
 	archived, unpublished, archivedKeys := map[string]*mvccpb.KeyValue{}, map[string]bool{}, map[string]bool{}
 	if err := dbfile.Read(dir, isKept, func(kv *mvccpb.KeyValue) {
-		if resourceOf(string(kv.Key)) == trustBundles && cas.publishes(kv) {
-			unpublished[string(kv.Key)] = true
+		if resourceOf(string(kv.Key)) == trustBundles {
+			unpublished[string(kv.Key)] = cas.publishes(kv, sameDatabase)
 		}
 		archivedKeys[string(encryptedValue.Find(kv.Value))] = true
 		archived[string(kv.Key)] = &mvccpb.KeyValue{CreateRevision: kv.CreateRevision, ModRevision: kv.ModRevision, Version: kv.Version}
@@ -106,7 +108,7 @@ func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ er
 		delete(unpublished, key)
 		switch {
 		case resource == authorities || resource == trustBundles:
-			if !cas.publishes(kv) || kv.ModRevision == previous.GetModRevision() {
+			if !cas.publishes(kv, sameDatabase) || kv.ModRevision == previous.GetModRevision() {
 				return
 			}
 		case kv.ModRevision <= previous.GetModRevision():
@@ -131,6 +133,10 @@ func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ er
 		k.warnf("cannot read all of the replaced database: %v", damage)
 	} else if sameDatabase {
 		for _, key := range slices.Sorted(maps.Keys(unpublished)) {
+			if !unpublished[key] {
+				k.warnf("ClusterTrustBundle %s is back; if it was deleted on purpose, delete it again", path.Base(key))
+				continue
+			}
 			writer.Put(key, nil, archived[key])
 			k.notef("ClusterTrustBundle %s stays deleted.", path.Base(key))
 		}
