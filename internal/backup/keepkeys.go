@@ -109,7 +109,7 @@ func sameRing(a, b keyring.Ring) bool {
 
 func (k *keeper) reportKeys(authority string, archived, replaced, merged keyring.Ring) {
 	if ids := keysOnlyIn(archived, merged); ids != "" {
-		k.notef("CA %q no longer trusts the backup's key %s. To trust it again, restore into a new --data-dir.", authority, ids)
+		k.notef("CA %q no longer trusts the backup's key %s. If it has not leaked and you need it, restore into a new --data-dir.", authority, ids)
 	}
 	if ids := keysOnlyIn(merged, archived); ids != "" {
 		k.notef("CA %q keeps the newer key %s.", authority, ids)

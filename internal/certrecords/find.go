@@ -6,10 +6,13 @@ package certrecords
 import (
 	"bytes"
 	"context"
+	"crypto/sha1"
+	"crypto/sha256"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"iter"
+	"math/big"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -59,6 +62,21 @@ func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.Is
 		found = append(found, *record)
 	}
 	return found, nil
+}
+
+// FindFingerprint returns the record whose certificate has a SHA-1 or SHA-256 fingerprint, formatted like a serial number,
+// or nil.
+func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1alpha1.IssuedCertificate, error) {
+	matches := func(sum []byte) bool { return certid.Serial(new(big.Int).SetBytes(sum)) == fingerprint }
+	for record, err := range c.Scan(ctx, fields.Everything()) {
+		if err != nil {
+			return nil, err
+		}
+		if short, long := sha1.Sum(record.Spec.Certificate), sha256.Sum256(record.Spec.Certificate); matches(short[:]) || matches(long[:]) {
+			return record, nil
+		}
+	}
+	return nil, nil
 }
 
 // LastExpiry returns when the last unrevoked certificate of a CA key expires, or the zero time if there is none.

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha1"
 	"crypto/x509"
 	"fmt"
 	"math/big"
@@ -93,6 +94,14 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 			return invalid("this certificate was issued by %q, which is not a key of authority %q", record.Spec.Issuer, spec.Authority)
 		}
 	}
+	// A SHA-1 fingerprint has the length of a valid serial number.
+	if len(records) == 0 && !isDecimal && len(spec.SerialNumber) >= 2*(sha1.Size-1) {
+		if record, err := c.Records.FindFingerprint(ctx, spec.SerialNumber); err != nil {
+			return target{}, err
+		} else if record != nil {
+			return invalid("this is not a serial number, but the fingerprint of the certificate with serial number %s", record.Spec.SerialNumber)
+		}
+	}
 	number, _ := new(big.Int).SetString(spec.SerialNumber, 16) // validated
 	switch {
 	case len(found) == 1:
@@ -102,7 +111,7 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	case isDecimal:
 		return invalid("no record has this serial number, which appears to be decimal; give the certificate itself, or the hexadecimal form %s", certid.Serial(decimal))
 	case number.BitLen() > maxSerialBits:
-		return invalid("no record has this serial number, and it exceeds 20 octets; if it is a fingerprint, give the certificate itself")
+		return invalid("no record has this serial number, and its encoding exceeds 20 octets; if it is a fingerprint, give the certificate itself")
 	case spec.Authority == "":
 		return invalid("no record has this serial number; give the certificate itself or, if you are sure of the number, name the authority that issued it")
 	}

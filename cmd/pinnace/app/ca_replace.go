@@ -177,7 +177,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 			write("- Reissue the certificates of %s.", strings.Join(authority.Status.SignerNames, ", "))
 		}
 	}
-	write(`- "pinnace certificate list --state=retired" shows the certificates to reissue with "pinnace certificate renew".`)
+	write(`- "pinnace certificate list --state=retired" shows the certificates to reissue. For certificate files, use "pinnace certificate renew".`)
 	switch {
 	case inCluster:
 		write("- %s", recreatePods)

@@ -69,9 +69,9 @@ func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority
 		case key.Phase == pkiv1alpha1.KeyPending:
 			c.printLine("  key %s signs from %s", key.ID, switchTime)
 		case key.Phase == pkiv1alpha1.KeyRetiring:
-			c.printLine("  key %s no longer signs, and is trusted until %s", key.ID, cmp.Or(nextPhaseTime(key), "its last certificate expires"))
+			c.printLine("  key %s no longer signs, and is trusted until %s", key.ID, cmp.Or(nextPhaseTime(key), "any certificate that it may have signed expires"))
 		case switchTime != "":
-			c.printLine("  key %s signs until %s, and is trusted until its last certificate expires", key.ID, switchTime)
+			c.printLine("  key %s signs until %s, and is trusted until any certificate that it may have signed expires", key.ID, switchTime)
 		default:
 			c.printLine("  key %s signs now", key.ID)
 		}

@@ -4,10 +4,10 @@
 package revocation
 
 import (
-	"crypto/sha256"
+	"crypto/sha1"
 	"crypto/x509"
-	"encoding/hex"
 	"fmt"
+	"math/big"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/certid"
 	ts "github.com/pinnace-io/pinnace/internal/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -128,10 +129,12 @@ func decimalSerial(c *x509.Certificate) string {
 
 func testSerialNumberForms(t *testing.T, s server) {
 	web := s.issue(t, servingSigner, "web.test")
-	fingerprint := sha256.Sum256(web.Raw)
-	fingerprint[0] |= 1 // a serial number has no leading zero
+	fingerprint := sha1.Sum(web.Raw)
 	for want, invalid := range map[string]spec{
-		"exceeds 20 octets":         {SerialNumber: hex.EncodeToString(fingerprint[:]), Authority: "pinnace-serving"},
+		"exceeds 20 octets": {SerialNumber: strings.Repeat("ab", 32), Authority: "pinnace-serving"},
+		"fingerprint of the certificate with serial number " + web.serial(): {
+			SerialNumber: certid.Serial(new(big.Int).SetBytes(fingerprint[:])), Authority: "pinnace-serving",
+		},
 		"appears to be decimal":     {SerialNumber: strings.Repeat("12", 19), Authority: "pinnace-serving"},
 		"is not a key of authority": {SerialNumber: web.serial(), Authority: "pinnace"},
 	} {
