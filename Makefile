@@ -71,6 +71,10 @@ clean: ## Remove build output and the data in ./.pinnace
 test: ## Run the tests and list any that were skipped; TEST_FLAGS=-race detects races
 	@go run ./hack/testrunner --packages='$(PACKAGES)' --modules=hack/bench --fail-on-skip=$(FAIL_ON_SKIP) -- $(TEST_FLAGS)
 
+.PHONY: test-extended
+test-extended: ## Run the installation test, conformance and fuzzing, each of which needs a build of its own
+	$(MAKE) test-install conformance fuzz FUZZ_EACH=10s
+
 .PHONY: test-install
 test-install: ## Install from an archive and a git URL, then sign a CSR and apply a DaemonSet
 	hack/test-install.sh

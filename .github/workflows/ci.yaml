@@ -33,6 +33,20 @@ jobs:
     - run: sudo apt-get update && sudo apt-get install --yes nginx-light
     - run: .ci/run
 
+  extended:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        fetch-depth: 0
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        cache-dependency-path: "**/go.sum"
+    - run: make test-extended
+
   e2e:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
