@@ -121,7 +121,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 // relistAfter ends the watch, so that it cannot set the revision again, and makes the next attempt start with a list.
 func (m *Mirror) relistAfter(cancel context.CancelFunc, watchEnded <-chan error, err error) error {
 	cancel()
-	<-watchEnded
+	<-watchEnded //nolint:errcheck // it is the result of the cancellation
 	m.setStatus(func(s *status) { s.revision = 0 })
 	return err
 }

@@ -34,6 +34,7 @@ type certificateServices struct {
 	// group and csrGroup are the served names of that API and of the CSRs.
 	group, csrGroup string
 	catalog         *authorities.Catalog
+	etcd            revocation.Etcd
 	records         certrecords.Client
 	revocations     *revocation.Mirror
 	crls            *revocation.CRLs
@@ -60,6 +61,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		return nil
 	}
 	s := &certificateServices{group: served.Group, csrGroup: csrs.Group, catalog: &authorities.Catalog{}, revocations: revocation.NewMirror(c.options.Embedded())}
+	s.etcd = c.backend.(revocation.Etcd) // both backends implement it
 	c.certificates = s
 	client, err := c.pkiClient("certificate-records")
 	if err != nil {
@@ -125,7 +127,7 @@ func (c *Config) extendCertificateEndpoints(storage map[string]rest.Storage) err
 		if err != nil {
 			return err
 		}
-		s.revocations.Open(c.backend.(revocation.Etcd), options) // both backends implement it
+		s.revocations.Open(s.etcd, options)
 		storage[revocations] = revocation.Config{
 			Group: s.group, CSRGroup: s.csrGroup, Catalog: s.catalog, Records: s.records, Mirror: s.revocations,
 			ClientCA: s.clientCA, Authorizer: c.Generic.Authorization.Authorizer, Clock: c.Clock,

@@ -217,7 +217,9 @@ func TestCountIssuedHidesNothing(t *testing.T) {
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
-	(&Config{certificates: &certificateServices{}}).extendCertificateEndpoints(storage)
+	if err := (&Config{certificates: &certificateServices{}}).extendCertificateEndpoints(storage); err != nil {
+		t.Fatal(err)
+	}
 	counting := reflect.TypeOf(storage[status])
 	if counting == reflect.TypeOf(generated) {
 		t.Fatal("nothing is counted")

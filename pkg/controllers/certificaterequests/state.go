@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// AwaitedAnnotation, with the value "true", marks a CSR whose requester may collect the result days later. If such a CSR
+// AwaitedAnnotation with the value "true" marks a CSR whose requester may collect the result days later. If such a CSR
 // is approved manually, the cleaner keeps its certificate or failure for longer.
 const AwaitedAnnotation = "pinnace.dev/awaited"
 
