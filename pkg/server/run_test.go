@@ -278,6 +278,19 @@ func TestRunReportsWhyItsContextEnded(t *testing.T) {
 // errUnwanted is a cancellation cause other than a graceful shutdown.
 var errUnwanted = errors.New("unwanted")
 
+// waitReadyUntilDeadline returns the error of WaitReady, with a longer deadline if the server had not started by the first.
+func waitReadyUntilDeadline(t *testing.T, s *Server) error {
+	t.Helper()
+	for timeout := 2 * time.Second; ; timeout *= 2 {
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
+		err := s.WaitReady(ctx)
+		cancel()
+		if err == nil || !strings.Contains(err.Error(), "no response yet") || timeout > 30*time.Second {
+			return err
+		}
+	}
+}
+
 func TestWaitReadyNamesFailingChecks(t *testing.T) {
 	t.Parallel()
 	s, _ := newServer(t, nil)
@@ -292,9 +305,7 @@ func TestWaitReadyNamesFailingChecks(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(t, s)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-	defer cancel()
-	err := s.WaitReady(ctx)
+	err := waitReadyUntilDeadline(t, s)
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("error is %v, want one of the deadline", err)
 	}
@@ -321,9 +332,7 @@ func TestWaitReadyKeepsLastResponse(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(t, s)
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-	defer cancel()
-	if err := s.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), "[-]custom failed") {
+	if err := waitReadyUntilDeadline(t, s); err == nil || !strings.Contains(err.Error(), "[-]custom failed") {
 		t.Errorf("error is %v, want one that names the check", err)
 	}
 }
