@@ -24,7 +24,6 @@ linters:
   enable:
     - bodyclose
     - copyloopvar
-    - depguard
     - errcheck
     - errorlint
     - forbidigo
@@ -44,71 +43,6 @@ linters:
     - usetesting
 
   settings:
-    # internal/architecture tests the same directions. Here they are for editors, with the reason at the line.
-    depguard:
-      rules:
-        kubernetes:
-          list-mode: lax
-          files:
-            - "!$test"
-            - "!**/pkg/apis/podtemplate/**"
-            - "!**/pkg/authz/rbac/**"
-          deny:
-            - pkg: k8s.io/kubernetes
-              desc: that module is no library; only the adapters pkg/apis/podtemplate and pkg/authz/rbac use it
-        apis:
-          list-mode: lax
-          files: ["**/pkg/apis/**", "**/pkg/generated/**", "!$test"]
-          deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/pki, desc: "API types know nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/etcd, desc: "API types know nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "API types know nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/admission, desc: "API types know nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authn, desc: "API types know nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authz, desc: "API types know nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/controllers, desc: "API types know nothing of servers: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "API types know nothing of servers: imports point down"}
-        pki-and-etcd:
-          list-mode: lax
-          files: ["**/pkg/pki/**", "**/pkg/etcd/**", "!$test"]
-          deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "pki and etcd are below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/admission, desc: "pki and etcd are below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authn, desc: "pki and etcd are below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authz, desc: "pki and etcd are below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/controllers, desc: "pki and etcd are below what is served: imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "pki and etcd are below what is served: imports point down"}
-            - {pkg: k8s.io/client-go/kubernetes, desc: "pki and etcd have no Kubernetes clients"}
-        registry:
-          list-mode: lax
-          files: ["**/pkg/registry/**", "!$test"]
-          deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/admission, desc: "a strategy never sees admission: the store is handed it as a function"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authn, desc: "a strategy finds the user in the request"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/authz, desc: "a strategy asks the authorizer that it was given"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/controllers, desc: "imports point down"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server, desc: "imports point down"}
-        admission:
-          list-mode: lax
-          files: ["**/pkg/admission/**", "!$test"]
-          deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/registry, desc: "admission never sees a registry: it decides from the request"}
-        server:
-          list-mode: lax
-          files: ["!**/cmd/**", "!**/pkg/server/**", "!**/pkg/envtest/**", "!**/pkg/integration/**", "!**/internal/testserver/**", "!$test"]
-          deny:
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server$, desc: "only cmd, envtest and integration know the composition root"}
-            - {pkg: github.com/pinnace-io/pinnace/pkg/server/options, desc: "a component takes its own config struct"}
-        tests-only:
-          list-mode: lax
-          files: ["!$test", "!**/internal/{gen,issuer,kube,parity,testserver}/**", "!**/hack/**"]
-          deny:
-            - {pkg: github.com/pinnace-io/pinnace/internal/gen, desc: "this package is for tests"}
-            - {pkg: github.com/pinnace-io/pinnace/internal/issuer, desc: "this package is for tests"}
-            - {pkg: github.com/pinnace-io/pinnace/internal/kube$, desc: "this package is for tests"}
-            - {pkg: github.com/pinnace-io/pinnace/internal/parity, desc: "this package is for tests"}
-            - {pkg: github.com/pinnace-io/pinnace/internal/testserver, desc: "this package is for tests"}
-
     forbidigo:
       forbid:
         - pattern: ^(context\.Background|context\.TODO)$
@@ -128,6 +62,11 @@ linters:
 
     importas:
       alias:
+        - {pkg: github.com/pinnace-io/pinnace/internal/pki/ca/controller, alias: cacontroller}
+        - {pkg: github.com/pinnace-io/pinnace/internal/pki/ca/local, alias: localca}
+        - {pkg: github.com/pinnace-io/pinnace/internal/pki/ca/secrets, alias: casecrets}
+        - {pkg: github.com/pinnace-io/pinnace/internal/pki/client, alias: pkiclient}
+        - {pkg: github.com/pinnace-io/pinnace/internal/pki/records, alias: certrecords}
         - {pkg: k8s.io/api/apps/v1, alias: appsv1}
         - {pkg: k8s.io/api/certificates/v1, alias: certificatesv1}
         - {pkg: k8s.io/api/core/v1, alias: corev1}

@@ -81,7 +81,7 @@ test-install: ## Install from an archive and a git URL, then sign a CSR and appl
 
 .PHONY: test-certlint
 test-certlint: ## Check certificates issued for random CSRs with Go, OpenSSL and zlint
-	go -C hack/certlint test -vet=off -count=1 . $(TEST_FLAGS)
+	go -C test/certlint test -vet=off -count=1 . $(TEST_FLAGS)
 
 .PHONY: kube-binaries
 kube-binaries: ## Build the Kubernetes and etcd binaries that some tests need into bin/kube
@@ -115,12 +115,12 @@ conformance: kube-binaries ## Run the upstream CSR, DaemonSet and ControllerRevi
 
 .PHONY: e2e
 e2e: ## Test the installations in kind clusters; SCENARIO selects one
-	go -C hack/e2e test -v -count=1 -timeout=3h -scenario='$(SCENARIO)' $(E2E_FLAGS)
+	go -C test/e2e test -v -count=1 -timeout=3h -scenario='$(SCENARIO)' $(E2E_FLAGS)
 
 .PHONY: robustness
 robustness: build kube-binaries ## Check consistency and trust under crashes, pauses and partitions (TEST_FLAGS='-seed=2 -rounds=5')
-	go -C hack/robustness test -vet=off ./history
-	go -C hack/robustness test -vet=off -count=1 -v -parallel=6 -timeout=50m . $(TEST_FLAGS)
+	go -C test/robustness test -vet=off ./history
+	go -C test/robustness test -vet=off -count=1 -v -parallel=6 -timeout=50m . $(TEST_FLAGS)
 
 .PHONY: cover
 cover: ## Report coverage of pkg/registry and pkg/apis; fail below 90%

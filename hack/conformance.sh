@@ -8,4 +8,4 @@
 source "$(dirname "$0")/lib.sh"
 
 kube_go test -c -vet=off -ldflags="-s -w" -o "$PWD/bin/conformance.test" ./conformance
-run go run ./hack/conformance "$@"
+run go run ./test/conformance "$@"

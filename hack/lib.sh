@@ -43,7 +43,7 @@ find_files() {
 # modules prints the directory of every Go module, the main module first: the others depend on its go.mod.
 modules() {
   local file
-  for file in go.mod examples/*/go.mod hack/*/go.mod; do
+  for file in go.mod examples/*/go.mod hack/*/go.mod test/*/go.mod; do
     dirname "$file"
   done
 }

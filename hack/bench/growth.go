@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 // curve is how a figure grows with the number of objects or of watchers.

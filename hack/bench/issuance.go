@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 const (

@@ -22,7 +22,7 @@ import (
 
 	"google.golang.org/grpc/grpclog"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 type flags struct {

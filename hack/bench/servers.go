@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 // soak measures what shows only after a while: whether a server recovers from a burst, and whether it grows.

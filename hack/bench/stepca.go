@@ -26,7 +26,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/keyutil"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/perf/benchmath"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 // chartFile is written next to the performance page.

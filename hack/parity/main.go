@@ -21,14 +21,14 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
-	"github.com/pinnace-io/pinnace/internal/parity"
-	"github.com/pinnace-io/pinnace/internal/parity/fuzz"
-	"github.com/pinnace-io/pinnace/internal/parity/servers"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/parity"
+	"github.com/pinnace-io/pinnace/internal/testing/parity/fuzz"
+	"github.com/pinnace-io/pinnace/internal/testing/parity/servers"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-const testdata = "internal/parity/testdata"
+const testdata = "internal/testing/parity/testdata"
 
 // Ways to serve, besides the standalone one.
 const (

@@ -85,14 +85,14 @@ func plan(packages string, modules, flags []string, cpus int) [][]string {
 		return [][]string{slices.Concat(test, strings.Fields(packages), flags)}
 	}
 	// Packages start in the order given. The slow ones go first, so that the others run while they wait.
-	ordered := []string{"./internal/parity", "./pkg/integration/lifecycle", "./pkg/integration/...", allPackages}
+	ordered := []string{"./internal/testing/parity", "./test/integration/lifecycle", "./test/integration/...", allPackages}
 	commands := [][]string{slices.Concat(test, ordered, flags)}
 	if slices.Contains(flags, "-race") {
 		// The recordings depend on the server's timeouts, which large requests exceed under the race detector.
 		withoutRace := slices.DeleteFunc(slices.Clone(flags), func(flag string) bool { return flag == "-race" })
 		commands = [][]string{
 			slices.Concat(test, ordered, []string{"-skip=^TestReplay$"}, flags),
-			slices.Concat(test, []string{"./internal/parity", "-run=^TestReplay$"}, withoutRace),
+			slices.Concat(test, []string{"./internal/testing/parity", "-run=^TestReplay$"}, withoutRace),
 		}
 	}
 	for _, dir := range modules {

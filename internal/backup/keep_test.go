@@ -16,7 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
-	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )

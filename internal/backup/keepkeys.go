@@ -15,7 +15,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/datadir"
-	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 
-	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 

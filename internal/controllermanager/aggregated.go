@@ -17,9 +17,9 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/record"
 
-	"github.com/pinnace-io/pinnace/internal/authorities"
-	"github.com/pinnace-io/pinnace/internal/casecrets"
-	"github.com/pinnace-io/pinnace/internal/podcertificates"
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/pki/podsigner"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -50,7 +50,7 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
 	if err != nil {
 		return nil, err
 	}
-	podClient, err := kubernetes.NewForConfig(clientConfigFor(host, podcertificates.Name))
+	podClient, err := kubernetes.NewForConfig(clientConfigFor(host, podsigner.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +70,8 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
 	if err != nil {
 		return nil, err
 	}
-	pods := podcertificates.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
-	err = csr.addAuthorities(c.Authorities, c.CSRClient, authorities.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation})
+	pods := podsigner.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
+	err = csr.addAuthorities(c.Authorities, c.CSRClient, cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation})
 	if err != nil {
 		return nil, err
 	}

@@ -12,9 +12,9 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/authorities"
-	"github.com/pinnace-io/pinnace/internal/keyring"
-	"github.com/pinnace-io/pinnace/internal/pkiclient"
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -52,17 +52,17 @@ type LocalCAs interface {
 // AuthoritiesConfig connects the signers to the pki.pinnace.dev API.
 type AuthoritiesConfig struct {
 	// Catalog receives the CAs whenever the signers are loaded.
-	Catalog *authorities.Catalog
+	Catalog *cacontroller.Catalog
 	// Client returns a loopback client.
 	Client func(userAgent string) (pkiclient.Interface, error)
 }
 
 // addAuthorities publishes and rotates the CAs on the replica that signs. controller has the mode's own fields.
-func (c *csrControllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller authorities.Controller) (err error) {
-	if controller.API, err = config.Client(authorities.Name); err != nil {
+func (c *csrControllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
+	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err
 	}
-	certificates, err := csrClient(authorities.Name)
+	certificates, err := csrClient(cacontroller.Name)
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (c *csrControllers) addAuthorities(config AuthoritiesConfig, csrClient func
 
 // addLocalAuthorities is addAuthorities for standalone mode.
 func (c Config) addLocalAuthorities(csr *csrControllers, config csrConfig) error {
-	controller := authorities.Controller{AdminExpiry: c.CAs.AdminExpiry, Stored: c.CAs.Stored, Propagation: singleReplicaPropagation}
+	controller := cacontroller.Controller{AdminExpiry: c.CAs.AdminExpiry, Stored: c.CAs.Stored, Propagation: singleReplicaPropagation}
 	if c.LeaderElection != nil {
 		controller.Propagation, controller.OwnStaleness = replicaPropagation, keyring.MaxStaleness
 	}

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/certid"
-	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"

@@ -14,8 +14,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/authorities"
-	"github.com/pinnace-io/pinnace/internal/keyring"
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -37,7 +37,7 @@ type signerLoader struct {
 	store      CAStore
 	pollPeriod time.Duration
 	// catalog receives the CAs.
-	catalog     *authorities.Catalog
+	catalog     *cacontroller.Catalog
 	subscribers []chan struct{}
 
 	current atomic.Pointer[signing.Signers]

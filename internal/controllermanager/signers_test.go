@@ -23,9 +23,9 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/ktesting"
 
-	"github.com/pinnace-io/pinnace/internal/authorities"
-	"github.com/pinnace-io/pinnace/internal/casecrets"
-	"github.com/pinnace-io/pinnace/internal/podcertificates"
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/pki/podsigner"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -49,7 +49,7 @@ func newAggregatedLoader(t *testing.T, host *fake.Clientset) *signerLoader {
 	t.Helper()
 	secrets := casecrets.New(host.CoreV1(), "system", "pinnace")
 	loader := &signerLoader{
-		options: signing.Options{Store: secrets}, store: secrets, pollPeriod: secretPollPeriod, catalog: &authorities.Catalog{}, validateMode: AggregatedConfig{}.validate,
+		options: signing.Options{Store: secrets}, store: secrets, pollPeriod: secretPollPeriod, catalog: &cacontroller.Catalog{}, validateMode: AggregatedConfig{}.validate,
 	}
 	must(t, loadPodSigner(t, loader, "first"))
 	return loader
@@ -176,7 +176,7 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 			return failing.Load() == action.GetVerb(), nil, errors.New("unavailable")
 		})
 		loader := newAggregatedLoader(t, host)
-		go podcertificates.Controller{Client: host, Signers: loader.current.Load, Roots: loader.catalog.Roots, Changed: loader.subscribe()}.Run(ctx)
+		go podsigner.Controller{Client: host, Signers: loader.current.Load, Roots: loader.catalog.Roots, Changed: loader.subscribe()}.Run(ctx)
 
 		for _, step := range []struct{ failing, log string }{
 			{"APIs", "podSigners need Kubernetes 1.37"},

@@ -20,7 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesigning"

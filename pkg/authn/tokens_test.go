@@ -24,7 +24,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 
-	"github.com/pinnace-io/pinnace/internal/issuer"
+	"github.com/pinnace-io/pinnace/internal/testing/issuer"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 

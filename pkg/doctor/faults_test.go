@@ -20,7 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/pki"

@@ -20,8 +20,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
 // TestCluster has one kube-apiserver for all that is tried behind it. Its front proxy is ours, not that of package kube.

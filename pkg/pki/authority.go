@@ -15,7 +15,7 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // Terms are what a certificate says.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
 // servingSwitchLead is how long before a root is retired the serving certificate stops depending on it. It exceeds the

@@ -21,8 +21,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/certid"
-	"github.com/pinnace-io/pinnace/internal/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 const (

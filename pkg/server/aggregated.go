@@ -26,12 +26,12 @@ import (
 	"k8s.io/component-base/tracing"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/delegatedauth"
+	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
-	"github.com/pinnace-io/pinnace/internal/delegatedauth"
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
-	"github.com/pinnace-io/pinnace/internal/localpki"
-	"github.com/pinnace-io/pinnace/internal/projection"
-	"github.com/pinnace-io/pinnace/internal/serving/goaway"
+	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
@@ -198,7 +198,7 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	// A generated certificate exports its own metric. Expiry does not affect readiness in this mode, because the
 	// APIService may skip TLS verification.
 	if o.SecureServing.ServerCert.CertKey.CertFile != "" {
-		localpki.ExportServingExpiry(config.SecureServing.Cert)
+		localca.ExportServingExpiry(config.SecureServing.Cert)
 	}
 	return nil
 }

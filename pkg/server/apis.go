@@ -11,8 +11,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
-	"github.com/pinnace-io/pinnace/internal/endpoints"
-	pinnacestorage "github.com/pinnace-io/pinnace/internal/storage"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )

@@ -19,11 +19,11 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	restclient "k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/authorities"
-	"github.com/pinnace-io/pinnace/internal/certrecords"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
-	"github.com/pinnace-io/pinnace/internal/pkiclient"
-	"github.com/pinnace-io/pinnace/internal/revocation"
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 	revocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
@@ -33,7 +33,7 @@ import (
 type certificateServices struct {
 	// group and csrGroup are the served names of that API and of the CSRs.
 	group, csrGroup string
-	catalog         *authorities.Catalog
+	catalog         *cacontroller.Catalog
 	etcd            revocation.Etcd
 	records         certrecords.Client
 	revocations     *revocation.Mirror
@@ -60,7 +60,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		}
 		return nil
 	}
-	s := &certificateServices{group: served.Group, csrGroup: csrs.Group, catalog: &authorities.Catalog{}, revocations: revocation.NewMirror(c.options.Embedded())}
+	s := &certificateServices{group: served.Group, csrGroup: csrs.Group, catalog: &cacontroller.Catalog{}, revocations: revocation.NewMirror(c.options.Embedded())}
 	s.etcd = c.backend.(revocation.Etcd) // both backends implement it
 	c.certificates = s
 	client, err := c.pkiClient("certificate-records")

@@ -31,17 +31,17 @@ import (
 	"k8s.io/component-base/metrics/prometheus/compatversion"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/audit"
+	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
+	"github.com/pinnace-io/pinnace/internal/apiserver/audit"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
+	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving/loopback"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/configfiles"
 	"github.com/pinnace-io/pinnace/internal/datadir"
-	"github.com/pinnace-io/pinnace/internal/endpoints/openapi"
-	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
-	"github.com/pinnace-io/pinnace/internal/filters"
-	"github.com/pinnace-io/pinnace/internal/hostapi"
-	"github.com/pinnace-io/pinnace/internal/localpki"
-	"github.com/pinnace-io/pinnace/internal/serving"
-	"github.com/pinnace-io/pinnace/internal/serving/loopback"
-	"github.com/pinnace-io/pinnace/internal/storage/capacity"
+	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -56,7 +56,7 @@ const (
 	etcdDir = datadir.EtcdDir
 	pkiDir  = datadir.PKIDir
 	// signerCADir holds the CAs that are generated for signers.
-	signerCADir = pkiDir + "/" + localpki.AuthoritiesDir
+	signerCADir = pkiDir + "/" + localca.AuthoritiesDir
 )
 
 // Config is the configuration of a server. Its fields may be changed until Complete is called.
@@ -108,7 +108,7 @@ type components struct {
 	// ruleResolver serves SelfSubjectRulesReviews.
 	ruleResolver authorizer.RuleResolver
 	// pki issues the admin kubeconfig.
-	pki *localpki.Manager
+	pki *localca.Manager
 
 	// postStartHooks is a slice, unlike its upstream counterpart, so that /readyz lists the hooks in a stable order.
 	postStartHooks   []postStartHook

@@ -8,11 +8,11 @@ import (
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
-	"github.com/pinnace-io/pinnace/internal/endpoints"
-	"github.com/pinnace-io/pinnace/internal/endpoints/watchhandler"
-	"github.com/pinnace-io/pinnace/internal/filters"
-	"github.com/pinnace-io/pinnace/internal/flowcontrol"
-	"github.com/pinnace-io/pinnace/internal/serving"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
+	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
+	"github.com/pinnace-io/pinnace/internal/apiserver/flowcontrol"
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 )
 
 // buildHandlerChain wraps the API routes in all HTTP filters. As in k8s.io/apiserver, each line wraps the ones above

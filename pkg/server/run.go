@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/serving"
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )

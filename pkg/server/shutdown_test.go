@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/serving/goaway"
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 

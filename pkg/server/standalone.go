@@ -23,13 +23,13 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/configfiles"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/datadir"
-	"github.com/pinnace-io/pinnace/internal/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
-	"github.com/pinnace-io/pinnace/internal/localpki"
-	"github.com/pinnace-io/pinnace/internal/revocation"
+	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/authz"
@@ -56,7 +56,7 @@ func (m standaloneMode) selectGroups(_ context.Context, available []registry.Gro
 // prepareCertificates loads or generates the CA and its certificates in the data directory.
 func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptions.GeneratableKeyCert, err error) {
 	servingCert := m.options.SecureServing.ServerCert
-	config := localpki.Config{
+	config := localca.Config{
 		Dir:             filepath.Join(m.options.DataDir, pkiDir),
 		BindAddress:     m.options.SecureServing.BindAddress,
 		ServingNames:    m.options.ServingNames,
@@ -65,7 +65,7 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 	if external, ok := m.backend.(*etcd.External); ok {
 		config.Etcd, config.EtcdPrefix = external.KV(), m.options.Etcd.StorageConfig.Prefix
 	}
-	if m.pki, err = localpki.New(ctx, config); err != nil {
+	if m.pki, err = localca.New(ctx, config); err != nil {
 		return servingCert, err
 	}
 	m.tasks = append(m.tasks, m.pki.Run)

@@ -12,9 +12,9 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/patch"
-	"github.com/pinnace-io/pinnace/internal/storage"
-	"github.com/pinnace-io/pinnace/internal/storage/capacity"
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/pinnace-io/pinnace/internal/certfiles"
-	"github.com/pinnace-io/pinnace/internal/enrollment"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
 
 // approvalTimeout leaves a person time to approve a CSR.

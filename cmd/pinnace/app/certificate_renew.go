@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pinnace-io/pinnace/internal/enrollment"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
 )
 
 // reloadTimeout keeps a reload command that hangs from stopping all later renewals.

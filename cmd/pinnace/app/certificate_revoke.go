@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pinnace-io/pinnace/internal/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/pinnace-io/pinnace/internal/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 )
 
 // connectionAnnotation marks the connection flags, which help and the CLI reference list apart.

@@ -26,7 +26,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/testserver/serverlog"
+	"github.com/pinnace-io/pinnace/internal/testing/testserver/serverlog"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )

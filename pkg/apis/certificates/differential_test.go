@@ -20,7 +20,7 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // registers conversions and declared rules
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/certificates/validation"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 

@@ -19,7 +19,7 @@ import (
 // seed adds the files of the parity corpus that clients may send as requests or certificates.
 func seed(f *testing.F, pattern string) {
 	f.Helper()
-	files, err := filepath.Glob("../../../internal/parity/testdata/corpus/fixtures/" + pattern)
+	files, err := filepath.Glob("../../../internal/testing/parity/testdata/corpus/fixtures/" + pattern)
 	if err != nil || len(files) == 0 {
 		f.Fatalf("no files %s: %v", pattern, err)
 	}

@@ -11,7 +11,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/pinnace-io/pinnace/internal/csrsignature"
+	"github.com/pinnace-io/pinnace/internal/pki/csrsignature"
 )
 
 // requestBlockType is the label of RFC 7468, section 7. The older "NEW CERTIFICATE REQUEST" is refused, as upstream

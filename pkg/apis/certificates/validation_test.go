@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 

@@ -15,8 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	"github.com/pinnace-io/pinnace/internal/userfile"
-	"github.com/pinnace-io/pinnace/internal/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 

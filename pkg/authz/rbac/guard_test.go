@@ -108,7 +108,7 @@ func owned[T metav1.Object](obj T) T {
 	return obj
 }
 
-// What the answers look like is compared with kube-apiserver: scenarios authorization/escalation/* of internal/parity. Here is which way
+// What the answers look like is compared with kube-apiserver: scenarios authorization/escalation/* of internal/testing/parity. Here is which way
 // leads past the check: none. Ann has the role "weak", Dan the same with a thousand times the words.
 func TestGuardStandsOnEveryWay(t *testing.T) {
 	t.Parallel()

@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"

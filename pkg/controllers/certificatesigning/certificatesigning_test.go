@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/tools/record"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"

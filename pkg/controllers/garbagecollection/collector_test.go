@@ -33,7 +33,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// What is collected, pkg/integration/controllers tests. Here the way to the API is bad.
+// What is collected, test/integration/controllers tests. Here the way to the API is bad.
 
 // patience is how long a test waits for what has to happen: the machine may be busy.
 const patience = 2 * time.Minute

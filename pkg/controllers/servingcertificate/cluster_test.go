@@ -25,7 +25,7 @@ import (
 	"k8s.io/client-go/rest"
 	testclock "k8s.io/utils/clock/testing"
 
-	"github.com/pinnace-io/pinnace/internal/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/pkg/pki/expiry"
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )

@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package auth tests authentication, authorization, admission, audit logging, TLS and the secure defaults.
+// Package auth is empty. It remains because its import path was released.
+//
+// Deprecated: The tests are in test/integration/auth.
 package auth

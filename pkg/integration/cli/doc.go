@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package cli tests the commands "certificate", "ca" and "kubeconfig create" against a standalone server.
+// Package cli is empty. It remains because its import path was released.
+//
+// Deprecated: The tests are in test/integration/cli.
 package cli

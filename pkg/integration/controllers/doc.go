@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package controllers tests namespace deletion and garbage collection on a standalone server. After "make
-// kube-binaries", each test also runs on two replicas that share an etcd, and on kube-apiserver with
-// kube-controller-manager, which define the expected behavior.
+// Package controllers is empty. It remains because its import path was released.
+//
+// Deprecated: The tests are in test/integration/controllers.
 package controllers

@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package csr tests the CertificateSigningRequest API: validation, subresources, field ownership and kubectl.
+// Package csr is empty. It remains because its import path was released.
+//
+// Deprecated: The tests are in test/integration/csr.
 package csr

@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package daemonset tests the DaemonSet and ControllerRevision APIs: defaults, validation, patches and kubectl.
+// Package daemonset is empty. It remains because its import path was released.
+//
+// Deprecated: The tests are in test/integration/daemonset.
 package daemonset

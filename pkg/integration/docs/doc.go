@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package docs tests the documentation by running its commands and comparing their output.
+// Package docs is empty. It remains because its import path was released.
+//
+// Deprecated: The tests are in test/integration/docs.
 package docs

@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package lifecycle tests a running server: startup, shutdown, crashes, health checks, metrics, storage and
-// resource limits.
+// Package lifecycle is empty. It remains because its import path was released.
+//
+// Deprecated: The tests are in test/integration/lifecycle.
 package lifecycle

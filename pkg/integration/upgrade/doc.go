@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package upgrade tests that the current code opens the data that each release wrote.
+// Package upgrade is empty. It remains because its import path was released.
 //
-// "make update-compat" runs the latest released binary on testdata/objects.yaml and testdata/signers.yaml, and records
-// the results in testdata/<commit>. The fixtures of earlier releases stay. Their private keys are used only by these tests.
+// Deprecated: The tests are in test/integration/upgrade.
 package upgrade

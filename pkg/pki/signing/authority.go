@@ -16,8 +16,8 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	"github.com/pinnace-io/pinnace/internal/userfile"
-	"github.com/pinnace-io/pinnace/internal/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // setCRLDistributionPoint names the CRL of the signing key, so that the URL stays correct when the CA is rotated.

@@ -66,7 +66,7 @@ func checkSigned(t *testing.T, s *signing.Signers, csr *certificatesv1.Certifica
 
 // FuzzSign has anything signed that may come as spec.request.
 func FuzzSign(f *testing.F) {
-	files, err := filepath.Glob("../../../internal/parity/testdata/corpus/fixtures/*.csr.pem")
+	files, err := filepath.Glob("../../../internal/testing/parity/testdata/corpus/fixtures/*.csr.pem")
 	if err != nil || len(files) == 0 {
 		f.Fatalf("no requests: %v", err)
 	}

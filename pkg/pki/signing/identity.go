@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/x509name"
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 

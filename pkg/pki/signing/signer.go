@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/csrsignature"
+	"github.com/pinnace-io/pinnace/internal/pki/csrsignature"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/certid"
-	"github.com/pinnace-io/pinnace/internal/x509name"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 

@@ -12,7 +12,7 @@ import (
 	apiservercel "k8s.io/apiserver/pkg/cel"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/x509name"
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
 // variableTypes declares the variables of an activation, so that a typo in an expression is found when it is compiled.

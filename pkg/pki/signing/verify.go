@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/x509name"
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
 // verify returns an error if Go clients would reject a new certificate because of its extensions or the constraints in the CA's chain.

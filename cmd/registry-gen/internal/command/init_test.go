@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// The tutorial's test in pkg/integration/docs covers a successful run.
+// The tutorial's test in test/integration/docs covers a successful run.
 func TestInitWritesNothingOnError(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("main.go", nil, 0o600); err != nil {

@@ -24,7 +24,7 @@ import (
 	upstreamprinters "k8s.io/kubernetes/pkg/printers/internalversion"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )

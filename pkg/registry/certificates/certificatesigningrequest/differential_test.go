@@ -24,7 +24,7 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // registers conversions and declared rules
 	upstreamregistry "k8s.io/kubernetes/pkg/registry/certificates/certificates"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
 // rounds is how many random updates an endpoint is compared on; creation, which is quicker, has twice as many objects.

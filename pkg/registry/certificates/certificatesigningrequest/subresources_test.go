@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/registry/rest"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
 // subresourceTest is an update through /status or /approval. Where want is nil the update is refused for refused alone.

@@ -25,7 +25,7 @@ import (
 	"k8s.io/kubernetes/pkg/printers/internalversion"
 	upstreamregistry "k8s.io/kubernetes/pkg/registry/certificates/clustertrustbundle"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/clustertrustbundle"
 )

@@ -18,7 +18,7 @@ import (
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )

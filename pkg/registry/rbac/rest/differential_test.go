@@ -36,7 +36,7 @@ import (
 	rolebindingstorage "k8s.io/kubernetes/pkg/registry/rbac/rolebinding/storage"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 	rbacrest "github.com/pinnace-io/pinnace/pkg/registry/rbac/rest"
 )

@@ -1,0 +1,45 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"archive/zip"
+	"encoding/json"
+	"io/fs"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes/fake"
+)
+
+// TestReleasedRecord requires a source that a release has signed to stay valid, and to keep its copy unchanged.
+func TestReleasedRecord(t *testing.T) {
+	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/09c8497/secrets.zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer fixture.Close()
+	var secret corev1.Secret
+	var source, native appsv1.DaemonSet
+	for name, object := range map[string]any{"projection-secret.json": &secret, "source.json": &source, "copy.json": &native} {
+		content, err := fs.ReadFile(fixture, name)
+		if err == nil {
+			err = json.Unmarshal(content, object)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	key, err := loadKey(t.Context(), fake.NewClientset(&secret).CoreV1(), secret.Namespace)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, valid := key.verify(&source); !valid || !r.owns(&source, &native) {
+		t.Errorf("record = %+v, valid = %t; want a valid record that owns the copy", r, valid)
+	}
+	if revision, err := key.revision(&source); err != nil || revision != native.Annotations[revisionAnnotation] {
+		t.Errorf("revision = %q, %v; want that of the copy", revision, err)
+	}
+}

@@ -1,0 +1,180 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validation"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/warning"
+
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
+)
+
+// signingOptionsGetter wraps the storage of the sources in a signingStorage.
+type signingOptionsGetter struct {
+	generic.RESTOptionsGetter
+	projector *Projector
+}
+
+// GetRESTOptions implements generic.RESTOptionsGetter.
+func (g signingOptionsGetter) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
+	options, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
+	if err == nil && resource == g.projector.sources.resource.GroupResource() {
+		options.Decorator = pinnacestorage.Wrap(options.Decorator, func(s storage.Interface) storage.Interface {
+			return signingStorage{Interface: s, Projector: g.projector}
+		})
+	}
+	return options, err
+}
+
+// signingStorage maintains the record and the finalizer of a source. Mutating admission cannot: it runs before the UID
+// and generation are assigned, cannot change an object on deletion, and would hand out signatures in dry runs.
+type signingStorage struct {
+	storage.Interface
+	*Projector
+}
+
+// Create implements storage.Interface.
+func (s signingStorage) Create(ctx context.Context, key string, obj, out runtime.Object, ttl uint64) error {
+	if s.namespaces.Has(request.NamespaceValue(ctx)) {
+		source := obj.(*appsv1.DaemonSet).DeepCopy()
+		if err := s.prepareUserWrite(ctx, source, &appsv1.DaemonSet{}); err != nil {
+			return err
+		}
+		obj = source
+	}
+	return s.Interface.Create(ctx, key, obj, out, ttl)
+}
+
+// GuaranteedUpdate implements storage.Interface.
+func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out runtime.Object, ignoreNotFound bool,
+	preconditions *storage.Preconditions, update storage.UpdateFunc, cached runtime.Object) error {
+	if !s.namespaces.Has(request.NamespaceValue(ctx)) {
+		return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, update, cached)
+	}
+	updateAndSign := func(existing runtime.Object, meta storage.ResponseMeta) (runtime.Object, *uint64, error) {
+		old := existing.(*appsv1.DaemonSet).DeepCopy() // a deletion modifies existing
+		updated, ttl, err := update(existing, meta)
+		if err != nil {
+			return nil, nil, err
+		}
+		source := updated.(*appsv1.DaemonSet).DeepCopy()
+		if isController(ctx) {
+			return controllerWrite(source, old), ttl, nil
+		}
+		return source, ttl, s.prepareUserWrite(ctx, source, old)
+	}
+	return s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, updateAndSign, cached)
+}
+
+// isController reports whether the request is a status write by the loopback client.
+func isController(ctx context.Context) bool {
+	u, hasUser := request.UserFrom(ctx)
+	info, hasInfo := request.RequestInfoFrom(ctx)
+	return hasUser && hasInfo && info.Subresource == "status" &&
+		u.GetName() == user.APIServerUser && slices.Contains(u.GetGroups(), user.SystemPrivilegedGroup)
+}
+
+// controllerWrite applies to old only what the controller changes, so that mutating admission cannot act with the
+// controller's permissions. The controller signs its records itself.
+func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
+	old.Status, old.ManagedFields = source.Status, source.ManagedFields
+	copyAnnotation(old, source, recordAnnotation)
+	if old.DeletionTimestamp != nil && !slices.Contains(source.Finalizers, finalizer) {
+		removeFinalizer(old)
+	}
+	return old
+}
+
+// prepareUserWrite signs a write that permissionCheck has admitted. old is empty on creation.
+func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv1.DaemonSet) (err error) {
+	deleting := source.DeletionTimestamp != nil
+	adopting := requestsAdoption(source, old) && !deleting
+	delete(source.Annotations, adoptAnnotation)
+	delete(source.Annotations, recordAnnotation)
+
+	r, valid := s.key.verify(old)
+	switch {
+	case adopting:
+		if r, err = s.adoptionRecord(ctx, source, r); err != nil {
+			return err
+		}
+	case !valid && old.UID != "":
+		// A user who changes one field does not vouch for the others.
+		if !deleting {
+			warning.AddWarning(ctx, "", "not projected: "+s.notAuthorized(source).message)
+		}
+		return nil
+	case deleting && (old.DeletionTimestamp == nil || propagationPolicy(source) != metav1.DeletePropagationBackground):
+		// A repeated deletion may change the policy. The garbage collector's removal of its finalizer must not.
+		r.Deletion = propagationPolicy(source)
+	}
+	if !deleting && !slices.Contains(source.Finalizers, finalizer) {
+		source.Finalizers = append(source.Finalizers, finalizer)
+	}
+	if err := s.checkAnnotationsSize(source); err != nil && !deleting {
+		return err
+	}
+	return s.key.sign(source, r)
+}
+
+// adoptionRecord permits overwriting the native DaemonSet in its present state only. The permission is thus
+// harmless if a backup brings it back. previous is the source's record, or empty.
+func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.DaemonSet, previous record) (record, error) {
+	native, err := s.getNative(ctx, source.Namespace, source.Name)
+	if err != nil {
+		return record{}, apierrors.NewServiceUnavailable(fmt.Sprintf("reading the native DaemonSet to adopt: %v", err))
+	}
+	if native == nil {
+		return record{Pending: previous.Pending}, nil // the controller may be creating it
+	}
+	if previous.owns(source, native) {
+		return previous, nil
+	}
+	if owner := metav1.GetControllerOf(native); owner != nil {
+		return record{}, apierrors.NewBadRequest(fmt.Sprintf("cannot adopt the native DaemonSet: it is controlled by %s %q", owner.Kind, owner.Name))
+	}
+	for _, owner := range native.OwnerReferences {
+		warning.AddWarning(ctx, "", fmt.Sprintf("adoption removes the owner %s %q from the native DaemonSet", owner.Kind, owner.Name))
+	}
+	return record{Adopting: true, CopyUID: native.UID, CopyGeneration: native.Generation}, nil
+}
+
+// checkAnnotationsSize reserves space for the record. An object over the limit could not be updated again.
+func (s signingStorage) checkAnnotationsSize(source *appsv1.DaemonSet) error {
+	const limit = validation.TotalAnnotationSizeLimitB - maxRecordSize
+	size := 0
+	for key, value := range source.Annotations {
+		size += len(key) + len(value)
+	}
+	if size <= limit {
+		return nil
+	}
+	return apierrors.NewInvalid(schema.GroupKind{Group: s.sources.resource.Group, Kind: "DaemonSet"}, source.Name,
+		field.ErrorList{field.TooLong(field.NewPath("metadata", "annotations"), "", limit)})
+}
+
+func propagationPolicy(source *appsv1.DaemonSet) metav1.DeletionPropagation {
+	switch {
+	case slices.Contains(source.Finalizers, metav1.FinalizerOrphanDependents):
+		return metav1.DeletePropagationOrphan
+	case slices.Contains(source.Finalizers, metav1.FinalizerDeleteDependents):
+		return metav1.DeletePropagationForeground
+	default:
+		return metav1.DeletePropagationBackground
+	}
+}

@@ -1,0 +1,111 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/fake"
+)
+
+// These states last only for a moment, so test/integration/aggregated cannot produce them reliably.
+
+func TestOwnershipAfterInterruptedSync(t *testing.T) {
+	source := signedSource(t, record{})
+	native := func(revision string) *appsv1.DaemonSet {
+		ds := desiredCopy(source, nil, "agent", revision)
+		ds.UID, ds.Generation = "copy", 2
+		return ds
+	}
+	for name, test := range map[string]struct {
+		record record
+		native *appsv1.DaemonSet
+		want   string
+	}{
+		"before the create":         {record{Pending: "a"}, nil, ""},
+		"after the create":          {record{Pending: "a"}, native("a"), ""},
+		"before the update":         {record{Applied: "a", Pending: "b"}, native("a"), ""},
+		"after the update":          {record{Applied: "a", Pending: "b"}, native("b"), ""},
+		"restored during an update": {record{Applied: "a", Pending: "b"}, native("c"), reasonSourceOutdated},
+		"before the adoption":       {record{Adopting: true, CopyUID: "copy", CopyGeneration: 2}, native("c"), ""},
+		"restored during adoption":  {record{Adopting: true, CopyUID: "copy", CopyGeneration: 1}, native("c"), reasonSourceOutdated},
+		"replaced during adoption":  {record{Adopting: true, CopyUID: "other", CopyGeneration: 2}, native(""), reasonNameConflict},
+	} {
+		c := &controller{Projector: &Projector{sources: &sourceClient{}}}
+		if o, blocked := c.checkOwnership(source, test.native, test.record); o.reason != test.want || blocked != (test.want != "") {
+			t.Errorf("%s: reason %q, blocked %t; want reason %q", name, o.reason, blocked, test.want)
+		}
+	}
+}
+
+func TestDeletionWithOtherFinalizer(t *testing.T) {
+	const hold = "example.com/hold"
+	for name, test := range map[string]struct {
+		// writes has the other finalizers after the deletion, and after each later write.
+		writes   [][]string
+		wantCopy bool
+	}{
+		"held":           {[][]string{{hold}}, true},
+		"released":       {[][]string{{hold}, nil}, false},
+		"foreground":     {[][]string{{hold, metav1.FinalizerDeleteDependents}, {hold}}, false},
+		"orphaned later": {[][]string{{hold}, {hold, metav1.FinalizerOrphanDependents}, nil}, true},
+	} {
+		source := signedSource(t, record{Applied: "a"})
+		native := desiredCopy(source, nil, "agent", "a")
+		native.UID = "copy"
+		c := &controller{Projector: &Projector{key: testKey, host: fake.NewClientset(native)}}
+		store, now := signingStorage{Projector: c.Projector}, metav1.Now()
+		for _, others := range test.writes {
+			old := source.DeepCopy()
+			source.DeletionTimestamp, source.Finalizers = &now, append([]string{finalizer}, others...)
+			if err := store.prepareUserWrite(t.Context(), source, old); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, err := c.deleteCopy(t.Context(), source); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := c.getNative(t.Context(), source.Namespace, source.Name); err != nil || (got != nil) != test.wantCopy {
+			t.Errorf("%s: copy exists = %t, error %v; want %t", name, got != nil, err, test.wantCopy)
+		}
+	}
+}
+
+func TestAdoptionKeepsPruneProtection(t *testing.T) {
+	for key, want := range map[string]bool{
+		"helm.sh/resource-policy":           true,
+		"kustomize.toolkit.fluxcd.io/prune": true,
+		"argocd.argoproj.io/sync-options":   true,
+		"argocd.argoproj.io/tracking-id":    false,
+		"meta.helm.sh/release-name":         false,
+	} {
+		native := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{key: "x"}}}
+		if _, kept := desiredCopy(signedSource(t, record{}), native, "agent", "a").Annotations[key]; kept != want {
+			t.Errorf("%s: kept = %t, want %t", key, kept, want)
+		}
+	}
+}
+
+func TestObservedGeneration(t *testing.T) {
+	daemonSet := func(generation, observed int64) *appsv1.DaemonSet {
+		return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Generation: generation}, Status: appsv1.DaemonSetStatus{ObservedGeneration: observed}}
+	}
+	for name, test := range map[string]struct {
+		source, native *appsv1.DaemonSet
+		upToDate       bool
+		want           int64
+	}{
+		"observed":         {daemonSet(3, 1), daemonSet(7, 7), true, 3},
+		"not yet observed": {daemonSet(3, 1), daemonSet(7, 6), true, 1},
+		"rejected":         {daemonSet(3, 1), daemonSet(7, 7), false, 1},
+		"recreated":        {daemonSet(3, 3), daemonSet(1, 0), true, 2},
+	} {
+		mirrorStatus(test.source, test.native, test.upToDate)
+		if got := test.source.Status.ObservedGeneration; got != test.want {
+			t.Errorf("%s: observedGeneration = %d, want %d", name, got, test.want)
+		}
+	}
+}

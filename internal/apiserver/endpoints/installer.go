@@ -1,0 +1,284 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package endpoints installs API groups into the generic server and serves their discovery documents.
+package endpoints
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/endpoints/discovery"
+	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
+	"k8s.io/apiserver/pkg/registry/rest"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
+	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager"
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/gctuner"
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/server/listcache"
+	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
+)
+
+// API is an API group with its REST storage.
+type API struct {
+	scheme.Served
+	Storage map[string]rest.Storage
+	// ServedAsStored promises that lists and watches return stored objects unmodified, whoever asks. Only then may one
+	// request be served the bytes that were encoded for another.
+	ServedAsStored bool
+}
+
+// root returns /api for the core group and /apis for all others.
+func (a API) root() string {
+	if a.As.Group == "" {
+		return genericapiserver.DefaultLegacyAPIPrefix
+	}
+	return genericapiserver.APIGroupPrefix
+}
+
+// Config configures Install.
+type Config struct {
+	Generic *genericapiserver.Config
+	Scheme  *scheme.Scheme
+	// Watches receives a route for each resource that can be watched.
+	Watches watchhandler.Routes
+}
+
+// Install adds the routes, discovery entries and readiness checks of apis to server.
+func Install(server *genericapiserver.GenericAPIServer, c Config, apis []API) error {
+	return installer{server: server, config: c.Generic, scheme: c.Scheme, watches: c.Watches}.install(apis)
+}
+
+// installer replaces GenericAPIServer.InstallAPIGroups, which takes all conversion from a *runtime.Scheme. Pinnace needs the
+// normalizing codecs and convertors of scheme.Scheme instead. See ADR 0005.
+type installer struct {
+	server *genericapiserver.GenericAPIServer
+	config *genericapiserver.Config
+	scheme *scheme.Scheme
+	// codecs decodes requests and encodes responses. install sets it.
+	codecs listcache.Codecs
+	// costs estimates the cost of patches and of tracking managedFields. install sets it.
+	costs *patchcost.Estimator
+	// watches receives a route for each resource that can be watched.
+	watches watchhandler.Routes
+}
+
+func (i installer) install(apis []API) error {
+	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))
+	if warnings := newDeprecations(i.scheme, apis); len(warnings) > 0 {
+		i.server.Handler.GoRestfulContainer.Filter(warnings.filter)
+	}
+	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
+	i.costs = patchcost.NewEstimator(patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions))
+	i.server.Handler.GoRestfulContainer.Filter(patch.NewLimiter(i.scheme, i.costs).Filter)
+	// As in kube-apiserver, the core group and the named groups have separate type converters. Clients can observe this: writing an
+	// Event through one group drops the managedFields entries of the other.
+	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {
+		groups := slices.DeleteFunc(slices.Clone(apis), func(a API) bool { return a.root() != root })
+		var served []scheme.Served
+		for _, a := range groups {
+			served = append(served, a.Served)
+		}
+		converter, err := fieldmanager.NewTypeConverter(i.config.OpenAPIV3Config, i.scheme, served, i.costs)
+		if err != nil {
+			return err
+		}
+		for _, a := range groups {
+			if err := i.installGroup(a, converter); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// cacheableObjects returns an empty object of each kind that meets the requirements of listcache.New.
+func cacheableObjects(apis []API) (objects []runtime.Object) {
+	for _, a := range apis {
+		for _, resource := range a.Resources {
+			if !a.ServedAsStored || !resource.Stored() || resource.Transient {
+				continue
+			}
+			if object := resource.New(); reflect.TypeOf(object).Elem().Name() == resource.Kind {
+				objects = append(objects, object)
+			}
+		}
+	}
+	return objects
+}
+
+// restrictedSerializer offers a subset of media types, so that negotiation falls back to the client's next choice.
+type restrictedSerializer struct {
+	runtime.NegotiatedSerializer
+	offered []runtime.SerializerInfo
+}
+
+// SupportedMediaTypes implements runtime.NegotiatedSerializer.
+func (c restrictedSerializer) SupportedMediaTypes() []runtime.SerializerInfo { return c.offered }
+
+func withoutProtobuf(codecs runtime.NegotiatedSerializer) runtime.NegotiatedSerializer {
+	offered := slices.DeleteFunc(slices.Clone(codecs.SupportedMediaTypes()), func(info runtime.SerializerInfo) bool {
+		return info.MediaType == runtime.ContentTypeProtobuf
+	})
+	return restrictedSerializer{codecs, offered}
+}
+
+func (i installer) installGroup(a API, converter managedfields.TypeConverter) error {
+	var versions []apidiscoveryv2.APIVersionDiscovery
+	for _, gv := range a.GroupVersions() {
+		resources, err := i.installVersion(a, gv, converter)
+		if err != nil {
+			return fmt.Errorf("could not install %s: %w", gv, err)
+		}
+		versions = append(versions, apidiscoveryv2.APIVersionDiscovery{
+			Freshness: apidiscoveryv2.DiscoveryFreshnessCurrent,
+			Version:   gv.Version,
+			Resources: resources,
+		})
+	}
+	if a.As.Group == "" {
+		i.discoverCore(versions[0])
+	} else {
+		i.discoverGroup(a.Served, versions)
+	}
+	return nil
+}
+
+// installVersion adjusts the codecs in its own copy of the installer.
+func (i installer) installVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) ([]apidiscoveryv2.APIResourceDiscovery, error) {
+	// The cache holds one encoding per hub object, so only the hub version can use it.
+	if gv != a.As || !a.ServedAsStored {
+		i.codecs = listcache.New(i.scheme.Requests, nil, 0)
+	}
+	// Media types are configured per group version, not per resource.
+	if slices.ContainsFunc(a.Resources, func(r resource.Resource) bool {
+		kind := gv.WithKind(r.Kind)
+		return i.scheme.Recognizes(kind) && !i.scheme.SupportsProtobuf(kind)
+	}) {
+		i.codecs.NegotiatedSerializer = withoutProtobuf(i.codecs.NegotiatedSerializer)
+	}
+	group := i.groupVersion(a, gv, converter)
+	resources, _, err := group.InstallREST(i.server.Handler.GoRestfulContainer)
+	if err != nil {
+		return nil, err
+	}
+	codecs := watchhandler.Codecs(i.codecs)
+	// The optimized watch routes add no deprecation warnings.
+	optimizeWatches := !hasDeprecations(i.scheme, a, gv)
+	for _, name := range slices.Sorted(maps.Keys(group.Storage)) {
+		if optimizeWatches {
+			if err := i.watches.Add(group, name, group.Storage[name], codecs, a.ServedAsStored); err != nil {
+				return nil, err
+			}
+		}
+		if storage, ok := group.Storage[name].(rest.StorageWithReadiness); ok {
+			i.server.StorageReadinessHook.RegisterStorage(metav1.GroupVersionResource(gv.WithResource(name)), storage)
+		}
+	}
+	return resources, nil
+}
+
+// storageFor returns the endpoints of the kinds that gv has. All versions share the stores, and so the watch caches.
+func (i installer) storageFor(a API, gv schema.GroupVersion) map[string]rest.Storage {
+	storage := maps.Clone(a.Storage)
+	for _, r := range a.Resources {
+		if !i.scheme.Recognizes(gv.WithKind(r.Kind)) {
+			maps.DeleteFunc(storage, func(path string, _ rest.Storage) bool { return strings.HasPrefix(path+"/", r.Plural+"/") })
+		}
+	}
+	return storage
+}
+
+func (i installer) groupVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) *genericapi.APIGroupVersion {
+	served := make(map[string][]string, len(a.Storage))
+	for _, version := range a.GroupVersions() {
+		for name := range i.storageFor(a, version) {
+			served[name] = append(served[name], version.String())
+		}
+	}
+	return &genericapi.APIGroupVersion{
+		Root:                        a.root(),
+		GroupVersion:                gv,
+		Storage:                     i.storageFor(a, gv),
+		AllServedVersionsByResource: served,
+		// Meta types such as DeleteOptions are v1 in every group.
+		OptionsExternalVersion: &schema.GroupVersion{Version: "v1"},
+
+		Serializer:            fieldmanager.LimitSerializer(i.codecs),
+		ParameterCodec:        i.scheme.ParameterCodec,
+		Typer:                 i.scheme,
+		Creater:               i.scheme,
+		Defaulter:             i.scheme,
+		ConvertabilityChecker: i.scheme,
+		Convertor:             i.scheme.Convertor,
+		UnsafeConvertor:       fieldmanager.LimitConvertor(i.scheme.UnsafeConvertor),
+		Namer:                 runtime.Namer(meta.NewAccessor()),
+		TypeConverter:         converter,
+
+		EquivalentResourceRegistry: i.server.EquivalentResourceRegistry,
+		Authorizer:                 i.server.Authorizer,
+		Admit:                      i.config.AdmissionControl,
+		MinRequestTimeout:          minRequestTimeout(i.config),
+		MaxRequestBodyBytes:        i.config.MaxRequestBodyBytes,
+	}
+}
+
+// discoverCore lists the core group, at /api.
+func (i installer) discoverCore(version apidiscoveryv2.APIVersionDiscovery) {
+	manager := i.server.AggregatedLegacyDiscoveryGroupManager
+	manager.AddGroupVersion("", version)
+	root := discovery.NewLegacyRootAPIHandler(i.config.DiscoveryAddresses, i.server.Serializer, genericapiserver.DefaultLegacyAPIPrefix)
+	handler := aggregated.WrapAggregatedDiscoveryToHandler(root, manager, manager)
+	i.server.Handler.GoRestfulContainer.Add(handler.GenerateWebService(genericapiserver.DefaultLegacyAPIPrefix, metav1.APIVersions{}))
+}
+
+// discoverGroup lists a named group, at /apis and at /apis/<group>.
+func (i installer) discoverGroup(served scheme.Served, versions []apidiscoveryv2.APIVersionDiscovery) {
+	manager, group := i.server.AggregatedDiscoveryGroupManager, discoveryGroup(served)
+	for rank, version := range versions {
+		manager.AddGroupVersion(group.Name, version)
+		manager.SetGroupVersionPriority(metav1.GroupVersion{Group: group.Name, Version: version.Version}, groupPriority(group.Name), len(versions)-rank)
+	}
+	i.server.DiscoveryGroupManager.AddGroup(group)
+	i.server.Handler.GoRestfulContainer.Add(discovery.NewAPIGroupHandler(i.server.Serializer, group).WebService())
+}
+
+// groupPriority orders groups in discovery: kube-apiserver's groups in its order, then all others. Clients resolve an
+// unqualified resource name to the first group that has it.
+func groupPriority(group string) int {
+	groups := kubegroups.Named()
+	if at := slices.Index(groups, group); at >= 0 {
+		return len(groups) - at
+	}
+	return 0
+}
+
+func discoveryGroup(served scheme.Served) metav1.APIGroup {
+	var versions []metav1.GroupVersionForDiscovery
+	for _, gv := range served.GroupVersions() {
+		versions = append(versions, metav1.GroupVersionForDiscovery{GroupVersion: gv.String(), Version: gv.Version})
+	}
+	return metav1.APIGroup{Name: served.As.Group, Versions: versions, PreferredVersion: versions[0]}
+}
+
+// minRequestTimeout returns the minimum duration of a watch without timeoutSeconds.
+func minRequestTimeout(c *genericapiserver.Config) time.Duration {
+	return time.Duration(c.MinRequestTimeout) * time.Second
+}

@@ -1,0 +1,170 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package endpoints
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/emicklei/go-restful/v3"
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
+	"k8s.io/apiserver/pkg/endpoints/filters"
+	"k8s.io/apiserver/pkg/registry/rest"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
+	apistorage "k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/storagebackend"
+	"k8s.io/apiserver/pkg/util/compatibility"
+	"k8s.io/client-go/applyconfigurations"
+	clientrest "k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
+	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// serverPair serves apps/v1 twice from the same storage: through Install, and through the plain k8s.io/apiserver routes. The
+// storage decorators do nothing for the latter, whose request contexts have no recorded patch and no shared watch request.
+type serverPair struct {
+	optimized, upstream *httptest.Server
+	storageWatches      atomic.Int32
+}
+
+type watchCounter struct {
+	apistorage.Interface
+	count *atomic.Int32
+}
+
+func (c watchCounter) Watch(ctx context.Context, key string, options apistorage.ListOptions) (watch.Interface, error) {
+	c.count.Add(1)
+	return c.Interface.Watch(ctx, key, options)
+}
+
+func newServerPair(t *testing.T) *serverPair {
+	t.Helper()
+	pair, served := &serverPair{}, native()
+	s, err := scheme.New(served, scheme.Options{})
+	must(t, err)
+	backend, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: t.TempDir()})
+	must(t, err)
+	t.Cleanup(func() { must(t, backend.Close(context.WithoutCancel(t.Context()))) })
+
+	config := genericapiserver.NewConfig(s.Codecs)
+	config.ExternalAddress, config.LoopbackClientConfig = "localhost:443", &clientrest.Config{}
+	config.EffectiveVersion = compatibility.DefaultBuildEffectiveVersion()
+	config.AdmissionControl, config.Authorization.Authorizer = admission.NewChainHandler(), authorizerfactory.NewAlwaysAllowAuthorizer()
+	openapi.Apply(config, s, served, openapi.Definitions(nil))
+	options := genericoptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
+	options.DefaultStorageMediaType = runtime.ContentTypeProtobuf
+	counted := storage.Wrap(backend.Decorator(), func(inner apistorage.Interface) apistorage.Interface {
+		return watchCounter{inner, &pair.storageWatches}
+	})
+	must(t, storage.Config{
+		Etcd: *options, Scheme: s, Served: served, Backend: backend, Cached: storage.WithSharedWatches(patch.WithCostLimit(counted)),
+	}.ApplyTo(config))
+	server, err := config.Complete(nil).New("test", genericapiserver.NewEmptyDelegate())
+	must(t, err)
+
+	apps := slices.IndexFunc(served, func(group scheme.Served) bool { return group.As == appsv1.SchemeGroupVersion })
+	api := API{Served: served[apps], ServedAsStored: true}
+	api.Storage, err = registry.Groups()[apps].Storage(registry.Deps{
+		Scheme: s.Scheme, GroupVersion: api.As, Clock: clock.RealClock{}, RESTOptions: config.RESTOptionsGetter,
+	})
+	must(t, err)
+	for _, resource := range api.Storage {
+		t.Cleanup(resource.Destroy)
+	}
+	must(t, wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+		return api.Storage["daemonsets"].(rest.StorageWithReadiness).ReadinessCheck() == nil, nil
+	}))
+	serve := func(handler http.Handler) *httptest.Server {
+		running := httptest.NewServer(filters.WithAuditInit(filters.WithRequestInfo(filters.WithWarningRecorder(handler), config.RequestInfoResolver)))
+		running.Client().Timeout = time.Minute
+		t.Cleanup(running.Close)
+		return running
+	}
+
+	routes := watchhandler.NewRoutes()
+	must(t, Install(server, Config{Generic: config, Scheme: s, Watches: routes}, []API{api}))
+	pair.optimized = serve(watchhandler.WithRoutes(server.Handler.Director, routes))
+
+	group := installer{server: server, config: config, scheme: s}.groupVersion(api, api.As, applyconfigurations.NewTypeConverter(s.Scheme))
+	group.Serializer, group.UnsafeConvertor = s.Requests, s.UnsafeConvertor
+	container := restful.NewContainer()
+	_, _, err = group.InstallREST(container)
+	must(t, err)
+	pair.upstream = serve(container)
+	return pair
+}
+
+// apply creates or updates a DaemonSet and returns its resource version.
+func (s *serverPair) apply(t *testing.T, name, image string) string {
+	t.Helper()
+	response := testRequest{
+		method: http.MethodPatch, path: daemonSets + "/" + name + "?fieldManager=first",
+		contentType: string(types.ApplyYAMLPatchType), body: daemonSet(name, image),
+	}.open(t, s.upstream)
+	var object metav1.PartialObjectMetadata
+	must(t, json.NewDecoder(response.body).Decode(&object))
+	return object.ResourceVersion
+}
+
+type testRequest struct {
+	method, path, accept, contentType, body string
+	// code is the expected status. Zero accepts any success.
+	code int
+}
+
+type testResponse struct {
+	header string
+	body   io.Reader
+}
+
+func (r testRequest) open(t *testing.T, server *httptest.Server) testResponse {
+	t.Helper()
+	request, err := http.NewRequestWithContext(t.Context(), r.method, server.URL+r.path, strings.NewReader(r.body))
+	must(t, err)
+	request.Header.Set("Accept", r.accept)
+	request.Header.Set("Content-Type", r.contentType)
+	response, err := server.Client().Do(request)
+	must(t, err)
+	t.Cleanup(func() { _ = response.Body.Close() })
+	if response.StatusCode != r.code && (r.code != 0 || response.StatusCode >= http.StatusMultipleChoices) {
+		body, _ := io.ReadAll(response.Body)
+		t.Fatalf("%s %s: unexpected status %s: %.500s", r.method, r.path, response.Status, body)
+	}
+	response.Header.Del("Date")
+	response.Header.Del("Audit-Id")
+	return testResponse{fmt.Sprintln(response.Header), response.Body}
+}
+
+// send returns the headers and the body of the response.
+func (r testRequest) send(t *testing.T, server *httptest.Server) string {
+	t.Helper()
+	response := r.open(t, server)
+	body, err := io.ReadAll(response.body)
+	must(t, err)
+	return response.header + string(body)
+}

@@ -1,0 +1,198 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package watchhandler serves watch requests with smaller goroutine stacks than the routes of k8s.io/apiserver need.
+//
+// Much of an idle watch's memory is its stack, which routing and setup grow to 32 KiB. This package runs setup and encoding on
+// other goroutines, so 16 KiB is enough. The APIServingWithRoutine feature gate has the same goal, but makes audit and metrics
+// record a watch as complete when it starts.
+package watchhandler
+
+import (
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/endpoints/handlers"
+	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
+	"k8s.io/apiserver/pkg/endpoints/metrics"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/endpoints/responsewriter"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/server/routine"
+
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/pkg/server/listcache"
+	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
+)
+
+// Routes holds the watch handlers by resource. It must not be modified once the server is serving.
+type Routes map[schema.GroupVersionResource]route
+
+// NewRoutes returns an empty route table.
+func NewRoutes() Routes { return Routes{} }
+
+// route holds the watch handlers of a resource.
+type route struct {
+	// root is the path of the group and version.
+	root string
+	// namespaced is nil for a cluster-scoped resource.
+	all, namespaced http.Handler
+}
+
+// WithRoutes serves ordinary watch requests. All others, including any that the upstream router might reject, go to next.
+func WithRoutes(next http.Handler, served Routes) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if handler := served.find(r); handler != nil {
+			handler.ServeHTTP(w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func (s Routes) find(r *http.Request) http.Handler {
+	info, ok := request.RequestInfoFrom(r.Context())
+	if !ok || info.Verb != "watch" || r.Method != http.MethodGet || !acceptsKnownType(r.Header.Get("Accept")) || r.URL.Query().Has(pinnacestorage.ShardSelectorParameter) {
+		return nil
+	}
+	resource, ok := s[schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}]
+	switch {
+	case !ok:
+	case r.URL.Path == path.Join(resource.root, info.Resource):
+		return resource.all
+	case resource.namespaced != nil && r.URL.Path == path.Join(resource.root, "namespaces", info.Namespace, info.Resource):
+		return resource.namespaced
+	}
+	return nil
+}
+
+// acceptsKnownType reports whether the upstream router is certain to accept an Accept header.
+func acceptsKnownType(accept string) bool {
+	for one := range strings.SplitSeq(accept, ",") {
+		switch mediaType, _, _ := strings.Cut(one, ";"); strings.TrimSpace(mediaType) {
+		case "*/*", runtime.ContentTypeJSON, runtime.ContentTypeProtobuf:
+			return true
+		}
+	}
+	return accept == ""
+}
+
+// Add registers a resource if it can be watched. Apart from the codecs, the RequestScope must match the one that
+// k8s.io/apiserver/pkg/endpoints/installer.go builds. share lets equivalent requests use one storage watch.
+func (s Routes) Add(group *genericapi.APIGroupVersion, resource string, storage rest.Storage, codecs listcache.WatchCodecs, share bool) error {
+	lister, lists := storage.(rest.Lister)
+	watcher, isWatched := storage.(rest.Watcher)
+	scoper, scoped := storage.(rest.Scoper)
+	if !lists || !isWatched || !scoped {
+		return nil
+	}
+	kind, err := genericapi.GetResourceKind(group.GroupVersion, storage, group.Typer)
+	if err != nil {
+		return err
+	}
+	acceptor, _ := storage.(rest.GroupVersionAcceptor)
+	gvr := group.GroupVersion.WithResource(resource)
+	formats := map[string]*sharedwatch.Format{}
+	for _, info := range codecs.SupportedMediaTypes() {
+		if share && (info.MediaType == runtime.ContentTypeJSON || info.MediaType == runtime.ContentTypeProtobuf) {
+			formats[info.MediaType] = sharedwatch.NewFormat(codecs, info, group.GroupVersion)
+		}
+	}
+	handler := func(scope string) http.Handler {
+		requestScope := &handlers.RequestScope{
+			Namer:                       handlers.ContextBasedNaming{Namer: group.Namer, ClusterScoped: !scoper.NamespaceScoped()},
+			Serializer:                  codecs,
+			ParameterCodec:              group.ParameterCodec,
+			Creater:                     group.Creater,
+			Convertor:                   group.Convertor,
+			Defaulter:                   group.Defaulter,
+			Typer:                       group.Typer,
+			UnsafeConvertor:             group.UnsafeConvertor,
+			Authorizer:                  group.Authorizer,
+			EquivalentResourceMapper:    group.EquivalentResourceRegistry,
+			TableConvertor:              lister,
+			AcceptsGroupVersionDelegate: acceptor,
+			Resource:                    gvr,
+			Kind:                        kind,
+			HubGroupVersion:             schema.GroupVersion{Group: kind.Group, Version: runtime.APIVersionInternal},
+			MetaGroupVersion:            metav1.SchemeGroupVersion,
+			MaxRequestBodyBytes:         group.MaxRequestBodyBytes,
+		}
+		list := handlers.ListResource(lister, sharedwatch.Watcher(watcher), requestScope, false, group.MinRequestTimeout)
+		return instrument(gvr, scope, func(w http.ResponseWriter, r *http.Request) (written int) {
+			shared := sharedwatch.NewRequest(gvr)
+			defer shared.Close()
+			withSetupGoroutine(func(w http.ResponseWriter, r *http.Request) {
+				if sendsInitialEvents(r.URL.Query()) {
+					codecs.Begin(storage.New())
+				}
+				list(w, r.WithContext(shared.With(r.Context(), formats[sharedMediaType(r, requestScope)])))
+			})(w, r)
+			return shared.Serve(w, r)
+		})
+	}
+	served := route{root: path.Join(group.Root, gvr.Group, gvr.Version), all: handler("cluster")}
+	if scoper.NamespaceScoped() {
+		served.namespaced = handler("namespace")
+	}
+	s[gvr] = served
+	return nil
+}
+
+// instrument is metrics.InstrumentHandlerFunc for a handler that also writes to the underlying ResponseWriter, and returns the
+// size of those writes.
+func instrument(gvr schema.GroupVersionResource, scope string, handler func(http.ResponseWriter, *http.Request) int) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		received, ok := request.ReceivedTimestampFrom(r.Context())
+		if !ok {
+			received = time.Now()
+		}
+		counted := &metrics.ResponseWriterDelegator{ResponseWriter: w}
+		written := handler(responsewriter.WrapForHTTP1Or2(counted), r)
+		metrics.MonitorRequest(r, "LIST", gvr.Group, gvr.Version, gvr.Resource, "", scope, metrics.APIServerComponent, false, "",
+			counted.Status(), counted.ContentLength()+written, time.Since(received))
+	})
+}
+
+// sharedMediaType returns the media type of a watch, or "" if it cannot be shared because it converts objects or uses a
+// WebSocket.
+func sharedMediaType(r *http.Request, requestScope *handlers.RequestScope) string {
+	requested, _, err := negotiation.NegotiateOutputMediaType(r, requestScope.Serializer, requestScope)
+	if err != nil || requested.Convert != nil || r.Header.Get("Upgrade") != "" {
+		return ""
+	}
+	info, err := negotiation.NegotiateOutputMediaTypeStream(r, requestScope.Serializer, requestScope)
+	if err != nil {
+		return "" // the upstream handler reports the error
+	}
+	return info.MediaType
+}
+
+// sendsInitialEvents reports whether a watch starts with an event for each existing object.
+func sendsInitialEvents(query url.Values) bool {
+	if !query.Has("sendInitialEvents") {
+		version := query.Get("resourceVersion")
+		return version == "" || version == "0"
+	}
+	value := query.Get("sendInitialEvents")
+	return value != "0" && !strings.EqualFold(value, "false")
+}
+
+// withSetupGoroutine runs handler on a temporary goroutine, and then the event loop that it deferred on the request's
+// goroutine.
+func withSetupGoroutine(handler http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var deferred routine.Task
+		runAndWait(func() { handler(w, r.WithContext(routine.WithTask(r.Context(), &deferred))) }, func(task func()) { go task() })
+		if deferred.Func != nil {
+			deferred.Func()
+		}
+	}
+}

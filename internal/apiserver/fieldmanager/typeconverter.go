@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package fieldmanager provides the type converter that tracks managedFields, and bounds the cost of tracking them.
+package fieldmanager
+
+import (
+	"fmt"
+
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	openapibuilder3 "k8s.io/kube-openapi/pkg/builder3"
+	"k8s.io/kube-openapi/pkg/common"
+	openapiutil "k8s.io/kube-openapi/pkg/util"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/unvalidated"
+	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
+	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
+)
+
+// NewTypeConverter builds the field manager's type converter for groups from their OpenAPI schemas, and registers the schemas
+// with costs.
+func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, costs *patchcost.Estimator) (managedfields.TypeConverter, error) {
+	var kinds []schema.GroupVersionKind
+	for _, group := range groups {
+		kinds = append(kinds, trackedKinds(s, group)...)
+	}
+	// A subresource named scale can also serve the whole object, in which case there is no definition of Scale.
+	scale := autoscalingv1.SchemeGroupVersion.WithKind("Scale")
+	if _, defined := config.Definitions[autoscalingv1.Scale{}.OpenAPIModelName()]; defined && s.Recognizes(scale) {
+		kinds = append(kinds, scale)
+	}
+	var names []string
+	objects := map[schema.GroupVersionKind]runtime.Object{}
+	for _, kind := range kinds {
+		served, err := s.New(kind) // the hub may have another type
+		if err != nil {
+			return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
+		}
+		names = append(names, openapiutil.GetCanonicalTypeName(served))
+		served.GetObjectKind().SetGroupVersionKind(kind)
+		objects[kind] = served
+	}
+	models, err := openapibuilder3.BuildOpenAPIDefinitionsForResources(config, names...)
+	if err != nil {
+		return nil, fmt.Errorf("could not build the OpenAPI models: %w", err)
+	}
+	converter, err := managedfields.NewTypeConverter(models, false)
+	if err != nil {
+		return nil, fmt.Errorf("building the managedFields type converter: %w", err)
+	}
+	fast, err := unvalidated.New(converter, objects)
+	if err != nil {
+		return nil, fmt.Errorf("building the managedFields type converter: %w", err)
+	}
+	for _, empty := range objects {
+		if err := costs.Register(converter, empty); err != nil {
+			return nil, err
+		}
+	}
+	return sizeLimitedConverter{fast, costs}, nil
+}
+
+// trackedKinds returns the kinds that managedFields can refer to. They include unserved versions, because the field manager
+// drops the entries of a version that it has no schema for.
+func trackedKinds(s *scheme.Scheme, group scheme.Served) []schema.GroupVersionKind {
+	var kinds []schema.GroupVersionKind
+	for _, resource := range group.Resources {
+		kinds = append(kinds, group.As.WithKind(resource.Kind))
+		for _, version := range group.Versions {
+			if kind := group.WithVersion(version.Name).WithKind(resource.Kind); version.Name != group.Version && s.Recognizes(kind) {
+				kinds = append(kinds, kind)
+			}
+		}
+	}
+	return kinds
+}

@@ -1,0 +1,420 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package goaway_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"math/big"
+	"net"
+	"net/http"
+	"net/http/httptrace"
+	"net/http/httputil"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/pkg/server"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
+)
+
+// startUpstream starts an API server and returns its loopback client config. setup is called before it runs.
+func startUpstream(t *testing.T, setup func(*genericapiserver.GenericAPIServer)) *rest.Config {
+	t.Helper()
+	o, err := options.NewStandalone()
+	must(t, err)
+	o.DataDir, o.SecureServing.BindPort, o.ServerRun.ShutdownWatchTerminationGracePeriod = t.TempDir(), 0, 0
+	completed, err := o.Complete()
+	must(t, err)
+	config, err := server.NewConfig(t.Context(), completed)
+	must(t, err)
+	s, err := server.New(t.Context(), config.Complete())
+	must(t, err)
+	setup(s.Generic)
+	done := make(chan error, 1)
+	go func() { done <- s.Run(t.Context()) }()
+	t.Cleanup(func() { must(t, <-done) })
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	must(t, s.WaitReady(ctx))
+	return s.Generic.LoopbackClientConfig
+}
+
+// start starts an API server whose connections are handled by a goaway.Server.
+func start(t *testing.T, chance float64, proxies dynamiccertificates.CAContentProvider) (*goaway.Server, *http.Client, *rest.Config) {
+	t.Helper()
+	var s *goaway.Server
+	loopback := startUpstream(t, func(generic *genericapiserver.GenericAPIServer) {
+		var err error
+		s, err = goaway.New(t.Context(), generic, goaway.Config{Chance: chance, FrontProxyCA: proxies})
+		must(t, err)
+		s.SetMinAge(time.Second)
+		go s.Serve(func(err error) { t.Error(err) })
+	})
+	client, err := rest.HTTPClientFor(loopback)
+	must(t, err)
+	return s, client, loopback
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+const (
+	createNamespace = "/api/v1/namespaces?dryRun=All"
+	namespaceBody   = `{"metadata":{"generateName":"a-"}}`
+)
+
+// Clients that are rebalanced reconnect without losing a request.
+func TestRebalance(t *testing.T) {
+	t.Parallel()
+	_, client, loopback := start(t, 1, nil)
+	var clients sync.WaitGroup
+	for range 4 {
+		clients.Go(func() {
+			connections := map[string]bool{}
+			for len(connections) < 4 {
+				connection, err := send(t.Context(), client, loopback.Host+createNamespace, namespaceBody)
+				if err != nil {
+					t.Error(err)
+					return
+				}
+				connections[connection] = true
+			}
+		})
+	}
+	clients.Wait()
+}
+
+// Clients that are drained while they send reconnect without losing a request.
+func TestDrain(t *testing.T) {
+	t.Parallel()
+	s, client, loopback := start(t, 0, nil)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for range 5 {
+		before, err := send(ctx, client, loopback.Host+"/version", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var clients, started sync.WaitGroup
+		// Large responses span many frames.
+		for path, body := range map[string]string{createNamespace: namespaceBody, "/openapi/v2": ""} {
+			for range 4 {
+				started.Add(1)
+				clients.Go(func() {
+					connection, err := send(ctx, client, loopback.Host+path, body)
+					started.Done()
+					for err == nil && connection == before {
+						connection, err = send(ctx, client, loopback.Host+path, body)
+					}
+					if err != nil {
+						t.Error(err)
+					}
+				})
+			}
+		}
+		started.Wait()
+		s.Drain()
+		clients.Wait()
+	}
+}
+
+// Clients see the same TLS parameters, HTTP/2 settings and responses as with the upstream server.
+func TestMatchesUpstream(t *testing.T) {
+	t.Parallel()
+	upstream := startUpstream(t, func(*genericapiserver.GenericAPIServer) {})
+	_, _, loopback := start(t, 0, nil)
+	if diff := cmp.Diff(handshake(t, upstream.Host), handshake(t, loopback.Host)); diff != "" {
+		t.Errorf("handshake (-upstream +got):\n%s", diff)
+	}
+	for _, path := range []string{"/version", "/apis/apps/v1", "/api/v1/namespaces/missing"} {
+		if diff := cmp.Diff(dumpResponse(t, upstream, path), dumpResponse(t, loopback, path)); diff != "" {
+			t.Errorf("GET %s (-upstream +got):\n%s", path, diff)
+		}
+	}
+}
+
+// dumpResponse returns the response to a GET, without the headers that differ for each request.
+func dumpResponse(t *testing.T, config *rest.Config, path string) string {
+	t.Helper()
+	client, err := rest.HTTPClientFor(config)
+	must(t, err)
+	response, err := client.Get(config.Host + path)
+	must(t, err)
+	defer response.Body.Close()
+	response.Header.Del("Date")
+	response.Header.Del("Audit-Id")
+	dump, err := httputil.DumpResponse(response, true)
+	must(t, err)
+	return string(dump)
+}
+
+// An unauthenticated request closes its connection, unless the connection belongs to kube-aggregator.
+func TestAggregatorConnectionStaysOpen(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	ca, err := pki.NewCA(pki.Terms{Name: "proxies", NotBefore: now.Add(-time.Minute), NotAfter: now.Add(time.Hour)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	proxy, err := ca.IssueClient("aggregator", nil, time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	proxies, err := dynamiccertificates.NewStaticCAContent("proxies", ca.CertPEM)
+	if err != nil {
+		t.Fatal(err)
+	}
+	late := &lateCA{CAContentProvider: proxies}
+	root, intermediate := newRoot(t, ca)
+	for name, c := range map[string]struct {
+		proxies dynamiccertificates.CAContentProvider
+		// chain holds the intermediates that the client presents.
+		chain []byte
+		keeps bool
+	}{
+		"no front proxy CA":                  {nil, nil, false},
+		"aggregator":                         {proxies, nil, true},
+		"CA loaded after connecting":         {late, nil, true},
+		"aggregator with an intermediate CA": {root, intermediate, true},
+		"client of another CA":               {root, nil, false},
+	} {
+		late.loaded.Store(false)
+		_, _, loopback := start(t, 0, c.proxies)
+		config := rest.AnonymousClientConfig(loopback)
+		config.CertData, config.KeyData = slices.Concat(proxy.CertPEM, c.chain), proxy.KeyPEM
+		config.Dial = (&net.Dialer{}).DialContext // prevents transport sharing
+		client, err := rest.HTTPClientFor(config)
+		if err != nil {
+			t.Fatal(err)
+		}
+		// Without an identity header the requests are unauthenticated.
+		connections := map[string]bool{}
+		for range 3 {
+			trace := &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
+				connections[got.Conn.LocalAddr().String()] = true
+				time.Sleep(20 * time.Millisecond) // let the server accept the connection first
+				late.loaded.Store(true)
+			}}
+			request, err := http.NewRequestWithContext(httptrace.WithClientTrace(t.Context(), trace), http.MethodGet, loopback.Host+"/apis", nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			response, err := client.Do(request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := io.Copy(io.Discard, response.Body); err != nil {
+				t.Error(err)
+			}
+			_ = response.Body.Close()
+			if response.StatusCode != http.StatusUnauthorized {
+				t.Errorf("%s: got %s", name, response.Status)
+			}
+		}
+		if keeps := len(connections) == 1; keeps != c.keeps {
+			t.Errorf("%s: three requests took %d connections", name, len(connections))
+		}
+	}
+}
+
+// newRoot returns a new root CA, and ca's certificate reissued as an intermediate under it.
+func newRoot(t *testing.T, ca pki.KeyPair) (root dynamiccertificates.CAContentProvider, intermediate []byte) {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "root"}, NotBefore: ca.Certificate.NotBefore, NotAfter: ca.Certificate.NotAfter,
+		KeyUsage: x509.KeyUsageCertSign, BasicConstraintsValid: true, IsCA: true,
+	}
+	sign := func(certificate *x509.Certificate, public any) []byte {
+		der, err := x509.CreateCertificate(rand.Reader, certificate, template, public, key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+	}
+	root, err = dynamiccertificates.NewStaticCAContent("root", sign(template, key.Public()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return root, sign(ca.Certificate, ca.Key.Public())
+}
+
+// lateCA is a CA that is loaded after startup.
+type lateCA struct {
+	dynamiccertificates.CAContentProvider
+	loaded atomic.Bool
+}
+
+// VerifyOptions implements dynamiccertificates.CAContentProvider.
+func (l *lateCA) VerifyOptions() (x509.VerifyOptions, bool) {
+	options, ok := l.CAContentProvider.VerifyOptions()
+	return options, ok && l.loaded.Load()
+}
+
+// handshake returns the TLS parameters and HTTP/2 settings that a server announces.
+func handshake(t *testing.T, host string) []string {
+	t.Helper()
+	var out []string
+	dialer := tls.Dialer{Config: &tls.Config{
+		InsecureSkipVerify: true, NextProtos: []string{http2.NextProtoTLS}, //nolint:gosec // no secret is sent
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			out = append(out, "asks for a certificate")
+			return &tls.Certificate{}, nil
+		},
+	}}
+	connection, err := dialer.DialContext(t.Context(), "tcp", strings.TrimPrefix(host, "https://"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = connection.Close() }()
+	state := connection.(*tls.Conn).ConnectionState()
+	out = append(out, state.NegotiatedProtocol, tls.VersionName(state.Version))
+	framer := http2.NewFramer(connection, connection)
+	if err := goaway.WritePreface(connection, framer); err != nil {
+		t.Fatal(err)
+	}
+	for {
+		frame, err := framer.ReadFrame()
+		if err != nil {
+			t.Fatal(err)
+		}
+		switch frame := frame.(type) {
+		case *http2.SettingsFrame:
+			_ = frame.ForeachSetting(func(setting http2.Setting) error {
+				out = append(out, setting.String())
+				return nil
+			})
+		case *http2.WindowUpdateFrame:
+			return append(out, fmt.Sprintf("window increment %d", frame.Increment))
+		}
+	}
+}
+
+// A client that ignores GOAWAY does not get a second one.
+func TestGoAwayIsSentOnce(t *testing.T) {
+	t.Parallel()
+	_, _, loopback := start(t, 1, nil)
+	config, err := rest.TLSConfigFor(loopback)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.NextProtos = []string{http2.NextProtoTLS}
+	connection, err := (&tls.Dialer{Config: config}).DialContext(t.Context(), "tcp", strings.TrimPrefix(loopback.Host, "https://"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = connection.Close() }()
+	if err := connection.SetDeadline(time.Now().Add(time.Minute)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := io.WriteString(connection, http2.ClientPreface); err != nil {
+		t.Fatal(err)
+	}
+	frames := http2.NewFramer(connection, connection)
+	if err := frames.WriteSettings(); err != nil {
+		t.Fatal(err)
+	}
+	if err := frames.WriteWindowUpdate(0, 1<<30); err != nil { // enough for all responses
+		t.Fatal(err)
+	}
+	var request bytes.Buffer
+	encoder := hpack.NewEncoder(&request)
+	goaways, after := 0, 0
+	for stream := uint32(1); after < 10; stream += 2 {
+		request.Reset()
+		for _, field := range []hpack.HeaderField{
+			{Name: ":method", Value: "GET"}, {Name: ":scheme", Value: "https"}, {Name: ":path", Value: "/version"},
+			{Name: "authorization", Value: "Bearer " + loopback.BearerToken},
+		} {
+			if err := encoder.WriteField(field); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := frames.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: request.Bytes(), EndStream: true, EndHeaders: true}); err != nil {
+			t.Fatal(err)
+		}
+		for ended := false; !ended; {
+			frame, err := frames.ReadFrame()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if frame.Header().Type == http2.FrameGoAway {
+				goaways++
+			}
+			ended = frame.Header().StreamID == stream && frame.Header().Flags.Has(http2.FlagDataEndStream)
+		}
+		if goaways > 0 {
+			after++
+		}
+	}
+	if goaways != 1 {
+		t.Errorf("got %d GOAWAY frames, want 1", goaways)
+	}
+}
+
+// send performs a request and returns the local address of its connection. It retries requests that failed before
+// anything was sent, which a server cannot prevent (golang/go#62450).
+func send(ctx context.Context, client *http.Client, url, body string) (connection string, err error) {
+	for {
+		var sent atomic.Bool
+		connection, err = sendOnce(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { sent.Store(true) }}), client, url, body)
+		if err == nil || sent.Load() || ctx.Err() != nil {
+			return connection, err
+		}
+	}
+}
+
+func sendOnce(ctx context.Context, client *http.Client, url, body string) (connection string, err error) {
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) { connection = got.Conn.LocalAddr().String() }})
+	method := http.MethodGet
+	if body != "" {
+		method = http.MethodPost
+	}
+	request, err := http.NewRequestWithContext(ctx, method, url, io.NopCloser(strings.NewReader(body))) // not replayable
+	if err != nil {
+		return "", err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := client.Do(request)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = response.Body.Close() }()
+	if _, err := io.Copy(io.Discard, response.Body); err != nil {
+		return "", err
+	}
+	if response.ProtoMajor != 2 || response.StatusCode > http.StatusCreated {
+		return "", fmt.Errorf("%s %s: %s %s", method, url, response.Proto, response.Status)
+	}
+	return connection, nil
+}

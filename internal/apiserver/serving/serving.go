@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package serving manages the listener and the connections of the API server, from startup to shutdown.
+package serving
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving/bufferedconn"
+	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
+)
+
+// flushTimeout bounds the final flush. It is enough for a full write buffer at 0.3 Mbit/s.
+const flushTimeout = 5 * time.Second
+
+// Config configures Run.
+type Config struct {
+	// GoAway, if set, replaces the upstream HTTP server with one that drains HTTP/2 connections gracefully.
+	GoAway *goaway.Config
+	// PreShutdownTimeout is the longest that the pre-shutdown hooks keep the server accepting requests.
+	PreShutdownTimeout time.Duration
+}
+
+// Run serves until ctx is done and all connections have been drained or closed. If the listener fails, Run calls
+// cancel, which must cancel ctx. The server's handler chain must include WithConnectionTracking.
+func Run(ctx context.Context, cancel context.CancelCauseFunc, server *genericapiserver.GenericAPIServer, c Config) error {
+	buffered := bufferedconn.NewListener(&fileLimitListener{Listener: server.SecureServingInfo.Listener, logger: klog.FromContext(ctx)})
+	listener := newTrackingListener(buffered)
+	server.SecureServingInfo.Listener = listener
+
+	stopped := make(chan struct{})
+	defer close(stopped)
+	defer buffered.Flush(flushTimeout)
+	// By this time even the last accepted request has timed out.
+	limit := max(server.ShutdownDelayDuration, c.PreShutdownTimeout) + server.ShutdownTimeout
+	go listener.closeAfter(ctx, limit, stopped)
+
+	prepared := server.PrepareRun()
+	if c.GoAway == nil {
+		return prepared.RunWithContext(ctx)
+	}
+	// Keep reloading certificates during the shutdown delay.
+	reloadCtx, stopReloading := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopReloading()
+	httpServer, err := goaway.New(reloadCtx, server, *c.GoAway)
+	if err != nil {
+		return err
+	}
+	go httpServer.Serve(cancel)
+	err = prepared.RunWithContext(ctx)
+	return errors.Join(err, httpServer.Shutdown(ctx))
+}

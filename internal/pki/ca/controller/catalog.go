@@ -1,0 +1,95 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package controller knows the server's CAs, publishes them as CertificateAuthorities and ClusterTrustBundles, and
+// rotates the generated ones.
+package controller
+
+import (
+	"crypto/x509"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// Authority is a CA and its use.
+type Authority struct {
+	Name string
+	Ring keyring.Ring
+	// Generated is true if the server generated the CA and can rotate it.
+	Generated bool
+	// Signers sign CSRs with it, and PodSigners sign PodCertificateRequests.
+	Signers, PodSigners []Signer
+}
+
+// Signer is a signer that uses a CA.
+type Signer struct {
+	Name        string
+	MaxDuration time.Duration
+}
+
+// Catalog is this replica's view of the CAs. It is safe for concurrent use, and its zero value is empty.
+type Catalog struct {
+	// Own returns the standalone server's own CA, which exists even if no signers are loaded. It is nil in aggregated mode.
+	Own func() keyring.Ring
+
+	configured atomic.Pointer[configured]
+}
+
+type configured struct {
+	config *signers.Configuration
+	rings  map[string]keyring.Ring
+}
+
+// Set replaces the configuration. rings has a ring for each of its authorities.
+func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
+	c.configured.Store(&configured{config: signers.WithDefaults(config), rings: rings})
+}
+
+// All returns the CAs, starting with the server's own.
+func (c *Catalog) All() []Authority {
+	var all []Authority
+	if c.Own != nil {
+		ring := c.Own()
+		all = append(all, Authority{Name: signers.OwnAuthority, Ring: ring, Generated: ring.IsGenerated(signers.OwnAuthority)})
+	}
+	current := c.configured.Load()
+	if current == nil {
+		return all
+	}
+	for _, authority := range current.config.Authorities {
+		ring := current.rings[authority.Name]
+		all = append(all, Authority{Name: authority.Name, Ring: ring, Generated: authority.CertificateFile == "" && ring.IsGenerated(authority.Name)})
+	}
+	for i := range all {
+		for _, signer := range current.config.Signers {
+			if signer.Authority == all[i].Name {
+				all[i].Signers = append(all[i].Signers, Signer{signer.SignerName, signer.MaxDuration.Duration})
+			}
+		}
+		for _, signer := range current.config.PodSigners {
+			if signer.Authority == all[i].Name {
+				all[i].PodSigners = append(all[i].PodSigners, Signer{signer.SignerName, signer.MaxDuration.Duration})
+			}
+		}
+	}
+	return all
+}
+
+// Get returns a CA by name.
+func (c *Catalog) Get(name string) (Authority, bool) {
+	all := c.All()
+	if i := slices.IndexFunc(all, func(a Authority) bool { return a.Name == name }); i >= 0 {
+		return all[i], true
+	}
+	return Authority{}, false
+}
+
+// Roots returns the certificates that clients of a CA must trust, which are none for an unknown name.
+func (c *Catalog) Roots(name string) []*x509.Certificate {
+	authority, _ := c.Get(name)
+	return authority.Ring.Roots()
+}

@@ -1,0 +1,260 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controller
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// Name identifies the controller in user agents.
+const Name = "certificateauthority-controller"
+
+const (
+	// resyncPeriod is how long an edited or deleted ClusterTrustBundle can stay that way.
+	resyncPeriod = time.Minute
+	firstRetry   = 200 * time.Millisecond
+)
+
+// Store holds the rings of generated CAs.
+type Store interface {
+	// Refresh loads the changes of other replicas into the Catalog.
+	Refresh(ctx context.Context) error
+	// Update stores the next revision of a ring, and returns once this replica signs with it and the Catalog has it.
+	Update(ctx context.Context, authority string, ring keyring.Ring) error
+}
+
+// Controller publishes and rotates CAs. It must run on the replica that signs.
+type Controller struct {
+	Catalog *Catalog
+	Store   Store
+	// Changed is signaled when the Catalog changes.
+	Changed <-chan struct{}
+	// API and TrustBundles connect to this server.
+	API          pkiclient.Interface
+	TrustBundles certificatesclient.ClusterTrustBundleInterface
+	// PublishPodSigners publishes a CA's roots in the host cluster. It is needed only if there are pod signers.
+	PublishPodSigners func(ctx context.Context, authority string) error
+	// AdminExpiry returns when the administrator's certificate expires. It is needed only for the server's own CA.
+	AdminExpiry func() time.Time
+	// Stored returns the names of the CAs in the data directory. It is needed only for the server's own CA.
+	Stored func() ([]string, error)
+	// Propagation is how long a replica may take to act on a change of a ring. OwnStaleness is how long one that cannot
+	// reach etcd keeps authenticating clients with the server's own CA.
+	Propagation, OwnStaleness time.Duration
+	Clock                     clock.PassiveClock
+}
+
+// Run reconciles all CAs whenever something changes or a step is due, until ctx is done.
+func (c Controller) Run(ctx context.Context) {
+	edited := make(chan struct{}, 1)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { c.watch(ctx, edited) })
+
+	for retry := firstRetry; ctx.Err() == nil; {
+		delay, err := c.reconcileAll(ctx)
+		if err == nil {
+			retry = firstRetry
+		} else {
+			// The first failures are usually conflicts, or come from caches that are still starting.
+			if retry >= time.Second && ctx.Err() == nil {
+				klog.FromContext(ctx).Error(err, "Failed to publish or rotate CAs; retrying")
+			}
+			delay, retry = min(delay, retry), min(2*retry, resyncPeriod)
+		}
+		select {
+		case <-ctx.Done():
+		case <-c.Changed:
+		case <-edited:
+		case <-time.After(delay):
+		}
+	}
+}
+
+// watch signals edited when the spec of a CertificateAuthority changes.
+func (c Controller) watch(ctx context.Context, edited chan<- struct{}) {
+	signal := func() {
+		select {
+		case edited <- struct{}{}:
+		default:
+		}
+	}
+	_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
+		ListerWatcher: cache.NewListWatchFromClient(c.API.RESTClient(), "certificateauthorities", metav1.NamespaceAll, fields.Everything()),
+		ObjectType:    &pkiv1alpha1.CertificateAuthority{},
+		Handler: cache.FilteringResourceEventHandler{
+			FilterFunc: func(obj any) bool {
+				ca, ok := obj.(*pkiv1alpha1.CertificateAuthority)
+				return ok && ca.Generation != ca.Status.ObservedGeneration
+			},
+			Handler: cache.ResourceEventHandlerFuncs{AddFunc: func(any) { signal() }, UpdateFunc: func(_, _ any) { signal() }},
+		},
+	})
+	informer.RunWithContext(ctx)
+}
+
+// reconcileAll returns how long nothing is due.
+func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
+	// A new leader must not publish an outdated ring.
+	if err := c.Store.Refresh(ctx); err != nil {
+		return resyncPeriod, err
+	}
+	stored, err := c.API.CertificateAuthorities().List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return resyncPeriod, err
+	}
+	delay, unused := resyncPeriod, stored.Items
+	var errs []error
+	var leaked []string
+	for _, authority := range c.Catalog.All() {
+		object := &pkiv1alpha1.CertificateAuthority{ObjectMeta: metav1.ObjectMeta{Name: authority.Name}}
+		if i := slices.IndexFunc(unused, func(ca pkiv1alpha1.CertificateAuthority) bool { return ca.Name == authority.Name }); i >= 0 {
+			object, unused = unused[i].DeepCopy(), slices.Delete(unused, i, i+1)
+		}
+		due, err := c.reconcile(ctx, authority, object, slices.Concat(leaked, object.Spec.ReplaceKeyIDs))
+		// The server's own CA comes first. Until it is replaced, a leaked login could get certificates from the others'
+		// new keys, and a leaked sharing key could decrypt them.
+		if authority.Name == signers.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
+			leaked = object.Spec.ReplaceKeyIDs
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("CA %q: %w", authority.Name, err))
+		} else if !due.IsZero() {
+			delay = min(delay, due.Sub(c.Clock.Now()))
+		}
+	}
+	for _, object := range unused {
+		klog.FromContext(ctx).Error(nil, "A CA is no longer configured, so its certificates cannot be revoked; check --signers-config", "authority", object.Name)
+		if err := c.API.CertificateAuthorities().Delete(ctx, object.Name, metav1.DeleteOptions{}); !apierrors.IsNotFound(err) {
+			errs = append(errs, err)
+		}
+	}
+	return delay, errors.Join(errs...)
+}
+
+// reconcile takes all steps that are due and updates the status. It returns the time of the next step, if one is scheduled.
+func (c Controller) reconcile(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority, leaked []string) (due time.Time, err error) {
+	if object.UID == "" {
+		if object, err = c.API.CertificateAuthorities().Create(ctx, object, metav1.CreateOptions{}); err != nil {
+			return time.Time{}, err
+		}
+	}
+	records := certrecords.Client{API: c.API.IssuedCertificates()}
+	r := rotation{
+		Authority: authority, object: object, propagation: c.Propagation, settling: c.Propagation, leaked: leaked,
+		lastRecorded: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
+	}
+	var unused []string
+	var unusedErr error
+	if authority.Name == signers.OwnAuthority {
+		r.adminExpiry, r.settling = c.AdminExpiry(), max(c.Propagation, c.OwnStaleness+time.Second)
+		unused, unusedErr = c.unusedAuthorities()
+	}
+	stepErr := errors.Join(c.advance(ctx, &r), unusedErr)
+
+	status := r.status(r.missingKeys(ctx, c.Catalog.All()))
+	status.UnusedAuthorities = unused
+	if stepErr != nil {
+		status.Progressing, status.Message = true, stepErr.Error()
+	}
+	due = r.settledAt()
+	for _, key := range r.Ring.Keys {
+		if next := r.nextPhaseTime(key); !next.IsZero() && (due.IsZero() || next.Before(due)) {
+			due = next
+		}
+	}
+	if !equality.Semantic.DeepEqual(status, object.Status) {
+		object.Status = status
+		_, err = c.API.CertificateAuthorities().UpdateStatus(ctx, object, metav1.UpdateOptions{})
+	}
+	return due, errors.Join(stepErr, err)
+}
+
+func (c Controller) unusedAuthorities() ([]string, error) {
+	stored, err := c.Stored()
+	return slices.DeleteFunc(stored, func(name string) bool {
+		_, configured := c.Catalog.Get(name)
+		return configured
+	}), err
+}
+
+// advance publishes before every step, so a key never signs until all bundles have its root. Only the replacement of
+// leaked keys does not wait for that.
+func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
+	for {
+		if !r.mustReplace() {
+			err = c.publish(ctx, r.Authority)
+		}
+		if r.now = c.Clock.Now(); err != nil {
+			return err
+		}
+		next, change, err := r.step()
+		if err != nil || change == "" {
+			return err
+		}
+		if err := c.Store.Update(ctx, r.Name, next); err != nil {
+			return err
+		}
+		klog.FromContext(ctx).Info(change, "authority", r.Name, "activeKey", next.Active().ID())
+		r.Ring = next
+	}
+}
+
+func (c Controller) publish(ctx context.Context, authority Authority) error {
+	errs := []error{publishBundles(ctx, c.TrustBundles, authority, c.Catalog.All())}
+	// The pod certificate controller keeps its own bundles. Only adding or removing a root has to wait for them.
+	pending, staged := authority.Ring.Pending()
+	if len(authority.PodSigners) > 0 && (staged && pending.PublishedAt.IsZero() || len(authority.Ring.Former) > 0) {
+		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))
+	}
+	return errors.Join(errs...)
+}
+
+func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.CertificateAuthorityStatus {
+	problems := []string{r.problem()}
+	for _, key := range missing {
+		problems = append(problems, describeMissing(key))
+	}
+	status := pkiv1alpha1.CertificateAuthorityStatus{
+		ObservedGeneration: r.object.Generation, Generated: r.Generated, Progressing: !r.settledAt().IsZero(), MissingKeys: missing,
+		Message: strings.TrimPrefix(strings.Join(problems, "; "), "; "),
+	}
+	for _, signer := range slices.Concat(r.Signers, r.PodSigners) {
+		status.SignerNames = append(status.SignerNames, signer.Name)
+	}
+	for _, key := range r.Ring.Keys {
+		shown := pkiv1alpha1.AuthorityKey{
+			ID: key.ID(), Phase: pkiv1alpha1.KeyPhase(key.Phase), Subject: certrecords.Name(key.Certificate().RawSubject),
+			NotAfter: metav1.NewTime(key.NotAfter()), Root: string(userfile.EncodeCertificates(key.Root())),
+		}
+		if next := r.nextPhaseTime(key); !next.IsZero() {
+			shown.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
+		}
+		status.Keys = append(status.Keys, shown)
+	}
+	return status
+}

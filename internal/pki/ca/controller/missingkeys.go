@@ -1,0 +1,50 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controller
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// missingKeys returns the keys of an intermediate CA that a user has replaced, while their certificates may be valid.
+// Clients still accept those certificates through the root. all is every CA, since any of them can sign a key's CRL.
+func (r rotation) missingKeys(ctx context.Context, all []Authority) []pkiv1alpha1.AuthorityKey {
+	resolved := func(key pkiv1alpha1.AuthorityKey) bool {
+		return slices.ContainsFunc(all, func(a Authority) bool { return a.Ring.Has(key.ID) }) || !r.now.Before(key.NotAfter.Time)
+	}
+	missing := slices.DeleteFunc(slices.Clone(r.object.Status.MissingKeys), func(key pkiv1alpha1.AuthorityKey) bool {
+		return resolved(key) || key.NextPhaseTime == nil || !r.now.Before(key.NextPhaseTime.Time)
+	})
+	for _, key := range r.object.Status.Keys {
+		if resolved(key) || isRootKey(key) {
+			continue
+		}
+		key.NextPhaseTime = &metav1.Time{Time: earliest(r.lastPossible(), key.NotAfter.Time).Truncate(time.Second)}
+		klog.FromContext(ctx).Error(nil, "The key of a CA is missing", "authority", r.Name, "problem", describeMissing(key))
+		missing = append(missing, key)
+	}
+	return missing
+}
+
+// isRootKey reports whether a key is that of its root, so that its certificates lose their trust together with it.
+func isRootKey(key pkiv1alpha1.AuthorityKey) bool {
+	roots, _, err := userfile.Certificates([]byte(key.Root))
+	return err == nil && certid.Key(roots[0]) == key.ID && bytes.Equal(roots[0].RawSubject, roots[0].RawIssuer)
+}
+
+func describeMissing(key pkiv1alpha1.AuthorityKey) string {
+	return fmt.Sprintf("key %s of %q was replaced, so its certificates have no CRL and cannot be revoked, although they may be valid until %s; "+
+		"add its files as another authority without signers, or have its issuer revoke it", key.ID, key.Subject, key.NextPhaseTime.UTC().Format(time.RFC3339))
+}

@@ -1,0 +1,192 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controller
+
+import (
+	"cmp"
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	defaultPublishFor = 24 * time.Hour
+	// defaultMaxDuration stands in for the lifetime of certificates whose signer is no longer configured.
+	defaultMaxDuration = 365 * 24 * time.Hour
+)
+
+// rotation decides the next step for one CA.
+type rotation struct {
+	Authority
+	object *pkiv1alpha1.CertificateAuthority
+	now    time.Time
+	// propagation is how long other replicas may take to load a change.
+	propagation time.Duration
+	// settling is how long they may keep trusting a removed key.
+	settling time.Duration
+	// leaked are the IDs of keys whose CA must be replaced.
+	leaked []string
+	// adminExpiry is when the administrator's certificate expires, if it is from this CA. It has no record.
+	adminExpiry time.Time
+	// lastRecorded returns when the last recorded certificate of a key expires.
+	lastRecorded func(*x509.Certificate) (time.Time, error)
+}
+
+// step returns the next revision of the ring and describes the change. The description is empty if nothing is due.
+// Unless the CA must be replaced, all its roots have to be published.
+func (r rotation) step() (next keyring.Ring, change string, err error) {
+	active := r.Ring.Active()
+	pending, staged := r.Ring.Pending()
+	switch {
+	case r.mustReplace():
+		next, err = r.Ring.Replaced(r.Name, r.now)
+		next.RemovedAt = r.now
+		return next, "Replaced all keys of a CA on request", err
+	case !r.Generated && staged:
+		return r.without(pending), "Discarded the new key of a CA that the server did not generate", nil
+	case !r.Generated, r.expired():
+	case !staged && (r.requested() || !r.now.Before(automaticStart(active))):
+		next, err = r.Ring.Staged(r.Name, r.now)
+		return next, "Generated a new CA key", err
+	case staged && (pending.PublishedAt.IsZero() || !ptr.Equal(pending.PublishFor, r.publishFor(pending))):
+		pending.PublishedAt, pending.PublishFor = cmp.Or(pending.PublishedAt, r.now), r.publishFor(pending)
+		return r.Ring.With(pending), "Scheduled the switch to the new CA key", nil
+	case staged && !r.now.Before(r.switchTime(pending)):
+		last, err := r.lastRecorded(active.Certificate())
+		retireAt := earliest(latest(last, r.lastPossible()), active.NotAfter())
+		return r.Ring.Switched(latest(retireAt, r.now.Add(r.propagation))), "Switched to the new CA key", err
+	}
+	for _, key := range r.Ring.Keys {
+		if key.Phase == keyring.Retiring {
+			if next, change, err = r.retire(key); change != "" || err != nil {
+				return next, change, err
+			}
+		}
+	}
+	return r.Ring, "", nil
+}
+
+func (r rotation) retire(key keyring.Key) (next keyring.Ring, change string, err error) {
+	if !key.Forced && slices.Contains(r.object.Spec.RetireKeyIDs, key.ID()) {
+		// The delay lets every replica move its serving certificate to another key first.
+		key.Forced, key.RetireAt = true, r.now.Add(r.propagation)
+		return r.Ring.With(key), "Retiring a CA key early on request", nil
+	}
+	if r.now.Before(key.RetireAt) {
+		return r.Ring, "", nil
+	}
+	if !key.Forced && r.now.Before(key.NotAfter()) {
+		// A certificate may have been in flight during the switch.
+		last, err := r.lastRecorded(key.Certificate())
+		if err != nil || last.After(r.now) {
+			key.RetireAt = earliest(last, key.NotAfter())
+			return r.Ring.With(key), "Postponed retiring a CA key until its last certificate expires", err
+		}
+	}
+	return r.without(key), "Retired a CA key", nil
+}
+
+func (r rotation) without(key keyring.Key) keyring.Ring {
+	next := r.Ring.Without(key.ID())
+	next.RemovedAt = r.now
+	return next
+}
+
+func (r rotation) mustReplace() bool { return r.Generated && r.Ring.Has(r.leaked...) }
+
+// settledAt returns when no replica trusts a removed key any more, or the zero time if that is already so.
+func (r rotation) settledAt() time.Time {
+	// Abs keeps a clock that was set back from extending the wait.
+	if r.now.Sub(r.Ring.RemovedAt).Abs() >= r.settling {
+		return time.Time{}
+	}
+	return r.Ring.RemovedAt.Add(r.settling)
+}
+
+func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.Active().ID() }
+
+// expired reports whether the Active key has expired and nobody has asked to replace it. The cause may be a wrong
+// clock, and a rotation would discard the key within seconds.
+func (r rotation) expired() bool { return !r.requested() && !r.now.Before(r.Ring.Active().NotAfter()) }
+
+// publishFor returns the requested wait. The key keeps it, in case the API object is deleted or restored.
+func (r rotation) publishFor(pending keyring.Key) *time.Duration {
+	if !r.requested() {
+		return pending.PublishFor
+	}
+	return new(ptr.Deref(r.object.Spec.PublishFor, metav1.Duration{Duration: defaultPublishFor}).Duration)
+}
+
+// automaticStart is the beginning of the last fifth of a key's lifetime.
+func automaticStart(key keyring.Key) time.Time {
+	certificate := key.Certificate()
+	return certificate.NotAfter.Add(-certificate.NotAfter.Sub(certificate.NotBefore) / 5)
+}
+
+// switchTime is when a published key starts signing. An automatic rotation gives half of the remaining time to clients
+// that must load the new root, and half to the old key's last certificates.
+func (r rotation) switchTime(pending keyring.Key) time.Time {
+	remaining := r.Ring.Active().NotAfter().Sub(pending.PublishedAt)
+	wait := ptr.Deref(pending.PublishFor, remaining/2)
+	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
+}
+
+// lastPossible bounds the expiry of a key's certificates, if it stops signing now. Records cannot shorten that: they may
+// have been deleted, or lost in a restore that the server cannot detect.
+func (r rotation) lastPossible() time.Time {
+	last, signers := r.adminExpiry, slices.Concat(r.Signers, r.PodSigners)
+	if len(signers) == 0 {
+		signers = []Signer{{MaxDuration: defaultMaxDuration}}
+	}
+	for _, signer := range signers {
+		last = latest(last, r.now.Add(r.propagation).Add(signer.MaxDuration))
+	}
+	return last
+}
+
+// nextPhaseTime returns when a key leaves its phase, or the zero time if that is not scheduled.
+func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
+	if r.Generated && key.Phase == keyring.Pending && !key.PublishedAt.IsZero() && !r.expired() {
+		return r.switchTime(key)
+	}
+	return key.RetireAt
+}
+
+// problem explains a request in the spec that has no effect.
+func (r rotation) problem() string {
+	spec := r.object.Spec
+	if !r.Generated && (r.requested() || r.Ring.Has(r.leaked...)) {
+		return "the server did not generate this CA, so it cannot rotate it; add another authority and move the signers to it"
+	}
+	if r.Generated && r.expired() {
+		return "the CA has expired; check the clock, and then rotate it"
+	}
+	for _, key := range r.Ring.Keys {
+		if key.Phase != keyring.Retiring && slices.Contains(spec.RetireKeyIDs, key.ID()) {
+			return fmt.Sprintf("key %s is %s; it will be retired as soon as another key replaces it", key.ID(), key.Phase)
+		}
+	}
+	return ""
+}
+
+func latest(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+func earliest(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,180 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controller
+
+import (
+	"crypto/x509"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const day = 24 * time.Hour
+
+var begin = time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
+
+// requestedRotation returns a rotation that was requested at begin, for a CA that expires 1000 days later.
+func requestedRotation(t *testing.T) rotation {
+	t.Helper()
+	ca, err := pki.NewCA(pki.Terms{Name: "web-ca", NotBefore: begin, NotAfter: begin.Add(1000 * day)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ring, err := keyring.New([]*x509.Certificate{ca.Certificate}, ca.Key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rotation{
+		Authority: Authority{Name: "web", Ring: ring, Generated: true, Signers: []Signer{{"example.com/web", 90 * day}}},
+		object: &pkiv1alpha1.CertificateAuthority{
+			ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(begin)}, Spec: pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: ring.Active().ID()},
+		},
+		now: begin, propagation: time.Minute, lastRecorded: expiringAt(time.Time{}),
+	}
+}
+
+func expiringAt(last time.Time) func(*x509.Certificate) (time.Time, error) {
+	return func(*x509.Certificate) (time.Time, error) { return last, nil }
+}
+
+// advanceTo takes all steps that are due at a time after begin.
+func (r *rotation) advanceTo(t *testing.T, elapsed time.Duration) {
+	t.Helper()
+	for r.now = begin.Add(elapsed); ; {
+		next, change, err := r.step()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if change == "" {
+			return
+		}
+		r.Ring = next
+	}
+}
+
+func TestSchedule(t *testing.T) {
+	for name, c := range map[string]struct {
+		setUp                       func(*rotation)
+		stageAt, switchAt, retireAt time.Duration
+	}{
+		"no records":                      {func(*rotation) {}, 0, day, 91*day + time.Minute},
+		"an earlier record":               {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(30 * day)) }, 0, day, 91*day + time.Minute},
+		"a record beyond maxDuration":     {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(300 * day)) }, 0, day, 300 * day},
+		"a record beyond the CA's expiry": {func(r *rotation) { r.lastRecorded = expiringAt(begin.Add(2000 * day)) }, 0, day, 1000 * day},
+		"no signers":                      {func(r *rotation) { r.Signers = nil }, 0, day, 366*day + time.Minute},
+		"pod certificates":                {func(r *rotation) { r.Signers, r.PodSigners = nil, []Signer{{"example.com/pods", 2 * day}} }, 0, day, 3*day + time.Minute},
+		"the administrator's certificate": {func(r *rotation) { r.adminExpiry = begin.Add(200 * day) }, 0, day, 200 * day},
+		"no wait":                         {func(r *rotation) { r.object.Spec.PublishFor = &metav1.Duration{} }, 0, time.Minute, 90*day + 2*time.Minute},
+		"automatic":                       {func(r *rotation) { r.object.Spec.RotateKeyID = "" }, 800 * day, 900 * day, 990*day + time.Minute},
+		"early retirement": {func(r *rotation) {
+			r.lastRecorded, r.object.Spec.RetireKeyIDs = expiringAt(begin.Add(30*day)), []string{r.Ring.Active().ID()}
+		}, 0, day, day + time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := requestedRotation(t)
+			c.setUp(&r)
+			previous := "Active"
+			for _, want := range []struct {
+				at     time.Duration
+				phases string
+			}{{c.stageAt, "Active Pending"}, {c.switchAt, "Retiring Active"}, {c.retireAt, "Active"}} {
+				if want.at > 0 {
+					r.wantPhasesAt(t, want.at-time.Second, previous)
+				}
+				r.wantPhasesAt(t, want.at, want.phases)
+				previous = want.phases
+			}
+		})
+	}
+}
+
+func (r *rotation) wantPhasesAt(t *testing.T, elapsed time.Duration, want string) {
+	t.Helper()
+	r.advanceTo(t, elapsed)
+	var phases []string
+	for _, key := range r.Ring.Keys {
+		phases = append(phases, string(key.Phase))
+	}
+	if got := strings.Join(phases, " "); got != want {
+		t.Fatalf("phases after %s = %q, want %q", elapsed, got, want)
+	}
+}
+
+func TestLateCertificatePostponesRetirement(t *testing.T) {
+	r := requestedRotation(t)
+	r.advanceTo(t, 0)
+	r.wantPhasesAt(t, day, "Retiring Active")
+
+	r.now, r.lastRecorded = begin.Add(92*day), func(*x509.Certificate) (time.Time, error) { return time.Time{}, errors.New("etcd is unavailable") }
+	if _, _, err := r.step(); err == nil {
+		t.Error("the key was retired although the records could not be read")
+	}
+	r.lastRecorded = expiringAt(begin.Add(95 * day))
+	r.wantPhasesAt(t, 92*day, "Retiring Active")
+	r.wantPhasesAt(t, 95*day, "Active")
+}
+
+func TestExpiredCAWaitsForARequest(t *testing.T) {
+	r := requestedRotation(t)
+	request := r.object.Spec
+	r.object.Spec = pkiv1alpha1.CertificateAuthoritySpec{}
+	r.wantPhasesAt(t, 1001*day, "Active")
+	if !strings.Contains(r.problem(), "check the clock") {
+		t.Errorf("message = %q, want it to mention the clock", r.problem())
+	}
+	r.object.Spec = request
+	r.wantPhasesAt(t, 1001*day, "Active Pending")
+	r.wantPhasesAt(t, 1001*day+time.Minute, "Retiring Active")
+}
+
+func TestScheduleOutlivesTheRequest(t *testing.T) {
+	r := requestedRotation(t)
+	r.advanceTo(t, 0)
+	r.object.Spec = pkiv1alpha1.CertificateAuthoritySpec{}
+	r.wantPhasesAt(t, day, "Retiring Active")
+}
+
+func TestReplacementDiscardsEveryKey(t *testing.T) {
+	r := requestedRotation(t)
+	r.advanceTo(t, 0)
+	r.advanceTo(t, day)
+	r.object.Spec.RotateKeyID = r.Ring.Active().ID()
+	r.wantPhasesAt(t, day, "Retiring Active Pending")
+	leaked := r.Ring
+
+	r.leaked, r.settling = []string{leaked.Keys[0].ID()}, time.Minute
+	r.wantPhasesAt(t, day, "Active")
+	for _, key := range leaked.Keys {
+		if r.Ring.Has(key.ID()) || !r.Ring.Knows(key.ID()) {
+			t.Errorf("the %s key is not among the former ones", key.Phase)
+		}
+	}
+	if got, want := r.settledAt(), r.now.Add(time.Minute); !got.Equal(want) {
+		t.Errorf("the change is in effect at %s, want %s", got, want)
+	}
+	replacement := r.Ring.Active().ID()
+	r.wantPhasesAt(t, 2*day, "Active")
+	if !r.Ring.Has(replacement) || !r.settledAt().IsZero() {
+		t.Error("the request still has an effect")
+	}
+}
+
+// Earlier releases began to rotate a provided CA that had the name of a generated one.
+func TestProvidedCALosesItsPendingKey(t *testing.T) {
+	r := requestedRotation(t)
+	provided := r.Ring.Active().ID()
+	r.wantPhasesAt(t, 0, "Active Pending")
+	r.Generated, r.leaked = false, []string{provided}
+	r.wantPhasesAt(t, 900*day, "Active")
+	if !r.Ring.Has(provided) {
+		t.Error("the provided key was replaced")
+	}
+}

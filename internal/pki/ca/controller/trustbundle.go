@@ -1,0 +1,95 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
+
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// trustBundle returns the ClusterTrustBundle of a signer. Its name includes the authority, so that a signer's previous
+// CA stays trusted until its bundle is deleted.
+func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrustBundle {
+	if domain, isWildcard := strings.CutSuffix(signer, "/*"); isWildcard {
+		signer = domain + "/" + pkiv1alpha1.WildcardSignerPath
+	}
+	return &certificatesv1.ClusterTrustBundle{
+		ObjectMeta: metav1.ObjectMeta{
+			Name:   strings.ReplaceAll(signer, "/", ":") + ":" + authority.Name,
+			Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace", pkiv1alpha1.AuthorityLabel: authority.Name},
+		},
+		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(userfile.EncodeCertificates(authority.Ring.Roots()...))},
+	}
+}
+
+// publishBundles gives each signer a bundle with the CA's roots. all is every CA, including that one.
+func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, all []Authority) error {
+	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: pkiv1alpha1.AuthorityLabel})
+	if err != nil {
+		return fmt.Errorf("listing ClusterTrustBundles: %w", err)
+	}
+	wanted := wantedBundles(authority, all, stored.Items)
+	for _, bundle := range stored.Items {
+		if want := wanted[bundle.Name]; want != nil && want.Spec == bundle.Spec {
+			delete(wanted, bundle.Name)
+		}
+	}
+	var errs []error
+	for _, name := range slices.Sorted(maps.Keys(wanted)) {
+		if err := write(ctx, client, wanted[name]); err != nil {
+			errs = append(errs, fmt.Errorf("publishing ClusterTrustBundle %s: %w", name, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// wantedBundles returns the bundles of a CA by name.
+func wantedBundles(authority Authority, all []Authority, stored []certificatesv1.ClusterTrustBundle) map[string]*certificatesv1.ClusterTrustBundle {
+	wanted := map[string]*certificatesv1.ClusterTrustBundle{}
+	for _, signer := range authority.Signers {
+		bundle := trustBundle(signer.Name, authority)
+		wanted[bundle.Name] = bundle
+	}
+	for _, old := range stored {
+		signer := old.Spec.SignerName
+		domain, _, _ := strings.Cut(signer, "/")
+		bundle := trustBundle(signer, authority)
+		// Retiring a key must also take effect for signers that have moved to another CA.
+		isOwn := bundle.Name == old.Name
+		// Clients prefer a signer's bundles to its wildcard's, so a signer that has some needs one for this CA too.
+		fallsToWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(all, func(a Authority) bool { return a.signs(signer) })
+		if isOwn || fallsToWildcard {
+			wanted[bundle.Name] = bundle
+		}
+	}
+	return wanted
+}
+
+func (a Authority) signs(signer string) bool {
+	return slices.ContainsFunc(slices.Concat(a.Signers, a.PodSigners), func(s Signer) bool { return s.Name == signer })
+}
+
+func write(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, bundle *certificatesv1.ClusterTrustBundle) error {
+	stored, err := client.Get(ctx, bundle.Name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		_, err = client.Create(ctx, bundle, metav1.CreateOptions{})
+	} else if err == nil {
+		stored.Spec, stored.Labels = bundle.Spec, labels.Merge(stored.Labels, bundle.Labels)
+		_, err = client.Update(ctx, stored, metav1.UpdateOptions{})
+	}
+	return err
+}

@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package keyring
+
+import (
+	"crypto/rand"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+)
+
+const (
+	// crlLifetime is how long a client may use a CRL.
+	crlLifetime = 24 * time.Hour
+	// crlBackdate allows for clock skew.
+	crlBackdate = 5 * time.Minute
+)
+
+// ErrNoCRLSign means that a key may not sign CRLs.
+var ErrNoCRLSign = errors.New("the CA certificate lacks the cRLSign key usage")
+
+// SignCRL returns a CRL in DER form.
+func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now time.Time) ([]byte, error) {
+	// crypto/x509 requires these two extensions, which RFC 5280 clients can do without.
+	issuer := *k.Certificate()
+	if issuer.KeyUsage == 0 {
+		issuer.KeyUsage = x509.KeyUsageCRLSign
+	}
+	if len(issuer.SubjectKeyId) == 0 {
+		var err error
+		if issuer.SubjectKeyId, err = certid.SubjectKeyID(issuer.PublicKey); err != nil {
+			return nil, err
+		}
+	}
+	if issuer.KeyUsage&x509.KeyUsageCRLSign == 0 {
+		return nil, ErrNoCRLSign
+	}
+
+	template := &x509.RevocationList{
+		Number: big.NewInt(number), ThisUpdate: now.Add(-crlBackdate), NextUpdate: now.Add(crlLifetime), RevokedCertificateEntries: slices.Clone(entries),
+	}
+	// No entry may be later than thisUpdate, and clients reject a thisUpdate in the future.
+	for i := range entries {
+		revoked := &template.RevokedCertificateEntries[i].RevocationTime
+		if revoked.After(now) {
+			*revoked = now
+		}
+		if revoked.After(template.ThisUpdate) {
+			template.ThisUpdate = *revoked
+		}
+	}
+	der, err := x509.CreateRevocationList(rand.Reader, template, &issuer, k.Signer)
+	if err != nil {
+		return nil, fmt.Errorf("signing the CRL: %w", err)
+	}
+	return der, nil
+}

@@ -1,0 +1,179 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package keyring
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+const (
+	certificateName = "ca.crt"
+	keyName         = "ca.key"
+	lockTimeout     = 10 * time.Second
+)
+
+// Dir is the directory of a CA. ca.key is the Active key, ca.crt has the roots of all keys, and rotation.json has the rest.
+//
+// rotation.json is also the journal of a change: while it has the Active private key, the other files may be outdated.
+type Dir string
+
+func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
+
+// HasKey reports whether ca.key exists.
+func (d Dir) HasKey() bool { return datadir.Exists(d.path(keyName)) }
+
+// Load completes an interrupted Save and returns the ring. found is false if ca.crt or ca.key is missing or unusable,
+// which pkg/pki then fixes or explains.
+func (d Dir) Load(ctx context.Context) (ring Ring, found bool, err error) {
+	if datadir.Exists(d.path(StateName)) {
+		if err := d.locked(ctx, d.recover); err != nil {
+			return Ring{}, false, err
+		}
+	}
+	certificates, certificateErr := readPEM(d.path(certificateName), userfile.Certificates)
+	signer, keyErr := readPEM(d.path(keyName), userfile.PrivateKey)
+	if certificateErr != nil || keyErr != nil {
+		return Ring{}, false, nil
+	}
+	chain, _, err := userfile.OrderChain(certificates, signer)
+	if err != nil {
+		return Ring{}, false, nil
+	}
+	state, _, err := d.readState()
+	if err == nil {
+		ring, err = Resolve(state, chain, signer)
+	}
+	return ring, err == nil, err
+}
+
+func readPEM[T any](path string, parse func([]byte) (T, userfile.Warnings, error)) (parsed T, err error) {
+	content, err := userfile.Read(path)
+	if err == nil {
+		parsed, _, err = parse(content)
+	}
+	return parsed, err
+}
+
+// readState returns nil if there is no state.
+func (d Dir) readState() ([]byte, Ring, error) {
+	state, err := os.ReadFile(d.path(StateName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, Ring{}, nil
+	}
+	if err != nil {
+		return nil, Ring{}, err
+	}
+	ring, err := Unmarshal(state)
+	if err != nil {
+		return nil, Ring{}, fmt.Errorf("%s is invalid: %w: restore it, or remove it to trust only the key in %s", d.path(StateName), err, keyName)
+	}
+	return state, ring, nil
+}
+
+func (d Dir) recover() error {
+	state, ring, err := d.readState()
+	switch {
+	case err != nil || state == nil:
+		return err
+	case ring.Active().Signer != nil:
+		return d.install(ring)
+	case datadir.Exists(d.path(certificateName)) || len(ring.Keys) == 1 && len(ring.Former) == 0:
+		return nil
+	}
+	// pkg/pki would reissue a missing certificate under the name of the CA's first key.
+	signer, err := readPEM(d.path(keyName), userfile.PrivateKey)
+	if err == nil {
+		_, _, err = userfile.OrderChain(ring.Active().Chain, signer)
+	}
+	if err != nil {
+		return nil // the user is replacing the CA
+	}
+	return d.writeCertificates(ring)
+}
+
+// OtherKeys returns the Pending and Retiring keys that belong to an Active certificate.
+func (d Dir) OtherKeys(active *x509.Certificate) ([]Key, error) {
+	state, ring, err := d.readState()
+	if err != nil || state == nil || ring.Active().ID() != certid.Key(active) {
+		return nil, err
+	}
+	return slices.DeleteFunc(ring.Keys, func(key Key) bool { return key.Phase == Active }), nil
+}
+
+// Save stores a ring. It takes effect with the first write; Load repeats the others.
+func (d Dir) Save(ctx context.Context, ring Ring) error {
+	if err := os.MkdirAll(string(d), datadir.DirMode); err != nil {
+		return err
+	}
+	journal, err := ring.Marshal()
+	if err != nil {
+		return err
+	}
+	return d.locked(ctx, func() error {
+		if err := atomicfile.Write(d.path(StateName), journal, datadir.FileMode); err != nil {
+			return err
+		}
+		return d.install(ring)
+	})
+}
+
+// SaveState stores a ring that has only the key which is already in ca.crt and ca.key, and leaves those files alone.
+func (d Dir) SaveState(ring Ring) error {
+	state, err := ring.MarshalState()
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(d.path(StateName), state, datadir.FileMode)
+}
+
+func (d Dir) install(ring Ring) error {
+	private, err := ring.Active().PrivateKeyPEM()
+	if err != nil {
+		return err
+	}
+	if err := d.writeCertificates(ring); err != nil {
+		return err
+	}
+	if err := atomicfile.Write(d.path(keyName), private, datadir.FileMode); err != nil {
+		return err
+	}
+	return d.SaveState(ring)
+}
+
+// writeCertificates puts the Active certificate first, for programs that read only one.
+func (d Dir) writeCertificates(ring Ring) error {
+	certificates := slices.Clone(ring.Active().Chain)
+	for _, key := range ring.Keys {
+		if key.Phase != Active {
+			certificates = append(certificates, key.Root())
+		}
+	}
+	return atomicfile.Write(d.path(certificateName), userfile.EncodeCertificates(certificates...), 0o644)
+}
+
+// locked holds the lock that pkg/pki and backups take for the directory.
+func (d Dir) locked(ctx context.Context, run func() error) error {
+	lock, err := os.OpenFile(d.path(datadir.LockName), os.O_RDWR|os.O_CREATE, datadir.FileMode)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	if err := datadir.Flock(ctx, lock, lockTimeout, nil); err != nil {
+		return fmt.Errorf("locking %s: %w", lock.Name(), err)
+	}
+	return run()
+}

@@ -1,0 +1,125 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package keyring
+
+import (
+	"crypto"
+	"crypto/x509"
+	"encoding/json"
+	"encoding/pem"
+	"errors"
+	"fmt"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// StateName is the file, or the key in a Secret, that holds a ring next to the Active certificate and private key.
+const StateName = "rotation.json"
+
+const formatVersion = 1
+
+type storedRing struct {
+	FormatVersion int `json:"formatVersion"`
+	Ring
+	StoredKeys []storedKey `json:"keys"`
+}
+
+type storedKey struct {
+	Key
+	CertificatePEM string `json:"certificate"`
+	PrivateKeyPEM  string `json:"privateKey,omitempty"`
+}
+
+// Marshal encodes the whole ring.
+func (r Ring) Marshal() ([]byte, error) { return r.marshal(true) }
+
+// MarshalState encodes the ring without the Active private key. Resolve reads the result.
+func (r Ring) MarshalState() ([]byte, error) { return r.marshal(false) }
+
+func (r Ring) marshal(withActiveKey bool) ([]byte, error) {
+	stored := storedRing{FormatVersion: formatVersion, Ring: r}
+	for _, key := range r.Keys {
+		entry := storedKey{Key: key, CertificatePEM: string(userfile.EncodeCertificates(key.Chain...))}
+		if withActiveKey || key.Phase != Active {
+			private, err := key.PrivateKeyPEM()
+			if err != nil {
+				return nil, err
+			}
+			entry.PrivateKeyPEM = string(private)
+		}
+		stored.StoredKeys = append(stored.StoredKeys, entry)
+	}
+	return json.MarshalIndent(stored, "", "  ")
+}
+
+// PrivateKeyPEM returns the private key in PKCS #8 form.
+func (k Key) PrivateKeyPEM() ([]byte, error) {
+	der, err := x509.MarshalPKCS8PrivateKey(k.Signer)
+	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
+}
+
+// Unmarshal decodes the result of Marshal. For that of MarshalState, the Active key has no Signer.
+func Unmarshal(content []byte) (Ring, error) {
+	var stored storedRing
+	if err := json.Unmarshal(content, &stored); err != nil {
+		return Ring{}, err
+	}
+	if stored.FormatVersion != formatVersion {
+		return Ring{}, fmt.Errorf("unsupported formatVersion %d", stored.FormatVersion)
+	}
+	ring, phases := stored.Ring, map[Phase]int{}
+	for i, entry := range stored.StoredKeys {
+		key, err := entry.parse()
+		if err != nil {
+			return Ring{}, fmt.Errorf("keys[%d]: %w", i, err)
+		}
+		ring.Keys = append(ring.Keys, key)
+		phases[key.Phase]++
+	}
+	pending := phases[Pending]
+	if phases[Active] != 1 || pending > 1 || 1+pending+phases[Retiring] != len(ring.Keys) {
+		return Ring{}, errors.New("there must be one Active key, at most one Pending key, and otherwise only Retiring keys")
+	}
+	return ring, nil
+}
+
+func (s storedKey) parse() (_ Key, err error) {
+	key := s.Key
+	if key.Chain, _, err = userfile.Certificates([]byte(s.CertificatePEM)); err != nil {
+		return Key{}, fmt.Errorf("certificate: %w", err)
+	}
+	if s.PrivateKeyPEM == "" && key.Phase == Active {
+		return key, nil
+	}
+	if key.Signer, _, err = userfile.PrivateKey([]byte(s.PrivateKeyPEM)); err != nil {
+		return Key{}, fmt.Errorf("privateKey: %w", err)
+	}
+	_, _, err = userfile.OrderChain(key.Chain[:1], key.Signer)
+	return key, err
+}
+
+// Resolve combines a CA's certificate and key with the result of MarshalState, which is nil if there is none. If the
+// state belongs to another key, a user has replaced the CA, and none of the previous keys stay trusted.
+func Resolve(state []byte, chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
+	fresh, err := New(chain, signer)
+	if err != nil || state == nil {
+		return fresh, err
+	}
+	ring, err := Unmarshal(state)
+	if err != nil {
+		return Ring{}, fmt.Errorf("%s is invalid: %w", StateName, err)
+	}
+	for i, key := range ring.Keys {
+		if key.Phase == Active && key.ID() == certid.Key(chain[0]) {
+			ring.Keys[i].Chain, ring.Keys[i].Signer = chain, signer
+			return ring, nil
+		}
+	}
+	fresh.Revision, fresh.Former = ring.Revision+1, ring.Former
+	for _, key := range ring.Keys {
+		fresh.Former = append(fresh.Former, key.ID())
+	}
+	return fresh, nil
+}

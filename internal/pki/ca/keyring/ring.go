@@ -1,0 +1,170 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package keyring holds the keys of a CA during a rotation, and stores them in a directory.
+//
+// A key passes through the phases Pending, Active and Retiring, and is trusted in all three. Each step of a rotation
+// returns a new Ring that is stored atomically, so a process can be killed at any time.
+package keyring
+
+import (
+	"crypto"
+	"crypto/hkdf"
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+)
+
+// MaxStaleness is how long a replica trusts the keys of the server's own CA without confirming them in etcd.
+const MaxStaleness = 10 * time.Second
+
+// ErrConflict means that the stored ring is not the one that the caller had loaded.
+var ErrConflict = errors.New("the CA was changed by another replica")
+
+// Phase is the role of a key. The values are those of the CertificateAuthority API.
+type Phase string
+
+// The phases of a key, in order.
+const (
+	Pending  Phase = "Pending"
+	Active   Phase = "Active"
+	Retiring Phase = "Retiring"
+)
+
+// Key is a CA key and its certificate.
+type Key struct {
+	// Chain is the key's certificate, followed by its issuers.
+	Chain  []*x509.Certificate `json:"-"`
+	Signer crypto.Signer       `json:"-"`
+
+	Phase Phase `json:"phase"`
+	// PublishedAt is when all trust bundles first had the root of a Pending key.
+	PublishedAt time.Time `json:"publishedAt,omitzero"`
+	// PublishFor is how long after that it starts signing. It is nil in an automatic rotation.
+	PublishFor *time.Duration `json:"publishFor,omitempty"`
+	// RetireAt is when a Retiring key is removed. Unless Forced is set, it moves if a later certificate turns up.
+	RetireAt time.Time `json:"retireAt,omitzero"`
+	Forced   bool      `json:"forced,omitempty"`
+}
+
+// Certificate returns the key's own certificate.
+func (k Key) Certificate() *x509.Certificate { return k.Chain[0] }
+
+// Root returns the certificate that clients must trust.
+func (k Key) Root() *x509.Certificate { return k.Chain[len(k.Chain)-1] }
+
+// ID identifies the key.
+func (k Key) ID() string { return certid.Key(k.Certificate()) }
+
+// NotAfter returns the earliest expiry in the chain.
+func (k Key) NotAfter() time.Time {
+	return slices.MinFunc(k.Chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
+}
+
+// Ring is the state of one CA. Its methods never modify it.
+type Ring struct {
+	// Revision increases with every change.
+	Revision int64 `json:"revision"`
+	// Origin identifies the first key, so that replicas that started from the same CA find each other's updates.
+	Origin string `json:"origin"`
+	// SharingKey encrypts those updates. It is derived from the first key, and is random once Replaced has increased
+	// SharingEpoch. PreviousSharingKey is kept only until the other replicas have been sent the new one.
+	SharingKey         []byte `json:"sharingKey"`
+	SharingEpoch       int    `json:"sharingEpoch,omitempty"`
+	PreviousSharingKey []byte `json:"previousSharingKey,omitempty"`
+	// Former are the IDs of removed keys, and RemovedAt is when the last one was removed.
+	Former    []string  `json:"former,omitempty"`
+	RemovedAt time.Time `json:"removedAt,omitzero"`
+	// Keys are ordered by age. Exactly one is Active, and at most one is Pending.
+	Keys []Key `json:"-"`
+}
+
+// New returns the ring of a CA that has never been rotated.
+func New(chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
+	der, err := x509.MarshalPKCS8PrivateKey(signer)
+	if err != nil {
+		return Ring{}, err
+	}
+	sharingKey, err := hkdf.Key(sha256.New, der, nil, "pinnace keyring sharing", 32)
+	origin := sha256.Sum256(chain[0].RawSubjectPublicKeyInfo)
+	return Ring{
+		Origin: hex.EncodeToString(origin[:16]), SharingKey: sharingKey,
+		Keys: []Key{{Chain: chain, Signer: signer, Phase: Active}},
+	}, err
+}
+
+// Active returns the key that signs.
+func (r Ring) Active() Key {
+	key, _ := r.find(Active)
+	return key
+}
+
+// Pending returns the key that will sign next, if there is one.
+func (r Ring) Pending() (Key, bool) { return r.find(Pending) }
+
+func (r Ring) find(phase Phase) (Key, bool) {
+	for _, key := range r.Keys {
+		if key.Phase == phase {
+			return key, true
+		}
+	}
+	return Key{}, false
+}
+
+// Roots returns the certificates that clients must trust.
+func (r Ring) Roots() []*x509.Certificate {
+	roots := make([]*x509.Certificate, len(r.Keys))
+	for i, key := range r.Keys {
+		roots[i] = key.Root()
+	}
+	return roots
+}
+
+// Has reports whether one of the keys is in the ring.
+func (r Ring) Has(ids ...string) bool {
+	return slices.ContainsFunc(r.Keys, func(key Key) bool { return slices.Contains(ids, key.ID()) })
+}
+
+// Knows reports whether a key is or was in the ring.
+func (r Ring) Knows(id string) bool { return slices.Contains(r.Former, id) || r.Has(id) }
+
+// Supersedes reports whether r is a later revision of the same CA.
+func (r Ring) Supersedes(other Ring) bool {
+	return r.Revision > other.Revision && r.Knows(other.Active().ID())
+}
+
+// With returns the next revision, in which each given key replaces the one with its ID, or is added.
+func (r Ring) With(keys ...Key) Ring {
+	r.Revision++
+	r.Keys = slices.Clone(r.Keys)
+	for _, key := range keys {
+		if i := slices.IndexFunc(r.Keys, func(other Key) bool { return other.ID() == key.ID() }); i >= 0 {
+			r.Keys[i] = key
+		} else {
+			r.Keys = append(r.Keys, key)
+		}
+	}
+	return r
+}
+
+// Switched returns the next revision, in which the Pending key signs and the previous one retires at retireAt.
+func (r Ring) Switched(retireAt time.Time) Ring {
+	previous := r.Active()
+	previous.Phase, previous.RetireAt = Retiring, retireAt
+	next, _ := r.Pending()
+	next.Phase, next.PublishedAt, next.PublishFor = Active, time.Time{}, nil
+	return r.With(previous, next)
+}
+
+// Without returns the next revision, in which a Pending or Retiring key is no longer trusted.
+func (r Ring) Without(id string) Ring {
+	r.Revision++
+	r.Keys = slices.DeleteFunc(slices.Clone(r.Keys), func(key Key) bool { return key.ID() == id })
+	r.Former = append(slices.Clone(r.Former), id)
+	return r
+}

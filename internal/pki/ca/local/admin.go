@@ -1,0 +1,90 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// revokedSuffix ends the name of a file that exists while the admin or serving key and certificate are being removed. If a
+// crash left only the key, it would be certified again.
+const revokedSuffix = ".revoked"
+
+// Revocations is the current set of revocations.
+type Revocations interface {
+	// Lookup returns the revocation of a certificate, or nil.
+	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
+	// Changed returns a channel that is closed by the next change.
+	Changed() <-chan struct{}
+}
+
+// ReplaceRevokedAdmin gives the administrator a new key, certificate and kubeconfig whenever the certificate is revoked,
+// until ctx is done. It does the same for the generated serving certificate.
+func (m *Manager) ReplaceRevokedAdmin(ctx context.Context, revocations Revocations) {
+	for {
+		changed := revocations.Changed()
+		var retry <-chan time.Time
+		if err := m.replaceRevoked(ctx, revocations); err != nil && ctx.Err() == nil {
+			klog.FromContext(ctx).Error(err, "Failed to replace a revoked admin or serving certificate; will retry")
+			m.Enqueue() // in case only the kubeconfig is missing
+			retry = time.After(renewRetry)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+		case <-retry:
+		}
+	}
+}
+
+func (m *Manager) replaceRevoked(ctx context.Context, revocations Revocations) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var revoked bool
+	for leaf, certificate := range map[string]*x509.Certificate{"admin": m.bundle.Admin.Certificate, "serving": m.bundle.Serving.Certificate} {
+		if revocations.Lookup(certificate) == nil {
+			continue
+		}
+		revoked = true
+		klog.FromContext(ctx).Error(nil, "A certificate of the server is revoked; replacing it and its key", "certificate", leaf, "kubeconfig", m.kubeconfig)
+		if err := atomicfile.Write(filepath.Join(m.config.Dir, leaf+revokedSuffix), nil, datadir.FileMode); err != nil {
+			return err
+		}
+	}
+	if !revoked {
+		return nil
+	}
+	return m.renewLocked(ctx)
+}
+
+func (m *Manager) removeRevoked() error {
+	for _, leaf := range []string{"admin", "serving"} {
+		base := filepath.Join(m.config.Dir, leaf)
+		if !datadir.Exists(base + revokedSuffix) {
+			continue
+		}
+		for _, suffix := range []string{".crt", ".key", revokedSuffix} {
+			if err := os.Remove(base + suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+			if err := datadir.Sync(m.config.Dir); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,33 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"bytes"
+	"crypto/x509"
+	"testing"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+type oneRevocation struct{ revoked *x509.Certificate }
+
+func (r oneRevocation) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation {
+	if certificate.Equal(r.revoked) {
+		return &pkiv1alpha1.CertificateRevocation{}
+	}
+	return nil
+}
+
+func (oneRevocation) Changed() <-chan struct{} { return nil }
+
+func TestRevokedServingCertificateGetsANewKey(t *testing.T) {
+	t.Parallel()
+	m := newTestManager(t, func(*Config) {})
+	before := m.Bundle()
+	must(t, m.replaceRevoked(t.Context(), oneRevocation{before.Serving.Certificate}))
+	if after := m.Bundle(); bytes.Equal(after.Serving.KeyPEM, before.Serving.KeyPEM) || !bytes.Equal(after.Admin.KeyPEM, before.Admin.KeyPEM) {
+		t.Error("want a new serving key, and the same admin key")
+	}
+}

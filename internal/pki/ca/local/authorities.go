@@ -1,0 +1,101 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+// Authorities gives the signers access to the CAs in the data directory. It is not safe for concurrent use.
+type Authorities struct {
+	manager *Manager
+	// loaded holds the rings in use, including that of the server's own CA. staged holds those of a configuration that
+	// may still be rejected.
+	loaded, staged map[string]keyring.Ring
+}
+
+// Authorities returns a view for one user.
+func (m *Manager) Authorities() *Authorities {
+	return &Authorities{manager: m, staged: map[string]keyring.Ring{}}
+}
+
+// Own returns the key with which the server's own CA signs.
+func (a *Authorities) Own() pki.KeyPair {
+	a.manager.mu.Lock()
+	defer a.manager.mu.Unlock()
+	a.staged[signers.OwnAuthority] = a.manager.Ring()
+	return a.manager.bundle.CA
+}
+
+// Prepare completes an interrupted change of a CA's files, and copies a CA that only other replicas have.
+func (a *Authorities) Prepare(ctx context.Context, authority string) error {
+	return a.manager.rings.prepare(ctx, authority)
+}
+
+// Ring returns the ring of a CA whose files exist.
+func (a *Authorities) Ring(ctx context.Context, authority string) (keyring.Ring, error) {
+	ring, err := a.manager.rings.load(ctx, authority)
+	a.staged[authority] = ring
+	return ring, err
+}
+
+// Commit records that the rings which were last returned for authorities and for the server's own CA are in use.
+func (a *Authorities) Commit(_ context.Context, authorities []string) {
+	a.loaded = map[string]keyring.Ring{signers.OwnAuthority: a.staged[signers.OwnAuthority]}
+	for _, authority := range authorities {
+		a.loaded[authority] = a.staged[authority]
+	}
+}
+
+// Sync reports whether a ring in use is outdated.
+func (a *Authorities) Sync(ctx context.Context) (changed bool, _ error) {
+	errs := []error{a.manager.syncOwn(ctx)}
+	for authority, loaded := range a.loaded {
+		if authority == signers.OwnAuthority {
+			changed = changed || a.manager.Ring().Revision != loaded.Revision
+			continue
+		}
+		behind, err := a.manager.rings.isBehind(ctx, authority, loaded)
+		changed, errs = changed || behind, append(errs, err)
+	}
+	return changed, errors.Join(errs...)
+}
+
+// Update stores the next revision of a ring. For the server's own CA, it also reissues the certificates that depend on it.
+func (a *Authorities) Update(ctx context.Context, authority string, ring keyring.Ring) error {
+	if authority != signers.OwnAuthority {
+		return a.manager.rings.update(ctx, authority, ring)
+	}
+	a.manager.mu.Lock()
+	err := a.manager.rings.update(ctx, authority, ring)
+	a.manager.outdated.Store(true)
+	a.manager.mu.Unlock()
+	return errors.Join(err, a.manager.renew(ctx))
+}
+
+// AdminExpiry returns when the administrator's certificate expires.
+func (a *Authorities) AdminExpiry() time.Time { return a.manager.Bundle().Admin.Certificate.NotAfter }
+
+// Stored returns the names of the signers' CAs that have a key in the data directory. It is safe for concurrent use.
+func (a *Authorities) Stored() (names []string, _ error) {
+	entries, err := os.ReadDir(filepath.Join(a.manager.config.Dir, AuthoritiesDir))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, entry := range entries {
+		if a.manager.rings.dir(entry.Name()).HasKey() {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, err
+}

@@ -1,0 +1,157 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const (
+	// syncPeriod is how often a replica with external etcd looks for CA changes.
+	syncPeriod = time.Second
+	// syncTimeout leaves time for another attempt within keyring.MaxStaleness if an etcd member stops responding.
+	syncTimeout = 2 * time.Second
+)
+
+// Ring returns the keys of the server's own CA.
+func (m *Manager) Ring() keyring.Ring { return *m.ring.Load() }
+
+// ensure brings the CA up to date, and then the certificates that it issues. The caller holds mu.
+func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error) {
+	if err := m.rings.prepare(ctx, signers.OwnAuthority); err != nil {
+		return nil, nil, err
+	}
+	if err := m.removeRevoked(); err != nil {
+		return nil, nil, err
+	}
+	ring, found, err := m.rings.dir(signers.OwnAuthority).Load(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !found {
+		// This generates the CA, or explains what is wrong with its files.
+		if _, err := pki.EnsureContext(ctx, m.config); err != nil {
+			return nil, nil, err
+		}
+		if ring, _, err = m.rings.dir(signers.OwnAuthority).Load(ctx); err != nil {
+			return nil, nil, err
+		}
+	}
+	if m.etcd != nil && m.rings.shared == nil {
+		if m.rings.shared, err = newSharedRings(m.etcd, m.etcdPrefix, ring); err != nil {
+			return nil, nil, err
+		}
+		_ = m.rings.shared.register(ctx) // a full etcd must not prevent startup, and followReplicas tries again
+	}
+	if ring, err = m.loadUnexpired(ctx); err != nil {
+		return nil, nil, err
+	}
+	bundle, err := pki.EnsureContext(ctx, m.config)
+	return bundle, &ring, err
+}
+
+// loadUnexpired replaces a generated CA that expired while no server could rotate it. Its certificates have all expired
+// too, so an overlap would help no one.
+func (m *Manager) loadUnexpired(ctx context.Context) (keyring.Ring, error) {
+	for {
+		now := m.config.Clock.Now()
+		ring, err := m.rings.load(ctx, signers.OwnAuthority)
+		if err != nil || !ring.IsGenerated(signers.OwnAuthority) || now.Before(ring.Active().NotAfter()) {
+			return ring, err
+		}
+		var next keyring.Ring
+		if _, staged := ring.Pending(); staged {
+			next, err = ring.Switched(now), m.archive(ctx, ring.Active())
+		} else {
+			next, err = ring.Staged(signers.OwnAuthority, now)
+		}
+		if err == nil {
+			err = m.rings.update(ctx, signers.OwnAuthority, next)
+		}
+		if err != nil && !errors.Is(err, keyring.ErrConflict) {
+			return keyring.Ring{}, fmt.Errorf("replacing the expired CA: %w", err)
+		}
+	}
+}
+
+// archive keeps an expired key, because the cause may be a wrong clock.
+func (m *Manager) archive(ctx context.Context, key keyring.Key) error {
+	private, err := key.PrivateKeyPEM()
+	if err != nil {
+		return err
+	}
+	file := filepath.Join(m.config.Dir, "expired-ca-"+key.ID()+".pem")
+	klog.FromContext(ctx).Error(nil, "Replacing the server's expired CA; clients need the new ca.crt and new certificates", "expired", key.NotAfter(), "copy", file)
+	return atomicfile.Write(file, append(userfile.EncodeCertificates(key.Chain...), private...), datadir.FileMode)
+}
+
+// syncOwn loads a change that another replica has made to the server's own CA.
+func (m *Manager) syncOwn(ctx context.Context) (err error) {
+	if m.etcd != nil {
+		began := time.Now()
+		readCtx, cancel := context.WithTimeout(ctx, syncTimeout)
+		defer cancel()
+		remote, err := m.rings.shared.get(readCtx, signers.OwnAuthority)
+		if err != nil {
+			return err
+		}
+		defer func() {
+			if !remote.Supersedes(m.Ring()) {
+				m.confirmed.Store(&began)
+			}
+		}()
+		if remote.differsFrom(m.Ring()) {
+			m.outdated.Store(true)
+		}
+	}
+	if m.outdated.Load() {
+		if err = m.renew(ctx); err != nil {
+			m.Enqueue() // Run logs the error
+		}
+	}
+	return err
+}
+
+// followReplicas keeps the server's own CA in step with the other replicas until ctx is done.
+func (m *Manager) followReplicas(ctx context.Context) {
+	var logged bool
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		// The health checks report an unavailable etcd, and renew logs other failures.
+		switch err := m.syncOwn(ctx); {
+		case errors.Is(err, errKeyMissed):
+			m.confirmed.Store(&time.Time{})
+			if !logged {
+				klog.FromContext(ctx).Error(err, "Rejecting all client certificates")
+			}
+			logged = true
+		case err == nil:
+			ctx, cancel := context.WithTimeout(ctx, syncTimeout)
+			defer cancel()
+			_ = m.rings.shared.register(ctx) // the next round tries again
+		}
+	}, syncPeriod)
+}
+
+// KeysConfirmedAt returns when this replica last knew that it trusts no key which another has removed from the server's
+// own CA. After keyring.MaxStaleness, it must not authenticate with them.
+func (m *Manager) KeysConfirmedAt() time.Time {
+	if m.etcd == nil {
+		return time.Now()
+	}
+	return *m.confirmed.Load()
+}

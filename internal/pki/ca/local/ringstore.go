@@ -1,0 +1,178 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// AuthoritiesDir is the subdirectory of Config.Dir that holds the generated CAs of signers.
+const AuthoritiesDir = "authorities"
+
+// ringStore keeps rings in the data directory and, with external etcd, in step with the other replicas. The higher
+// revision wins, so restoring etcd or one data directory from an older backup does not undo a rotation.
+type ringStore struct {
+	root string
+	// shared is nil with embedded etcd.
+	shared *sharedRings
+
+	// mu serializes the methods, and guards the maps.
+	mu sync.Mutex
+	// generating holds the authorities that had no key before they were last loaded.
+	generating map[string]bool
+	// unrelated holds the authorities that other replicas have with another key.
+	unrelated map[string]bool
+}
+
+func newRingStore(root string) *ringStore {
+	return &ringStore{root: root, generating: map[string]bool{}, unrelated: map[string]bool{}}
+}
+
+func (s *ringStore) dir(authority string) keyring.Dir {
+	if authority == signers.OwnAuthority {
+		return keyring.Dir(s.root)
+	}
+	return keyring.Dir(filepath.Join(s.root, AuthoritiesDir, authority))
+}
+
+// prepare brings a CA's directory up to date before pkg/pki reads it, or generates the CA there.
+func (s *ringStore) prepare(ctx context.Context, authority string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	dir := s.dir(authority)
+	if _, _, err := dir.Load(ctx); err != nil || dir.HasKey() {
+		return err
+	}
+	// Losing the key on one replica must not replace it on all.
+	if s.shared != nil {
+		remote, err := s.shared.get(ctx, authority)
+		if err != nil {
+			return err
+		}
+		if remote.found {
+			klog.FromContext(ctx).Info("Loading a CA from the replicas that share this etcd", "authority", authority)
+			return dir.Save(ctx, remote.Ring)
+		}
+	}
+	s.generating[authority] = true
+	return nil
+}
+
+// load returns the current ring of a CA that exists. It may change the directory.
+func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	dir := s.dir(authority)
+	ring, found, err := dir.Load(ctx)
+	if err == nil && !found {
+		err = fmt.Errorf("%s has no usable ca.crt and ca.key", dir)
+	}
+	if err != nil {
+		return keyring.Ring{}, err
+	}
+	if s.generating[authority] {
+		if err := dir.SaveState(ring); err != nil {
+			return keyring.Ring{}, err
+		}
+	}
+	if s.shared != nil {
+		if ring, err = s.exchange(ctx, authority, ring); err != nil {
+			return keyring.Ring{}, err
+		}
+		if ring.PreviousSharingKey != nil {
+			// The handover is in etcd, and is never repeated. Only now do the other replicas begin to load the ring.
+			ring.PreviousSharingKey, ring.RemovedAt = nil, time.Now()
+			if err := dir.Save(ctx, ring); err != nil {
+				return keyring.Ring{}, err
+			}
+		}
+	}
+	delete(s.generating, authority)
+	return ring, nil
+}
+
+// exchange copies the newer of the local and the shared ring over the other, and returns it.
+func (s *ringStore) exchange(ctx context.Context, authority string, local keyring.Ring) (keyring.Ring, error) {
+	if authority == signers.OwnAuthority {
+		s.shared.useKeyOf(local)
+	}
+	for {
+		remote, err := s.shared.get(ctx, authority)
+		if err != nil {
+			return keyring.Ring{}, err
+		}
+		switch {
+		case !remote.found, local.Supersedes(remote.Ring):
+			if err := s.shared.put(ctx, authority, local, remote); !errors.Is(err, keyring.ErrConflict) {
+				return local, err
+			}
+			continue
+		case remote.Supersedes(local):
+			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
+		case remote.Active().ID() == local.Active().ID():
+		case s.generating[authority]: // a key that was just generated has signed nothing
+			return remote.Ring, s.dir(authority).Save(ctx, remote.Ring)
+		case !s.unrelated[authority]:
+			s.unrelated[authority] = true
+			klog.FromContext(ctx).Error(nil, "etcd has a different key for this CA. To use that one, move the directory away and restart. "+
+				"To use this one, for example because the other has leaked, stop all replicas, copy the directory to each, and delete the etcd key",
+				"authority", authority, "directory", s.dir(authority), "etcdKey", path.Join(s.shared.prefix, authority))
+		}
+		return local, nil
+	}
+}
+
+// update stores the next revision of a ring: first in etcd, from where a restart would load it. A ring with a new
+// sharing key is the exception, because a restart could not decrypt it; the next load copies it to etcd.
+func (s *ringStore) update(ctx context.Context, authority string, next keyring.Ring) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	follows := func(stored keyring.Ring) bool { return stored.Revision == next.Revision-1 && next.Supersedes(stored) }
+	local, found, err := s.dir(authority).Load(ctx)
+	if err != nil {
+		return err
+	}
+	if !found || !follows(local) {
+		return fmt.Errorf("the files in %s have changed since they were loaded; restart the server if you changed them", s.dir(authority))
+	}
+	if s.shared != nil {
+		remote, err := s.shared.get(ctx, authority)
+		if err != nil {
+			return err
+		}
+		if remote.found && !follows(remote.Ring) {
+			return keyring.ErrConflict
+		}
+		if authority == signers.OwnAuthority && next.SharingEpoch > local.SharingEpoch {
+			next.PreviousSharingKey = local.SharingKey
+		} else if err := s.shared.put(ctx, authority, next, remote); err != nil {
+			return err
+		}
+	}
+	return s.dir(authority).Save(ctx, next)
+}
+
+// isBehind reports whether another replica has changed a ring, or etcd has lost it.
+func (s *ringStore) isBehind(ctx context.Context, authority string, loaded keyring.Ring) (bool, error) {
+	if s.shared == nil {
+		return false, nil
+	}
+	remote, err := s.shared.get(ctx, authority)
+	return err == nil && remote.differsFrom(loaded), err
+}
+
+func (r sharedRing) differsFrom(loaded keyring.Ring) bool {
+	return !r.found || r.Supersedes(loaded) || loaded.Supersedes(r.Ring)
+}

@@ -1,0 +1,221 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package local keeps the certificates in the data directory and the admin kubeconfig up to date, and reports
+// certificate expiry.
+package local
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/configfiles"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const (
+	// renewPeriod is the interval between renewal checks. Certificates are renewed months before they expire.
+	renewPeriod = 12 * time.Hour
+	// renewRetry is the delay after a failed renewal.
+	renewRetry = time.Minute
+)
+
+// Config configures a Manager.
+type Config struct {
+	// Dir holds the CA, the serving certificate and the admin certificate.
+	Dir string
+	// BindAddress and ServingNames (DNS names or IP addresses) are added to the generated serving certificate.
+	BindAddress  net.IP
+	ServingNames []string
+	// ServingCertFile is a user-provided serving certificate, if any. The kubeconfig trusts it in addition to the CA.
+	ServingCertFile string
+	// Etcd, if set, is an external etcd through which replicas share their CAs, below EtcdPrefix.
+	Etcd       clientv3.KV
+	EtcdPrefix string
+}
+
+// Manager rotates the serving and admin certificates.
+type Manager struct {
+	config      pki.Config
+	servingFile string
+	etcd        clientv3.KV
+	etcdPrefix  string
+	rings       *ringStore
+	// ring is that of the server's own CA. It changes together with bundle, once clientCA has its keys.
+	ring atomic.Pointer[keyring.Ring]
+	// confirmed is when etcd last had no newer ring.
+	confirmed atomic.Pointer[time.Time]
+	// outdated is true while a stored ring may not be in use yet.
+	outdated atomic.Bool
+	// clientCA, if set, is reloaded before the kubeconfig gets a certificate from a new key.
+	clientCA configfiles.ReloadableCA
+	// serving is set by Monitor. changed is signaled when it is reloaded.
+	serving servingCert
+	changed chan struct{}
+
+	mu     sync.Mutex
+	bundle *pki.Bundle
+	// kubeconfig and url are the arguments of the last WriteKubeconfig call.
+	kubeconfig, url string
+	// written holds the certificates in the kubeconfig: the admin's, and those that it trusts besides the Active CA.
+	written [][]byte
+}
+
+// New loads the certificates in c.Dir and generates those that are missing.
+func New(ctx context.Context, c Config) (*Manager, error) {
+	config := pki.Config{Dir: c.Dir, IPs: []net.IP{c.BindAddress}, Clock: clock.RealClock{}}
+	for _, name := range c.ServingNames {
+		if ip := net.ParseIP(name); ip != nil {
+			config.IPs = append(config.IPs, ip)
+		} else {
+			config.Names = append(config.Names, name)
+		}
+	}
+	m := &Manager{
+		config: config, servingFile: c.ServingCertFile, etcd: c.Etcd, etcdPrefix: c.EtcdPrefix, rings: newRingStore(c.Dir), changed: make(chan struct{}, 1),
+	}
+	m.confirmed.Store(new(time.Now()))
+	bundle, ring, err := m.ensure(ctx)
+	if err != nil {
+		return nil, err
+	}
+	m.bundle = bundle
+	m.ring.Store(ring)
+	return m, nil
+}
+
+// ClientCA returns the keys of the server's own CA as a client CA. Call it once, before Run.
+func (m *Manager) ClientCA(ctx context.Context) (_ dynamiccertificates.CAContentProvider, err error) {
+	m.clientCA, err = configfiles.OwnCA(ctx, m.bundle.CAFile, m.bundle.CAKeyFile)
+	return m.clientCA, err
+}
+
+// Bundle returns the current certificates.
+func (m *Manager) Bundle() *pki.Bundle {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.bundle
+}
+
+// WriteKubeconfig writes an admin kubeconfig for the server at url. Run keeps the file up to date.
+func (m *Manager) WriteKubeconfig(path, url string) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.kubeconfig, m.url, m.written = path, url, nil
+	return m.updateKubeconfig()
+}
+
+// updateKubeconfig rewrites the kubeconfig if one of its certificates has changed. The caller holds mu.
+func (m *Manager) updateKubeconfig() error {
+	certificates := [][]byte{m.bundle.Admin.CertPEM}
+	for _, key := range m.Ring().Keys {
+		if key.Phase != keyring.Active {
+			certificates = append(certificates, userfile.EncodeCertificates(key.Root()))
+		}
+	}
+	if m.servingFile != "" {
+		// The local CA did not sign this certificate, so clients must trust it directly.
+		certificate, err := userfile.ReadCertificatesPEM(m.servingFile)
+		if err != nil {
+			return fmt.Errorf("--tls-cert-file: %w", err)
+		}
+		certificates = append(certificates, certificate)
+	}
+	if m.kubeconfig == "" || slices.EqualFunc(certificates, m.written, bytes.Equal) {
+		return nil
+	}
+	if err := m.bundle.WriteKubeconfig(m.kubeconfig, m.url, certificates[1:]...); err != nil {
+		return err
+	}
+	m.written = certificates
+	return nil
+}
+
+// Enqueue implements dynamiccertificates.Listener.
+func (m *Manager) Enqueue() {
+	select {
+	case m.changed <- struct{}{}:
+	default: // a check is already pending
+	}
+}
+
+// Run renews certificates until ctx is done.
+func (m *Manager) Run(ctx context.Context) {
+	ticker := time.NewTicker(renewPeriod)
+	defer ticker.Stop()
+	if m.etcd != nil {
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		wg.Go(func() { m.followReplicas(ctx) })
+	}
+	var retry <-chan time.Time
+	for {
+		m.reportExpiry(ctx)
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		case <-m.changed:
+		case <-retry:
+		}
+		retry = nil
+		if err := m.renew(ctx); err != nil {
+			klog.FromContext(ctx).Error(err, "Failed to renew certificates; will retry", "after", renewRetry)
+			retry = time.After(renewRetry)
+		}
+	}
+}
+
+// renew replaces certificates that are close to expiry and updates the kubeconfig.
+func (m *Manager) renew(ctx context.Context) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.renewLocked(ctx)
+}
+
+func (m *Manager) renewLocked(ctx context.Context) (err error) {
+	defer func() {
+		if err == nil {
+			m.outdated.Store(false)
+		}
+	}()
+	bundle, ring, err := m.ensure(ctx)
+	if err != nil {
+		return err
+	}
+	if m.clientCA != nil {
+		if err := m.clientCA.Reload(ctx); err != nil {
+			return err
+		}
+	}
+	old := m.bundle
+	m.bundle = bundle
+	m.ring.Store(ring)
+	logger := klog.FromContext(ctx)
+	if !bytes.Equal(old.Serving.CertPEM, bundle.Serving.CertPEM) {
+		logger.Info("Renewed the serving certificate", "file", bundle.ServingCertFile, "notAfter", bundle.Serving.Certificate.NotAfter)
+		// The previous issuer may no longer be trusted, and watching the files can take seconds.
+		if provider, ok := m.serving.CertKeyContentProvider.(interface{ Reload(context.Context) error }); ok && m.servingFile == "" {
+			if err := provider.Reload(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	if !bytes.Equal(old.Admin.CertPEM, bundle.Admin.CertPEM) {
+		logger.Info("Renewed the admin certificate", "kubeconfig", m.kubeconfig, "notAfter", bundle.Admin.Certificate.NotAfter)
+	}
+	return m.updateKubeconfig()
+}

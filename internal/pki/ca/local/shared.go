@@ -1,0 +1,150 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"context"
+	"crypto/hpke"
+	"encoding/json"
+	"fmt"
+	"path"
+	"sync/atomic"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+)
+
+const etcdTimeout = 10 * time.Second
+
+// sharedRings exchanges rings between replicas through external etcd. No API resource has these keys, so no RBAC rule
+// can expose them, and they are encrypted with a key that only the data directories have.
+type sharedRings struct {
+	kv             clientv3.KV
+	origin, prefix string
+	key            atomic.Pointer[sharingKey]
+	// private receives the next sharing key. It is never stored, so no copy of a data directory has it.
+	private hpke.PrivateKey
+}
+
+// envelope is a value in etcd. In epoch 0, the value is only Ring, which earlier releases can read.
+type envelope struct {
+	Epoch int    `json:"epoch"`
+	Ring  []byte `json:"ring"`
+	// Handover has the epoch's sharing key for each replica that was running when the epoch began.
+	Handover [][]byte `json:"handover,omitempty"`
+}
+
+// sharedRing is what etcd has for a CA.
+type sharedRing struct {
+	keyring.Ring
+	// found is false if there is no ring, or only one under an earlier sharing key, which may have leaked.
+	found bool
+	// etcdRevision is 0 if there is no value.
+	etcdRevision int64
+	handover     [][]byte
+}
+
+// newSharedRings shares rings with the replicas whose own CA has the same origin.
+func newSharedRings(kv clientv3.KV, etcdPrefix string, own keyring.Ring) (_ *sharedRings, err error) {
+	s := &sharedRings{kv: kv, origin: own.Origin, prefix: path.Join("/", etcdPrefix, "keyrings.pinnace.dev", own.Origin)}
+	s.key.Store(&sharingKey{own.SharingEpoch, own.SharingKey})
+	s.private, err = handoverKEM().GenerateKey()
+	return s, err
+}
+
+// useKeyOf switches to the sharing key of the server's own CA, unless a later one has been received.
+func (s *sharedRings) useKeyOf(own keyring.Ring) {
+	if own.Origin == s.origin && own.SharingEpoch >= s.key.Load().epoch {
+		s.key.Store(&sharingKey{own.SharingEpoch, own.SharingKey})
+	}
+}
+
+func (s *sharedRings) get(ctx context.Context, authority string) (sharedRing, error) {
+	stored, revision, err := s.readEnvelope(ctx, authority)
+	if err == nil && stored.Epoch > s.key.Load().epoch {
+		err = s.receiveKey(ctx)
+	}
+	key := s.key.Load()
+	if err != nil || revision == 0 || stored.Epoch < key.epoch {
+		return sharedRing{etcdRevision: revision}, err
+	}
+	content, err := key.open(stored.Ring, authority)
+	if err != nil && stored.Epoch > 0 {
+		return sharedRing{}, errKeyMissed
+	}
+	remote := sharedRing{found: true, etcdRevision: revision, handover: stored.Handover}
+	if err == nil {
+		remote.Ring, err = keyring.Unmarshal(content)
+	}
+	if err != nil {
+		return sharedRing{}, fmt.Errorf("%s in etcd is invalid: %w; delete it to share the CA again from a data directory", path.Join(s.prefix, authority), err)
+	}
+	return remote, nil
+}
+
+// put returns keyring.ErrConflict unless etcd still has previous.
+func (s *sharedRings) put(ctx context.Context, authority string, ring keyring.Ring, previous sharedRing) (err error) {
+	key := s.key.Load()
+	stored := envelope{Epoch: key.epoch, Handover: previous.handover}
+	if ring.PreviousSharingKey != nil {
+		if stored.Handover, err = s.handOver(ctx, ring); err != nil {
+			return err
+		}
+		ring.PreviousSharingKey = nil
+	}
+	content, err := ring.Marshal()
+	if err != nil {
+		return err
+	}
+	if stored.Ring, err = key.seal(content, authority); err != nil {
+		return err
+	}
+	value := stored.Ring
+	if stored.Epoch > 0 {
+		if value, err = json.Marshal(stored); err != nil {
+			return err
+		}
+	}
+	return s.write(ctx, authority, value, previous.etcdRevision)
+}
+
+func (s *sharedRings) readEnvelope(ctx context.Context, authority string) (stored envelope, revision int64, _ error) {
+	value, revision, err := s.read(ctx, authority)
+	if json.Unmarshal(value, &stored) != nil {
+		stored = envelope{Ring: value}
+	}
+	return stored, revision, err
+}
+
+// read returns a value and its etcd revision, which is 0 if there is none.
+func (s *sharedRings) read(ctx context.Context, name string) ([]byte, int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
+	defer cancel()
+	key := path.Join(s.prefix, name)
+	response, err := s.kv.Get(ctx, key)
+	if err != nil {
+		return nil, 0, fmt.Errorf("reading %s from etcd: %w", key, err)
+	}
+	if len(response.Kvs) == 0 {
+		return nil, 0, nil
+	}
+	return response.Kvs[0].Value, response.Kvs[0].ModRevision, nil
+}
+
+// write returns keyring.ErrConflict unless the stored value still has the given etcd revision.
+func (s *sharedRings) write(ctx context.Context, name string, value []byte, revision int64) error {
+	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
+	defer cancel()
+	key := path.Join(s.prefix, name)
+	response, err := s.kv.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(key), "=", revision)).Then(clientv3.OpPut(key, string(value))).Commit()
+	if err != nil {
+		return fmt.Errorf("writing %s to etcd: %w", key, err)
+	}
+	if !response.Succeeded {
+		return keyring.ErrConflict
+	}
+	return nil
+}

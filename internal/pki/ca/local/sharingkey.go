@@ -1,0 +1,131 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"bytes"
+	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/ecdh"
+	"crypto/hpke"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+const (
+	// replicasName is the etcd key that lists the public keys of replicas. No authority can have this name.
+	replicasName = "_replicas"
+	// maxReplicas bounds that list, which gains an entry at each startup. A running replica that drops out adds itself again.
+	maxReplicas = 64
+	// handoverLabel keeps a sealed sharing key apart from a sealed ring.
+	handoverLabel = "_handover"
+)
+
+// A stopped replica has no secret that a leaked copy of its data directory lacks, so it cannot be sent the new keys.
+var errKeyMissed = errors.New(`the server's CA was replaced by "pinnace ca replace", and this replica does not have the new keys; ` +
+	"copy ca.crt, ca.key and rotation.json in pki/ from a replica that does, and restart this one")
+
+// sharingKey encrypts rings in etcd.
+type sharingKey struct {
+	epoch  int
+	secret []byte
+}
+
+func (k sharingKey) aead() (cipher.AEAD, error) {
+	block, err := aes.NewCipher(k.secret)
+	if err != nil {
+		return nil, fmt.Errorf("sharingKey in %s: %w", keyring.StateName, err)
+	}
+	return cipher.NewGCMWithRandomNonce(block)
+}
+
+func (k sharingKey) seal(content []byte, label string) ([]byte, error) {
+	aead, err := k.aead()
+	if err != nil {
+		return nil, err
+	}
+	return aead.Seal(nil, nil, content, []byte(label)), nil
+}
+
+func (k sharingKey) open(sealed []byte, label string) ([]byte, error) {
+	aead, err := k.aead()
+	if err != nil {
+		return nil, err
+	}
+	return aead.Open(nil, nil, sealed, []byte(label))
+}
+
+func handoverKEM() hpke.KEM { return hpke.DHKEM(ecdh.P256()) }
+
+func (s *sharedRings) replicas(ctx context.Context) (publicKeys [][]byte, revision int64, _ error) {
+	value, revision, err := s.read(ctx, replicasName)
+	_ = json.Unmarshal(value, &publicKeys) // register replaces an invalid list
+	return publicKeys, revision, err
+}
+
+// register makes this process a recipient of the next sharing key.
+func (s *sharedRings) register(ctx context.Context) error {
+	for own := s.private.PublicKey().Bytes(); ; {
+		keys, revision, err := s.replicas(ctx)
+		if err != nil || slices.ContainsFunc(keys, func(key []byte) bool { return bytes.Equal(key, own) }) {
+			return err
+		}
+		value, err := json.Marshal(append(keys[max(0, len(keys)+1-maxReplicas):], own))
+		if err != nil {
+			return err
+		}
+		if err := s.write(ctx, replicasName, value, revision); !errors.Is(err, keyring.ErrConflict) {
+			return err
+		}
+	}
+}
+
+// handOver encrypts a new sharing key for each registered process, and then with the previous sharing key. The first
+// layer excludes whoever has a leaked data directory, and the second whoever only has access to etcd.
+func (s *sharedRings) handOver(ctx context.Context, own keyring.Ring) (handover [][]byte, _ error) {
+	keys, _, err := s.replicas(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range keys {
+		public, err := handoverKEM().NewPublicKey(key)
+		if err != nil {
+			continue // no replica has written this
+		}
+		sealed, err := hpke.Seal(public, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, own.SharingKey)
+		if err == nil {
+			sealed, err = sharingKey{secret: own.PreviousSharingKey}.seal(sealed, handoverLabel)
+		}
+		if err != nil {
+			return nil, err
+		}
+		handover = append(handover, sealed)
+	}
+	return handover, nil
+}
+
+// receiveKey switches to the sharing key that another replica has handed over with the server's own CA.
+func (s *sharedRings) receiveKey(ctx context.Context) error {
+	stored, _, err := s.readEnvelope(ctx, signers.OwnAuthority)
+	previous := s.key.Load()
+	if err != nil || stored.Epoch <= previous.epoch {
+		return err
+	}
+	for _, sealed := range stored.Handover {
+		if sealed, err = previous.open(sealed, handoverLabel); err != nil {
+			continue
+		}
+		if secret, err := hpke.Open(s.private, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, sealed); err == nil {
+			s.key.CompareAndSwap(previous, &sharingKey{stored.Epoch, secret})
+			return nil
+		}
+	}
+	return errKeyMissed
+}

@@ -1,0 +1,124 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package secrets
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// content is the data of a Secret: the Active key, and the rest of its ring. state is nil in a Secret that a user or an
+// earlier release created.
+type content struct {
+	signing.StoredCA
+	state []byte
+}
+
+func contentOf(secret *corev1.Secret) content {
+	return content{signing.StoredCA{Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey]}, secret.Data[keyring.StateName]}
+}
+
+func (c content) data() map[string][]byte {
+	data := map[string][]byte{corev1.TLSCertKey: c.Certificate, corev1.TLSPrivateKeyKey: c.Key}
+	if c.state != nil {
+		data[keyring.StateName] = c.state
+	}
+	return data
+}
+
+func (c content) equal(other content) bool {
+	return maps.EqualFunc(c.data(), other.data(), bytes.Equal)
+}
+
+func (c content) ring() (keyring.Ring, error) {
+	certificates, _, err := userfile.Certificates(c.Certificate)
+	if err != nil {
+		return keyring.Ring{}, err
+	}
+	key, _, err := userfile.PrivateKey(c.Key)
+	if err != nil {
+		return keyring.Ring{}, err
+	}
+	chain, others, err := userfile.OrderChain(certificates, key)
+	if err != nil {
+		return keyring.Ring{}, err
+	}
+	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
+}
+
+// follows reports whether c has the key of previous, or has replaced it in a rotation.
+func (c content) follows(previous content) bool {
+	ring, err := c.ring()
+	old, oldErr := previous.ring()
+	return err == nil && oldErr == nil && ring.Origin == old.Origin && ring.Knows(old.Active().ID())
+}
+
+// newContent adds the ring to a CA that was just generated.
+func newContent(ca signing.StoredCA) (content, error) {
+	c := content{StoredCA: ca}
+	ring, err := c.ring()
+	if err != nil {
+		return content{}, err
+	}
+	c.state, err = ring.MarshalState()
+	return c, err
+}
+
+// Prepare does nothing: a Secret changes atomically.
+func (*Store) Prepare(context.Context, string) error { return nil }
+
+// Ring returns the ring of the CA that Load last read for an authority.
+func (s *Store) Ring(_ context.Context, authority string) (keyring.Ring, error) {
+	ring, err := s.staged[authority].ring()
+	if err != nil {
+		return keyring.Ring{}, fmt.Errorf("cannot use Secret %s/%s: %w; restore it, or remove %s to trust only the key in %s",
+			s.namespace, s.secretName(authority), err, keyring.StateName, corev1.TLSPrivateKeyKey)
+	}
+	return ring, nil
+}
+
+// Update stores the next revision of a ring, unless the Secret has changed since it was loaded.
+func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	name, loaded := s.secretName(authority), s.loaded[authority]
+	secret, err := s.secrets.Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return fmt.Errorf("reading Secret %s/%s: %w", s.namespace, name, err)
+	}
+	if previous, err := loaded.ring(); err != nil || !contentOf(secret).equal(loaded) || previous.Revision != ring.Revision-1 || !ring.Supersedes(previous) {
+		return keyring.ErrConflict
+	}
+
+	next := content{StoredCA: signing.StoredCA{Certificate: userfile.EncodeCertificates(ring.Active().Chain...)}}
+	if next.Key, err = ring.Active().PrivateKeyPEM(); err != nil {
+		return err
+	}
+	if next.state, err = ring.MarshalState(); err != nil {
+		return err
+	}
+	patch, err := json.Marshal(corev1.Secret{ObjectMeta: metav1.ObjectMeta{ResourceVersion: secret.ResourceVersion}, Data: next.data()})
+	if err != nil {
+		return err
+	}
+	if _, err = s.secrets.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "pinnace"}); apierrors.IsConflict(err) {
+		return keyring.ErrConflict
+	} else if err != nil {
+		return fmt.Errorf("updating Secret %s/%s: %w", s.namespace, name, err)
+	}
+	return nil
+}

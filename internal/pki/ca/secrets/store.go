@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package secrets keeps the generated CAs of signers in Secrets of the host cluster, where replicas share them.
+// It changes an existing Secret only for a step of a rotation, or to replace leaked keys.
+package secrets
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// timeout bounds reading or creating one Secret.
+const timeout = time.Minute
+
+// Store implements signing.CAStore. It is not safe for concurrent use.
+type Store struct {
+	secrets            corev1client.SecretInterface
+	namespace, service string
+	// loaded holds the CAs in use. staged holds those that Load has read, whose configuration may still be rejected.
+	loaded, staged map[string]content
+}
+
+// New returns a Store that keeps each CA in the Secret <namespace>/<service>-ca-<authority>.
+func New(client corev1client.SecretsGetter, namespace, service string) *Store {
+	return &Store{secrets: client.Secrets(namespace), namespace: namespace, service: service, staged: map[string]content{}}
+}
+
+func (s *Store) secretName(authority string) string { return s.service + "-ca-" + authority }
+
+// Load implements signing.CAStore.
+func (s *Store) Load(ctx context.Context, authority string, generate func() (signing.StoredCA, error), use func(signing.StoredCA) error) error {
+	create := func() (content, error) {
+		ca, err := generate()
+		if err != nil {
+			return content{}, err
+		}
+		return newContent(ca)
+	}
+	if _, inUse := s.loaded[authority]; inUse {
+		create = s.restore(ctx, authority)
+	}
+	ca, err := s.getOrCreate(ctx, authority, create)
+	if err != nil {
+		return err
+	}
+	if err := use(ca.StoredCA); err != nil {
+		return fmt.Errorf("cannot use Secret %s/%s: %w; restore its %s and %s, or rename the authority to generate a new CA",
+			s.namespace, s.secretName(authority), err, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
+	}
+	s.staged[authority] = ca
+	return nil
+}
+
+// Commit records that the CAs which Load last read for authorities are in use. It forgets all others, so that their
+// Secrets can be deleted.
+func (s *Store) Commit(ctx context.Context, authorities []string) {
+	loaded := map[string]content{}
+	for _, authority := range authorities {
+		loaded[authority] = s.staged[authority]
+		if previous, inUse := s.loaded[authority]; inUse && !loaded[authority].follows(previous) {
+			klog.FromContext(ctx).Error(nil, "Switching to a different CA key; if this is unexpected, restore the Secret from a backup",
+				"secret", klog.KRef(s.namespace, s.secretName(authority)))
+		}
+	}
+	s.loaded = loaded
+	clear(s.staged)
+}
+
+// Sync recreates the deleted Secrets of loaded CAs, and reports whether any Secret differs from what was loaded.
+func (s *Store) Sync(ctx context.Context) (changed bool, _ error) {
+	var errs []error
+	for authority, loaded := range s.loaded {
+		ca, err := s.getOrCreate(ctx, authority, s.restore(ctx, authority))
+		if err != nil {
+			errs = append(errs, err)
+		} else if !ca.equal(loaded) {
+			changed = true
+		}
+	}
+	return changed, errors.Join(errs...)
+}
+
+func (s *Store) restore(ctx context.Context, authority string) func() (content, error) {
+	return func() (content, error) {
+		klog.FromContext(ctx).Error(nil, "Restoring the deleted Secret of a CA in use; to replace the CA, rotate it",
+			"secret", klog.KRef(s.namespace, s.secretName(authority)))
+		return s.loaded[authority], nil
+	}
+}
+
+func (s *Store) getOrCreate(ctx context.Context, authority string, initial func() (content, error)) (content, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	name := s.secretName(authority)
+	secret, err := s.secrets.Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		secret, err = s.create(ctx, name, initial)
+	}
+	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) { // another replica was first
+		secret, err = s.secrets.Get(ctx, name, metav1.GetOptions{})
+	}
+	if apierrors.IsForbidden(err) {
+		err = fmt.Errorf("%w (the service account needs get, create and patch on it)", err)
+	}
+	if err != nil {
+		return content{}, fmt.Errorf("reading or creating Secret %s/%s: %w", s.namespace, name, err)
+	}
+	return contentOf(secret), nil
+}
+
+// create uses server-side apply because RBAC can limit that, unlike a POST, to one name. The field manager is unique
+// and does not force, so the request conflicts with whatever CA another writer has stored in the meantime.
+func (s *Store) create(ctx context.Context, name string, initial func() (content, error)) (*corev1.Secret, error) {
+	ca, err := initial()
+	if err != nil {
+		return nil, err
+	}
+	klog.FromContext(ctx).Info("Creating the Secret of a CA", "secret", klog.KRef(s.namespace, name))
+	secret := applycorev1.Secret(name, s.namespace).
+		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace"}).
+		WithType(corev1.SecretTypeTLS).
+		WithData(ca.data())
+	return s.secrets.Apply(ctx, secret, metav1.ApplyOptions{FieldManager: "pinnace-" + string(uuid.NewUUID())})
+}

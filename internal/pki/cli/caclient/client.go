@@ -1,0 +1,182 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package caclient is the API client of the certificate commands. It finds the groups in which a server serves CSRs,
+// trust bundles, certificate records and CAs, and works on them under their native or renamed names.
+package caclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	csrPrefix = "certificates."
+	pkiPrefix = "pki."
+)
+
+// Reporter tells the user about progress or a warning, in one line.
+type Reporter func(format string, args ...any)
+
+// Client is a connection to a standalone server or to a cluster.
+type Client struct {
+	// Config is the configuration in use.
+	Config *rest.Config
+	// ClusterName is the name of the server in the kubeconfig, if any.
+	ClusterName string
+	// InCluster reports whether the server is a kube-apiserver.
+	InCluster bool
+
+	// groups are the groups that serve CSRs, or only the one that --api-group names.
+	groups []*Group
+	report Reporter
+}
+
+// New discovers a server's groups. If only is not empty, the client uses no other group for CSRs.
+func New(ctx context.Context, config *rest.Config, only string, report Reporter) (*Client, error) {
+	config = rest.CopyConfig(config)
+	config.WarningHandler = warningReporter(report)
+	api, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	// Unlike aggregated discovery, this list also has the groups of an extension server that is down. Missing one
+	// would send its requests to the cluster's own group.
+	var list metav1.APIGroupList
+	if err := api.RESTClient().Get().AbsPath("/apis").Do(ctx).Into(&list); err != nil {
+		if apierrors.IsUnauthorized(err) {
+			return nil, fmt.Errorf("%s rejected your credentials, which may be expired or revoked: %w", config.Host, err)
+		}
+		return nil, fmt.Errorf("connecting to %s: %w", config.Host, err)
+	}
+	var served, names []string
+	for _, group := range list.Groups {
+		served = append(served, group.Name)
+		if strings.HasPrefix(group.Name, csrPrefix) && mayServeCSRs(ctx, api.RESTClient(), group.Name) {
+			names = append(names, group.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil, fmt.Errorf("%s does not serve CertificateSigningRequests", config.Host)
+	}
+	if only != "" && !slices.Contains(names, only) {
+		return nil, fmt.Errorf("--api-group must be a group that serves CSRs (%s), not %q", strings.Join(names, ", "), only)
+	}
+	client := &Client{Config: config, InCluster: slices.Contains(served, "apiregistration.k8s.io"), report: report}
+	for _, name := range names {
+		if only != "" && name != only {
+			continue
+		}
+		group, err := newGroup(config, name, pkiGroupOf(name, served), report)
+		if err != nil {
+			return nil, err
+		}
+		group.hasPeers = len(names) > 1
+		client.groups = append(client.groups, group)
+	}
+	return client, nil
+}
+
+// mayServeCSRs is false only for a group that is known to be unrelated.
+func mayServeCSRs(ctx context.Context, api rest.Interface, group string) bool {
+	if group == certificatesv1.GroupName {
+		return true
+	}
+	var list metav1.APIResourceList
+	if err := api.Get().AbsPath("/apis", group, "v1").MaxRetries(0).Do(ctx).Into(&list); err != nil {
+		return !apierrors.IsNotFound(err)
+	}
+	return slices.ContainsFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Name == "certificatesigningrequests" })
+}
+
+// pkiGroupOf returns the group that has the records and CAs of a group's CSRs, or "".
+func pkiGroupOf(csrGroup string, served []string) string {
+	name := pkiPrefix + strings.TrimPrefix(csrGroup, csrPrefix)
+	if csrGroup == certificatesv1.GroupName {
+		name = pkiv1alpha1.GroupName
+		// The suffix pinnace.dev leaves this name unchanged. It then belongs to the renamed CSRs.
+		if slices.Contains(served, csrPrefix+strings.TrimPrefix(name, pkiPrefix)) {
+			return ""
+		}
+	}
+	if !slices.Contains(served, name) {
+		return ""
+	}
+	return name
+}
+
+// GroupFor returns the group in which to request a certificate from a signer. The kubernetes.io signers are those of
+// certificates.k8s.io, because only their certificates log in to a cluster. Any other is expected in Pinnace's group.
+func (c *Client) GroupFor(signer string) (*Group, error) {
+	if strings.HasPrefix(signer, "kubernetes.io/") {
+		if i := slices.IndexFunc(c.groups, (*Group).isNative); i >= 0 {
+			return c.groups[i], nil
+		}
+	}
+	own := slices.DeleteFunc(slices.Clone(c.groups), func(g *Group) bool { return g.isNative() && g.pki == nil })
+	if len(own) == 0 {
+		own = c.groups
+	}
+	return onlyGroup(own, "several Pinnace installations serve CSRs")
+}
+
+// PKI returns the client for records, revocations and CAs.
+func (c *Client) PKI() (pkiclient.Interface, error) {
+	candidates := slices.DeleteFunc(slices.Clone(c.groups), func(g *Group) bool { return g.pki == nil })
+	if len(candidates) == 0 {
+		return nil, fmt.Errorf("%s has no certificate records or CAs for %s: that group is not served by Pinnace, or by an older version",
+			c.Config.Host, groupNames(c.groups, " or "))
+	}
+	group, err := onlyGroup(candidates, "several Pinnace installations serve CSRs")
+	if err != nil {
+		return nil, err
+	}
+	return group.pki, nil
+}
+
+// Restrict makes the client use only the installation that serves an API group of CSRs or of CAs.
+func (c *Client) Restrict(name string) error {
+	i := slices.IndexFunc(c.groups, func(g *Group) bool { return g.Name == name || g.pkiName == name })
+	if i < 0 {
+		return fmt.Errorf("API group %s is not served together with the CSRs of %s", name, groupNames(c.groups, " or "))
+	}
+	c.groups = c.groups[i : i+1]
+	return nil
+}
+
+// Groups returns the groups that serve CSRs.
+func (c *Client) Groups() []*Group { return slices.Clone(c.groups) }
+
+// ErrAmbiguous means that the user has to choose a group.
+var ErrAmbiguous = errors.New("choose a group with --api-group")
+
+func onlyGroup(groups []*Group, problem string) (*Group, error) {
+	if len(groups) > 1 {
+		return nil, fmt.Errorf("%s; %w: %s", problem, ErrAmbiguous, groupNames(groups, " or "))
+	}
+	return groups[0], nil
+}
+
+func groupNames(groups []*Group, separator string) string {
+	var names []string
+	for _, group := range groups {
+		names = append(names, group.Name)
+	}
+	return strings.Join(names, separator)
+}
+
+type warningReporter Reporter
+
+func (report warningReporter) HandleWarningHeader(_ int, _, text string) { report("Warning: %s", text) }

@@ -1,0 +1,73 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// KeyCRL is the CRL of one key of a CA.
+type KeyCRL struct {
+	// KeyID is the key's ID in the CA's status. For a user who may not read that, it is a digest of the CRL's issuer.
+	KeyID string
+	DER   []byte
+	// Root is the subject of the root, if the key is known to be an intermediate's.
+	Root string
+}
+
+// KeyCRLs returns the CRLs of all keys of a CA, or none of them.
+func (a Authorities) KeyCRLs(ctx context.Context, name string) ([]KeyCRL, error) {
+	content, err := a.CRL(ctx, name)
+	if apierrors.IsServiceUnavailable(err) {
+		return nil, fmt.Errorf("the server has no current CRL of CA %s; keep the previous one and try again: %w", name, err)
+	} else if err != nil {
+		return nil, err
+	}
+	authority, err := a.pki.CertificateAuthorities().Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
+		authority = &pkiv1alpha1.CertificateAuthority{}
+	} else if err != nil {
+		return nil, fmt.Errorf("reading CA %s: %w", name, err)
+	}
+	var crls []KeyCRL
+	for len(crls) == 0 || len(bytes.TrimSpace(content)) > 0 {
+		var block *pem.Block
+		if block, content = pem.Decode(content); block == nil {
+			return nil, fmt.Errorf("the response with the CRLs of CA %s is incomplete", name)
+		}
+		crl, err := x509.ParseRevocationList(block.Bytes)
+		if err != nil {
+			return nil, fmt.Errorf("a CRL of CA %s is invalid: %w", name, err)
+		}
+		crls = append(crls, describeCRL(crl, authority.Status.Keys))
+	}
+	return crls, nil
+}
+
+func describeCRL(crl *x509.RevocationList, keys []pkiv1alpha1.AuthorityKey) KeyCRL {
+	result := KeyCRL{KeyID: certid.Hash(fmt.Append(nil, crl.RawIssuer, crl.AuthorityKeyId)), DER: crl.Raw}
+	issuer, err := x509name.ParseDN(crl.RawIssuer)
+	for _, key := range keys {
+		if err != nil || key.Subject != issuer.String() {
+			continue
+		}
+		result.KeyID = key.ID
+		if roots, _, err := userfile.Certificates([]byte(key.Root)); err == nil && certid.Key(roots[0]) != key.ID {
+			result.Root = roots[0].Subject.String()
+		}
+	}
+	return result
+}

@@ -1,0 +1,83 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// PublishedBundle is a ClusterTrustBundle in the installation's group, or in the cluster's own, which has those of pod signers.
+type PublishedBundle struct {
+	// Ref is the bundle as an argument of kubectl.
+	Ref    string
+	Signer string
+	// Authority is empty unless Pinnace has published the bundle.
+	Authority string
+	roots     []*x509.Certificate
+}
+
+// PublishedBundles lists the bundles in both groups. It warns about a group that the user may not read.
+func (a Authorities) PublishedBundles(ctx context.Context) (bundles []PublishedBundle, _ error) {
+	groups := slices.DeleteFunc(a.client.Groups(), func(g *Group) bool { return g.pki == nil })
+	if !slices.ContainsFunc(groups, (*Group).isNative) {
+		native, err := newGroup(a.client.Config, certificatesv1.GroupName, "", a.report)
+		if err != nil {
+			return nil, err
+		}
+		groups = append(groups, native)
+	}
+	for _, group := range groups {
+		list, err := group.clientset.CertificatesV1().ClusterTrustBundles().List(ctx, metav1.ListOptions{})
+		switch {
+		case apierrors.IsNotFound(err):
+			continue
+		case apierrors.IsForbidden(err):
+			a.report("Warning: cannot check whether a trust bundle in %s still has a removed root: %v", group.Name, err)
+			continue
+		case err != nil:
+			return nil, fmt.Errorf("checking the trust bundles in %s: %w", group.Name, err)
+		}
+		for _, item := range list.Items {
+			bundle := PublishedBundle{Ref: "clustertrustbundles." + group.Name + "/" + item.Name, Signer: item.Spec.SignerName}
+			bundle.roots, _ = cert.ParseCertsPEM([]byte(item.Spec.TrustBundle)) // the server has validated it
+			// Earlier releases did not put AuthorityLabel on the bundles of pod signers.
+			if item.Labels["app.kubernetes.io/managed-by"] == "pinnace" {
+				bundle.Authority = item.Name[strings.LastIndex(item.Name, ":")+1:]
+			}
+			bundles = append(bundles, bundle)
+		}
+	}
+	return bundles, nil
+}
+
+// CheckBundles returns an error that names the bundles which still have a key that the CA has removed, now or earlier.
+// The server cannot change a user's bundle, or that of a pod signer that has moved to another CA.
+func (r Removal) CheckBundles(bundles []PublishedBundle) error {
+	removed := r.RemovedIDs()
+	var errs []error
+	for _, bundle := range bundles {
+		if slices.ContainsFunc(bundle.roots, func(root *x509.Certificate) bool {
+			id := certid.Key(root)
+			current := slices.ContainsFunc(r.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool { return key.ID == id })
+			return slices.Contains(removed, id) || bundle.Authority == r.Name && r.Status.Generated && !current && keyring.IsGeneratedName(root.Subject, r.Name)
+		}) {
+			errs = append(errs, fmt.Errorf(`a bundle that the server does not maintain still trusts a removed key of CA %s; edit it, or run "kubectl delete %s"`, r.Name, bundle.Ref))
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,131 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/net/idna"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// Filter selects records. A zero field matches all of them.
+type Filter struct {
+	// Signer may be "example.com/*".
+	Signer    string
+	Requester string
+	// Name is a part of the subject or of a SAN, in any case. A domain name may be in Unicode or in Punycode.
+	Name  string
+	State pkiv1alpha1.CertificateState
+	// Since selects certificates that were issued at most this long ago.
+	Since time.Duration
+	// ExpiresWithin selects unexpired certificates that have at most this long left.
+	ExpiresWithin time.Duration
+	// Issuers are the subjects of the server's CA keys. If there are none, no certificate counts as StateRetired.
+	Issuers []string
+}
+
+// StateRetired refines Valid: one of the server's signers issued the certificate with a key that the server no longer has.
+const StateRetired pkiv1alpha1.CertificateState = "Retired"
+
+// Issuers returns the subjects of the server's CA keys, or none if the user may not list them.
+func Issuers(ctx context.Context, pki pkiclient.Interface) (subjects []string, _ error) {
+	list, err := pki.CertificateAuthorities().List(ctx, metav1.ListOptions{})
+	if apierrors.IsForbidden(err) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	for _, authority := range list.Items {
+		for _, key := range authority.Status.Keys {
+			subjects = append(subjects, key.Subject)
+		}
+	}
+	return subjects, nil
+}
+
+// StateOf returns the state of a record.
+func (f Filter) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pkiv1alpha1.CertificateState {
+	state := record.State(now)
+	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(f.Issuers) > 0 && !slices.Contains(f.Issuers, record.Spec.Issuer) {
+		return StateRetired
+	}
+	return state
+}
+
+func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bool {
+	spec, left := record.Spec, record.Spec.NotAfter.Sub(now)
+	domain, _, _ := strings.Cut(spec.SignerName, "/")
+	hasName := func(text string) bool {
+		return strings.Contains(strings.ToLower(text), strings.ToLower(f.Name)) || strings.Contains(comparableName(text), comparableName(f.Name))
+	}
+	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == domain+"/*") &&
+		(f.Requester == "" || f.Requester == spec.Requester) &&
+		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
+		(f.State == "" || f.State == f.StateOf(record, now)) &&
+		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
+		(f.ExpiresWithin == 0 || left >= 0 && left <= f.ExpiresWithin)
+}
+
+var internationalLabel = regexp.MustCompile(`xn--[a-z0-9-]+|[\pL\pM]*[^\x00-\x7f][\pL\pM]*`)
+
+// comparableName returns text in lowercase, with international labels in normalized Unicode and an address in canonical form.
+func comparableName(text string) string {
+	if address, err := netip.ParseAddr(text); err == nil {
+		return address.Unmap().String()
+	}
+	return internationalLabel.ReplaceAllStringFunc(strings.ToLower(text), func(label string) string {
+		if decoded, err := idna.Lookup.ToUnicode(label); err == nil {
+			return decoded
+		}
+		return label
+	})
+}
+
+// EachRecord calls visit for the matching records in the order of their names. It holds one page in memory.
+func EachRecord(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, visit func(*pkiv1alpha1.IssuedCertificate) error) error {
+	records := certrecords.Client{API: pki.IssuedCertificates()}
+	for record, err := range records.Scan(ctx, fields.Everything()) {
+		if err == nil && filter.matches(record, now) {
+			err = visit(record)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ErrNoRecord means that a certificate has no record that the user may read.
+var ErrNoRecord = errors.New("the certificate has no record that you may read")
+
+// Record returns the record of a certificate.
+func (g *Group) Record(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
+	if g.pki == nil {
+		return nil, ErrNoRecord
+	}
+	record, err := certrecords.Client{API: g.pki.IssuedCertificates()}.Find(ctx, certificate)
+	switch {
+	case err != nil && !apierrors.IsForbidden(err):
+		return nil, fmt.Errorf("reading the certificate's record: %w", err)
+	case record == nil:
+		return nil, ErrNoRecord
+	}
+	return record, nil
+}

@@ -1,0 +1,122 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// Renewal identifies the valid certificate that has replaced another.
+type Renewal struct {
+	SerialNumber string `json:"serialNumber"`
+	// NewKey means that the keys differ, so the records only suggest that both have the same holder.
+	NewKey bool `json:"newKey,omitempty"`
+}
+
+// Renewals returns the renewals of the certificates that match the signer and the name in filter, by record name.
+func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time) (map[string]Renewal, error) {
+	byNames := map[string][]issuance{}
+	err := EachRecord(ctx, pki, Filter{Signer: filter.Signer, Name: filter.Name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
+		spec := record.Spec
+		names := certid.Hash(fmt.Appendf(nil, "%q %q %q", spec.SignerName, spec.Subject, slices.Sorted(slices.Values(spec.SubjectAltNames))))
+		byNames[names] = append(byNames[names], newIssuance(record, filter.StateOf(record, now)))
+		return nil
+	})
+	renewals := map[string]Renewal{}
+	for _, issued := range byNames {
+		addRenewals(renewals, issued)
+	}
+	return renewals, err
+}
+
+// issuance is the part of a record that is needed to find its renewal.
+type issuance struct {
+	name, serial, key, requester, request string
+	issued, notAfter                      time.Time
+	// revision orders the records of one second.
+	revision uint64
+	valid    bool
+}
+
+func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.CertificateState) issuance {
+	spec := record.Spec
+	i := issuance{
+		name: record.Name, serial: spec.SerialNumber, key: record.Name, requester: spec.Requester, request: spec.Request.Name,
+		issued: record.CreationTimestamp.Time, notAfter: spec.NotAfter.Time, valid: state == pkiv1alpha1.StateValid,
+	}
+	i.revision, _ = strconv.ParseUint(record.ResourceVersion, 10, 64)
+	if certificate, err := x509.ParseCertificate(spec.Certificate); err == nil {
+		i.key = certid.Key(certificate)
+	}
+	return i
+}
+
+// addRenewals links certificates with the same signer and names. Several hosts can hold such certificates, so each one
+// continues the history of at most one other, and renewing one host's does not hide another's.
+func addRenewals(renewals map[string]Renewal, issued []issuance) {
+	slices.SortFunc(issued, func(a, b issuance) int {
+		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
+	})
+	next := map[int]int{}
+	lastOfKey := map[string]int{}
+	var newKeys []int
+	for i, current := range issued {
+		if previous, found := lastOfKey[current.key]; found {
+			next[previous] = i
+		} else {
+			newKeys = append(newKeys, i)
+		}
+		lastOfKey[current.key] = i
+	}
+	for _, i := range newKeys {
+		for previous := i - 1; previous >= max(0, i-maxHolders); previous-- {
+			if _, taken := next[previous]; !taken && issued[i].mayReplace(issued[previous]) {
+				next[previous] = i
+				break
+			}
+		}
+	}
+	// A certificate counts as renewed only if the last one of its history is valid.
+	last := make([]int, len(issued))
+	for i, current := range slices.Backward(issued) {
+		last[i] = i
+		if successor, found := next[i]; found {
+			last[i] = last[successor]
+			if renewal := issued[last[i]]; renewal.valid {
+				renewals[current.name] = Renewal{SerialNumber: renewal.serial, NewKey: renewal.key != current.key}
+			}
+		}
+	}
+}
+
+// maxHolders bounds the search for the predecessor of a certificate with a new key.
+const maxHolders = 1000
+
+// renewalSuffix is what "certificate renew" appends to NAME in the name of a CSR.
+var renewalSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
+
+// mayReplace reports whether i, which has a new key, looks like a renewal of previous rather than another host's certificate.
+func (i issuance) mayReplace(previous issuance) bool {
+	if i.requester != previous.requester {
+		return false
+	}
+	halfLife := previous.issued.Add(previous.notAfter.Sub(previous.issued) / 2)
+	if i.issued.After(halfLife) {
+		return true
+	}
+	suffix := renewalSuffix.FindString(i.request)
+	return suffix != "" && strings.TrimSuffix(i.request, suffix) == renewalSuffix.ReplaceAllString(previous.request, "")
+}

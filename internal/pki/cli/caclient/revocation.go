@@ -1,0 +1,31 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// Revoke creates a revocation. If the certificate is already revoked, it returns the existing revocation, or only its
+// name if the user may not read it.
+func Revoke(ctx context.Context, pki pkiclient.Interface, spec pkiv1alpha1.CertificateRevocationSpec) (revocation *pkiv1alpha1.CertificateRevocation, created bool, err error) {
+	revocation, err = pki.CertificateRevocations().Create(ctx, &pkiv1alpha1.CertificateRevocation{Spec: spec}, metav1.CreateOptions{})
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || !apierrors.IsAlreadyExists(err) {
+		return revocation, err == nil, err
+	}
+	name := cmp.Or(status.ErrStatus.Details, &metav1.StatusDetails{}).Name
+	if revocation, err = pki.CertificateRevocations().Get(ctx, name, metav1.GetOptions{}); err != nil {
+		revocation = &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	}
+	return revocation, false, nil
+}

@@ -1,0 +1,128 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math/big"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/internal/userfile/kubeconfig"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+var (
+	// "openssl x509 -text" prints a long serial number with colons and a short one as "4096 (0x1000)". Windows uses spaces,
+	// and Vault hyphens.
+	serialSyntax = regexp.MustCompile(`^(?:serial(?: ?number)? ?[=:]\s*)?(?:\d+ \(0x([0-9a-f]+)\)|(?:0x)?([0-9a-f]+|[0-9a-f]{1,2}(?:[-: ][0-9a-f]{2})+))$`)
+	// kubeconfigSyntax matches the key "users" in YAML or JSON.
+	kubeconfigSyntax = regexp.MustCompile(`(?m)^\s*users\s*:|"users"\s*:`)
+)
+
+// ParseSerial returns the canonical form of a hexadecimal serial number.
+func ParseSerial(text string) (string, bool) {
+	// The certificate dialog of Windows puts an invisible left-to-right mark before the number.
+	match := serialSyntax.FindStringSubmatch(strings.ToLower(strings.Trim(text, " \t\r\n\u200e")))
+	if match == nil {
+		return "", false
+	}
+	number, ok := new(big.Int).SetString(strings.NewReplacer(":", "", " ", "", "-", "").Replace(match[1]+match[2]), 16)
+	if !ok || number.BitLen() > 4*certid.MaxSerialDigits {
+		return "", false
+	}
+	return certid.Serial(number), true
+}
+
+// RevocationTarget identifies the certificate that an argument names: a certificate file, a kubeconfig or a serial number.
+func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, error) {
+	var spec pkiv1alpha1.CertificateRevocationSpec
+	serial, isSerial := ParseSerial(argument)
+	switch exists := !isMissing(argument); {
+	case isSerial && exists:
+		return spec, fmt.Errorf("%q is both a file and a serial number: write ./%[1]s or serial=%[1]s", argument)
+	case isSerial:
+		spec.SerialNumber = serial
+		return spec, nil
+	case !exists:
+		return spec, fmt.Errorf("%q is neither a file nor a hexadecimal serial number", argument)
+	}
+	content, err := userfile.Read(argument)
+	if err != nil {
+		return spec, err
+	}
+	var certificates []*x509.Certificate
+	if text, textErr := userfile.Text(content); textErr == nil && kubeconfigSyntax.MatchString(text) {
+		certificates, err = clientCertificates(argument)
+	} else {
+		certificates, _, err = userfile.CertificatesOrDER(content)
+	}
+	if err == nil {
+		certificates, err = leafFirst(certificates)
+	}
+	if err != nil {
+		return spec, fmt.Errorf("%s: %w", argument, err)
+	}
+	// Only the certificates are sent, never a private key in the same file.
+	spec.Certificate = string(userfile.EncodeCertificates(certificates...))
+	return spec, nil
+}
+
+// clientCertificates returns the chain of the only user in a kubeconfig who has one. Revocation is irreversible, so the
+// current context is not enough to choose between several.
+func clientCertificates(path string) ([]*x509.Certificate, error) {
+	users, err := kubeconfig.Users(path)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for name, user := range users {
+		// admin.kubeconfig has its user both as NAME and as NAME@SERVER.
+		plain, _, qualified := strings.Cut(name, "@")
+		other, found := users[plain]
+		repeated := qualified && found && len(user.ClientCertificateData) > 0 && slices.Equal(other.ClientCertificateData, user.ClientCertificateData)
+		if !repeated && (user.ClientCertificate != "" || len(user.ClientCertificateData) > 0) {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return nil, errors.New("the kubeconfig has no client certificate")
+	}
+	if len(names) > 1 {
+		slices.Sort(names)
+		return nil, fmt.Errorf("several users have a client certificate (%s); extract one with kubectl config view --minify --flatten", strings.Join(names, ", "))
+	}
+	user := users[names[0]]
+	content := user.ClientCertificateData
+	if len(content) == 0 {
+		if content, err = userfile.Read(user.ClientCertificate); err != nil {
+			return nil, err
+		}
+	}
+	certificates, _, err := userfile.CertificatesOrDER(content)
+	return certificates, err
+}
+
+// leafFirst finds the certificate that a file is about, which is the only one that is not a CA's.
+func leafFirst(certificates []*x509.Certificate) ([]*x509.Certificate, error) {
+	var leaves, issuers []*x509.Certificate
+	for _, certificate := range certificates {
+		switch {
+		case slices.ContainsFunc(leaves, certificate.Equal), slices.ContainsFunc(issuers, certificate.Equal):
+		case certificate.IsCA:
+			issuers = append(issuers, certificate)
+		default:
+			leaves = append(leaves, certificate)
+		}
+	}
+	if len(leaves) > 1 || len(leaves) == 0 && len(issuers) > 1 {
+		return nil, errors.New("cannot tell which of the file's certificates to revoke; give its serial number, or put it in its own file")
+	}
+	return append(leaves, issuers...), nil
+}

@@ -1,0 +1,114 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certfiles
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"encoding/json"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+)
+
+// State holds facts about a certificate that a later run cannot learn from the server. Any of them may be unknown.
+type State struct {
+	SignerName string `json:"signerName,omitempty"`
+	// Request is a hash of the request that the certificate was issued for.
+	Request        string    `json:"request,omitempty"`
+	RevocationTime time.Time `json:"revocationTime,omitzero"`
+	// NextKeyIsFresh is true once no NextKey from before the revocation is left.
+	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`
+}
+
+// Pending identifies a CSR whose certificate is not installed yet.
+type Pending struct {
+	// Order is derived from the CSR's content.
+	Order string `json:"order"`
+	Name  string `json:"name"`
+	UID   string `json:"uid"`
+}
+
+// stateFile is the content of .NAME.state.
+type stateFile struct {
+	State
+	// Certificate is a hash, which keeps State from applying to a certificate that was copied over its own.
+	Certificate string `json:"certificate,omitempty"`
+	// Roots are hashes of all roots that came from a trust bundle.
+	Roots   []string `json:"roots,omitempty"`
+	Pending Pending  `json:"pending,omitzero"`
+}
+
+func (f stateFile) stateOf(certificate *x509.Certificate) State {
+	if f.Certificate != certid.Hash(certificate.Raw) {
+		return State{}
+	}
+	return f.State
+}
+
+// readState treats a missing or invalid file as empty.
+func (s Set) readState() (file stateFile, content []byte) {
+	content, err := os.ReadFile(s.hidden(".state"))
+	if err != nil || json.Unmarshal(content, &file) != nil {
+		return stateFile{}, nil
+	}
+	return file, content
+}
+
+func (s Set) updateState(ctx context.Context, change func(*stateFile)) error {
+	return s.locked(ctx, func() error {
+		file, before := s.readState()
+		change(&file)
+		after, err := json.Marshal(file)
+		if err != nil || bytes.Equal(before, after) {
+			return err
+		}
+		return writeLike(s.hidden(".state"), after, s.Certificate(), certificateMode)
+	})
+}
+
+// State returns what was saved for a certificate.
+func (s Set) State(certificate *x509.Certificate) State {
+	file, _ := s.readState()
+	return file.stateOf(certificate)
+}
+
+// UpdateState changes the state of a certificate, and drops that of any other.
+func (s Set) UpdateState(ctx context.Context, certificate *x509.Certificate, change func(*State)) error {
+	return s.updateState(ctx, func(file *stateFile) {
+		file.State, file.Certificate = file.stateOf(certificate), certid.Hash(certificate.Raw)
+		change(&file.State)
+	})
+}
+
+// Pending returns what was passed to SetPending last.
+func (s Set) Pending() Pending {
+	file, _ := s.readState()
+	return file.Pending
+}
+
+// SetPending saves a CSR for a later run. The zero value clears it.
+func (s Set) SetPending(ctx context.Context, pending Pending) error {
+	return s.updateState(ctx, func(file *stateFile) { file.Pending = pending })
+}
+
+// MarkManaged records that roots came from a trust bundle, so that they may be removed when they leave it.
+func (s Set) MarkManaged(ctx context.Context, roots []*x509.Certificate) error {
+	return s.updateState(ctx, func(file *stateFile) {
+		for _, root := range roots {
+			if hash := certid.Hash(root.Raw); !slices.Contains(file.Roots, hash) {
+				file.Roots = append(file.Roots, hash)
+			}
+		}
+	})
+}
+
+// IsManaged reports whether a root was passed to MarkManaged.
+func (s Set) IsManaged(root *x509.Certificate) bool {
+	file, _ := s.readState()
+	return slices.Contains(file.Roots, certid.Hash(root.Raw))
+}

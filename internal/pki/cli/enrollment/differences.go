@@ -1,0 +1,107 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"net"
+	"slices"
+	"strings"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+)
+
+// warnAboutNames reports names that TLS clients will not accept. It does not add any, because a signer's rules and the
+// approver see exactly the requested names.
+func (o Options) warnAboutNames(order order) {
+	request := order.request
+	for _, name := range request.DNSNames {
+		if ip := net.ParseIP(name); ip != nil && !slices.ContainsFunc(request.IPAddresses, ip.Equal) {
+			o.Report("Warning: the request has the IP address %s as a DNS name, which TLS clients reject: make it an IP address (IP:%[1]s)", name)
+		}
+	}
+	if !slices.Contains(order.usages, certificatesv1.UsageServerAuth) {
+		return
+	}
+	if !hasHost(request) && len(request.URIs) == 0 {
+		o.Report("Warning: most TLS clients reject a server certificate that has no DNS name or IP address among its alternative names")
+		return
+	}
+	host, kind := request.Subject.CommonName, "an IP address (--ip)"
+	if net.ParseIP(host) == nil {
+		var err error
+		if host, err = dnsName(host); err != nil {
+			return
+		}
+		kind = "a DNS name (--dns)"
+	}
+	if names := (&x509.Certificate{DNSNames: request.DNSNames, IPAddresses: request.IPAddresses}); names.VerifyHostname(host) != nil {
+		o.Report("Warning: TLS clients will reject the name %s, because it is only the common name: if they use it, also request it as %s",
+			request.Subject.CommonName, kind)
+	}
+}
+
+// warnAboutDifferences reports what was requested, but is not in the certificate.
+func (o Options) warnAboutDifferences(order order, certificate *x509.Certificate) {
+	if lifetime := certificate.NotAfter.Sub(certificate.NotBefore); lifetime < o.Duration-backdate {
+		o.Report("Warning: signer %s shortened the lifetime to %s", o.Signer, duration.HumanDuration(lifetime))
+	}
+	granted := contentsOf(certificate.RawSubject, certificate.Extensions)
+	lacking := func(requested []string) []string {
+		return slices.DeleteFunc(requested, func(item string) bool { return slices.Contains(granted, item) })
+	}
+	submitted := describeUsages(order.usages)
+	var dropped, unsubmitted []string
+	for _, item := range lacking(slices.Concat(contentsOf(order.request.RawSubject, order.request.Extensions), submitted)) {
+		if strings.HasPrefix(item, usagePrefix) && !slices.Contains(submitted, item) {
+			unsubmitted = append(unsubmitted, item)
+		} else if !slices.Contains(dropped, item) {
+			dropped = append(dropped, item)
+		}
+	}
+	if len(dropped) > 0 {
+		o.Report("Warning: signer %s left these out of the certificate: %s", o.Signer, strings.Join(dropped, ", "))
+	}
+	if len(unsubmitted) > 0 {
+		o.Report(`Warning: the request file asks for more than the certificate has: %s. If the signer allows a usage, set it with "certificate request --usage"`,
+			strings.Join(unsubmitted, ", "))
+	}
+}
+
+const usagePrefix = "usage "
+
+func describeUsages(usages []certificatesv1.KeyUsage) (items []string) {
+	for _, usage := range usages {
+		items = append(items, usagePrefix+string(usage))
+	}
+	return items
+}
+
+// contentsOf describes each name, usage and extension of a request or a certificate, apart from what a CA sets itself.
+func contentsOf(rawSubject []byte, extensions []pkix.Extension) (items []string) {
+	subject, _ := x509name.ParseDN(rawSubject) // crypto/x509 has parsed these already
+	sans, _, _ := x509name.ParseSANs(extensions)
+	for _, attribute := range slices.Concat(subject...) {
+		if attribute.Value != "" {
+			items = append(items, "subject "+attribute.String())
+		}
+	}
+	for _, san := range sans {
+		items = append(items, "name "+strings.TrimPrefix(san.String(), san.Type+":")+" ("+san.Type+")")
+	}
+	known, unknown := usagesIn(extensions)
+	items = append(items, describeUsages(slices.Concat(known, unknown))...)
+	for _, extension := range extensions {
+		switch oid := extension.Id.String(); oid {
+		case oidSubjectKeyID, oidAuthorityKeyID, oidSubjectAltName, oidKeyUsage, oidExtendedKeyUsage, oidBasicConstraints:
+		default:
+			items = append(items, "extension "+oid)
+		}
+	}
+	return items
+}

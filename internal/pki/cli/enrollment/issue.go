@@ -1,0 +1,229 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package enrollment gets certificates through CSRs: it requests them, renews them, and builds kubeconfigs with them.
+//
+// A CSR's name derives from its content, so a command that is run again finds the CSR of the interrupted run.
+package enrollment
+
+import (
+	"bytes"
+	"context"
+	"crypto"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/cert"
+	csrutil "k8s.io/client-go/util/certificate/csr"
+	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
+)
+
+// DefaultSigner is the signer for TLS servers in the default configuration.
+const DefaultSigner = "pinnace.dev/serving"
+
+// Options are common to all ways of getting a certificate.
+type Options struct {
+	Signer string
+	// Duration is the lifetime to ask for. Zero leaves it to the signer.
+	Duration time.Duration
+	// Approve approves the CSR with the requester's own credentials.
+	Approve bool
+	// Program is the name of this binary, for messages.
+	Program string
+	Report  caclient.Reporter
+}
+
+// order is the content of one CSR.
+type order struct {
+	// name is what the user calls the certificate.
+	name    string
+	request *x509.CertificateRequest
+	usages  []certificatesv1.KeyUsage
+	// replaces is the previous certificate, or nil. It tells the CSR apart from the otherwise equal one before it.
+	replaces *x509.Certificate
+	// roots are the signer's, if they are known.
+	roots []*x509.Certificate
+	// intermediates are those of the previous certificate.
+	intermediates []*x509.Certificate
+	// files save the CSR for a later run. They may be empty.
+	files certfiles.Set
+}
+
+func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.CertificateRequest, error) {
+	der, err := x509.CreateCertificateRequest(rand.Reader, template, key)
+	if err != nil {
+		return nil, err
+	}
+	return x509.ParseCertificateRequest(der)
+}
+
+// issued is the result of an order.
+type issued struct {
+	csr   string
+	chain []*x509.Certificate
+	// earlier is set if the certificate is from before this run.
+	earlier bool
+}
+
+// issue submits or resumes a CSR, and returns its name and its certificate chain.
+func (o Options) issue(ctx context.Context, group *caclient.Group, order order) (string, []*x509.Certificate, error) {
+	got, err := o.obtain(ctx, group, order)
+	if err != nil {
+		return "", nil, err
+	}
+	if !certfiles.SameKey(order.request.PublicKey, got.chain[0].PublicKey) {
+		return "", nil, fmt.Errorf("signer %s put a certificate for a different key in CSR %s", o.Signer, got.csr)
+	}
+	o.warnAboutDifferences(order, got.chain[0])
+	if got.earlier {
+		err = o.allowUnknownRevocation(group.CheckRevocation(ctx, got.chain, order.roots))
+	}
+	return got.csr, got.chain, err
+}
+
+func (o Options) obtain(ctx context.Context, group *caclient.Group, order order) (issued, error) {
+	got, err := o.fromRecord(ctx, group, order)
+	if err != nil || got.chain != nil {
+		return got, err
+	}
+	// Without a usable record, the CSR is the only place where a later run can get the certificate.
+	awaited := !o.Approve && (got.earlier || order.replaces == nil || !group.MayListRecords(ctx))
+	csr, resumed, err := o.submit(ctx, group, order, awaited)
+	if err != nil {
+		return issued{}, err
+	}
+	o.savePending(ctx, order, csr)
+	got, err = o.await(ctx, group, csr)
+	// By default a pending CSR is deleted after 24 hours, which is just when a daily run has resumed it.
+	if resumed && errors.Is(err, caclient.ErrDeleted) {
+		o.Report("Submitting a new CSR, because %v", err)
+		return o.obtain(ctx, group, order)
+	}
+	return got, err
+}
+
+// await approves a CSR if it should, and waits for its certificate.
+func (o Options) await(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issued, error) {
+	got := issued{csr: csr.Name, earlier: len(csr.Status.Certificate) > 0}
+	if o.Approve {
+		approved, err := group.Decide(ctx, csr, caclient.Decision{Type: certificatesv1.CertificateApproved, Reason: "ApprovedByRequester"})
+		if apierrors.IsForbidden(err) {
+			err = fmt.Errorf("%w\nan approver can run: %s %s", err, o.Program, group.ApproveArguments(csr.Name))
+		}
+		if err != nil {
+			return issued{}, fmt.Errorf("approving CSR %s: %w", csr.Name, err)
+		}
+		csr = approved
+	}
+	content, err := group.Wait(ctx, csr, o.Program)
+	if err != nil {
+		return issued{}, err
+	}
+	if got.chain, err = cert.ParseCertsPEM(content); err != nil {
+		return issued{}, fmt.Errorf("the certificate in CSR %s is invalid: %w", csr.Name, err)
+	}
+	return got, nil
+}
+
+// submit returns the usable CSR for an order, which it creates if there is none. A requester may not delete CSRs, so it
+// moves on to another name if one is taken.
+func (o Options) submit(ctx context.Context, group *caclient.Group, order order, awaited bool) (_ *certificatesv1.CertificateSigningRequest, resumed bool, _ error) {
+	want := &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
+		Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),
+		SignerName: o.Signer, Usages: order.usages,
+	}}
+	if o.Duration > 0 {
+		want.Spec.ExpirationSeconds = csrutil.DurationToExpirationSeconds(o.Duration)
+	}
+	if awaited {
+		want.Annotations = map[string]string{certificaterequests.AwaitedAnnotation: "true"}
+	}
+	var refusal *caclient.RefusedError
+	for attempt := 0; ; {
+		name := o.csrName(order, attempt)
+		csr, err := group.CSRs().Get(ctx, name, metav1.GetOptions{})
+		if apierrors.IsNotFound(err) && attempt == 0 && order.replaces == nil {
+			// The plain name is easier to approve. It is tried second, because it may have become free since an earlier run.
+			plain, plainErr := group.CSRs().Get(ctx, objectName(order.name), metav1.GetOptions{})
+			if plainErr != nil || sameOrder(plain, want, order.request) {
+				name, csr, err = objectName(order.name), plain, plainErr
+			}
+		}
+		if apierrors.IsNotFound(err) {
+			if refusal != nil {
+				o.Report("Submitting a new CSR, because %v", refusal)
+			}
+			want.Name = name
+			if csr, err = group.CSRs().Create(ctx, want, metav1.CreateOptions{}); apierrors.IsAlreadyExists(err) {
+				continue
+			}
+			return csr, false, err
+		}
+		if err != nil {
+			return nil, false, err
+		}
+		if sameOrder(csr, want, order.request) {
+			if refusal = caclient.Refusal(csr); refusal == nil && !isOutdated(csr, order.roots) {
+				o.Report("Resuming CSR %s", csr.Name)
+				return csr, true, nil
+			}
+			if refusal != nil && refusal.KeyCompromised {
+				return nil, false, refusal
+			}
+		}
+		attempt++
+	}
+}
+
+func (o Options) csrName(order order, attempt int) string {
+	content := fmt.Appendf(nil, "%x %s %q %d %d", order.request.RawTBSCertificateRequest, o.Signer, order.usages, o.Duration, attempt)
+	if order.replaces != nil {
+		content = append(content, order.replaces.Raw...)
+	}
+	return objectName(order.name) + "-" + certid.Hash(content)[:8]
+}
+
+var unsafeInName = regexp.MustCompile(`[^a-z0-9.]+`)
+
+// objectName returns a name that is valid for a CSR and needs no quotes in a shell.
+func objectName(name string) string {
+	name = unsafeInName.ReplaceAllString(strings.ToLower(name), "-")
+	if name = strings.Trim(name[:min(len(name), 54)], "-."); name == "" {
+		return "certificate"
+	}
+	return name
+}
+
+// sameOrder keeps --approve from approving something else that was created under the expected name.
+func sameOrder(csr, want *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) bool {
+	stored, err := userfile.CertificateRequest(csr.Spec.Request)
+	return err == nil && bytes.Equal(stored.RawTBSCertificateRequest, request.RawTBSCertificateRequest) &&
+		csr.Spec.SignerName == want.Spec.SignerName && slices.Equal(csr.Spec.Usages, want.Spec.Usages) &&
+		ptr.Equal(csr.Spec.ExpirationSeconds, want.Spec.ExpirationSeconds)
+}
+
+// isOutdated reports whether a CSR has a certificate that has expired or is no longer trusted.
+func isOutdated(csr *certificatesv1.CertificateSigningRequest, roots []*x509.Certificate) bool {
+	chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
+	return err == nil && (time.Now().After(chain[0].NotAfter) || isDistrusted(chain, roots))
+}
+
+func isDistrusted(chain, roots []*x509.Certificate) bool {
+	return len(roots) > 0 && caclient.RootOf(chain, roots) == nil
+}

@@ -1,0 +1,152 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"cmp"
+	"context"
+	"crypto"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// KeySource says where the key of a certificate is. By default it is NAME.key, which is generated if it is missing.
+type KeySource struct {
+	// RequestFile is a PKCS #10 request to submit as it is. KeyFile is a private key. At most one is set.
+	RequestFile, KeyFile string
+	// Type is the type of a generated key.
+	Type KeyType
+	// New replaces NAME.key once the certificate for a new key is issued.
+	New bool
+}
+
+// heldKey is a key that exists. It has either a private key or a finished request.
+type heldKey struct {
+	path    string
+	private crypto.Signer
+	request *x509.CertificateRequest
+}
+
+func (k *heldKey) public() crypto.PublicKey {
+	if k.request != nil {
+		return k.request.PublicKey
+	}
+	return k.private.Public()
+}
+
+func (k *heldKey) sign(template *x509.CertificateRequest) (*x509.CertificateRequest, error) {
+	if k.request != nil {
+		return k.request, nil
+	}
+	return signRequest(template, k.private)
+}
+
+// load returns the key to certify, or nil if it has yet to be generated.
+func (s KeySource) load(files certfiles.Set) (*heldKey, error) {
+	key := &heldKey{path: s.path(files)}
+	var err error
+	if s.RequestFile != "" {
+		key.request, err = readRequest(key.path)
+	} else {
+		key.private, err = certfiles.ReadKey(key.path)
+	}
+	switch external := s.RequestFile+s.KeyFile != ""; {
+	case errors.Is(err, fs.ErrNotExist) && !external:
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case s.Type != "" && s.Type != keyTypeOf(key.public()):
+		advice := "add --new-key to replace it"
+		if s.New {
+			advice = "remove it to abandon its request"
+		}
+		return nil, fmt.Errorf("%s is of type %s, not %s: %s", key.path, keyTypeOf(key.public()), s.Type, advice)
+	case external && datadir.Exists(files.Key()):
+		if own, err := certfiles.ReadKey(files.Key()); err == nil && !certfiles.SameKey(own.Public(), key.public()) {
+			return nil, fmt.Errorf("%s is not the key of %s, and would not match the certificate: choose another name", files.Key(), key.path)
+		}
+	}
+	return key, nil
+}
+
+func (s KeySource) path(files certfiles.Set) string {
+	switch {
+	case s.RequestFile != "":
+		return s.RequestFile
+	case s.KeyFile != "":
+		return s.KeyFile
+	case s.New:
+		return files.NextKey()
+	}
+	return files.Key()
+}
+
+// generate writes a key before anything is requested for it, so that no interruption loses it.
+func (s KeySource) generate(ctx context.Context, files certfiles.Set, keyType KeyType) (*heldKey, error) {
+	private, err := generateKey(keyType)
+	if err != nil {
+		return nil, err
+	}
+	key := &heldKey{path: s.path(files), private: private}
+	return key, files.CreateKey(ctx, key.path, private)
+}
+
+// prepare checks the files before anything is requested.
+func (s KeySource) prepare(ctx context.Context, files certfiles.Set) error {
+	if err := files.Prepare(ctx); err != nil || !s.New {
+		return err
+	}
+	return files.CanSwap()
+}
+
+// certified returns the path of the private key once its certificate is written, or "" if there is no such file.
+func (s KeySource) certified(files certfiles.Set) string {
+	if s.RequestFile+s.KeyFile != "" {
+		return s.KeyFile
+	}
+	return files.Key()
+}
+
+func readRequest(path string) (*x509.CertificateRequest, error) {
+	content, err := userfile.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	request, err := userfile.CertificateRequest(content)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return request, nil
+}
+
+// abandonIfRevoked removes the next key if err says that it is compromised, or that its certificate is revoked.
+func (s KeySource) abandonIfRevoked(ctx context.Context, err error, files certfiles.Set) error {
+	if s.New && needsNewKey(err) {
+		return cmp.Or(files.RemoveNextKey(ctx), err)
+	}
+	return err
+}
+
+// advise adds to the error of an unfinished request what the user can do next.
+func (s KeySource) advise(ctx context.Context, err error, files certfiles.Set) error {
+	switch revoked := needsNewKey(err); {
+	case revoked && s.New:
+		return fmt.Errorf("%w\nits key %s is removed: run the command again to request a certificate for another key", err, files.NextKey())
+	case revoked && s.RequestFile+s.KeyFile != "" && !datadir.Exists(files.Certificate()):
+		return fmt.Errorf("%w\nits key may be compromised: replace %s with one for a new key", err, s.path(files))
+	case revoked && s.RequestFile+s.KeyFile != "":
+		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, files.Certificate())
+	case revoked:
+		return fmt.Errorf("%w\nits key may be compromised: to get a certificate for a new key, run the command once with --new-key", err)
+	case err != nil && ctx.Err() != nil:
+		return fmt.Errorf("%w\n%s is kept; run the same command again to resume", err, s.path(files))
+	}
+	return err
+}

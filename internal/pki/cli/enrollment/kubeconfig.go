@@ -1,0 +1,184 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"cmp"
+	"context"
+	"crypto"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/client-go/rest"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/pinnace-io/pinnace/internal/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// User gets a client certificate and builds a kubeconfig with it.
+type User struct {
+	Options
+	Name    string
+	Groups  []string
+	KeyType KeyType
+}
+
+// Run passes the kubeconfig to write. Until that succeeds, the key is kept in the user's cache directory.
+func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clientcmdapi.Config, *x509.Certificate) error) error {
+	cluster, err := u.clusterOf(client.Config)
+	if err != nil {
+		return err
+	}
+	group, err := client.GroupFor(u.Signer)
+	if err != nil {
+		return err
+	}
+	key, keyPath, err := u.pendingKey(cluster.Server)
+	if err != nil {
+		return err
+	}
+	request, err := signRequest(&x509.CertificateRequest{Subject: pkix.Name{CommonName: u.Name, Organization: u.Groups}}, key)
+	if err != nil {
+		return err
+	}
+	_, chain, err := u.issue(ctx, group, order{name: u.Name, request: request, usages: defaultUsages(u.Signer, request)})
+	if err != nil {
+		return u.abandon(ctx, err, keyPath)
+	}
+	keyPEM, err := certfiles.EncodeKey(key)
+	if err != nil {
+		return err
+	}
+	// This follows the wait for approval, during which a rotation may begin.
+	roots, err := client.ServerRoots(ctx)
+	if err != nil {
+		return fmt.Errorf("reading the server's roots: %w\nrun the same command again to resume", err)
+	}
+	if len(roots) > 0 && len(cluster.CertificateAuthorityData) > 0 {
+		cluster.CertificateAuthorityData = userfile.EncodeCertificates(roots...)
+	}
+	credentials := &clientcmdapi.AuthInfo{ClientCertificateData: userfile.EncodeCertificates(chain...), ClientKeyData: keyPEM}
+	switch err := client.CheckLogin(ctx, chain[0].Subject.CommonName, credentials.ClientCertificateData, keyPEM); {
+	case errors.Is(err, caclient.ErrLoginRejected):
+		return u.explainRejection(err, chain[0], keyPath)
+	case err != nil:
+		u.Report("Warning: could not check that the certificate logs in: %v", err)
+	}
+	if err := write(u.kubeconfig(client.ClusterName, cluster, credentials), chain[0]); err != nil {
+		return err
+	}
+	return os.RemoveAll(keyPath)
+}
+
+// kubeconfig names its entries after the server, so that it merges with the kubeconfigs of other servers. source is the
+// server's name in the kubeconfig of the command.
+func (u User) kubeconfig(source string, cluster *clientcmdapi.Cluster, credentials *clientcmdapi.AuthInfo) *clientcmdapi.Config {
+	clusterName, alias := source, cmp.Or(source, u.Program)
+	if userfile.IsGeneratedClusterName(source) {
+		alias = "pinnace"
+	}
+	// These names are the same for every server. Only a context keeps them, for scripts.
+	if slices.Contains([]string{"pinnace", u.Program, "kubernetes", "default"}, alias) {
+		clusterName = userfile.ClusterName(cluster.Server, cluster.CertificateAuthorityData, source)
+	}
+	name := u.Name + "@" + clusterName
+	context := &clientcmdapi.Context{Cluster: clusterName, AuthInfo: name}
+	return &clientcmdapi.Config{
+		Clusters:       map[string]*clientcmdapi.Cluster{clusterName: cluster},
+		AuthInfos:      map[string]*clientcmdapi.AuthInfo{name: credentials},
+		Contexts:       map[string]*clientcmdapi.Context{name: context, u.Name + "@" + alias: context},
+		CurrentContext: name,
+	}
+}
+
+// explainRejection leaves the key in place, because the server may be about to trust the CA.
+func (u User) explainRejection(err error, certificate *x509.Certificate, keyPath string) error {
+	err = fmt.Errorf("certificate %s from signer %s cannot log in: %w\nuse --signer=%s, or put the CA %q in the server's --client-ca-file if all its client certificates should log in",
+		certid.Serial(certificate.SerialNumber), u.Signer, err, certificatesv1.KubeAPIServerClientSignerName, certificate.Issuer)
+	if keyPath == "" {
+		return err
+	}
+	return fmt.Errorf("%w\nthe key is kept in %s; run the same command again to resume", err, keyPath)
+}
+
+// abandon removes the key if its CSR can no longer yield a usable certificate.
+func (u User) abandon(ctx context.Context, err error, keyPath string) error {
+	_, refused := errors.AsType[*caclient.RefusedError](err)
+	switch {
+	case refused, isRevoked(err):
+		return errors.Join(err, os.RemoveAll(keyPath))
+	case ctx.Err() != nil && keyPath != "":
+		return fmt.Errorf("%w\nthe key is kept in %s; run the same command again to resume", err, keyPath)
+	}
+	return err
+}
+
+// clusterOf copies only what identifies the server. A proxy URL is left out, because it can hold a password.
+func (u User) clusterOf(config *rest.Config) (*clientcmdapi.Cluster, error) {
+	cluster := &clientcmdapi.Cluster{Server: config.Host, TLSServerName: config.ServerName, InsecureSkipTLSVerify: config.Insecure}
+	if config.Insecure {
+		u.Report("Warning: like your own kubeconfig, the new one does not verify the server's certificate")
+	}
+	content := config.CAData
+	if len(content) == 0 && config.CAFile != "" {
+		var err error
+		if content, err = userfile.Read(config.CAFile); err != nil {
+			return nil, err
+		}
+	}
+	if len(content) > 0 {
+		// Encoding the certificates again drops a private key in the same file.
+		roots, _, err := userfile.TrustBundle(content)
+		if err != nil {
+			return nil, fmt.Errorf("the CA of %s: %w", config.Host, err)
+		}
+		cluster.CertificateAuthorityData = userfile.EncodeCertificates(roots...)
+	}
+	return cluster, nil
+}
+
+// pendingKey returns the key of an interrupted run with the same arguments, or a new one. The path is "" if the key
+// cannot be saved, as in a read-only container.
+func (u User) pendingKey(server string) (crypto.Signer, string, error) {
+	cache, saveErr := os.UserCacheDir()
+	id := certid.Hash(fmt.Appendf(nil, "%q %q %q %q %q", server, u.Name, u.Groups, u.Signer, u.KeyType))
+	path := filepath.Join(cache, u.Program, objectName(u.Name)+"-"+id+".key")
+	if saveErr == nil {
+		if key, err := certfiles.ReadKey(path); err == nil {
+			return key, path, nil
+		}
+	}
+	key, err := generateKey(u.KeyType)
+	if err != nil {
+		return nil, "", err
+	}
+	content, err := certfiles.EncodeKey(key)
+	if err != nil {
+		return nil, "", err
+	}
+	if saveErr == nil {
+		saveErr = os.MkdirAll(filepath.Dir(path), datadir.DirMode)
+	}
+	if saveErr == nil {
+		saveErr = atomicfile.Write(path, content, datadir.FileMode)
+	}
+	if saveErr != nil {
+		if !u.Approve {
+			u.Report("Warning: an interrupted request cannot be resumed, because its key cannot be saved: %v", saveErr)
+		}
+		path = ""
+	}
+	return key, path, nil
+}

@@ -1,0 +1,61 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"context"
+	"crypto/x509"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+// savePending lets a later run find the record of a CSR that has been approved and deleted since.
+func (o Options) savePending(ctx context.Context, order order, csr *certificatesv1.CertificateSigningRequest) {
+	if order.files != "" {
+		o.warnIfUnsaved(order.files.SetPending(ctx, certfiles.Pending{Order: o.csrName(order, 0), Name: csr.Name, UID: string(csr.UID)}))
+	}
+}
+
+// fromRecord returns the certificate of an earlier run whose CSR is deleted. The chain is nil if there is no such
+// certificate, or if it is not usable.
+func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order order) (issued, error) {
+	if order.files == "" {
+		return issued{}, nil
+	}
+	pending := order.files.Pending()
+	if pending.Order != o.csrName(order, 0) {
+		return issued{}, nil
+	}
+	csr, err := group.CSRs().Get(ctx, pending.Name, metav1.GetOptions{})
+	if err == nil && string(csr.UID) == pending.UID || err != nil && !apierrors.IsNotFound(err) {
+		return issued{}, err
+	}
+	leaf, err := group.IssuedFor(ctx, o.Signer, types.UID(pending.UID))
+	if apierrors.IsForbidden(err) {
+		o.Report("CSR %s of an earlier run no longer exists", pending.Name)
+		return issued{}, nil
+	}
+	if leaf == nil {
+		return issued{}, err
+	}
+	got := issued{csr: pending.Name, chain: []*x509.Certificate{leaf}, earlier: true}
+	// A record has no intermediate CAs.
+	if caclient.RootOf(got.chain, order.intermediates) != nil {
+		got.chain = append(got.chain, order.intermediates...)
+	}
+	mayLackIssuer := len(order.roots) == 0 && len(order.intermediates) > 0 && len(got.chain) == 1
+	if mayLackIssuer || isDistrusted(got.chain, order.roots) || time.Now().After(leaf.NotAfter) {
+		o.Report("The certificate of the deleted CSR %s has expired, or does not chain to the signer's roots", pending.Name)
+		return issued{earlier: true}, nil
+	}
+	o.Report("Using the certificate that was issued for the deleted CSR %s", pending.Name)
+	return got, nil
+}

@@ -1,0 +1,261 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+const (
+	// Kubernetes signers backdate a certificate, and add that time to a lifetime that is shorter than shortLifetime.
+	backdate      = 5 * time.Minute
+	shortLifetime = 8 * time.Hour
+	// MinDuration is the shortest lifetime that a CSR can ask for.
+	MinDuration = 10 * time.Minute
+	// MaxDuration is the longest one.
+	MaxDuration = math.MaxInt32 * time.Second
+)
+
+// Renewal replaces a certificate with one for the same names, usages and lifetime. An empty Signer means the signer
+// that issued it.
+//
+// It does not use client-go's certificate.Manager, which always replaces the key, stores it in one file with the
+// certificate, and can neither run once nor approve its CSR.
+type Renewal struct {
+	Options
+	Files certfiles.Set
+	Key   KeySource
+	// Before is how long before its expiry the certificate is due. Zero means a third of its lifetime.
+	Before time.Duration
+	// Force renews a certificate that is not due.
+	Force bool
+	// Reload is called after any file has changed. It may be nil.
+	Reload func() error
+
+	// holdUntil postpones renewal.
+	holdUntil time.Time
+	// warned has the warnings that Watch does not repeat.
+	warned []string
+}
+
+// renewalState is what one pass has read from the files and the server.
+type renewalState struct {
+	chain   []*x509.Certificate
+	key     *heldKey
+	client  *caclient.Client
+	group   *caclient.Group
+	bundles caclient.Bundles
+	// sameSigner is false if the certificate may be from another signer than the one to ask.
+	sameSigner bool
+}
+
+// Run refreshes the roots, and renews the certificate if it is due. The result is valid even if only the reload failed.
+func (r *Renewal) Run(ctx context.Context, connect Connector) (Result, error) {
+	state, err := r.readFiles(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	if err := r.readServer(ctx, connect, &state); err != nil {
+		return Result{}, err
+	}
+	return r.update(ctx, ctx, state)
+}
+
+func (r *Renewal) readFiles(ctx context.Context) (state renewalState, err error) {
+	if err := r.Key.prepare(ctx, r.Files); err != nil {
+		return state, err
+	}
+	if state.chain, err = certfiles.ReadCertificates(r.Files.Certificate()); err != nil {
+		return state, err
+	}
+	if state.key, err = r.Key.load(r.Files); err != nil || r.Key.New {
+		return state, err
+	}
+	if state.key == nil {
+		return state, fmt.Errorf("%s does not exist: set --key or --csr, or generate a key with --new-key", r.Files.Key())
+	}
+	if !certfiles.SameKey(state.key.public(), state.chain[0].PublicKey) {
+		return state, fmt.Errorf("%s is not for the key in %s", r.Files.Certificate(), state.key.path)
+	}
+	if request := state.key.request; request != nil && r.Files.State(state.chain[0]).Request != requestHash(request) && !hasSameNames(request, state.chain[0]) {
+		return state, fmt.Errorf(`%s has other names than %s: to change them, use "%s certificate request"`, state.key.path, r.Files.Certificate(), r.Program)
+	}
+	return state, nil
+}
+
+func (r *Renewal) readServer(ctx context.Context, connect Connector, state *renewalState) error {
+	client, err := connect(ctx)
+	if err != nil {
+		return err
+	}
+	state.client = client
+	issuer, err := findSigner(ctx, client, r.Files, state.chain)
+	if err != nil && r.Signer == "" {
+		return err
+	}
+	r.Signer = cmp.Or(r.Signer, issuer)
+	if state.group, err = client.GroupFor(r.Signer); err != nil {
+		return err
+	}
+	if state.bundles, err = state.group.Bundles(ctx); err != nil {
+		return err
+	}
+	state.sameSigner = issuer == r.Signer || caclient.RootOf(state.chain, state.bundles.Roots(r.Signer)) != nil
+	if issuer != "" {
+		r.warnIfUnsaved(r.Files.UpdateState(ctx, state.chain[0], func(saved *certfiles.State) { saved.SignerName = issuer }))
+	}
+	return nil
+}
+
+// update changes the files. The end of waiting interrupts only the wait for a certificate.
+func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (result Result, err error) {
+	defer func() { r.warnAboutLogin(state, result) }()
+	result.SignerName = r.Signer
+	roots := state.bundles.Roots(r.Signer)
+	// Another signer's roots are written only together with its certificate.
+	if state.sameSigner {
+		if result.CAUpdated, err = r.writeRoots(ctx, r.Files, state.chain, roots, r.markReload); err != nil {
+			return result, err
+		}
+	}
+	result.describe(r.Files, r.Key, state.chain[0], r.renewBefore(state.chain[0]))
+	if len(roots) == 0 && result.CAFile != "" {
+		r.Report("Warning: not refreshing %s, because %v", result.CAFile, state.bundles.Missing(r.Signer))
+	}
+	due := r.isDue(state.chain, roots)
+	err = r.checkInstalled(ctx, state.group, r.Files, state.chain, roots)
+	switch revoked := isRevoked(err); {
+	case revoked && r.Key.New && r.Force:
+		r.Report("Warning: %v; requesting one for a new key", err)
+		if state.key, err = r.keyAfterRevocation(ctx, r.Files, state.chain[0], state.key); err != nil {
+			return result, err
+		}
+	case revoked:
+		return result, errors.Join(r.revokedAdvice(err), r.reload())
+	case errors.Is(err, caclient.ErrRevocationUnknown):
+		if due {
+			r.Report("Not checking whether the certificate is revoked: %v", err)
+		}
+	case err != nil:
+		return result, errors.Join(err, r.reload())
+	}
+	if !due {
+		return result, r.reload()
+	}
+	var reloadErr error
+	if !r.Approve {
+		// Approval can take days, which new roots must not wait for.
+		reloadErr = r.reload()
+	}
+	if err := r.renew(waiting, state, &result); err != nil {
+		if r.Approve && ctx.Err() == nil {
+			reloadErr = r.reload()
+		}
+		return result, errors.Join(err, reloadErr)
+	}
+	r.Force = false
+	return result, r.reload()
+}
+
+// revokedAdvice needs two flags to be given, so that a routine renewal with --new-key does not undo a revocation.
+func (r *Renewal) revokedAdvice(err error) error {
+	if r.Key.RequestFile+r.Key.KeyFile != "" {
+		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, r.Files.Certificate())
+	}
+	return fmt.Errorf("%w\nits key may be compromised: to get a certificate for a new key, renew once with --force --new-key", err)
+}
+
+func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result) (err error) {
+	old, key, roots := state.chain[0], state.key, state.bundles.Roots(r.Signer)
+	if err := r.Files.CanWrite(roots, r.Key.New); err != nil {
+		return err
+	}
+	if key == nil {
+		if key, err = r.Key.generate(ctx, r.Files, cmp.Or(r.Key.Type, keyTypeOf(old.PublicKey))); err != nil {
+			return err
+		}
+	} else if r.Key.New {
+		r.Report("Using the existing key %s", key.path)
+	}
+	request, err := key.sign(templateOf(old))
+	if err != nil {
+		return err
+	}
+	options := r.Options
+	options.Duration = cmp.Or(r.Duration, requestedLifetime(state.chain, roots))
+	name, chain, err := options.issue(ctx, state.group, order{
+		name: filepath.Base(string(r.Files)), files: r.Files, request: request, usages: usagesOf(old),
+		replaces: old, intermediates: state.chain[1:], roots: roots,
+	})
+	if err != nil {
+		return r.Key.advise(ctx, r.Key.abandonIfRevoked(ctx, err, r.Files), r.Files)
+	}
+	if !r.Key.New || !r.Force {
+		if err := r.refuseRevokedMeanwhile(ctx, state.group, r.Files, state.chain, chain, roots); isRevoked(err) {
+			return r.revokedAdvice(err)
+		} else if err != nil {
+			return err
+		}
+	}
+	if roots, err = r.currentRoots(ctx, state.group, chain); err != nil {
+		return err
+	}
+	if err := r.markReload(); err != nil {
+		return err
+	}
+	updated, err := r.writeRoots(ctx, r.Files, state.chain, roots, nil)
+	if err != nil {
+		return err
+	}
+	if err := r.writeCertificate(ctx, r.Files, chain); err != nil {
+		return err
+	}
+	result.Issued, result.CSR, result.CAUpdated = true, name, result.CAUpdated || updated
+	result.describe(r.Files, r.Key, chain[0], r.renewBefore(chain[0]))
+	result.distrusted = isDistrusted(chain, roots)
+	r.saveIssued(ctx, r.Files, chain[0], request)
+	return nil
+}
+
+// requestedLifetime returns the duration that yields a certificate's lifetime again, so that it does not drift over
+// many renewals. It is zero if the expiry of a CA cut that lifetime short.
+func requestedLifetime(chain, roots []*x509.Certificate) time.Duration {
+	leaf := chain[0]
+	if slices.ContainsFunc(slices.Concat(chain[1:], roots), func(ca *x509.Certificate) bool { return ca.NotAfter.Equal(leaf.NotAfter) }) {
+		return 0
+	}
+	lifetime := leaf.NotAfter.Sub(leaf.NotBefore)
+	if lifetime < shortLifetime {
+		lifetime -= backdate
+	}
+	return min(max(lifetime, MinDuration), MaxDuration)
+}
+
+func (r *Renewal) markReload() error {
+	if r.Reload == nil {
+		return nil
+	}
+	return r.Files.MarkReload()
+}
+
+func (r *Renewal) reload() error {
+	if r.Reload == nil || !r.Files.NeedsReload() {
+		return nil
+	}
+	if err := r.Reload(); err != nil {
+		return fmt.Errorf("the files are updated, but the reload command failed and will be tried again: %w", err)
+	}
+	return r.Files.ClearReload()
+}

@@ -1,0 +1,50 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"crypto/x509"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+// Result describes the files after a request or a renewal. It is the JSON output of those commands.
+type Result struct {
+	// Issued is false if the certificate was not due for renewal.
+	Issued bool `json:"issued"`
+	// CAUpdated reports whether CAFile was written.
+	CAUpdated bool   `json:"caUpdated"`
+	CSR       string `json:"csr,omitempty"`
+
+	SignerName   string    `json:"signerName"`
+	SerialNumber string    `json:"serialNumber"`
+	NotAfter     time.Time `json:"notAfter"`
+	RenewAfter   time.Time `json:"renewAfter"`
+
+	KeyFile         string `json:"keyFile,omitempty"`
+	CertificateFile string `json:"certificateFile"`
+	CAFile          string `json:"caFile,omitempty"`
+
+	// distrusted is set if a renewed certificate does not chain to its signer's roots.
+	distrusted bool
+}
+
+func (r *Result) describe(files certfiles.Set, key KeySource, certificate *x509.Certificate, renewBefore time.Duration) {
+	r.SerialNumber, r.NotAfter, r.RenewAfter = certid.Serial(certificate.SerialNumber), certificate.NotAfter, dueAt(certificate, renewBefore)
+	r.KeyFile, r.CertificateFile = key.certified(files), files.Certificate()
+	if datadir.Exists(files.Roots()) {
+		r.CAFile = files.Roots()
+	}
+}
+
+// dueAt returns when to renew a certificate: by default when a third of its lifetime remains.
+func dueAt(certificate *x509.Certificate, renewBefore time.Duration) time.Time {
+	if renewBefore == 0 {
+		renewBefore = certificate.NotAfter.Sub(certificate.NotBefore) / 3
+	}
+	return certificate.NotAfter.Add(-renewBefore).Truncate(time.Second)
+}

@@ -1,0 +1,75 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+// checkInstalled returns a *caclient.RevokedError if the certificate in files is revoked. It saves that answer, because
+// the CRL ends when the root is retired.
+func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, files certfiles.Set, chain, roots []*x509.Certificate) error {
+	if saved := files.State(chain[0]).RevocationTime; !saved.IsZero() {
+		return &caclient.RevokedError{Serial: certid.Serial(chain[0].SerialNumber), Time: saved}
+	}
+	err := group.CheckRevocation(ctx, chain, roots)
+	if revoked, ok := errors.AsType[*caclient.RevokedError](err); ok {
+		o.warnIfUnsaved(files.UpdateState(ctx, chain[0], func(state *certfiles.State) { state.RevocationTime = revoked.Time }))
+	}
+	return err
+}
+
+// refuseRevokedMeanwhile checks the installed certificate again after a wait, which may have taken days.
+func (o Options) refuseRevokedMeanwhile(ctx context.Context, group *caclient.Group, files certfiles.Set, installed, issued, roots []*x509.Certificate) error {
+	switch err := o.checkInstalled(ctx, group, files, installed, roots); {
+	case isRevoked(err):
+		return fmt.Errorf("%w\nthe new certificate %s is not installed: revoke it too", err, certid.Serial(issued[0].SerialNumber))
+	case err != nil && !errors.Is(err, caclient.ErrRevocationUnknown):
+		return fmt.Errorf("%w\nthe new certificate is not installed yet: run the same command again", err)
+	}
+	return nil
+}
+
+// keyAfterRevocation returns the next key to replace a revoked certificate with, or nil if one has to be generated. A
+// next key from before the revocation may have leaked together with the current one.
+func (o Options) keyAfterRevocation(ctx context.Context, files certfiles.Set, revoked *x509.Certificate, next *heldKey) (*heldKey, error) {
+	if files.State(revoked).NextKeyIsFresh {
+		return next, nil
+	}
+	if next != nil {
+		if err := files.RemoveNextKey(ctx); err != nil {
+			return nil, err
+		}
+		o.Report("Removed %s, which may have leaked too: deny its CSR, or revoke its certificate", next.path)
+	}
+	o.warnIfUnsaved(files.UpdateState(ctx, revoked, func(state *certfiles.State) { state.NextKeyIsFresh = true }))
+	return nil, nil
+}
+
+func isRevoked(err error) bool {
+	_, revoked := errors.AsType[*caclient.RevokedError](err)
+	return revoked
+}
+
+// needsNewKey reports whether an error would recur with the same key.
+func needsNewKey(err error) bool {
+	refusal, refused := errors.AsType[*caclient.RefusedError](err)
+	return isRevoked(err) || refused && refusal.KeyCompromised
+}
+
+// allowUnknownRevocation turns a revocation check that has no answer into a message.
+func (o Options) allowUnknownRevocation(err error) error {
+	if errors.Is(err, caclient.ErrRevocationUnknown) {
+		o.Report("Not checking whether the certificate is revoked: %v", err)
+		return nil
+	}
+	return err
+}

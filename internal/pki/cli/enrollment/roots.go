@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+// refuseForeignRoots keeps a first request from changing a file that is used for something else, such as a shared bundle.
+func refuseForeignRoots(files certfiles.Set, roots []*x509.Certificate) error {
+	if info, err := os.Stat(files.Roots()); err != nil || info.Size() == 0 || len(roots) == 0 {
+		return nil
+	}
+	const advice = "remove it or choose another name"
+	stored, err := certfiles.ReadCertificates(files.Roots())
+	if err != nil {
+		return fmt.Errorf("%w\nthe signer's roots would overwrite that file: %s", err, advice)
+	}
+	for _, root := range stored {
+		if isForeign(files, root, roots) {
+			return fmt.Errorf("%s would be overwritten, but holds %s, which is not a root of the signer: %s", files.Roots(), root.Subject, advice)
+		}
+	}
+	return nil
+}
+
+// isForeign reports whether a stored root has never been in a trust bundle, as far as the files tell.
+func isForeign(files certfiles.Set, root *x509.Certificate, bundle []*x509.Certificate) bool {
+	return !slices.ContainsFunc(bundle, root.Equal) && !files.IsManaged(root) && !isOtherGeneration(root, bundle)
+}
+
+// isOtherGeneration reports whether a root is named like a former key of a generated CA in bundle: CN=web-ca for CN=web-ca-2.
+func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool {
+	authority := strings.TrimSuffix(strings.TrimRight(root.Subject.CommonName, "-0123456789"), "-ca")
+	isGenerated := func(c *x509.Certificate) bool { return keyring.IsGeneratedName(c.Subject, authority) }
+	return isGenerated(root) && slices.ContainsFunc(bundle, isGenerated) &&
+		!slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return c.Subject.String() == root.Subject.String() })
+}
+
+// writeRoots replaces the signer's roots in the file, and keeps those that the user has added. chain is the installed
+// certificate, whose root counts as the signer's. chain and beforeChange may be nil.
+func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roots []*x509.Certificate, beforeChange func() error) (bool, error) {
+	if len(roots) == 0 {
+		return false, nil
+	}
+	o.warnIfUnsaved(files.MarkManaged(ctx, roots))
+	stored, _ := certfiles.ReadCertificates(files.Roots())
+	content := slices.Clone(roots)
+	for _, root := range stored {
+		switch {
+		case slices.ContainsFunc(content, root.Equal):
+		case isForeign(files, root, roots) && caclient.RootOf(chain, []*x509.Certificate{root}) == nil:
+			o.Report("Keeping %s in %s, although it is not in the trust bundle of signer %s", root.Subject, files.Roots(), o.Signer)
+			content = append(content, root)
+		default:
+			o.Report("Removing %s from %s, because it is not in the trust bundle of signer %s", root.Subject, files.Roots(), o.Signer)
+		}
+	}
+	return files.WriteRoots(content, beforeChange)
+}
+
+// currentRoots reads the signer's roots again after issuance, because a rotation may have happened during the wait.
+func (o Options) currentRoots(ctx context.Context, group *caclient.Group, chain []*x509.Certificate) ([]*x509.Certificate, error) {
+	bundles, err := group.Bundles(ctx)
+	roots := bundles.Roots(o.Signer)
+	if isDistrusted(chain, roots) {
+		o.Report("Warning: the certificate does not chain to the trust bundle of signer %s", o.Signer)
+	}
+	return roots, err
+}

@@ -1,0 +1,55 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+var errUnknownSigner = errors.New("set --signer")
+
+// findSigner returns the signer that issued the certificate in files, from their saved state, the certificate's record
+// or the roots that it chains to.
+func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Set, chain []*x509.Certificate) (string, error) {
+	if saved := files.State(chain[0]).SignerName; saved != "" {
+		return saved, nil
+	}
+	// After the certificate's own root is retired, the file may still have it together with its successor.
+	stored, _ := certfiles.ReadCertificates(files.Roots())
+	former := caclient.RootOf(chain, stored)
+	var signers []string
+	for _, group := range client.Groups() {
+		record, err := group.Record(ctx, chain[0])
+		if err == nil {
+			return record.Spec.SignerName, nil
+		}
+		if !errors.Is(err, caclient.ErrNoRecord) {
+			return "", err
+		}
+		bundles, err := group.Bundles(ctx)
+		if err != nil {
+			return "", err
+		}
+		for _, signer := range bundles.Signers() {
+			roots := bundles.Roots(signer)
+			if caclient.RootOf(chain, roots) != nil || former != nil && isOtherGeneration(former, roots) && caclient.RootOf(stored, roots) != nil {
+				signers = append(signers, signer)
+			}
+		}
+	}
+	switch {
+	case len(signers) == 0:
+		return "", fmt.Errorf("%s has no record that you may read, and chains to no trust bundle: %w", files.Certificate(), errUnknownSigner)
+	case len(signers) > 1 || strings.HasSuffix(signers[0], "/*"):
+		return "", fmt.Errorf("%s may be from any of %s: %w", files.Certificate(), strings.Join(signers, ", "), errUnknownSigner)
+	}
+	return signers[0], nil
+}

@@ -1,0 +1,39 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"context"
+	"crypto/x509"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+)
+
+// writeCertificate installs a chain.
+func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chain []*x509.Certificate) error {
+	if len(chain) > 1 && !files.HoldsChain() {
+		o.Report("Warning: %s is in DER form, which has no place for the intermediate CA %s", files.Certificate(), chain[1].Subject)
+	}
+	return files.WriteCertificate(ctx, chain)
+}
+
+// saveIssued records where the certificate that was just written came from.
+func (o Options) saveIssued(ctx context.Context, files certfiles.Set, certificate *x509.Certificate, request *x509.CertificateRequest) {
+	o.warnIfUnsaved(files.UpdateState(ctx, certificate, func(state *certfiles.State) {
+		state.SignerName, state.Request = o.Signer, requestHash(request)
+	}))
+	o.warnIfUnsaved(files.SetPending(ctx, certfiles.Pending{}))
+}
+
+// warnIfUnsaved keeps a state file that cannot be written from stopping a renewal.
+func (o Options) warnIfUnsaved(err error) {
+	if err != nil {
+		o.Report("Warning: cannot save the state for later runs: %v", err)
+	}
+}
+
+func requestHash(request *x509.CertificateRequest) string {
+	return certid.Hash(request.RawTBSCertificateRequest)
+}

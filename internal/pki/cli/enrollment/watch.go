@@ -1,0 +1,125 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+)
+
+const (
+	// recheckPeriod bounds how late a revocation, or a clock that jumped during a suspend, is noticed.
+	recheckPeriod = 5 * time.Minute
+	// minPause keeps a watch that ends at once from causing a busy loop.
+	minPause = 200 * time.Millisecond
+	// maxRetry is the longest pause after an error. It is short, because no watch follows the roots meanwhile.
+	maxRetry = 30 * time.Second
+	// maxRejections is how many attempts in a row may get 401. They take 15 seconds, in which a token can be rotated.
+	maxRejections = 5
+)
+
+// Watch renews the certificate whenever it is due, and refreshes the roots whenever the trust bundle changes, until ctx
+// is done. It retries errors, except those of local files at the start, an unknown signer, a revoked certificate or key,
+// and credentials that keep being rejected.
+//
+// changed is called with the first result, and with each one that changed a file.
+func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Result)) error {
+	if _, err := r.readFiles(ctx); err != nil {
+		return err
+	}
+	first, retry, rejections := true, time.Second, 0
+	for ctx.Err() == nil {
+		err := r.pass(ctx, connect, func(result Result) {
+			if first || result.Issued || result.CAUpdated {
+				changed(result)
+			}
+			first = false
+		})
+		if rejections++; !apierrors.IsUnauthorized(err) {
+			rejections = 0
+		}
+		switch {
+		case ctx.Err() != nil:
+		case rejections == maxRejections:
+			return fmt.Errorf("%w\n%s is no longer renewed: replace the credentials in your kubeconfig, and run the command again", err, r.Files.Certificate())
+		case needsNewKey(err), errors.Is(err, errUnknownSigner), errors.Is(err, caclient.ErrAmbiguous), first && errors.Is(err, caclient.ErrNoConfig):
+			return err
+		case err != nil:
+			for line := range strings.SplitSeq(fmt.Sprintf("Retrying in %s: %v", retry, err), "\n") {
+				r.Report("%s", line)
+			}
+			sleep(ctx, wait.Jitter(retry, 0.1))
+			retry = min(2*retry, maxRetry)
+		default:
+			retry = time.Second
+			sleep(ctx, minPause)
+		}
+	}
+	return nil
+}
+
+// pass updates the files, and then sleeps until there may be more to do. It reconnects, so that it picks up changes
+// to the kubeconfig.
+func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)) error {
+	state, err := r.readFiles(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.readServer(ctx, connect, &state); err != nil {
+		return err
+	}
+	// A change of the roots or the next check also interrupts the wait for approval. The next pass resumes the CSR.
+	unchanged, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer time.AfterFunc(recheckPeriod, cancel).Stop()
+	changes, err := state.group.WatchBundles(unchanged, state.bundles)
+	if err != nil {
+		return err
+	}
+	if changes != nil {
+		defer changes.Stop()
+		go func() {
+			<-changes.ResultChan()
+			cancel()
+		}()
+	}
+	result, err := r.update(ctx, unchanged, state)
+	if result.CertificateFile != "" {
+		done(result)
+	}
+	// A refusal would recur, and a certificate that is due at once would be renewed without end.
+	_, refused := errors.AsType[*caclient.RefusedError](err)
+	switch {
+	case needsNewKey(err):
+		return err
+	case refused:
+		r.Report("Next attempt in %s: %v", recheckPeriod, err)
+		r.holdUntil = time.Now().Add(recheckPeriod)
+	case errors.Is(err, context.Canceled) && unchanged.Err() != nil:
+		return nil
+	case result.Issued && (time.Now().After(result.RenewAfter) || result.distrusted):
+		r.Report("Warning: the new certificate is already due; next renewal in %s", recheckPeriod)
+		r.holdUntil = time.Now().Add(recheckPeriod)
+	}
+	if err != nil && !refused {
+		return err
+	}
+	sleep(unchanged, min(recheckPeriod, max(time.Until(result.RenewAfter), time.Until(r.holdUntil))))
+	return nil
+}
+
+func sleep(ctx context.Context, duration time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(duration):
+	}
+}

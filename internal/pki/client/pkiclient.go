@@ -1,0 +1,30 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package client connects the generated client for pki.pinnace.dev to a server that may have renamed the group.
+package client
+
+import (
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/renamedclient"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
+)
+
+// Interface is the typed client.
+type Interface = typed.PKIV1alpha1Interface
+
+// New returns a client for the group that the server calls group. The client has no rate limit.
+func New(config *rest.Config, group string) (Interface, error) {
+	client, err := renamedclient.ForKinds(config, schema.GroupVersion(pkiv1alpha1.GroupVersion), group,
+		&pkiv1alpha1.IssuedCertificate{}, &pkiv1alpha1.IssuedCertificateList{},
+		&pkiv1alpha1.CertificateRevocation{}, &pkiv1alpha1.CertificateRevocationList{},
+		&pkiv1alpha1.CertificateAuthority{}, &pkiv1alpha1.CertificateAuthorityList{},
+	)
+	if err != nil {
+		return nil, err
+	}
+	return typed.New(client), nil
+}

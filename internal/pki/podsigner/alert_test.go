@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package podsigner
+
+import (
+	"context"
+	"errors"
+	"os"
+	"regexp"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/component-base/metrics/legacyregistry"
+	"k8s.io/component-base/metrics/testutil"
+
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+func TestListErrorsAreCounted(t *testing.T) {
+	host, signer := fake.NewClientset(), &signing.PodSigner{}
+	host.PrependReactor("list", "*", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, errors.New("forbidden") })
+	attempts().Reset()
+	go signRequests(t.Context(), host, signer)
+	if err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+		count, err := testutil.GetCounterMetricValue(attempts().WithLabelValues(signer.Name(), resultError))
+		return count > 0, err
+	}); err != nil {
+		t.Errorf("waiting for the error to be counted: %v", err)
+	}
+}
+
+func TestAlertSelectsAnExportedSeries(t *testing.T) {
+	rules, err := os.ReadFile("../../../artifacts/monitoring/rules.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	selector := regexp.MustCompile(`alert: PinnacePodCertificatesFail\n.*\((\w+)\{.*result="(\w+)"`).FindStringSubmatch(string(rules))
+	if selector == nil {
+		t.Fatal("rules.yaml has no alert for pod certificates")
+	}
+	initMetrics("example.com/alert")
+	families, err := legacyregistry.DefaultGatherer.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, family := range families {
+		for _, metric := range family.GetMetric() {
+			if family.GetName() == selector[1] && testutil.LabelsMatch(metric, map[string]string{"signer": "example.com/alert", "result": selector[2]}) {
+				return
+			}
+		}
+	}
+	t.Errorf("%s with result %q is not exported", selector[1], selector[2])
+}

@@ -1,0 +1,123 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package podsigner signs the host cluster's PodCertificateRequests and publishes the signers' CAs there as
+// ClusterTrustBundles. The kubelet generates the keys, creates the requests and renews the certificates.
+package podsigner
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// Name identifies the controller in user agents and managed fields.
+const Name = "podcertificaterequest-signing-controller"
+
+const (
+	// minRetry and maxRetry bound the delay after a failure. A pod cannot start until its request is signed.
+	minRetry, maxRetry = 200 * time.Millisecond, time.Minute
+	requestTimeout     = 30 * time.Second
+)
+
+// Controller serves all pod signers. All fields are required.
+type Controller struct {
+	// Client connects to the host cluster.
+	Client kubernetes.Interface
+	// Signers returns the current configuration, and Changed is signaled after each reload.
+	Signers func() *signing.Signers
+	Changed <-chan struct{}
+	// Roots returns the roots of an authority. There are several during a rotation.
+	Roots func(authority string) []*x509.Certificate
+}
+
+// Run serves until ctx is done. Without pod signers it sends no request, and so needs no permission.
+func (c Controller) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		// Starting over after a reload ensures that a CA never signs before it is published.
+		configCtx, cancel := context.WithCancel(ctx)
+		var wg sync.WaitGroup
+		for _, signer := range c.Signers().PodSigners() {
+			wg.Go(func() { c.serve(configCtx, signer) })
+		}
+		select {
+		case <-ctx.Done():
+		case <-c.Changed:
+		}
+		cancel()
+		wg.Wait()
+	}
+}
+
+func (c Controller) serve(ctx context.Context, signer *signing.PodSigner) {
+	logger := klog.FromContext(ctx).WithValues("signer", signer.Name())
+	ctx = klog.NewContext(ctx, logger)
+	initMetrics(signer.Name())
+	if !c.prepare(ctx, signer) {
+		return
+	}
+	logger.Info("Signing PodCertificateRequests", "clusterTrustBundle", bundleName(signer))
+	var wg sync.WaitGroup
+	wg.Go(func() { c.keepPublished(ctx, signer) })
+	signRequests(ctx, c.Client, signer)
+	wg.Wait()
+}
+
+// prepare retries until the host has the APIs and the signer's bundle. It returns false if ctx is done first.
+func (c Controller) prepare(ctx context.Context, signer *signing.PodSigner) bool {
+	var logged string
+	for delay := minRetry; ; delay = min(2*delay, maxRetry) {
+		err := c.checkHostAPIs(ctx)
+		if err == nil {
+			err = c.publish(ctx, signer)
+		}
+		if err == nil || ctx.Err() != nil {
+			return err == nil
+		}
+		countAttempt(signer.Name(), resultError)
+		if err.Error() != logged {
+			logged = err.Error()
+			klog.FromContext(ctx).Error(err, "Cannot issue pod certificates; retrying. CSRs are not affected")
+		}
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(delay):
+		}
+	}
+}
+
+var errUnsupportedHost = errors.New("the cluster does not serve PodCertificateRequest and ClusterTrustBundle in certificates.k8s.io/v1: " +
+	"podSigners need Kubernetes 1.37 or later, with both feature gates on and without a takeover of that group")
+
+func (c Controller) checkHostAPIs(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	groupVersion := certificatesv1.SchemeGroupVersion.String()
+	served, err := discovery.ToServerResourcesInterfaceWithContext(c.Client.Discovery()).ServerResourcesForGroupVersionWithContext(ctx, groupVersion)
+	if apierrors.IsNotFound(err) {
+		return errUnsupportedHost
+	}
+	if err != nil {
+		return fmt.Errorf("discovering %s: %w", groupVersion, err)
+	}
+	for _, name := range []string{"podcertificaterequests", "clustertrustbundles"} {
+		if !slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == name }) {
+			return errUnsupportedHost
+		}
+	}
+	return nil
+}

@@ -1,0 +1,140 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package podsigner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	certificatesinformers "k8s.io/client-go/informers/certificates/v1"
+	"k8s.io/client-go/kubernetes"
+	certificateslisters "k8s.io/client-go/listers/certificates/v1"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/util/workqueue"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+// workers is the number of concurrent status updates per signer.
+const workers = 4
+
+// requestSigner processes the PodCertificateRequests of one signer.
+type requestSigner struct {
+	client kubernetes.Interface
+	signer *signing.PodSigner
+	lister certificateslisters.PodCertificateRequestLister
+	queue  workqueue.TypedRateLimitingInterface[cache.ObjectName]
+}
+
+// signRequests runs until ctx is done.
+func signRequests(ctx context.Context, client kubernetes.Interface, signer *signing.PodSigner) {
+	informer := certificatesinformers.NewFilteredPodCertificateRequestInformer(client, metav1.NamespaceAll, 0, nil, func(o *metav1.ListOptions) {
+		o.FieldSelector = fields.OneTermEqualSelector("spec.signerName", signer.Name()).String()
+	})
+	s := requestSigner{
+		client: client, signer: signer, lister: certificateslisters.NewPodCertificateRequestLister(informer.GetIndexer()),
+		queue: workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetry, maxRetry)),
+	}
+	// These calls fail only for an informer that has already run.
+	_ = informer.SetWatchErrorHandlerWithContext(func(ctx context.Context, reflector *cache.Reflector, err error) {
+		if ctx.Err() == nil && !apierrors.IsResourceExpired(err) {
+			countAttempt(signer.Name(), resultError)
+		}
+		cache.DefaultWatchErrorHandler(ctx, reflector, err)
+	})
+	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: s.enqueue, UpdateFunc: func(_, updated any) { s.enqueue(updated) }})
+	var wg sync.WaitGroup
+	for range workers {
+		wg.Go(func() {
+			for s.processNext(ctx) {
+			}
+		})
+	}
+	informer.RunWithContext(ctx)
+	s.queue.ShutDown()
+	wg.Wait()
+}
+
+func (s requestSigner) enqueue(object any) {
+	if request, ok := object.(*certificatesv1.PodCertificateRequest); ok && isPending(request) {
+		s.queue.Add(cache.MetaObjectToName(request))
+	}
+}
+
+func isPending(request *certificatesv1.PodCertificateRequest) bool {
+	has := func(conditionType string) bool {
+		return meta.IsStatusConditionTrue(request.Status.Conditions, conditionType)
+	}
+	return !has(certificatesv1.PodCertificateRequestConditionTypeIssued) && !has(certificatesv1.PodCertificateRequestConditionTypeDenied) &&
+		!has(certificatesv1.PodCertificateRequestConditionTypeFailed)
+}
+
+func (s requestSigner) processNext(ctx context.Context) bool {
+	name, shutdown := s.queue.Get()
+	if shutdown {
+		return false
+	}
+	defer s.queue.Done(name)
+	switch err := s.sync(ctx, name); {
+	case ctx.Err() != nil:
+		return false
+	case err == nil, apierrors.IsNotFound(err):
+		s.queue.Forget(name)
+		return true
+	case !apierrors.IsConflict(err):
+		countAttempt(s.signer.Name(), resultError)
+		klog.FromContext(ctx).Error(err, "Failed to sign PodCertificateRequest; retrying", "request", name)
+	}
+	s.queue.AddRateLimited(name)
+	return true
+}
+
+// sync issues or denies a request. It never sets Failed, after which the kubelet would not ask again.
+func (s requestSigner) sync(ctx context.Context, name cache.ObjectName) error {
+	request, err := s.lister.PodCertificateRequests(name.Namespace).Get(name.Name)
+	if err != nil || !isPending(request) {
+		return err
+	}
+	request = request.DeepCopy()
+	status := &request.Status
+	certificate, err := s.signer.Issue(request)
+	if refusal, ok := errors.AsType[*signing.Refusal](err); ok {
+		return s.complete(ctx, request, resultDenied, metav1.Condition{
+			Type: certificatesv1.PodCertificateRequestConditionTypeDenied, Reason: refusal.Reason, Message: refusal.Message,
+		})
+	}
+	if err != nil {
+		return err
+	}
+	status.CertificateChain = string(certificate.Chain)
+	status.NotBefore = &metav1.Time{Time: certificate.NotBefore}
+	status.BeginRefreshAt = &metav1.Time{Time: certificate.BeginRefreshAt}
+	status.NotAfter = &metav1.Time{Time: certificate.NotAfter}
+	return s.complete(ctx, request, resultIssued, metav1.Condition{
+		Type: certificatesv1.PodCertificateRequestConditionTypeIssued, Reason: "Issued",
+		Message: fmt.Sprintf("CA %s issued a certificate for %s", s.signer.Authority(), certificate.ID),
+	})
+}
+
+// complete writes the condition together with the rest of the status, which is immutable afterwards.
+func (s requestSigner) complete(ctx context.Context, request *certificatesv1.PodCertificateRequest, result string, condition metav1.Condition) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	condition.Status = metav1.ConditionTrue
+	meta.SetStatusCondition(&request.Status.Conditions, condition)
+	if _, err := s.client.CertificatesV1().PodCertificateRequests(request.Namespace).UpdateStatus(ctx, request, metav1.UpdateOptions{FieldManager: Name}); err != nil {
+		return fmt.Errorf("setting the %s condition: %w", condition.Type, err)
+	}
+	countAttempt(s.signer.Name(), result)
+	klog.FromContext(ctx).V(2).Info("Completed PodCertificateRequest", "request", klog.KObj(request), "result", result, "message", condition.Message)
+	return nil
+}

@@ -1,0 +1,115 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package records
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
+)
+
+const (
+	minCleanupPeriod, maxCleanupPeriod = time.Second, time.Hour
+	// firstCleanupDelay lets a server that restarts often clean up too.
+	firstCleanupDelay = time.Minute
+	// restPerRecord limits cleanups to about 1% of a CPU, however short the retention.
+	restPerRecord = 5 * time.Millisecond
+	// maxRevocationDelay is the longest time for which a server must run before it deletes a revocation. It allows for a
+	// clock that is wrong at startup.
+	maxRevocationDelay = 24 * time.Hour
+)
+
+// Revocations is the current set of revocations.
+type Revocations interface {
+	// Lookup returns the revocation of a certificate, or nil.
+	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
+	// All returns every revocation.
+	All() []*pkiv1alpha1.CertificateRevocation
+}
+
+// Cleaner deletes records and revocations whose certificates have expired, and corrects records that miss their
+// revocation. It is idempotent, so every replica runs it without a Lease. All fields are required.
+type Cleaner struct {
+	Records        Client
+	Revocations    Revocations
+	RevocationsAPI typed.CertificateRevocationInterface
+	// Retention is how long after expiry they are kept.
+	Retention time.Duration
+	Clock     clock.PassiveClock
+}
+
+// Run cleans up periodically until ctx is done.
+func (c Cleaner) Run(ctx context.Context) {
+	started, startedAt := time.Now(), c.Clock.Now().Round(0)
+	period := min(max(c.Retention, minCleanupPeriod), maxCleanupPeriod)
+	for delay := min(period, firstCleanupDelay); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait.Jitter(delay, 0.1)):
+		}
+		// Deletion cannot be undone, so a clock that jumps forward does not count.
+		uptime, now := time.Since(started), c.Clock.Now().Round(0)
+		if steady := startedAt.Add(uptime); steady.Before(now) {
+			now = steady
+		}
+		scanned, err := c.clean(ctx, now.Add(-c.Retention), uptime >= min(c.Retention, maxRevocationDelay))
+		if err != nil && ctx.Err() == nil {
+			klog.FromContext(ctx).Error(err, "Failed to clean up certificate records; will retry")
+		}
+		delay = min(max(period, time.Duration(scanned)*restPerRecord), maxCleanupPeriod)
+	}
+}
+
+// clean continues past objects that it cannot change, and returns the first error.
+func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations bool) (scanned int, first error) {
+	report := func(name string, err error) {
+		if first == nil && err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
+			first = fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	revocations := c.Revocations.All()
+	revokedSerials := map[string]bool{}
+	for _, revocation := range revocations {
+		revokedSerials[revocation.Status.SerialNumber] = true
+	}
+	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
+		switch scanned++; {
+		case err != nil:
+			return scanned, errors.Join(first, err)
+		case record.Spec.NotAfter.Time.Before(cutoff):
+			report(record.Name, c.Records.API.Delete(ctx, record.Name, *metav1.NewPreconditionDeleteOptions(string(record.UID))))
+		case record.Status.RevocationTime == nil && revokedSerials[record.Spec.SerialNumber]:
+			report(record.Name, c.markIfRevoked(ctx, record))
+		}
+	}
+	for _, revocation := range revocations {
+		// A revocation for keyCompromise keeps the key from being certified again.
+		if deleteRevocations && revocation.Status.NotAfter.Time.Before(cutoff) && revocation.Spec.Reason != pkiv1alpha1.ReasonKeyCompromise {
+			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
+		}
+	}
+	return scanned, first
+}
+
+func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
+	if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil {
+		if revocation := c.Revocations.Lookup(certificate); revocation != nil {
+			return c.Records.MarkRevoked(ctx, record.Name, revocation)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,76 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package records
+
+import (
+	"context"
+	"crypto/x509"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
+)
+
+type revocationList []*pkiv1alpha1.CertificateRevocation
+
+func (revocationList) Lookup(*x509.Certificate) *pkiv1alpha1.CertificateRevocation { return nil }
+func (l revocationList) All() []*pkiv1alpha1.CertificateRevocation                 { return l }
+
+// wallClock is ahead of the real time by an offset.
+type wallClock struct{ offset atomic.Int64 }
+
+func (c *wallClock) Now() time.Time                  { return time.Now().Add(time.Duration(c.offset.Load())) }
+func (c *wallClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
+
+func TestCleanerKeepsRevocations(t *testing.T) {
+	const day, jump = 24 * time.Hour, 1000 * 24 * time.Hour
+	for name, c := range map[string]struct {
+		offsetAtStart, offsetLater, runFor time.Duration
+		wantDeleted                        []string
+	}{
+		"correct clock":          {runFor: 2 * day, wantDeleted: []string{"expired"}},
+		"clock jumps forward":    {offsetLater: jump, runFor: 2 * day, wantDeleted: []string{"expired"}},
+		"clock wrong at startup": {offsetAtStart: jump, offsetLater: jump, runFor: day / 2, wantDeleted: []string{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				revocation := func(name string, left time.Duration, reason pkiv1alpha1.RevocationReason) *pkiv1alpha1.CertificateRevocation {
+					return &pkiv1alpha1.CertificateRevocation{
+						ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: pkiv1alpha1.CertificateRevocationSpec{Reason: reason},
+						Status: pkiv1alpha1.CertificateRevocationStatus{NotAfter: metav1.NewTime(time.Now().Add(left))},
+					}
+				}
+				client, clock := fake.NewSimpleClientset(), &wallClock{}
+				clock.offset.Store(int64(c.offsetAtStart))
+				time.AfterFunc(time.Second, func() { clock.offset.Store(int64(c.offsetLater)) })
+				ctx, cancel := context.WithTimeout(t.Context(), c.runFor)
+				defer cancel()
+				Cleaner{
+					Records: Client{API: client.PKIV1alpha1().IssuedCertificates()}, RevocationsAPI: client.PKIV1alpha1().CertificateRevocations(),
+					Revocations: revocationList{
+						revocation("unexpired", 90*day, ""), revocation("expired", -40*day, ""), revocation("compromised", -40*day, pkiv1alpha1.ReasonKeyCompromise),
+					},
+					Retention: 30 * day, Clock: clock,
+				}.Run(ctx)
+
+				deleted := sets.New[string]()
+				for _, action := range client.Actions() {
+					if deletion, ok := action.(interface{ GetName() string }); ok {
+						deleted.Insert(deletion.GetName())
+					}
+				}
+				if diff := cmp.Diff(c.wantDeleted, sets.List(deleted)); diff != "" {
+					t.Errorf("deleted revocations (-want +got):\n%s", diff)
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,86 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package records
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/util/dryrun"
+
+	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
+)
+
+// WithRecording makes the /status endpoint of CSRs record each certificate before it is stored, whichever signer sends it.
+// If the record cannot be written, the update fails. If the update fails afterwards, the record stays.
+//
+// checkKey can then still withhold a certificate from one of the server's own signers. It runs after the record is
+// written, so that a concurrent revocation of the key either finds the record or is seen by checkKey.
+func WithRecording(
+	status certificatesigningrequest.StatusEndpoint, records Client, checkKey func(context.Context, *x509.Certificate) error,
+) certificatesigningrequest.StatusEndpoint {
+	return recordingEndpoint{StatusEndpoint: status, records: records, checkKey: checkKey}
+}
+
+type recordingEndpoint struct {
+	certificatesigningrequest.StatusEndpoint
+	records  Client
+	checkKey func(context.Context, *x509.Certificate) error
+}
+
+// Update implements rest.Updater. The store calls validateUpdate last, so only an update that is valid and admitted is recorded.
+func (e recordingEndpoint) Update(
+	ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc,
+	forceAllowCreate bool, options *metav1.UpdateOptions,
+) (runtime.Object, bool, error) {
+	validateAndRecord := func(ctx context.Context, obj, old runtime.Object) error {
+		if validateUpdate != nil {
+			if err := validateUpdate(ctx, obj, old); err != nil {
+				return err
+			}
+		}
+		csr, oldCSR := obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest)
+		if len(csr.Status.Certificate) == 0 || len(oldCSR.Status.Certificate) > 0 || dryrun.IsDryRun(options.DryRun) {
+			return nil
+		}
+		return e.record(ctx, csr)
+	}
+	return e.StatusEndpoint.Update(ctx, name, info, validateCreate, validateAndRecord, forceAllowCreate, options)
+}
+
+func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) error {
+	var certificates []*x509.Certificate
+	if block, _ := pem.Decode(csr.Status.Certificate); block != nil {
+		certificates, _ = x509.ParseCertificates(block.Bytes) // as validation does
+	}
+	if len(certificates) == 0 {
+		return apierrors.NewBadRequest("status.certificate does not start with a certificate")
+	}
+	var issuedBy string
+	if signer, ok := request.UserFrom(ctx); ok {
+		issuedBy = signer.GetName()
+	}
+	if err := e.records.create(ctx, certificates[0], csr, issuedBy); err != nil {
+		// The cause must not pass for a status of the CSR, such as NotFound.
+		return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored because it could not be recorded: %v", err))
+	}
+	if issuedBy == user.APIServerUser {
+		if err := e.checkKey(ctx, certificates[0]); err != nil {
+			// The record would publish the certificate.
+			err = errors.Join(err, e.records.delete(ctx, certificates[0]))
+			return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored: %v", err))
+		}
+	}
+	return nil
+}

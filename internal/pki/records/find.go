@@ -1,0 +1,136 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package records
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha1"
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"iter"
+	"math/big"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// pageSize bounds the memory of a scan. Records have no watch cache, so each page is read from etcd.
+const pageSize = 500
+
+// Find returns the record of a certificate, or nil.
+func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
+	for _, name := range certid.RecordNames(certificate) {
+		record, err := c.API.Get(ctx, name, metav1.GetOptions{})
+		switch {
+		case apierrors.IsNotFound(err):
+		case err != nil:
+			return nil, err
+		case bytes.Equal(record.Spec.Certificate, certificate.Raw):
+			return record, nil
+		}
+	}
+	return nil, nil
+}
+
+// FindSerial returns the records with a serial number. For a random one, it returns only the first that was created,
+// which takes no scan.
+func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.IssuedCertificate, error) {
+	if certid.IsRecordName(serial) {
+		record, err := c.API.Get(ctx, serial, metav1.GetOptions{})
+		if apierrors.IsNotFound(err) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		return []pkiv1alpha1.IssuedCertificate{*record}, nil
+	}
+	var found []pkiv1alpha1.IssuedCertificate
+	for record, err := range c.Scan(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial)) {
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, *record)
+	}
+	return found, nil
+}
+
+// FindFingerprint returns the record whose certificate has a SHA-1 or SHA-256 fingerprint, formatted like a serial number,
+// or nil.
+func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1alpha1.IssuedCertificate, error) {
+	matches := func(sum []byte) bool { return certid.Serial(new(big.Int).SetBytes(sum)) == fingerprint }
+	for record, err := range c.Scan(ctx, fields.Everything()) {
+		if err != nil {
+			return nil, err
+		}
+		if short, long := sha1.Sum(record.Spec.Certificate), sha256.Sum256(record.Spec.Certificate); matches(short[:]) || matches(long[:]) {
+			return record, nil
+		}
+	}
+	return nil, nil
+}
+
+// LastExpiry returns when the last unrevoked certificate of a CA key expires, or the zero time if there is none.
+func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time.Time, _ error) {
+	issuer := Name(ca.RawSubject)
+	for record, err := range c.Scan(ctx, fields.Everything()) {
+		if err != nil {
+			return time.Time{}, err
+		}
+		if record.Spec.Issuer != issuer || record.Status.RevocationTime != nil || !record.Spec.NotAfter.After(last) {
+			continue
+		}
+		// An external signer can store a certificate with any issuer name.
+		if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil && certificate.CheckSignatureFrom(ca) == nil {
+			last = record.Spec.NotAfter.Time
+		}
+	}
+	return last, nil
+}
+
+// Scan yields the matching records in order of name. It ends after an error.
+func (c Client) Scan(ctx context.Context, selector fields.Selector) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
+	return func(yield func(*pkiv1alpha1.IssuedCertificate, error) bool) {
+		options := metav1.ListOptions{FieldSelector: selector.String(), Limit: pageSize}
+		for {
+			page, err := c.API.List(ctx, options)
+			// A scan needs no snapshot, so it continues at a later revision if etcd has compacted the first one.
+			if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsResourceExpired(err) && status.Status().Continue != "" {
+				options.Continue = status.Status().Continue
+				continue
+			}
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for i := range page.Items {
+				if !yield(&page.Items[i], nil) {
+					return
+				}
+			}
+			if options.Continue = page.Continue; options.Continue == "" {
+				return
+			}
+		}
+	}
+}
+
+// MarkRevoked copies a revocation to the status of a record.
+func (c Client) MarkRevoked(ctx context.Context, name string, revocation *pkiv1alpha1.CertificateRevocation) error {
+	patch, err := json.Marshal(map[string]pkiv1alpha1.IssuedCertificateStatus{
+		"status": {RevocationTime: &revocation.CreationTimestamp, RevocationReason: revocation.Spec.Reason},
+	})
+	if err == nil {
+		_, err = c.API.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}, "status")
+	}
+	return err
+}

@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package records creates, finds and deletes the IssuedCertificate records of certificates.
+package records
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"fmt"
+	"strings"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
+)
+
+// These limits keep a record within etcd's size limit, whatever an external signer stores in a CSR.
+const (
+	maxTextBytes        = 1024
+	maxSANs             = 100
+	maxCertificateBytes = 256 << 10
+)
+
+// Client reads and writes records through the API.
+type Client struct {
+	API typed.IssuedCertificateInterface
+}
+
+// create is idempotent. A certificate that is stored in several CSRs keeps its first record.
+func (c Client) create(ctx context.Context, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, issuedBy string) error {
+	record := newRecord(certificate, csr, issuedBy)
+	names := certid.RecordNames(certificate)
+	for i, name := range names {
+		record.Name = name
+		_, err := c.API.Create(ctx, record, metav1.CreateOptions{})
+		if !apierrors.IsAlreadyExists(err) {
+			return err
+		}
+		if i == len(names)-1 {
+			break // the last name includes the certificate's hash
+		}
+		existing, err := c.API.Get(ctx, name, metav1.GetOptions{})
+		if err != nil || bytes.Equal(existing.Spec.Certificate, certificate.Raw) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c Client) delete(ctx context.Context, certificate *x509.Certificate) error {
+	record, err := c.Find(ctx, certificate)
+	if record == nil {
+		return err
+	}
+	return c.API.Delete(ctx, record.Name, *metav1.NewPreconditionDeleteOptions(string(record.UID)))
+}
+
+func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, issuedBy string) *pkiv1alpha1.IssuedCertificate {
+	spec := pkiv1alpha1.IssuedCertificateSpec{
+		SerialNumber: certid.Serial(certificate.SerialNumber),
+		Subject:      Name(certificate.RawSubject),
+		Issuer:       Name(certificate.RawIssuer),
+		NotBefore:    encodableTime(certificate.NotBefore),
+		NotAfter:     encodableTime(certificate.NotAfter),
+		SignerName:   csr.Spec.SignerName,
+		Requester:    truncate(csr.Spec.Username),
+		IssuedBy:     truncate(issuedBy),
+		Request:      pkiv1alpha1.RequestReference{Name: truncate(csr.Name), UID: csr.UID},
+	}
+	sans, _, _ := x509name.ParseSANs(certificate.Extensions) // malformed names must not prevent the record
+	for _, san := range sans[:min(len(sans), maxSANs)] {
+		text := san.String()
+		if san.IsStandard() {
+			text = san.Type + ":" + text
+		}
+		spec.SubjectAltNames = append(spec.SubjectAltNames, truncate(text))
+	}
+	if len(certificate.Raw) <= maxCertificateBytes {
+		spec.Certificate = certificate.Raw
+	}
+	return &pkiv1alpha1.IssuedCertificate{Spec: spec}
+}
+
+// Name formats a DER-encoded name as it appears in records.
+func Name(der []byte) string {
+	name, err := x509name.ParseDN(der)
+	if err != nil {
+		return truncate(fmt.Sprintf("#%x", der))
+	}
+	return truncate(name.String())
+}
+
+func truncate(text string) string {
+	return strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], "")
+}
+
+// encodableTime limits a time to the years that RFC 3339 allows. A time zone can move a certificate's time beyond them.
+func encodableTime(t time.Time) metav1.Time {
+	if t = t.UTC(); t.Year() > 9999 {
+		return metav1.Date(9999, time.December, 31, 23, 59, 59, 0, time.UTC)
+	} else if t.Year() < 1 {
+		return metav1.Time{}
+	}
+	return metav1.NewTime(t)
+}

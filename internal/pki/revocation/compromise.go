@@ -1,0 +1,94 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/warning"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// revokeKey revokes the other unexpired certificates of a compromised key. The key's first revocation must be stored
+// before, so that a certificate that is issued meanwhile is either found here or stopped by CheckKey.
+//
+// Each certificate needs the user's permission for its signer: anyone who can read a CSR can have its key certified again.
+func (c *creation) revokeKey(ctx context.Context, first target) error {
+	if first.chain == nil {
+		warning.AddWarning(ctx, "", "the key of this serial number is unknown, so its other certificates stay valid; revoke the certificate file instead")
+		return nil
+	}
+	others, err := c.config.otherCertificates(ctx, first.chain[0])
+	if err != nil {
+		return apierrors.NewServiceUnavailable(fmt.Sprintf("certificate %s is revoked, but other certificates of its key may be valid; repeat the request: %v",
+			first.status.SerialNumber, err))
+	}
+	var forbidden []string
+	for _, certificate := range others {
+		revocation := &pkiv1alpha1.CertificateRevocation{Spec: pkiv1alpha1.CertificateRevocationSpec{
+			Certificate: string(userfile.EncodeCertificates(certificate)), Reason: pkiv1alpha1.ReasonKeyCompromise,
+		}}
+		t, err := c.config.complete(ctx, revocation)
+		if err == nil {
+			_, err = c.revoke(ctx, revocation, t)
+		}
+		switch serial := certid.Serial(certificate.SerialNumber); {
+		case err == nil:
+			warning.AddWarning(ctx, "", "also revoked certificate "+serial+", which has the same key")
+		case apierrors.IsAlreadyExists(err):
+		case apierrors.IsInvalid(err):
+			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s has the same key, but cannot be revoked here: %v", serial, err))
+		case apierrors.IsForbidden(err):
+			forbidden = append(forbidden, serial)
+		default:
+			return err
+		}
+	}
+	if len(forbidden) > 0 {
+		return apierrors.NewForbidden(schema.GroupResource{Group: c.config.Group, Resource: "certificaterevocations"}, "",
+			fmt.Errorf("certificate %s is revoked, but the user is not permitted to revoke these certificates of the same key: %s",
+				first.status.SerialNumber, strings.Join(forbidden, ", ")))
+	}
+	return nil
+}
+
+// otherCertificates returns the recorded, unexpired certificates that have the same key as a certificate.
+func (c Config) otherCertificates(ctx context.Context, of *x509.Certificate) (others []*x509.Certificate, _ error) {
+	now := c.Clock.Now()
+	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
+		if err != nil {
+			return nil, err
+		}
+		// Searching the bytes first saves parsing every certificate.
+		if now.After(record.Spec.NotAfter.Time) || !bytes.Contains(record.Spec.Certificate, of.RawSubjectPublicKeyInfo) {
+			continue
+		}
+		other, err := x509.ParseCertificate(record.Spec.Certificate)
+		if err == nil && bytes.Equal(other.RawSubjectPublicKeyInfo, of.RawSubjectPublicKeyInfo) && !bytes.Equal(other.RawTBSCertificate, of.RawTBSCertificate) {
+			others = append(others, other)
+		}
+	}
+	return others, nil
+}
+
+// CheckKey returns an error if a certificate's key is compromised, or if this replica cannot rule that out.
+func (m *Mirror) CheckKey(ctx context.Context, certificate *x509.Certificate) error {
+	if err := m.Confirm(ctx); err != nil {
+		return err
+	}
+	if m.Compromised(certificate.PublicKey) {
+		return fmt.Errorf("its key was revoked for %s", pkiv1alpha1.ReasonKeyCompromise)
+	}
+	return nil
+}

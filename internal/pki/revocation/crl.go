@@ -1,0 +1,124 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math/big"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+const (
+	// crlRefresh is how long the server reuses a CRL that is still correct.
+	crlRefresh = time.Hour
+	// maxSnapshotAttempts keeps a stream of revocations from delaying a CRL without end.
+	maxSnapshotAttempts = 3
+)
+
+var errNotCurrent = errors.New("this replica signs no CRL")
+
+// CRLs signs a CRL for each CA key on demand. Nothing is stored, so a CRL has no size limit and needs no leader.
+type CRLs struct {
+	Catalog *cacontroller.Catalog
+	Mirror  *Mirror
+	Clock   clock.PassiveClock
+
+	mu sync.Mutex
+	// cached holds CRLs by CA certificate. They are valid until changed is closed.
+	cached  map[string]signedCRL
+	changed <-chan struct{}
+	// lastNumber keeps numbers rising if the clock does not.
+	lastNumber int64
+}
+
+type signedCRL struct {
+	der      []byte
+	signedAt time.Time
+}
+
+// confirm returns a time at which etcd had the revocations that the set has now. Numbering a CRL by that time keeps a
+// replica from giving a higher number to fewer revocations than another one has published.
+func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
+	for attempt := 1; ; attempt++ {
+		changed, now := c.Mirror.Changed(), c.Clock.Now()
+		if err := c.Mirror.Confirm(ctx); err != nil {
+			return now, fmt.Errorf("%w: %w", errNotCurrent, err)
+		}
+		if changed == c.Mirror.Changed() || attempt == maxSnapshotAttempts {
+			return now, nil
+		}
+	}
+}
+
+// get returns a key's CRL in DER form. It has every revocation that was acknowledged before the call.
+func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
+	confirmedAt, err := c.confirm(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if changed := c.Mirror.Changed(); changed != c.changed {
+		c.cached, c.changed = map[string]signedCRL{}, changed
+	}
+	now, cacheKey := c.Clock.Now(), string(key.Certificate().Raw)
+	if crl, ok := c.cached[cacheKey]; ok && now.Sub(crl.signedAt).Abs() < crlRefresh {
+		return crl.der, nil
+	}
+	// A number that follows the clock also rises across replicas, and after an older backup is restored.
+	c.lastNumber = max(c.lastNumber+1, confirmedAt.UnixMicro())
+	der, err := key.SignCRL(crlEntries(c.Mirror.entries(), key.Certificate().RawSubject), c.lastNumber, now)
+	if err == nil {
+		c.cached[cacheKey] = signedCRL{der: der, signedAt: now}
+	}
+	return der, err
+}
+
+func crlEntries(revocations []*entry, issuer []byte) []x509.RevocationListEntry {
+	// A serial number can be revoked more than once. keyCompromise takes precedence, and then the first revocation.
+	slices.SortFunc(revocations, func(a, b *entry) int {
+		return cmp.Or(cmp.Compare(a.Status.SerialNumber, b.Status.SerialNumber), a.CreationTimestamp.Compare(b.CreationTimestamp.Time))
+	})
+	var entries []x509.RevocationListEntry
+	for _, e := range revocations {
+		serial, ok := new(big.Int).SetString(e.Status.SerialNumber, 16)
+		switch last := len(entries) - 1; {
+		case !ok || !e.covers(issuer):
+		case last < 0 || entries[last].SerialNumber.Cmp(serial) != 0:
+			entries = append(entries, x509.RevocationListEntry{SerialNumber: serial, RevocationTime: e.CreationTimestamp.Time, ReasonCode: reasonCode(e.Spec.Reason)})
+		case e.compromised():
+			entries[last].ReasonCode = reasonCode(e.Spec.Reason)
+		}
+	}
+	return entries
+}
+
+// reasonCode returns the CRLReason of RFC 5280, section 5.3.1.
+func reasonCode(reason pkiv1alpha1.RevocationReason) int {
+	switch reason {
+	case pkiv1alpha1.ReasonKeyCompromise:
+		return 1
+	case pkiv1alpha1.ReasonAffiliationChanged:
+		return 3
+	case pkiv1alpha1.ReasonSuperseded:
+		return 4
+	case pkiv1alpha1.ReasonCessationOfOperation:
+		return 5
+	case pkiv1alpha1.ReasonPrivilegeWithdrawn:
+		return 9
+	}
+	return 0
+}

@@ -1,0 +1,61 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"time"
+
+	"golang.org/x/net/netutil"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+)
+
+// The listener is unauthenticated, so these limits keep it from using up what the API needs.
+const (
+	maxCRLConnections = 256
+	crlReadTimeout    = 5 * time.Second
+	crlWriteTimeout   = 30 * time.Second
+	maxCRLHeaderBytes = 8 << 10
+)
+
+// Serve serves the CRL of each CA key as /<key ID>.crl until ctx is done. It uses plain HTTP, as clients expect of a
+// distribution point: a CRL is public and signed.
+func (c *CRLs) Serve(ctx context.Context, listener net.Listener) {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /{file}", c.serveFile)
+	server := &http.Server{Handler: mux, ReadTimeout: crlReadTimeout, WriteTimeout: crlWriteTimeout, MaxHeaderBytes: maxCRLHeaderBytes}
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+	if err := server.Serve(netutil.LimitListener(listener, maxCRLConnections)); !errors.Is(err, http.ErrServerClosed) && ctx.Err() == nil {
+		klog.FromContext(ctx).Error(err, "Stopped serving CRLs", "address", listener.Addr())
+	}
+}
+
+func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {
+	for _, authority := range c.Catalog.All() {
+		for _, key := range authority.Ring.Keys {
+			if r.PathValue("file") != key.ID()+".crl" {
+				continue
+			}
+			switch der, err := c.get(r.Context(), key); {
+			case errors.Is(err, keyring.ErrNoCRLSign):
+				http.Error(w, err.Error(), http.StatusNotFound)
+			case errors.Is(err, errNotCurrent): // the cause names etcd's address, and this client is anonymous
+				http.Error(w, errNotCurrent.Error()+" until its revocations are current", http.StatusServiceUnavailable)
+			case err != nil:
+				http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			default:
+				w.Header().Set("Content-Type", "application/pkix-crl")
+				w.Header().Set("Cache-Control", "no-cache")
+				_, _ = w.Write(der) // fails only if the client is gone
+			}
+			return
+		}
+	}
+	http.NotFound(w, r)
+}

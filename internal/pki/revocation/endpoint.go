@@ -1,0 +1,200 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/audit"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/apiserver/pkg/util/dryrun"
+	"k8s.io/apiserver/pkg/warning"
+	"k8s.io/utils/clock"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/authz"
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation"
+	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
+)
+
+const (
+	// verbRevoke is the verb on signers that allows revoking their certificates.
+	verbRevoke = "revoke"
+	// auditAnnotation lists the revocations that a request made or repeated. The request itself has no name.
+	auditAnnotation = "pki.pinnace.dev/revocations"
+	// compromiseSuffix names the revocation for keyCompromise of a certificate that was revoked for another reason before.
+	compromiseSuffix = ".key-compromise"
+)
+
+// Config configures the endpoint of CertificateRevocations.
+type Config struct {
+	// Group is the served name of pki.pinnace.dev, and CSRGroup that of certificates.k8s.io.
+	Group, CSRGroup string
+	Catalog         *cacontroller.Catalog
+	Records         certrecords.Client
+	Mirror          *Mirror
+	// ClientCA, if set, is a CA without a key here whose certificates can be revoked for this server's own logins.
+	ClientCA   dynamiccertificates.CAContentProvider
+	Authorizer authorizer.Authorizer
+	Clock      clock.PassiveClock
+}
+
+// Endpoint makes the generated endpoint identify the certificate and authorize the user for its signer. It is not an
+// admission plugin, because it must not be possible to disable it.
+func (c Config) Endpoint(generated *storage.REST) rest.Storage {
+	return &endpoint{REST: generated, config: c}
+}
+
+type endpoint struct {
+	*storage.REST
+	config Config
+}
+
+// creation is the state of one create request, which can revoke several certificates.
+type creation struct {
+	*endpoint
+	validate rest.ValidateObjectFunc
+	options  *metav1.CreateOptions
+	// names are the revocations that hold so far.
+	names []string
+}
+
+// Create implements rest.Creater. It responds, with success or AlreadyExists, only once this replica enforces the
+// revocation. Each step can be repeated, so a second request completes one that was interrupted.
+func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
+	revocation := obj.(*pkiv1alpha1.CertificateRevocation)
+	target, err := e.config.complete(ctx, revocation)
+	if err != nil {
+		return nil, err
+	}
+	if dryrun.IsDryRun(options.DryRun) {
+		return e.REST.Create(ctx, revocation, validate, options)
+	}
+	c := &creation{endpoint: e, validate: validate, options: options}
+	defer func() {
+		if len(c.names) > 0 {
+			audit.AddAuditAnnotation(ctx, auditAnnotation, strings.Join(c.names, ","))
+		}
+	}()
+	created, err := c.revoke(ctx, revocation, target)
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return nil, err
+	}
+	if revocation.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise {
+		if err := c.revokeKey(ctx, target); err != nil {
+			return nil, err
+		}
+	}
+	return created, err
+}
+
+// revoke stores a completed revocation, waits until this replica enforces it, and updates the certificate's record.
+func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.CertificateRevocation, t target) (runtime.Object, error) {
+	mirror := c.config.Mirror
+	created, createErr := c.REST.Create(ctx, revocation.DeepCopy(), c.validate, c.options)
+	if createErr != nil && !apierrors.IsAlreadyExists(createErr) {
+		return nil, createErr
+	}
+	c.names = append(c.names, revocation.Name)
+	stored, err := c.enforced(ctx, revocation.Name)
+	if err == nil && stored.unreadable != nil {
+		created, createErr = c.REST.Create(ctx, revocation.DeepCopy(), c.validate, &metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+		if err = createErr; err == nil {
+			err = mirror.store.replace(ctx, stored, created)
+		}
+		if err == nil {
+			stored, err = c.enforced(ctx, revocation.Name)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if revocation.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise && !stored.compromised() && !strings.HasSuffix(revocation.Name, compromiseSuffix) {
+		revocation.Name += compromiseSuffix
+		return c.revoke(ctx, revocation, t)
+	}
+	if t.record != nil && (t.record.Status.RevocationTime == nil || stored.compromised() && t.record.Status.RevocationReason != stored.Spec.Reason) {
+		if err := c.config.Records.MarkRevoked(ctx, t.record.Name, stored.CertificateRevocation); err != nil && !apierrors.IsNotFound(err) {
+			// The cleaner repeats this.
+			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s is revoked, but its record does not show that yet: %v", stored.Status.SerialNumber, err))
+		}
+	}
+	return created, createErr
+}
+
+// enforced returns a stored revocation once this replica enforces it.
+func (c *creation) enforced(ctx context.Context, name string) (*entry, error) {
+	err := c.config.Mirror.sync(ctx)
+	if err == nil {
+		if stored := c.config.Mirror.get(name); stored != nil {
+			return stored, nil
+		}
+		err = errors.New("it is missing from etcd")
+	}
+	return nil, apierrors.NewServiceUnavailable(fmt.Sprintf("revocation %s may not be in effect yet; repeat the request: %v", name, err))
+}
+
+// GetCorruptObjDeleter implements rest.CorruptObjectDeleterProvider. The resource's Delete hook honors the option.
+func (e *endpoint) GetCorruptObjDeleter() rest.GracefulDeleter { return e.REST }
+
+// Update implements rest.Updater. Server-side apply must not create a revocation, because that would bypass Create.
+func (e *endpoint) Update(
+	ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc,
+	_ bool, options *metav1.UpdateOptions,
+) (runtime.Object, bool, error) {
+	return e.REST.Update(ctx, name, info, validateCreate, validateUpdate, false, options)
+}
+
+// complete authorizes a new revocation, and sets its name and status.
+func (c Config) complete(ctx context.Context, revocation *pkiv1alpha1.CertificateRevocation) (target, error) {
+	kind := schema.GroupKind{Group: c.Group, Kind: "CertificateRevocation"}
+	if errs := certificaterevocation.ValidateSpec(revocation.Spec); len(errs) > 0 {
+		return target{}, apierrors.NewInvalid(kind, revocation.Name, errs)
+	}
+	t, err := c.resolve(ctx, revocation.Spec)
+	if invalid, ok := errors.AsType[*field.Error](err); ok {
+		return target{}, apierrors.NewInvalid(kind, revocation.Name, field.ErrorList{invalid})
+	} else if err != nil {
+		return target{}, apierrors.NewServiceUnavailable(fmt.Sprintf("looking up the certificate's record: %v", err))
+	}
+
+	name := t.status.SerialNumber + "." + t.nameSuffix
+	user, _ := request.UserFrom(ctx) // every request has one after authentication
+	for _, signer := range t.signers {
+		if !authz.MayUseSigner(ctx, c.Authorizer, user, verbRevoke, authz.Signer{Group: c.CSRGroup, Name: signer}) {
+			reason := fmt.Sprintf("user not permitted to revoke certificates of signer %q", signer)
+			if len(t.signers) > 1 {
+				reason += "; no record proves which signer of the CA issued this certificate, so all of them are required"
+			}
+			return target{}, apierrors.NewForbidden(schema.GroupResource{Group: c.Group, Resource: "certificaterevocations"}, name, errors.New(reason))
+		}
+	}
+
+	if revocation.Name != "" && revocation.Name != name {
+		warning.AddWarning(ctx, "", "metadata.name is ignored: the revocation is named "+name)
+	}
+	revocation.Name, revocation.GenerateName = name, ""
+	revocation.Status = t.status
+	revocation.Status.RevokedBy = user.GetName()
+	if t.chain != nil {
+		// Storing the certificate lets an exported revocation be created again without the record. Storing only
+		// certificates drops a private key that was in the same file.
+		revocation.Spec = pkiv1alpha1.CertificateRevocationSpec{Certificate: string(userfile.EncodeCertificates(t.chain...)), Reason: revocation.Spec.Reason}
+	}
+	return t, nil
+}

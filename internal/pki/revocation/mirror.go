@@ -1,0 +1,190 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+)
+
+const (
+	// maxAge is how long a replica relies on a confirmation. It covers an etcd election, which takes 1 to 2 s by default.
+	maxAge = keyring.MaxStaleness
+	// confirmPeriod is the time between confirmations that no request has asked for.
+	confirmPeriod = time.Second
+	// confirmTimeout is how long a request waits for a confirmation.
+	confirmTimeout = 5 * time.Second
+	// retryPeriod is the pause after a failure, and logPeriod limits the errors that retries log.
+	retryPeriod, logPeriod = 250 * time.Millisecond, 30 * time.Second
+)
+
+// Mirror keeps a Set equal to the revocations in etcd, and knows when it last was.
+//
+// An open watch does not prove that, because it looks the same when its etcd member is cut off. The proof, a
+// confirmation, is a linearizable read of etcd's revision, followed by the watch reaching that revision.
+type Mirror struct {
+	*Set
+	store store
+	// exclusive means that only this process writes to etcd, so a confirmation does not expire.
+	exclusive bool
+	// wanted asks for a confirmation.
+	wanted chan struct{}
+
+	statusMu sync.RWMutex
+	status   status
+}
+
+type status struct {
+	// revision is the one that the set is at, or 0 if it must be listed again.
+	revision int64
+	// confirmedAt is when the latest successful confirmation began, and failedAt when the latest attempt failed.
+	confirmedAt, failedAt time.Time
+	failure               error
+	// updated is closed when this status is replaced.
+	updated chan struct{}
+}
+
+// NewMirror returns a mirror with an empty set. exclusive must be true only for embedded etcd.
+func NewMirror(exclusive bool) *Mirror {
+	return &Mirror{Set: newSet(), exclusive: exclusive, wanted: make(chan struct{}, 1), status: status{updated: make(chan struct{})}}
+}
+
+// Open locates the revocations by the storage options of their registry. It must precede Run and all requests.
+func (m *Mirror) Open(client Etcd, options generic.RESTOptions) { m.store = newStore(client, options) }
+
+func (m *Mirror) currentStatus() status {
+	m.statusMu.RLock()
+	defer m.statusMu.RUnlock()
+	return m.status
+}
+
+func (m *Mirror) setStatus(change func(*status)) {
+	m.statusMu.Lock()
+	defer m.statusMu.Unlock()
+	change(&m.status)
+	close(m.status.updated)
+	m.status.updated = make(chan struct{})
+}
+
+func (m *Mirror) confirmed(began time.Time) {
+	m.setStatus(func(s *status) {
+		if began.After(s.confirmedAt) {
+			s.confirmedAt, s.failure = began, nil
+		}
+	})
+}
+
+func (m *Mirror) failed(err error) {
+	m.setStatus(func(s *status) { s.failedAt, s.failure = time.Now(), err })
+}
+
+// tooOld also consults the wall clock, because the monotonic one stops while the machine is suspended.
+func tooOld(t time.Time) bool { return time.Since(t) > maxAge || time.Since(t.Round(0)) > maxAge }
+
+// Check returns an error unless the set has every revocation that is older than maxAge.
+func (m *Mirror) Check() error {
+	if s := m.currentStatus(); s.confirmedAt.IsZero() || !m.exclusive && tooOld(s.confirmedAt) {
+		return s.err()
+	}
+	return nil
+}
+
+func (s status) err() error {
+	cause := cmp.Or(s.failure, errors.New("no response from etcd"))
+	if s.confirmedAt.IsZero() {
+		return fmt.Errorf("the certificate revocations are not loaded yet: %w", cause)
+	}
+	return fmt.Errorf("the certificate revocations were last confirmed %s ago: %w", time.Since(s.confirmedAt).Round(time.Second), cause)
+}
+
+// Confirm waits until the set has every revocation that was acknowledged before the call.
+func (m *Mirror) Confirm(ctx context.Context) error {
+	if m.exclusive && m.Check() == nil {
+		return nil // a revocation is acknowledged only after sync
+	}
+	return m.sync(ctx)
+}
+
+// sync waits until the set has every revocation that was stored before the call. It waits out an election, but fails at
+// once during a longer outage.
+func (m *Mirror) sync(ctx context.Context) error {
+	asked := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	m.requestConfirmation()
+	for {
+		s := m.currentStatus()
+		if !s.confirmedAt.Before(asked) {
+			return nil
+		}
+		if s.failedAt.After(asked) && tooOld(s.confirmedAt) {
+			return s.err()
+		}
+		select {
+		case <-s.updated:
+		case <-ctx.Done():
+			return s.err()
+		}
+	}
+}
+
+func (m *Mirror) requestConfirmation() {
+	select {
+	case m.wanted <- struct{}{}:
+	default: // already requested
+	}
+}
+
+// WaitLoaded waits until the set has been filled or ctx is done.
+func (m *Mirror) WaitLoaded(ctx context.Context) {
+	for s := m.currentStatus(); s.confirmedAt.IsZero(); s = m.currentStatus() {
+		select {
+		case <-s.updated:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// Run keeps the set up to date until ctx is done.
+func (m *Mirror) Run(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { m.report(ctx) })
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		if err := m.listAndWatch(ctx); err != nil && ctx.Err() == nil {
+			m.failed(err)
+		}
+	}, retryPeriod)
+}
+
+// report exports the metrics and logs problems until ctx is done.
+func (m *Mirror) report(ctx context.Context) {
+	defer exportMetrics(m)()
+	m.WaitLoaded(ctx)
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		if err := m.Check(); err != nil {
+			klog.FromContext(ctx).Error(err, "Certificate revocations may be outdated; refusing what depends on them")
+		}
+		if unreadable := m.unreadable(); len(unreadable) > 0 {
+			klog.FromContext(ctx).Error(unreadable[0].unreadable, "A CertificateRevocation is unreadable; its serial number stays revoked. Revoke the certificate again to repair it",
+				"name", unreadable[0].Name, "count", len(unreadable))
+		}
+	}, logPeriod)
+}
+
+func (m *Mirror) unreadable() []*entry {
+	return slices.DeleteFunc(m.entries(), func(e *entry) bool { return e.unreadable == nil })
+}

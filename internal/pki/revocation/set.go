@@ -1,0 +1,174 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package revocation creates CertificateRevocations, rejects revoked client certificates, and serves CRLs.
+package revocation
+
+import (
+	"bytes"
+	"crypto"
+	"crypto/x509"
+	"maps"
+	"slices"
+	"sync"
+
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// Set is this replica's copy of all revocations, which a Mirror maintains. It is safe for concurrent use.
+type Set struct {
+	mu sync.RWMutex
+	// byName holds the entries. bySerial and byKey index it.
+	byName          map[string]*entry
+	bySerial, byKey index
+	// changed is closed and replaced after each change.
+	changed chan struct{}
+}
+
+// entry is a revocation without its certificate.
+type entry struct {
+	*pkiv1alpha1.CertificateRevocation
+	// keyID identifies the certificate's key if the revocation applies to that too.
+	keyID string
+	// revision is the etcd revision of the stored value.
+	revision int64
+	// unreadable is why that value cannot be decoded. Only the name, and the serial number in it, are known then.
+	unreadable error
+}
+
+func newEntry(revocation *pkiv1alpha1.CertificateRevocation) *entry {
+	e := &entry{CertificateRevocation: revocation, keyID: revocation.Status.AdminKeyID}
+	if e.compromised() {
+		if chain, err := cert.ParseCertsPEM([]byte(revocation.Spec.Certificate)); err == nil {
+			e.keyID = certid.Key(chain[0])
+		}
+	}
+	revocation.Spec.Certificate = ""
+	return e
+}
+
+func (e *entry) compromised() bool { return e.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise }
+
+// covers reports whether the entry applies to certificates of an issuer. An unreadable one applies to all.
+func (e *entry) covers(issuer []byte) bool { return e.unreadable != nil || hasIssuer(e.Status, issuer) }
+
+func hasIssuer(status pkiv1alpha1.CertificateRevocationStatus, name []byte) bool {
+	return slices.ContainsFunc(status.Issuers, func(issuer []byte) bool { return bytes.Equal(issuer, name) })
+}
+
+func isAdmin(certificate *x509.Certificate) bool {
+	return slices.Contains(certificate.Subject.Organization, user.SystemPrivilegedGroup)
+}
+
+type index map[string][]*entry
+
+func (i index) add(key string, e *entry) {
+	if key != "" {
+		i[key] = append(i[key], e)
+	}
+}
+
+func (i index) remove(key string, e *entry) {
+	if i[key] = slices.DeleteFunc(i[key], func(other *entry) bool { return other == e }); len(i[key]) == 0 {
+		delete(i, key)
+	}
+}
+
+func newSet() *Set {
+	return &Set{changed: make(chan struct{}), byName: map[string]*entry{}, bySerial: index{}, byKey: index{}}
+}
+
+// Changed returns a channel that is closed by the next change.
+func (s *Set) Changed() <-chan struct{} {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.changed
+}
+
+// All returns every readable revocation, in no order. The objects must not be modified.
+func (s *Set) All() (all []*pkiv1alpha1.CertificateRevocation) {
+	for _, e := range s.entries() {
+		if e.unreadable == nil {
+			all = append(all, e.CertificateRevocation)
+		}
+	}
+	return all
+}
+
+func (s *Set) entries() []*entry {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return slices.Collect(maps.Values(s.byName))
+}
+
+func (s *Set) get(name string) *entry {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.byName[name]
+}
+
+// Lookup returns the revocation that applies to a certificate, or nil. It matches issuer and serial number rather than
+// a fingerprint, which the holder can change by altering an ECDSA signature.
+//
+// A compromised key matches only under the same issuer, because the revoker may have no rights to other CAs.
+func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if len(s.byName) == 0 {
+		return nil
+	}
+	for _, e := range s.bySerial[certid.Serial(certificate.SerialNumber)] {
+		if e.covers(certificate.RawIssuer) {
+			return e.CertificateRevocation
+		}
+	}
+	if len(s.byKey) == 0 {
+		return nil
+	}
+	for _, e := range s.byKey[certid.Key(certificate)] {
+		if e.Status.AdminKeyID != "" && isAdmin(certificate) || e.compromised() && e.covers(certificate.RawIssuer) {
+			return e.CertificateRevocation
+		}
+	}
+	return nil
+}
+
+// Compromised reports whether a certificate for a key was revoked for keyCompromise.
+func (s *Set) Compromised(key crypto.PublicKey) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if len(s.byKey) == 0 {
+		return false
+	}
+	der, err := x509.MarshalPKIXPublicKey(key)
+	return err == nil && slices.ContainsFunc(s.byKey[certid.Hash(der)], (*entry).compromised)
+}
+
+// update stores and removes entries in one step.
+func (s *Set) update(stored []*entry, removed []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, name := range removed {
+		s.remove(name)
+	}
+	for _, e := range stored {
+		s.remove(e.Name)
+		s.byName[e.Name] = e
+		s.bySerial.add(e.Status.SerialNumber, e)
+		s.byKey.add(e.keyID, e)
+	}
+	close(s.changed)
+	s.changed = make(chan struct{})
+}
+
+func (s *Set) remove(name string) {
+	if old := s.byName[name]; old != nil {
+		delete(s.byName, name)
+		s.bySerial.remove(old.Status.SerialNumber, old)
+		s.byKey.remove(old.keyID, old)
+	}
+}

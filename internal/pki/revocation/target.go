@@ -1,0 +1,263 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha1"
+	"crypto/x509"
+	"fmt"
+	"math/big"
+	"slices"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/client-go/util/cert"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+const (
+	// adminLifetime exceeds the lifetime of the administrator's certificates.
+	adminLifetime = 366 * 24 * time.Hour
+	// maxSerialBits is the largest positive integer in the 20 octets that RFC 5280 allows.
+	maxSerialBits = 159
+	// minDecimalDigits is the length from which a random hexadecimal number is all but certain to contain a letter.
+	minDecimalDigits = 24
+)
+
+// target is the certificate that a revocation refers to.
+type target struct {
+	// chain starts with the certificate. It is nil if only the serial number is known, and record is nil if there is none.
+	chain  []*x509.Certificate
+	record *pkiv1alpha1.IssuedCertificate
+	// nameSuffix completes the name of the revocation. It differs with and without the certificate, so that a
+	// revocation by serial number does not prevent one that also blocks an administrator's key.
+	nameSuffix string
+	// signers are all that can have issued the certificate. The user must be allowed to revoke for each.
+	signers []string
+	status  pkiv1alpha1.CertificateRevocationStatus
+}
+
+// resolve finds the certificate of a valid spec. If the spec is at fault, the error is a *field.Error.
+func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec) (target, error) {
+	path := field.NewPath("spec")
+	if spec.Certificate != "" {
+		chain, _, err := userfile.Certificates([]byte(spec.Certificate))
+		if err != nil {
+			return target{}, field.Invalid(path.Child("certificate"), field.OmitValueType{}, err.Error())
+		}
+		return c.resolveCertificate(ctx, chain, spec.Reason, path.Child("certificate"))
+	}
+
+	authority, known := c.Catalog.Get(spec.Authority)
+	if spec.Authority != "" && !known {
+		return target{}, field.NotFound(path.Child("authority"), spec.Authority)
+	}
+	return c.resolveSerial(ctx, spec, authority, path.Child("serialNumber"))
+}
+
+// resolveSerial finds the certificate with a serial number. authority is the zero value if the spec names none.
+func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec, authority cacontroller.Authority, path *field.Path) (target, error) {
+	invalid := func(format string, args ...any) (target, error) {
+		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf(format, args...))
+	}
+	records, err := c.Records.FindSerial(ctx, spec.SerialNumber)
+	decimal, isDecimal := new(big.Int).SetString(spec.SerialNumber, 10)
+	if isDecimal = isDecimal && len(spec.SerialNumber) >= minDecimalDigits; err == nil && len(records) == 0 && isDecimal {
+		records, err = c.Records.FindSerial(ctx, certid.Serial(decimal))
+	}
+	if err != nil {
+		return target{}, err
+	}
+	var found []*x509.Certificate
+	for _, record := range records {
+		switch certificate, err := x509.ParseCertificate(record.Spec.Certificate); {
+		case err != nil:
+		case spec.Authority == "" || issuerIn(authority, certificate) != nil:
+			found = append(found, certificate)
+		case record.Spec.IssuedBy == user.APIServerUser && !hasIssuer(c.unknownCertificate(authority, spec.SerialNumber).status, certificate.RawIssuer):
+			// A revocation under this authority's names would not apply to it.
+			return invalid("this certificate was issued by %q, which is not a key of authority %q", record.Spec.Issuer, spec.Authority)
+		}
+	}
+	// A SHA-1 fingerprint has the length of a valid serial number.
+	if len(records) == 0 && !isDecimal && len(spec.SerialNumber) >= 2*(sha1.Size-1) {
+		if record, err := c.Records.FindFingerprint(ctx, spec.SerialNumber); err != nil {
+			return target{}, err
+		} else if record != nil {
+			return invalid("this is not a serial number, but the fingerprint of the certificate with serial number %s", record.Spec.SerialNumber)
+		}
+	}
+	number, _ := new(big.Int).SetString(spec.SerialNumber, 16) // validated
+	switch {
+	case len(found) == 1:
+		return c.resolveCertificate(ctx, found, spec.Reason, path)
+	case len(found) > 1:
+		return invalid("%d certificates have this serial number; give the certificate itself", len(found))
+	case isDecimal:
+		return invalid("no record has this serial number, which appears to be decimal; give the certificate itself, or the hexadecimal form %s", certid.Serial(decimal))
+	case number.BitLen() > maxSerialBits:
+		return invalid("no record has this serial number, and its encoding exceeds 20 octets; if it is a fingerprint, give the certificate itself")
+	case spec.Authority == "":
+		return invalid("no record has this serial number; give the certificate itself or, if you are sure of the number, name the authority that issued it")
+	}
+	return c.unknownCertificate(authority, spec.SerialNumber), nil
+}
+
+// unknownCertificate revokes a serial number under every key that has signed, for as long as those keys are valid.
+func (c Config) unknownCertificate(authority cacontroller.Authority, serial string) target {
+	t := target{
+		nameSuffix: authority.Name,
+		status:     pkiv1alpha1.CertificateRevocationStatus{SerialNumber: serial, Authority: authority.Name},
+	}
+	for _, key := range authority.Ring.Keys {
+		if key.Phase != keyring.Pending {
+			t.status.Issuers = append(t.status.Issuers, key.Certificate().RawSubject)
+			if key.NotAfter().After(t.status.NotAfter.Time) {
+				t.status.NotAfter = metav1.NewTime(key.NotAfter())
+			}
+		}
+	}
+	// A revocation applies to every CA with that name, so the user must be allowed to revoke for all of them.
+	named := func(ca *x509.Certificate) bool { return hasIssuer(t.status, ca.RawSubject) }
+	for _, other := range c.Catalog.All() {
+		if slices.ContainsFunc(other.Ring.Keys, func(key keyring.Key) bool { return named(key.Certificate()) }) {
+			t.signers = append(t.signers, signersOf(other)...)
+		}
+	}
+	if c.ClientCA != nil {
+		cas, _ := cert.ParseCertsPEM(c.ClientCA.CurrentCABundleContent()) // the provider has validated it
+		if slices.ContainsFunc(cas, named) {
+			t.signers = append(t.signers, certificatesv1.KubeAPIServerClientSignerName)
+		}
+	}
+	return t
+}
+
+// resolveCertificate trusts nothing in the certificate until a known CA's signature is verified. Otherwise a forgery
+// with another certificate's issuer and serial number would revoke that one.
+func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificate, reason pkiv1alpha1.RevocationReason, path *field.Path) (t target, err error) {
+	certificate := chain[0]
+	invalid := func(format string, args ...any) (target, error) {
+		return target{}, field.Invalid(path, field.OmitValueType{}, fmt.Sprintf(format, args...))
+	}
+	if bytes.Equal(certificate.RawSubject, certificate.RawIssuer) && certificate.IsCA {
+		return invalid("%q is a root CA, which cannot be revoked; rotate the CA and retire its key", certrecords.Name(certificate.RawSubject))
+	}
+	t = target{chain: chain, status: pkiv1alpha1.CertificateRevocationStatus{
+		SerialNumber: certid.Serial(certificate.SerialNumber), Subject: certrecords.Name(certificate.RawSubject),
+		Issuers: [][]byte{certificate.RawIssuer}, NotAfter: metav1.NewTime(certificate.NotAfter),
+	}}
+	// An unreadable record must not prevent the revocation.
+	if t.record, err = c.Records.Find(ctx, certificate); err != nil && !apierrors.IsInternalError(err) && !apierrors.IsStoreReadError(err) {
+		return target{}, err
+	}
+
+	// Several authorities can have the same key.
+	for _, authority := range c.Catalog.All() {
+		if issuer := issuerIn(authority, certificate); issuer != nil {
+			t.nameSuffix, t.status.Authority = certid.Key(issuer), cmp.Or(t.status.Authority, authority.Name)
+			t.signers = append(t.signers, signersOf(authority)...)
+		}
+	}
+	now := c.Clock.Now()
+	if t.status.Authority == signers.OwnAuthority && isAdmin(certificate) {
+		// Even if this certificate has expired, a renewed one for its key may be valid.
+		t.status.AdminKeyID = certid.Key(certificate)
+		if last := now.Add(adminLifetime); last.After(certificate.NotAfter) {
+			t.status.NotAfter = metav1.NewTime(last)
+		}
+	}
+	// A key outlives its certificates and their CA.
+	compromised := reason == pkiv1alpha1.ReasonKeyCompromise
+	if now.After(t.status.NotAfter.Time) && !compromised {
+		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
+	}
+	if t.status.Authority == "" {
+		issuer := c.clientIssuer(chain)
+		if issuer == nil && t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
+			if compromised {
+				t.nameSuffix, t.signers = certid.Hash(certificate.RawIssuer), []string{t.record.Spec.SignerName}
+				return t, nil
+			}
+			return invalid("the key of its issuer %q was retired or removed from the configuration, so the server no longer trusts it or signs its CRL",
+				certrecords.Name(certificate.RawIssuer))
+		} else if issuer == nil {
+			return invalid("the issuer %q is not one of this server's CAs, so a revocation here would have no effect; ask that CA to revoke the certificate",
+				certrecords.Name(certificate.RawIssuer))
+		}
+		t.nameSuffix, t.signers = certid.Key(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
+		return t, nil
+	}
+	// An external signer can store anyone's certificate in a CSR, so only the server's own records prove the signer.
+	if t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
+		t.signers = []string{t.record.Spec.SignerName}
+	}
+	return t, nil
+}
+
+// issuerIn returns the certificate of the authority's key that signed a certificate, or nil.
+func issuerIn(authority cacontroller.Authority, certificate *x509.Certificate) *x509.Certificate {
+	for _, key := range authority.Ring.Keys {
+		if ca := key.Certificate(); bytes.Equal(certificate.RawIssuer, ca.RawSubject) && certificate.CheckSignatureFrom(ca) == nil {
+			return ca
+		}
+	}
+	return nil
+}
+
+// signersOf returns the signers that can have issued a certificate without a record. The server's own CA also issues
+// the administrator's. A CA that no signer uses yields "*", which only a rule for all signers covers.
+func signersOf(authority cacontroller.Authority) []string {
+	var names []string
+	for _, signer := range slices.Concat(authority.Signers, authority.PodSigners) {
+		names = append(names, signer.Name)
+	}
+	if authority.Name == signers.OwnAuthority {
+		names = append(names, certificatesv1.KubeAPIServerClientSignerName)
+	}
+	if len(names) == 0 {
+		return []string{"*"}
+	}
+	return names
+}
+
+// clientIssuer returns the issuer of a chain that can authenticate to this server, or nil.
+func (c Config) clientIssuer(chain []*x509.Certificate) *x509.Certificate {
+	if c.ClientCA == nil {
+		return nil
+	}
+	options, ok := c.ClientCA.VerifyOptions()
+	if !ok {
+		return nil
+	}
+	options.CurrentTime = c.Clock.Now()
+	return verifiedIssuer(chain, options)
+}
+
+// verifiedIssuer returns the issuer of a chain's first certificate, or nil if the chain is not trusted.
+func verifiedIssuer(chain []*x509.Certificate, options x509.VerifyOptions) *x509.Certificate {
+	options.Intermediates = x509.NewCertPool()
+	for _, intermediate := range chain[1:] {
+		options.Intermediates.AddCert(intermediate)
+	}
+	verified, err := chain[0].Verify(options)
+	if err != nil || len(verified[0]) < 2 {
+		return nil
+	}
+	return verified[0][1]
+}

@@ -1,0 +1,194 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package architecture
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func repository() fs.FS { return os.DirFS("../../..") }
+
+// readFiles returns the contents of the repository's files whose names match pattern, by path.
+func readFiles(t *testing.T, pattern string) map[string]string {
+	t.Helper()
+	wanted := regexp.MustCompile(pattern)
+	texts := map[string]string{}
+	err := fs.WalkDir(repository(), ".", func(file string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		name := entry.Name()
+		hidden := strings.HasPrefix(name, ".") && name != "." && name != ".ci"
+		if entry.IsDir() && (hidden || name == "bin" || name == "dist") {
+			return fs.SkipDir
+		}
+		if !entry.Type().IsRegular() || !wanted.MatchString(name) {
+			return nil
+		}
+		text, err := fs.ReadFile(repository(), file)
+		texts[file] = string(text)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(texts) == 0 {
+		t.Fatalf("no file matches %s", pattern)
+	}
+	return texts
+}
+
+// withoutCodeBlocks removes fenced code blocks, in which a comment would look like a heading.
+func withoutCodeBlocks(markdown string) string {
+	return regexp.MustCompile("(?ms)^ *```.*?^ *```$").ReplaceAllString(markdown, "")
+}
+
+// headingAnchors returns the anchors that GitHub generates for the headings of a page.
+func headingAnchors(markdown string) []string {
+	dropped := regexp.MustCompile(`\]\([^)]*\)|[^\pL\pN _-]`)
+	var anchors []string
+	seen := map[string]int{}
+	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(withoutCodeBlocks(markdown), -1) {
+		slug := strings.ReplaceAll(dropped.ReplaceAllString(strings.ToLower(heading[1]), ""), " ", "-")
+		anchor := slug
+		if seen[slug] > 0 {
+			anchor = fmt.Sprintf("%s-%d", slug, seen[slug])
+		}
+		seen[slug]++
+		anchors = append(anchors, anchor)
+	}
+	return anchors
+}
+
+// resolveLink checks that target, a path from the root with an optional anchor, exists.
+func resolveLink(root fs.FS, target string) error {
+	file, anchor, _ := strings.Cut(target, "#")
+	if anchor == "" || path.Ext(file) != ".md" {
+		_, err := fs.Stat(root, file)
+		return err
+	}
+	text, err := fs.ReadFile(root, file)
+	if err != nil {
+		return err
+	}
+	if anchors := headingAnchors(string(text)); !slices.Contains(anchors, anchor) {
+		return fmt.Errorf("%s has no anchor %q, only %v", file, anchor, anchors)
+	}
+	return nil
+}
+
+// localLinks returns the targets of a page's relative links, as paths from the root.
+func localLinks(file, markdown string) []string {
+	var targets []string
+	for _, match := range regexp.MustCompile(`\]\(([^):\s]+)\)`).FindAllStringSubmatch(withoutCodeBlocks(markdown), -1) {
+		if strings.HasPrefix(match[1], "#") {
+			targets = append(targets, file+match[1])
+		} else {
+			targets = append(targets, path.Join(path.Dir(file), match[1]))
+		}
+	}
+	return targets
+}
+
+// isRedirect reports whether a page exists only for links in alert rules that users have already deployed.
+func isRedirect(target string) bool {
+	return path.Dir(target) == "docs" && !strings.HasPrefix(target, "docs/README.md")
+}
+
+func TestDocsLinkChecker(t *testing.T) {
+	t.Parallel()
+	const page = "# The `--flag`, [explained](b.md)\n## Twice\n## Twice\n```sh\n# comment\n[x](code.md)\n```\n" +
+		"[x](#the---flag-explained) [x](#twice-1) [x](#twice-2) [x](#comment)\n" +
+		"[x](../a/b.md#b) [x](b.md#twice) [x](gone.md) [x](https://example.com/#x)\n"
+	root := fstest.MapFS{"a/a.md": {Data: []byte(page)}, "a/b.md": {Data: []byte("# B\n")}}
+	broken := slices.DeleteFunc(localLinks("a/a.md", page), func(target string) bool { return resolveLink(root, target) == nil })
+	if diff := cmp.Diff([]string{"a/a.md#twice-2", "a/a.md#comment", "a/b.md#twice", "a/gone.md"}, broken); diff != "" {
+		t.Errorf("broken links (-want +got):\n%s", diff)
+	}
+}
+
+func TestDocsLinks(t *testing.T) {
+	t.Parallel()
+	for file, text := range readFiles(t, `\.md$`) {
+		for _, target := range localLinks(file, text) {
+			if err := resolveLink(repository(), target); err != nil {
+				t.Errorf("%s: %v", file, err)
+			}
+		}
+	}
+}
+
+// Help, errors, comments, manifests and alerts refer to pages by their path from the root.
+func TestDocsNamedInCode(t *testing.T) {
+	t.Parallel()
+	reference := regexp.MustCompile(`(?:[^\w/]|\.\./)(docs/[\w/-]+\.md(?:#[\w-]+)?)`)
+	files := readFiles(t, `\.(go|ya?ml|json|sh|tmpl)$|^(Makefile|Dockerfile|run)$`)
+	if !reference.MatchString(files["artifacts/monitoring/rules.yaml"]) {
+		t.Error("no alert refers to a page")
+	}
+	for file, text := range files {
+		for _, match := range reference.FindAllStringSubmatch(text, -1) {
+			if err := resolveLink(repository(), match[1]); err != nil {
+				t.Errorf("%s: %v", file, err)
+			} else if isRedirect(match[1]) {
+				t.Errorf("%s: %s has moved; use its new path", file, match[1])
+			}
+		}
+	}
+}
+
+// Users keep their own copies of the alert rules, so links in released rules must keep working.
+func TestDocsNamedInReleasedAlerts(t *testing.T) {
+	t.Parallel()
+	for _, target := range []string{
+		"authentication.md#certificates-and-tls",
+		"monitoring.md#dashboard",
+		"monitoring.md#scrape",
+		"operations.md#several-servers-over-one-etcd",
+		"signers.md#authorities",
+		"signers.md#expressions",
+		"signers.md#the-whole-file",
+	} {
+		if err := resolveLink(repository(), path.Join("docs", target)); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestDocsIndexIsComplete(t *testing.T) {
+	t.Parallel()
+	pages := readFiles(t, `\.md$`)
+	listed := []string{"docs/README.md"}
+	for _, index := range []string{"docs/README.md", "docs/adr/README.md"} {
+		listed = append(listed, localLinks(index, pages[index])...)
+	}
+	for file := range pages {
+		if strings.HasPrefix(file, "docs/") && !isRedirect(file) && !slices.Contains(listed, file) {
+			t.Errorf("%s is missing from the index", file)
+		}
+	}
+}
+
+func TestDocsMakeTargets(t *testing.T) {
+	t.Parallel()
+	makefile := readFiles(t, `^Makefile$`)["Makefile"]
+	command := regexp.MustCompile("(?m)(?:^|`|\\$ )make ([a-z][a-z0-9-]*)")
+	for file, text := range readFiles(t, `\.md$`) {
+		for _, match := range command.FindAllStringSubmatch(text, -1) {
+			if !strings.Contains(makefile, "\n"+match[1]+":") {
+				t.Errorf("%s: the Makefile has no target %q", file, match[1])
+			}
+		}
+	}
+}

@@ -1,0 +1,210 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package architecture
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// goPackage is a package in the output of "go list -json".
+type goPackage struct {
+	ImportPath string
+	Name       string
+	Imports    []string
+	Module     *struct{ Path string }
+}
+
+// listPackages returns the module's packages and their dependencies. Files for other platforms are ignored.
+func listPackages(t *testing.T) []goPackage {
+	t.Helper()
+	dependOnSources(t)
+	cmd := exec.CommandContext(t.Context(), "go", "list", "-e", "-deps", "-json=ImportPath,Name,Imports,Module", modulePath+"/...")
+	var problems strings.Builder
+	cmd.Stderr = &problems
+	output, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("could not list packages: %v\n%s", err, problems.String())
+	}
+	var packages []goPackage
+	for decoder := json.NewDecoder(strings.NewReader(string(output))); ; {
+		var p goPackage
+		err := decoder.Decode(&p)
+		if errors.Is(err, io.EOF) {
+			return packages
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		packages = append(packages, p)
+	}
+}
+
+// dependOnSources reads the module's directories, so that a change in them invalidates the cached test result. The
+// cache does not see what a subprocess reads.
+func dependOnSources(t *testing.T) {
+	t.Helper()
+	err := filepath.WalkDir(filepath.Join("..", "..", ".."), func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return nil // removed during the walk
+		}
+		if name := entry.Name(); entry.IsDir() && name != "." && name != ".." && (strings.HasPrefix(name, ".") || name == "bin") {
+			return filepath.SkipDir
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (p goPackage) ours() bool { return p.Module != nil && p.Module.Path == modulePath }
+
+func TestImportsPointDown(t *testing.T) {
+	t.Parallel()
+	packages := listPackages(t)
+	if ours := slices.DeleteFunc(slices.Clone(packages), func(p goPackage) bool { return !p.ours() }); len(ours) < 10 {
+		t.Fatalf("only %d packages were found", len(ours))
+	}
+	rows := readLayers(t)
+	for _, p := range packages {
+		for _, imported := range p.Imports {
+			if wrong := rows.checkImport(p.ImportPath, imported); wrong != "" {
+				t.Error(wrong)
+			}
+		}
+	}
+}
+
+func TestEveryPackageHasALayer(t *testing.T) {
+	t.Parallel()
+	rows := readLayers(t)
+	for _, p := range listPackages(t) {
+		if path := strings.TrimPrefix(p.ImportPath, modulePath+"/"); p.ours() && !isTestSupport(path) && rows.component(path) == "" {
+			t.Errorf("%s is missing from the package table in %s", path, layersPage)
+		}
+	}
+}
+
+func TestPackageNames(t *testing.T) {
+	t.Parallel()
+	for _, p := range listPackages(t) {
+		if !p.ours() {
+			continue
+		}
+		if wrong := checkName(p.ImportPath); wrong != "" {
+			t.Error(wrong)
+		}
+	}
+}
+
+func TestServerLinksNoTestingCode(t *testing.T) {
+	t.Parallel()
+	dependOnSources(t)
+	output, err := exec.CommandContext(t.Context(), "go", "list", "-e", "-deps", modulePath+"/cmd/pinnace").Output()
+	if err != nil {
+		t.Fatalf("could not list the dependencies of cmd/pinnace: %v", err)
+	}
+	for path := range strings.Lines(string(output)) {
+		path = strings.TrimSpace(path)
+		if path == "testing" || isTestSupport(strings.TrimPrefix(path, modulePath+"/")) || strings.HasPrefix(path, modulePath+"/pkg/envtest") {
+			t.Errorf("cmd/pinnace depends on %s", path)
+		}
+	}
+}
+
+func TestCheckImport(t *testing.T) {
+	t.Parallel()
+	tests := map[string]struct {
+		from, to, want string
+	}{
+		"down":                     {"pkg/server", "pkg/registry/apps/rest", ""},
+		"down over several layers": {"pkg/envtest", "pkg/apis/core", ""},
+		"within a component":       {"pkg/registry/core/rest", "pkg/registry/table", ""},
+		"another module":           {"pkg/apis/core", "!k8s.io/api/core/v1", ""},
+		"generated code to types":  {"pkg/generated/openapi", "pkg/apis/fleet/v1", ""},
+		"a dependency's import":    {"!k8s.io/apiserver", "!k8s.io/kubernetes/pkg/apis/core", ""},
+		"up": {
+			"pkg/apis/core", "pkg/registry/table",
+			"pkg/apis/core imports pkg/registry/table, but pkg/registry is not below pkg/apis in " + layersPage,
+		},
+		"up to the server": {
+			"pkg/controllers/namespace", "pkg/server/options",
+			"pkg/controllers/namespace imports pkg/server/options, but pkg/server is not below pkg/controllers in " + layersPage,
+		},
+		"within a layer": {
+			"pkg/registry/core/namespace", "pkg/admission/lifecycle",
+			"pkg/registry/core/namespace imports pkg/admission/lifecycle, but pkg/admission is not below pkg/registry in " + layersPage,
+		},
+		"up from a nested component": {
+			"internal/pki/certid", "internal/pki/revocation",
+			"internal/pki/certid imports internal/pki/revocation, but internal/pki is not below internal/pki/certid in " + layersPage,
+		},
+		"test support": {
+			"cmd/pinnace", "internal/testing/gen",
+			"cmd/pinnace imports internal/testing/gen, which is for tests",
+		},
+		"a client in infrastructure": {
+			"pkg/etcd", "!k8s.io/client-go/kubernetes",
+			"pkg/etcd imports k8s.io/client-go/kubernetes, but must not use a Kubernetes client",
+		},
+		"k8s.io/kubernetes in an adapter": {"pkg/apis/podtemplate", "!k8s.io/kubernetes/pkg/apis/core", ""},
+		"k8s.io/kubernetes elsewhere": {
+			"pkg/apis/apps", "!k8s.io/kubernetes/pkg/apis/apps",
+			"pkg/apis/apps imports k8s.io/kubernetes/pkg/apis/apps, which only pkg/apis/podtemplate and pkg/authz/rbac may import",
+		},
+		"k8s.io/kubernetes below an adapter": {
+			"pkg/apis/podtemplate/more", "!k8s.io/kubernetes",
+			"pkg/apis/podtemplate/more imports k8s.io/kubernetes, which only pkg/apis/podtemplate and pkg/authz/rbac may import",
+		},
+	}
+	rows := readLayers(t)
+	whole := func(path string) string {
+		if foreign, ok := strings.CutPrefix(path, "!"); ok {
+			return foreign
+		}
+		return modulePath + "/" + path
+	}
+	for name, tc := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if diff := cmp.Diff(tc.want, rows.checkImport(whole(tc.from), whole(tc.to))); diff != "" {
+				t.Errorf("result (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestComponent(t *testing.T) {
+	t.Parallel()
+	rows := layers{"pkg/server": 0, "pkg/server/listcache": 1}
+	for path, want := range map[string]string{
+		"pkg/server/options": "pkg/server", "pkg/server/listcache": "pkg/server/listcache", "pkg/serverless": "", "pkg": "",
+	} {
+		if got := rows.component(path); got != want {
+			t.Errorf("%s: got %q, want %q", path, got, want)
+		}
+	}
+}
+
+func TestCheckName(t *testing.T) {
+	t.Parallel()
+	for path, good := range map[string]bool{
+		"pkg/registry/table": true, "pkg/utility": true, "pkg/util": false, "pkg/util/sets": false,
+		"pkg/pki/helpers": false, "cmd/common": false, "internal/testutil": false,
+	} {
+		if got := checkName(modulePath+"/"+path) == ""; got != good {
+			t.Errorf("%s: good %t, want %t", path, got, good)
+		}
+	}
+}

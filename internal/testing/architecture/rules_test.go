@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package architecture
+
+import (
+	"fmt"
+	"io/fs"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const (
+	modulePath = "github.com/pinnace-io/pinnace"
+	kubernetes = "k8s.io/kubernetes"
+	layersPage = "docs/development/architecture.md"
+)
+
+// layers maps each directory in the architecture page's package table to its row. Row 0 is the top.
+type layers map[string]int
+
+// readLayers parses the package table, so that the page and the check cannot disagree.
+func readLayers(t *testing.T) layers {
+	t.Helper()
+	page, err := fs.ReadFile(repository(), layersPage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "\n## Packages\n")
+	section, _, _ = strings.Cut(section, "\n#")
+	rows := layers{}
+	for row, cells := range regexp.MustCompile("(?m)^\\|[^|]*\\|([^|]*)\\|").FindAllStringSubmatch(section, -1) {
+		for _, dir := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(cells[1], -1) {
+			if _, err := fs.Stat(repository(), dir[1]); err != nil {
+				t.Errorf("%s: %v", layersPage, err)
+			}
+			rows[dir[1]] = row
+		}
+	}
+	return rows
+}
+
+// component returns the innermost listed directory that contains path, or "".
+func (l layers) component(path string) string {
+	var found string
+	for dir := range l {
+		if isWithin(path, dir) && len(dir) > len(found) {
+			found = dir
+		}
+	}
+	return found
+}
+
+func isWithin(path, dir string) bool { return strings.HasPrefix(path+"/", dir+"/") }
+
+// isTestSupport reports whether a package exists only for tests and development tools. It may import any layer.
+func isTestSupport(path string) bool {
+	return isWithin(path, "internal/testing") || isWithin(path, "test") || isWithin(path, "hack")
+}
+
+// checkImport describes the rule that an import in non-test code breaks, or returns "".
+func (l layers) checkImport(from, to string) string {
+	source, ours := strings.CutPrefix(from, modulePath+"/")
+	if !ours {
+		return ""
+	}
+	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
+	if adapters := []string{"pkg/apis/podtemplate", "pkg/authz/rbac"}; isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
+		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))
+	}
+	if isWithin(to, "k8s.io/client-go/kubernetes") && (isWithin(source, "pkg/pki") || isWithin(source, "pkg/etcd")) {
+		return fmt.Sprintf("%s imports %s, but must not use a Kubernetes client", source, to)
+	}
+	target, ours := strings.CutPrefix(to, modulePath+"/")
+	if !ours || isTestSupport(source) {
+		return ""
+	}
+	upper, lower := l.component(source), l.component(target)
+	switch {
+	case isTestSupport(target):
+		return fmt.Sprintf("%s imports %s, which is for tests", source, target)
+	case upper == lower, upper == "", lower == "": // TestEveryPackageHasALayer reports unlisted packages.
+		return ""
+	case upper == "pkg/admission" && lower == "pkg/authz": // The plugins check who may use a signer.
+		return ""
+	case l[upper] >= l[lower]:
+		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)
+	}
+	return ""
+}
+
+// checkName rejects package names that do not say what the package contains. It returns "" for a good name.
+func checkName(path string) string {
+	for element := range strings.SplitSeq(strings.TrimPrefix(path, modulePath), "/") {
+		switch element {
+		case "util", "utils", "common", "helper", "helpers", "misc", "shared", "base", "testutil", "testutils":
+			return fmt.Sprintf("%s: %q does not describe the package; choose a specific name, or move the code to its user", path, element)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,229 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package parity_test
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/google/go-cmp/cmp"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/server/v3/embed"
+	"go.uber.org/zap"
+	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/parity"
+	"github.com/pinnace-io/pinnace/internal/testing/parity/servers"
+	"github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+const (
+	recordings = "testdata/recorded"
+	// workers is how many scenarios are played at once: most of them wait most of the time.
+	workers = 12
+)
+
+// Loading validates every request, which takes seconds. The tests only read the result.
+var loadOnce = sync.OnceValues(func() (*parity.Corpus, error) { return parity.Load(os.DirFS("testdata")) })
+
+func load(t *testing.T) *parity.Corpus {
+	t.Helper()
+	corpus, err := loadOnce()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return corpus
+}
+
+// TestReplay plays the whole corpus on Pinnace and compares with what kube-apiserver answered when it was recorded.
+// Scenarios of kubectl need a kubectl: the variable KUBECTL names one, or it is in the directory of kube.Assets.
+func TestReplay(t *testing.T) {
+	klog.SetLogger(logr.Discard())
+	emptyTemporary(t)
+	corpus := load(t)
+	kubectl := os.Getenv("KUBECTL")
+	if assets, err := kube.Assets(); kubectl == "" && err == nil {
+		kubectl = filepath.Join(assets, "kubectl")
+	}
+	scenarios := corpus.Scenarios
+	if kubectl == "" {
+		scenarios = slices.DeleteFunc(slices.Clone(scenarios), (*parity.Scenario).NeedsKubectl)
+		t.Run("kubectl", func(t *testing.T) {
+			t.Skipf(`%d scenarios need kubectl: run "make kube-binaries", or set KUBECTL`, len(corpus.Scenarios)-len(scenarios))
+		})
+	}
+	ours := &servers.Pinnace{Program: testserver.Binary(t), Kubectl: kubectl, Etcd: startEtcd, Log: t.Logf}
+	defer func() {
+		if err := ours.Stop(context.WithoutCancel(t.Context())); err != nil {
+			t.Error(err)
+		}
+	}()
+	run := &parity.Run{Corpus: corpus, Scenarios: scenarios, Recordings: recordings, Ours: ours, Workers: workers}
+	results, err := run.Play(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	exchanges := 0
+	for _, r := range results {
+		exchanges += len(r.Ours)
+		if parity.Unexplained([]parity.Result{r}) > 0 {
+			t.Error(r.Text())
+		}
+	}
+	slices.SortFunc(results, func(a, b parity.Result) int { return int(b.Took - a.Took) })
+	for _, r := range results[:min(5, len(results))] {
+		t.Logf("%s took %s", r.Scenario.Name, r.Took)
+	}
+	t.Logf("%d exchanges of %d scenarios", exchanges, len(scenarios))
+}
+
+// startEtcd starts an etcd of this process that listens on the loopback interface.
+func startEtcd(ctx context.Context) (_ *clientv3.Client, _ func(context.Context) error, err error) {
+	dir, err := os.MkdirTemp("", "parity-etcd-")
+	if err != nil {
+		return nil, nil, err
+	}
+	stop := func() error { return os.RemoveAll(dir) }
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, stop())
+		}
+	}()
+	config := embed.NewConfig()
+	config.Dir = dir
+	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
+	anyPort := []url.URL{{Scheme: "http", Host: "127.0.0.1:0"}}
+	config.ListenClientUrls, config.AdvertiseClientUrls = anyPort, anyPort
+	config.ListenPeerUrls, config.AdvertisePeerUrls = anyPort, anyPort
+	config.InitialCluster = config.InitialClusterFromName(config.Name)
+	server, err := embed.StartEtcd(config)
+	if err != nil {
+		return nil, nil, err
+	}
+	stop = func() error {
+		server.Close()
+		return os.RemoveAll(dir)
+	}
+	select {
+	case <-server.Server.ReadyNotify():
+	case <-time.After(time.Minute):
+		return nil, nil, errors.New("etcd was not ready within a minute")
+	case <-ctx.Done():
+		return nil, nil, ctx.Err()
+	}
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{"http://" + server.Clients[0].Addr().String()}, Logger: zap.NewNop()})
+	if err != nil {
+		return nil, nil, err
+	}
+	return client, func(context.Context) error { return errors.Join(client.Close(), stop()) }, nil
+}
+
+// emptyTemporary sends temporary directories to one of the test, and checks in the end that nothing is left in it.
+func emptyTemporary(t *testing.T) {
+	t.Helper()
+	dir := t.TempDir()
+	t.Setenv("TMPDIR", dir)
+	t.Cleanup(func() {
+		entries, err := os.ReadDir(dir)
+		if err != nil {
+			t.Error(err)
+		}
+		for _, entry := range entries {
+			t.Errorf("%s is left in the temporary directory", entry.Name())
+		}
+	})
+}
+
+func TestNothingIsLeftOfAnEtcdThatDidNotStart(t *testing.T) {
+	emptyTemporary(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	// It may have been ready before it was told that nobody waits.
+	if _, stop, err := startEtcd(ctx); err == nil {
+		if err := stop(t.Context()); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestCorpusIsLargeAndReachesEveryRow(t *testing.T) {
+	t.Parallel()
+	corpus := load(t)
+	exchanges := 0
+	reached := map[string]int{}
+	for _, s := range corpus.Scenarios {
+		n := corpus.Count(s)
+		exchanges += n
+		for _, row := range s.Rows {
+			reached[row] += n
+		}
+	}
+	if exchanges < 1500 {
+		t.Errorf("there are %d exchanges", exchanges)
+	}
+	for _, section := range corpus.Sections {
+		for _, row := range section.Rows {
+			if reached[row.ID] == 0 {
+				t.Errorf("no scenario is about %s (%s)", row.ID, row.Title)
+			}
+		}
+	}
+}
+
+// Recordings without a scenario would never be played.
+func TestEveryRecordingHasAScenario(t *testing.T) {
+	t.Parallel()
+	var want, got []string
+	for _, s := range load(t).Scenarios {
+		want = append(want, filepath.Join(recordings, filepath.FromSlash(s.Name)+".txt"))
+	}
+	err := filepath.WalkDir(recordings, func(path string, entry os.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			got = append(got, path)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	slices.Sort(want)
+	slices.Sort(got)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("recordings (-of scenarios +there); make parity-record writes them:\n%s", diff)
+	}
+}
+
+func TestDocumentListsEveryExplanation(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("../../../docs/development/parity.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want, got []string
+	for _, e := range load(t).Explained {
+		want = append(want, e.ID)
+		for _, sentence := range []string{e.Reason, e.Better} {
+			if !strings.Contains(string(text), sentence) {
+				t.Errorf("docs/development/parity.md does not have this of %s: %s", e.ID, sentence)
+			}
+		}
+	}
+	for _, match := range regexp.MustCompile("(?m)^\\| `([a-z0-9-]+)`").FindAllStringSubmatch(string(text), -1) {
+		got = append(got, match[1])
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("explanations (-in explained.yaml +in docs/development/parity.md):\n%s", diff)
+	}
+}

@@ -1,0 +1,129 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Command conformance runs upstream end-to-end tests, unchanged, against API groups that Pinnace has taken over.
+// The arguments select suites by name; the default is all of them.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+const (
+	startTimeout = 2 * time.Minute
+	// suiteFile is built from hack/kube/conformance by "make conformance".
+	suiteFile = "bin/conformance.test"
+	// nodes is the minimum for the DaemonSet rollback test.
+	nodes = 2
+)
+
+// suite is a set of upstream tests with the cluster that they need.
+type suite struct {
+	name string
+	// apiServerArgs turn the tested group off in kube-apiserver, so only Pinnace can answer.
+	apiServerArgs []string
+	// controllers is a flag of kube-controller-manager.
+	controllers string
+	ginkgoArgs  []string
+}
+
+func suites() []suite {
+	return []suite{{
+		name:          "certificates",
+		apiServerArgs: kube.TakeoverArgs(),
+		controllers:   kube.TakeoverControllers + ",-node-lifecycle-controller",
+		ginkgoArgs:    []string{"-ginkgo.focus=Certificates API"},
+	}, {
+		// A takeover of apps/v1 is for tests only: it removes Deployments, which other controllers and the scheduler need.
+		name:          "apps",
+		apiServerArgs: kube.HostArgs("--runtime-config=apps/v1=false"),
+		controllers: "--controllers=daemonset-controller,garbage-collector-controller,namespace-controller," +
+			"serviceaccount-controller,root-ca-certificate-publisher-controller",
+		// The surge test needs running containers.
+		ginkgoArgs: []string{`-ginkgo.focus=\[sig-apps\] (Daemon set|ControllerRevision) `, "-ginkgo.skip=should surge pods"},
+	}}
+}
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM) //nolint:forbidigo // the program begins here
+	defer stop()
+	if err := run(ctx, os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, "conformance:", err)
+		os.Exit(1) //nolint:gocritic // there is nothing left to stop
+	}
+}
+
+func run(ctx context.Context, selected []string) error {
+	var names []string
+	for _, s := range suites() {
+		names = append(names, s.name)
+	}
+	for _, name := range selected {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("unknown suite %q; choose from %q", name, names)
+		}
+	}
+	for _, s := range suites() {
+		if len(selected) > 0 && !slices.Contains(selected, s.name) {
+			continue
+		}
+		started := time.Now()
+		if err := s.run(ctx); err != nil {
+			return fmt.Errorf("%s: %w", s.name, err)
+		}
+		fmt.Printf("%s: passed in %s\n", s.name, time.Since(started).Round(time.Second))
+	}
+	return nil
+}
+
+func (s suite) run(ctx context.Context) (err error) {
+	assets, err := kube.Assets()
+	if err != nil {
+		return err
+	}
+	fmt.Printf("%s: starting kube-apiserver without the group\n", s.name)
+	cluster := &kube.Cluster{Assets: assets, Args: s.apiServerArgs}
+	if err := cluster.Start(ctx); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))) }()
+	stopNodes, err := cluster.SimulateNodes(ctx, nodes)
+	if err != nil {
+		return err
+	}
+	defer stopNodes()
+	admin, err := cluster.User("admin", "system:masters")
+	if err != nil {
+		return err
+	}
+
+	fmt.Printf("%s: starting Pinnace in takeover mode, and kube-controller-manager\n", s.name)
+	server := &envtest.Environment{Cluster: admin, Args: []string{"--api-group-suffix="}, StartTimeout: startTimeout}
+	if _, err := server.Start(ctx); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, server.Stop(context.WithoutCancel(ctx))) }()
+	// The garbage collector would take 30 s to discover a group that appears after it has started.
+	if err := cluster.StartControllerManager(ctx, s.controllers); err != nil {
+		return err
+	}
+
+	args := append([]string{"-kubeconfig=" + cluster.Kubeconfig(), "-ginkgo.v", "-ginkgo.fail-on-empty", "-ginkgo.no-color", "-ginkgo.silence-skips"}, s.ginkgoArgs...)
+	tests := exec.CommandContext(ctx, suiteFile, args...) //nolint:gosec // our own program
+	tests.Stdout, tests.Stderr = os.Stdout, os.Stderr
+	if err := tests.Run(); err != nil {
+		return fmt.Errorf("the tests failed: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,390 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"context"
+	"crypto/x509/pkix"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httptrace"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
+)
+
+// both sends a call about one of kube-apiserver's own groups, and the same about ours, and checks that the answers are the same.
+func both(t *testing.T, config *rest.Config, c call) answer {
+	t.Helper()
+	native := send(t, config, c)
+	c.path, c.body = renamed(c.path), renamed(c.body)
+	ours := send(t, config, c)
+	wantSame(t, native, ours)
+	return ours
+}
+
+// daemonSet is the smallest one that is accepted, with labels.
+func nativeSet(name, labels string) string {
+	return "{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: " + name + ", labels: {" + labels + "}}, spec: {selector: {matchLabels: {app: x}}, " +
+		"template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: 'img:1'}]}}}}"
+}
+
+const nativeRequests = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+
+func nativeSets(namespace string) string {
+	return "/apis/apps/v1/namespaces/" + namespace + "/daemonsets"
+}
+
+// install makes objects that are gone after the test.
+func install(t *testing.T, path string, objects ...string) {
+	t.Helper()
+	config := admin(t)
+	for _, object := range objects {
+		made := post(t, path, object)
+		t.Cleanup(func() {
+			client, err := rest.HTTPClientFor(config)
+			if err != nil {
+				t.Fatal(err)
+			}
+			request, err := http.NewRequestWithContext(withoutEnd(t), http.MethodDelete, config.Host+path+"/"+made.text("metadata.name"), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			response, err := client.Do(request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_ = response.Body.Close()
+		})
+	}
+}
+
+// Namespaces are the cluster's: nothing is created where there is none, or in one that is going away.
+func TestNamespaceLifecycle(t *testing.T) {
+	config, in := admin(t), namespace(t)
+	create := call{method: http.MethodPost, path: nativeSets(in + "-missing"), body: nativeSet("a", "")}
+	if a := both(t, config, create); a.code != http.StatusNotFound {
+		t.Errorf("a missing namespace: got %d: %s", a.code, a.raw)
+	}
+	create.path = nativeSets(in)
+	if a := both(t, config, create); a.code != http.StatusCreated {
+		t.Errorf("a namespace: got %d: %s", a.code, a.raw)
+	}
+	// It stays, since no kube-controller-manager empties it.
+	mustSend(t, config, call{method: http.MethodDelete, path: "/api/v1/namespaces/" + in})
+	create.body = nativeSet("b", "")
+	eventually(t, func(context.Context) error {
+		dry := create
+		dry.path = renamed(dry.path) + "?dryRun=All"
+		dry.body = renamed(dry.body)
+		if a := send(t, config, dry); a.code != http.StatusForbidden {
+			return fmt.Errorf("got %d: %s", a.code, a.raw)
+		}
+		return nil
+	})
+	if a := both(t, config, create); a.field("details.causes.0.reason") != "NamespaceTerminating" {
+		t.Errorf("a namespace that is going away: got %d: %s", a.code, a.raw)
+	}
+}
+
+const admissionAPI = "/apis/admissionregistration.k8s.io/v1/"
+
+// rules are the requests that a webhook or policy is for: kube-apiserver's own kinds, and ours.
+const rules = "[{apiGroups: [apps, apps.pinnace.dev], apiVersions: [v1], resources: [daemonsets], operations: [CREATE, UPDATE]}, " +
+	"{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], apiVersions: [v1], resources: [certificatesigningrequests], operations: [CREATE]}]"
+
+// Policies of the cluster hold for our kinds.
+func TestPolicies(t *testing.T) {
+	config, in := admin(t), namespace(t)
+	matching := "matchConstraints: {objectSelector: {matchLabels: {test: " + in + "}}, resourceRules: " + rules + "}"
+	post(t, "/api/v1/namespaces/"+in+"/configmaps", "{metadata: {name: limits}, data: {max: '5'}}")
+	install(t, admissionAPI+"mutatingadmissionpolicies",
+		"{metadata: {name: "+in+"}, spec: {failurePolicy: Fail, reinvocationPolicy: Never, "+matching+", mutations: ["+
+			"{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{metadata: Object.metadata{labels: {\"seen\": request.kind.kind}}}'}}, "+
+			"{patchType: JSONPatch, jsonPatch: {expression: '[JSONPatch{op: \"add\", path: \"/metadata/annotations\", "+
+			"value: {\"by\": request.userInfo.username}}]'}}]}}")
+	install(t, admissionAPI+"mutatingadmissionpolicybindings", "{metadata: {name: "+in+"}, spec: {policyName: "+in+"}}")
+	install(t, admissionAPI+"validatingadmissionpolicies",
+		"{metadata: {name: "+in+"}, spec: {failurePolicy: Fail, paramKind: {apiVersion: v1, kind: ConfigMap}, "+matching+", validations: ["+
+			"{expression: '!has(object.spec.minReadySeconds) || object.spec.minReadySeconds <= int(params.data.max)', "+
+			"messageExpression: '\"at most \" + params.data.max'}]}}")
+	install(t, admissionAPI+"validatingadmissionpolicybindings", "{metadata: {name: "+in+"}, spec: {policyName: "+in+", validationActions: [Deny], "+
+		"paramRef: {name: limits, namespace: "+in+", parameterNotFoundAction: Deny}}}")
+
+	label := "test: " + in
+	slow := call{method: http.MethodPost, path: nativeSets(in) + "?dryRun=All",
+		body: strings.Replace(nativeSet("a", label), "spec: {", "spec: {minReadySeconds: 9, ", 1)}
+	awaitBoth(t, config, slow, "at most 5")
+	awaitBoth(t, config, call{method: http.MethodPost, path: slow.path, body: nativeSet("a", label)}, `"seen":"DaemonSet"`)
+	if a := both(t, config, slow); a.code != http.StatusUnprocessableEntity {
+		t.Errorf("got %d: %s", a.code, a.raw)
+	}
+	a := both(t, config, call{method: http.MethodPost, path: nativeSets(in), body: nativeSet("a", label)})
+	if a.text("metadata.labels.seen") != "DaemonSet" || a.text("metadata.annotations.by") != "admin" {
+		t.Errorf("the policy has not changed the DaemonSet: %s", a.raw)
+	}
+	a = both(t, config, call{method: http.MethodPost, path: nativeRequests, body: signingRequest(in, "example.com/robot", label, gen.RobotRequest())})
+	if a.text("metadata.labels.seen") != "CertificateSigningRequest" || a.text("metadata.annotations.by") != "admin" {
+		t.Errorf("the policy has not changed the request: %s", a.raw)
+	}
+}
+
+// awaitBoth waits until the answers of both servers contain text: each learns of rules by itself.
+func awaitBoth(t *testing.T, config *rest.Config, c call, text string) {
+	t.Helper()
+	ours := c
+	ours.path, ours.body = renamed(c.path), renamed(c.body)
+	for _, one := range []call{c, ours} {
+		eventually(t, func(context.Context) error {
+			if a := send(t, config, one); !strings.Contains(string(a.raw), text) {
+				return fmt.Errorf("want %q, got %d: %s", text, a.code, a.raw)
+			}
+			return nil
+		})
+	}
+}
+
+func signingRequest(name, signer, labels string, pem []byte) string {
+	return "{apiVersion: certificates.k8s.io/v1, kind: CertificateSigningRequest, metadata: {name: " + name + ", labels: {" + labels + "}}, " +
+		"spec: {signerName: " + signer + ", usages: [client auth], request: " + base64.StdEncoding.EncodeToString(pem) + "}}"
+}
+
+// reviewer is two webhooks that note what they are asked: /mutate gives objects a label, /validate refuses those with the label refuse.
+type reviewer struct {
+	*httptest.Server
+	lock  sync.Mutex
+	asked []any
+}
+
+func newReviewer(t *testing.T) *reviewer {
+	t.Helper()
+	r := &reviewer{}
+	r.Server = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		var review map[string]any
+		if err := json.NewDecoder(request.Body).Decode(&review); err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		asked := answer{object: review}
+		r.lock.Lock()
+		r.asked = append(r.asked, map[string]any{"path": request.URL.Path, "request": review["request"]})
+		r.lock.Unlock()
+		response := map[string]any{"uid": asked.field("request.uid"), "allowed": true, "warnings": []string{"reviewed"}}
+		if request.URL.Path == "/mutate" {
+			response["patchType"], response["patch"] = "JSONPatch", []byte(`[{"op": "add", "path": "/metadata/labels/changed", "value": "yes"}]`)
+		} else {
+			response["allowed"] = asked.field("request.object.metadata.labels.refuse") == nil
+		}
+		w.Header().Set("Content-Type", jsonType)
+		_ = json.NewEncoder(w).Encode(map[string]any{"apiVersion": review["apiVersion"], "kind": review["kind"], "response": response})
+	}))
+	t.Cleanup(r.Close)
+	return r
+}
+
+// take returns what was asked since the last time.
+func (r *reviewer) take() []any {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	out := r.asked
+	r.asked = nil
+	return out
+}
+
+// Webhooks of the cluster are asked about our kinds as they are about the cluster's, and without an answer of one nothing is written.
+func TestWebhooks(t *testing.T) {
+	config, in := admin(t), namespace(t)
+	server := newReviewer(t)
+	webhooks := func(path string) string {
+		return "{metadata: {name: " + in + "}, webhooks: [{name: " + path + ".example.com, failurePolicy: Fail, sideEffects: None, admissionReviewVersions: [v1], " +
+			"objectSelector: {matchLabels: {test: " + in + "}}, rules: " + rules + ", clientConfig: {url: '" + server.URL + "/" + path + "', caBundle: " +
+			base64.StdEncoding.EncodeToString(caPEM(server.Server)) + "}}]}"
+	}
+	install(t, admissionAPI+"mutatingwebhookconfigurations", webhooks("mutate"))
+	install(t, admissionAPI+"validatingwebhookconfigurations", webhooks("validate"))
+
+	label := "test: " + in
+	refused := call{method: http.MethodPost, path: nativeSets(in) + "?dryRun=All", body: nativeSet("a", label+", refuse: this")}
+	awaitBoth(t, config, refused, "denied the request")
+	create := call{method: http.MethodPost, path: nativeSets(in), body: nativeSet("a", label)}
+	ours := create
+	ours.path, ours.body = renamed(create.path), renamed(create.body)
+	awaitBoth(t, config, call{method: http.MethodPost, path: create.path + "?dryRun=All", body: create.body}, `"changed":"yes"`)
+	server.take()
+	native := mustSend(t, config, create)
+	wantNative := encoded(t, server.take())
+	got := mustSend(t, config, ours)
+	wantSame(t, native, got)
+	if got.text("metadata.labels.changed") != "yes" || got.header.Get("Warning") != native.header.Get("Warning") || got.header.Get("Warning") == "" {
+		t.Errorf("got the object %s with the warning %q", got.raw, got.header.Get("Warning"))
+	}
+	asked := server.take()
+	if len(asked) != 2 {
+		t.Errorf("the webhooks were asked %d times, want twice", len(asked))
+	}
+	wantSame(t, wantNative, encoded(t, asked))
+
+	server.Close()
+	create.body = nativeSet("b", label)
+	if a := both(t, config, create); a.code != http.StatusInternalServerError || !strings.Contains(a.text("message"), "failed calling webhook") {
+		t.Errorf("without the webhook: got %d: %s", a.code, a.raw)
+	}
+	if a := both(t, config, call{method: http.MethodPost, path: nativeSets(in), body: nativeSet("c", "")}); a.code != http.StatusCreated {
+		t.Errorf("an object that the webhook isn't for: got %d: %s", a.code, a.raw)
+	}
+}
+
+// FlowSchemas of the cluster sort requests at our server, and its priority levels hold them back.
+func TestPriorityAndFairness(t *testing.T) {
+	config, name := admin(t), fresh(t)
+	const flowControl = "/apis/flowcontrol.apiserver.k8s.io/v1/"
+	grant(t, "{apiGroups: [apps.pinnace.dev], resources: [daemonsets], verbs: [create, list]}", name)
+	// A level for one request at a time.
+	install(t, flowControl+"prioritylevelconfigurations", "{metadata: {name: "+name+"}, spec: {type: Limited, limited: {nominalConcurrencyShares: 0, "+
+		"lendablePercent: 0, borrowingLimitPercent: 0, limitResponse: {type: Reject}}}}")
+	install(t, flowControl+"flowschemas", "{metadata: {name: "+name+"}, spec: {matchingPrecedence: 100, priorityLevelConfiguration: {name: "+name+"}, rules: [{"+
+		"subjects: [{kind: User, user: {name: "+name+"}}], resourceRules: ["+
+		"{apiGroups: ['*'], resources: ['*'], verbs: ['*'], clusterScope: true, namespaces: ['*']}]}]}}")
+	schema := mustSend(t, config, call{path: flowControl + "flowschemas/" + name})
+	level := mustSend(t, config, call{path: flowControl + "prioritylevelconfigurations/" + name})
+
+	// Past kube-apiserver, which would hold requests back itself.
+	ours := as(direct(t), shared.cluster.FrontProxyClient())
+	list := call{path: "/apis/" + renamedApps + "/v1/daemonsets", header: http.Header{"X-Remote-User": {name}}}
+	want := []string{schema.text("metadata.uid"), level.text("metadata.uid")}
+	place := func(a answer) []string {
+		return []string{a.header.Get("X-Kubernetes-Pf-Flowschema-Uid"), a.header.Get("X-Kubernetes-Pf-Prioritylevel-Uid")}
+	}
+	eventually(t, func(context.Context) error {
+		if a := send(t, ours, list); a.code != http.StatusOK || !slices.Equal(place(a), want) {
+			return fmt.Errorf("alone: got %d in %v, want %v: %s", a.code, place(a), want, a.raw)
+		}
+		return nil
+	})
+	var end func()
+	eventually(t, func(context.Context) (err error) {
+		end, err = startCreate(t, ours, list.header)
+		return err
+	})
+	if a := send(t, ours, list); a.code != http.StatusTooManyRequests || !slices.Equal(place(a), want) {
+		t.Errorf("beside another request: got %d in %v, want %v: %s", a.code, place(a), want, a.raw)
+	}
+	end()
+}
+
+// startCreate begins a request whose body goes on until the returned function is called. It returns when the server reads that.
+func startCreate(t *testing.T, config *rest.Config, header http.Header) (end func(), err error) {
+	t.Helper()
+	client, err := rest.HTTPClientFor(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	read := make(chan struct{})
+	ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{Got100Continue: func() { close(read) }})
+	body, more := io.Pipe()
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, config.Host+"/apis/"+renamedApps+"/v1/namespaces/default/daemonsets", body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	request.Header = header.Clone()
+	request.Header.Set("Expect", "100-continue")
+	answered := make(chan error, 1)
+	go func() {
+		response, err := client.Do(request)
+		if err == nil {
+			err = response.Body.Close()
+		}
+		answered <- err
+	}()
+	select {
+	case <-read:
+	case err := <-answered:
+		return nil, errors.Join(errors.New("the request has been answered"), err)
+	}
+	return func() {
+		_ = more.Close()
+		if err := <-answered; err != nil {
+			t.Error(err)
+		}
+	}, nil
+}
+
+// Who may approve, sign, and ask for which subject is for the cluster's RBAC to say.
+func TestSignerPermissions(t *testing.T) {
+	name := fresh(t)
+	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], verbs: [get, create, update, patch], "+
+		"resources: [certificatesigningrequests, certificatesigningrequests/approval, certificatesigningrequests/status]}", "bob", "carol", "dave")
+	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [signers], verbs: [approve], resourceNames: [example.com/*]}", "carol")
+	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [signers], verbs: [sign], resourceNames: [example.com/robot]}", "dave")
+
+	for suffix, signer := range map[string]string{"-robot": "example.com/robot", "-other": "example.com/other", "-else": "other.io/x"} {
+		both(t, admin(t), call{method: http.MethodPost, path: nativeRequests, body: signingRequest(name+suffix, signer, "", gen.RobotRequest())})
+	}
+	const (
+		approve = "{status: {conditions: [{type: Approved, status: 'True', reason: R}]}}"
+		fail    = "{status: {conditions: [{type: Failed, status: 'True', reason: R}]}}"
+		label   = "{metadata: {labels: {a: b}}}"
+	)
+	sign := "{status: {certificate: " + base64.StdEncoding.EncodeToString(gen.RobotCertificate()) + "}}"
+	for _, step := range []struct {
+		what, user, request, body string
+		code                      int
+	}{
+		{"approve", "bob", "-robot/approval", approve, http.StatusForbidden},
+		{"label an approval", "bob", "-robot/approval", label, http.StatusForbidden},
+		{"sign", "bob", "-robot/status", sign, http.StatusForbidden},
+		{"let it fail", "bob", "-robot/status", fail, http.StatusForbidden},
+		{"label a status", "bob", "-robot/status", label, http.StatusOK},
+		{"approve with permission", "carol", "-robot/approval", approve, http.StatusOK},
+		{"approve another of the domain", "carol", "-other/approval", approve, http.StatusOK},
+		{"approve for another domain", "carol", "-else/approval", approve, http.StatusForbidden},
+		{"sign with permission", "dave", "-robot/status", sign, http.StatusOK},
+		{"sign for another signer", "dave", "-other/status", sign, http.StatusForbidden},
+	} {
+		t.Run(step.what, func(t *testing.T) {
+			a := both(t, user(t, step.user), call{method: http.MethodPatch, contentType: mergePatch, path: nativeRequests + "/" + name + step.request, body: step.body})
+			if a.code != step.code {
+				t.Errorf("got %d, want %d: %s", a.code, step.code, a.raw)
+			}
+		})
+	}
+	t.Run("permissions hold in one group", func(t *testing.T) {
+		for person, group := range map[string]string{"erin": "certificates.k8s.io", "frank": renamedCertificates} {
+			grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], verbs: [patch], resources: [certificatesigningrequests/approval]}, "+
+				"{apiGroups: ["+group+"], resources: [signers], verbs: [approve], resourceNames: [other.io/x]}", person)
+			for _, path := range []string{nativeRequests, renamed(nativeRequests)} {
+				want := http.StatusForbidden
+				if strings.Contains(path, group) {
+					want = http.StatusOK
+				}
+				if a := send(t, user(t, person), call{method: http.MethodPatch, contentType: mergePatch, path: path + "/" + name + "-else/approval", body: approve}); a.code != want {
+					t.Errorf("%s, who may approve in %s, asks %s: got %d, want %d: %s", person, group, path, a.code, want, a.raw)
+				}
+			}
+		}
+	})
+	t.Run("ask to be an administrator", func(t *testing.T) {
+		a := both(t, user(t, "bob"), call{method: http.MethodPost, path: nativeRequests,
+			body: signingRequest(name, "kubernetes.io/kube-apiserver-client", "", requestOf(t, "system:masters"))})
+		if a.code != http.StatusForbidden || !strings.Contains(a.text("message"), "system:masters") {
+			t.Errorf("got %d: %s", a.code, a.raw)
+		}
+	})
+}
+
+// requestOf is a request for a client certificate of somebody in a group.
+func requestOf(t *testing.T, group string) []byte {
+	t.Helper()
+	return gen.RequestFor(t, pkix.Name{CommonName: "bob", Organization: []string{group}})
+}

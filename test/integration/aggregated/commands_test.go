@@ -1,0 +1,126 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+// TestCertificateCommands runs the client commands in a cluster that serves CSRs both natively and as a renamed group.
+func TestCertificateCommands(t *testing.T) {
+	needCluster(t)
+	dir := t.TempDir()
+	t.Setenv("XDG_CACHE_HOME", dir)
+	const podSigner = "\npodSigners: [{signerName: example.com/pods, trustDomain: example.com, authority: %s}]"
+	signers := signersFlag(t, "authorities: [{name: web}, {name: old}]\nsigners: [{signerName: example.com/web, authority: web}]"+fmt.Sprintf(podSigner, "old"))
+	cluster, server, err := start(t.Context(), nil, "--api-group-suffix=example.test", signers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := stop(withoutEnd(t), cluster, server); err != nil {
+			t.Error(err)
+		}
+	})
+	if err := cluster.StartControllerManager(t.Context(), "--controllers=certificatesigningrequest-signing-controller"); err != nil {
+		t.Fatal(err)
+	}
+	// try matches standard error followed by standard output, and returns the latter.
+	try := func(code int, line, pattern string) ([]byte, error) {
+		var stdout, stderr bytes.Buffer
+		got := app.Execute(t.Context(), append(strings.Fields(line), "--kubeconfig="+cluster.Kubeconfig()), &stdout, &stderr)
+		if text := ts.WithoutProgress(stderr.String()) + stdout.String(); got != code || !regexp.MustCompile("(?s)"+pattern).MatchString(text) {
+			return nil, fmt.Errorf("%s: exit code is %d, want %d and a match of %q:\n%s", line, got, code, pattern, text)
+		}
+		return stdout.Bytes(), nil
+	}
+	run := func(code int, line, pattern string) []byte {
+		t.Helper()
+		stdout, err := try(code, line, pattern)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return stdout
+	}
+	eventually(t, func(context.Context) error {
+		_, err := try(0, "ca bundle example.com/web", "BEGIN CERTIFICATE")
+		return err
+	})
+
+	// The cluster signs the certificate that logs in to it.
+	ada, err := clientcmd.RESTConfigFromKubeConfig(run(0, "kubeconfig create ada --group=dev --approve", "Issued"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	review := mustSend(t, ada, creation("/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}"))
+	if got := review.text("status.userInfo.username"); got != "ada" {
+		t.Errorf("the kubeconfig authenticates as %q", got)
+	}
+
+	files := filepath.Join(dir, "ada")
+	request := "certificate request " + files + " --dns=ada.test"
+	run(1, request, "no trust bundle is published for signer pinnace.dev/serving; these signers have one: example.com/web")
+	request += " --signer=example.com/web"
+	run(1, request+" --timeout=3s", "timed out after 3s while waiting for approval of CSR ada")
+	run(1, "certificate approve ada", `several groups have a CSR "ada"; choose a group with --api-group`)
+	run(0, "certificate approve ada --api-group=certificates.example.test", "^certificatesigningrequest.certificates.example.test/ada approved")
+	run(0, request, "Resuming CSR ada.*Issued.*ada-ca.crt")
+	run(0, "certificate renew --force --approve "+files, "^Renewed")
+	pair, err := userfile.ReadKeyPair(files+".crt", files+".key")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run(0, "certificate list", fmt.Sprintf("%x +CN=ada.test", pair.Leaf.SerialNumber))
+	run(0, "certificate revoke "+files+".crt", "kube-apiserver reads no CRL.*Revoked certificate")
+	run(0, "ca crl web", "BEGIN X509 CRL")
+	run(0, "ca rotate web", "Published the new root")
+
+	// The CA "web" is removed, and the pod signer moves to another CA.
+	shell := func(script string) string {
+		t.Helper()
+		command := exec.CommandContext(t.Context(), "sh", "-c", script)
+		command.Env = append(os.Environ(), "HOME="+dir, "KUBECONFIG="+cluster.Kubeconfig(), "PATH="+cluster.Assets+":"+os.Getenv("PATH"))
+		out, err := command.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", script, err, out)
+		}
+		return string(out)
+	}
+	awaitBundles := func(want ...string) {
+		t.Helper()
+		eventually(t, func(context.Context) error {
+			return ts.DiffError(want, strings.Fields(shell("kubectl get clustertrustbundles.certificates.k8s.io,clustertrustbundles.certificates.example.test "+
+				"-l app.kubernetes.io/managed-by=pinnace -o jsonpath={.items[*].metadata.name}")))
+		})
+	}
+	awaitBundles("example.com:pods:old", "example.com:web:web")
+	ts.WriteFile(t, strings.TrimPrefix(signers, "--signers-config="),
+		"apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: old}, {name: new}]"+fmt.Sprintf(podSigner, "new"))
+	awaitBundles("example.com:pods:new", "example.com:pods:old", "example.com:web:web")
+	run(0, "ca retire old", "example.com/pods no longer uses CA old, but still trusts")
+	run(1, "ca replace --all", `removed key of CA old; [^\n]*k8s.io/example.com:pods:old"\nerror: CA web is no longer configured[^\n]*example.test/example.com:web:web"`+
+		`.*Replaced CA new.*Replaced CA old.*Recreate the pods`)
+
+	page, err := os.ReadFile("../../../docs/operations/ca-rotation.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	documented := string(regexp.MustCompile(`kubectl delete .*authority=OLD`).Find(page))
+	shell(strings.Replace(documented, "OLD", "old", 1) + " && " + strings.Replace(documented, "OLD", "web", 1))
+	awaitBundles("example.com:pods:new")
+}

@@ -1,0 +1,211 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+const (
+	hostNamespace = "neighbours"
+	hostService   = "pinnace"
+)
+
+// host is a cluster for tests that stop its parts, with a kube-controller-manager that has the rights which clusters give it. It
+// doesn't serve certificates.k8s.io/v1: one server has taken that over. Two others serve renamed groups from one etcd.
+type host struct {
+	cluster  *kube.Cluster
+	takeover *envtest.Environment
+	etcd     *kube.Cluster
+	service  *endpoints
+	replicas []*replica
+	// config is an administrator's.
+	config *rest.Config
+}
+
+// ownHost starts when the first test asks for it, and is stopped by TestMain.
+var ownHost struct {
+	host
+	once sync.Once
+	err  error
+}
+
+func needHost(t *testing.T) *host {
+	t.Helper()
+	needCluster(t)
+	ownHost.once.Do(func() { ownHost.err = ownHost.start(t.Context()) })
+	if ownHost.err != nil {
+		t.Fatal(ownHost.err)
+	}
+	return &ownHost.host
+}
+
+func hostArgs() []string {
+	// Without this flag, kube-apiserver would wait a minute for watches that it has passed on.
+	return kube.TakeoverArgs("--shutdown-send-retry-after=true")
+}
+
+func (h *host) start(ctx context.Context) (err error) {
+	if h.cluster, h.takeover, err = start(ctx, hostArgs(), "--api-group-suffix="); err != nil {
+		return err
+	}
+	h.config = h.takeover.Config
+	h.etcd = &kube.Cluster{EtcdOnly: true}
+	if err := h.etcd.Start(ctx); err != nil {
+		return err
+	}
+	if h.service, err = newEndpoints(ctx); err != nil {
+		return err
+	}
+	if err := h.register(ctx); err != nil {
+		return err
+	}
+	for range 2 {
+		if err := h.addReplica(ctx); err != nil {
+			return err
+		}
+	}
+	if err := h.awaitDiscovery(ctx); err != nil {
+		return err
+	}
+	return h.cluster.StartControllerManager(ctx, "--use-service-account-credentials=true", kube.TakeoverControllers)
+}
+
+// awaitDiscovery waits until the replicas are asked, and everybody finds their groups: controllers look for new ones every half minute
+// only.
+func (h *host) awaitDiscovery(ctx context.Context) error {
+	if err := h.lookAgain(ctx); err != nil {
+		return err
+	}
+	var last error
+	err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, patience, true, func(context.Context) (bool, error) {
+		last = h.discover()
+		return last == nil, nil
+	})
+	if err != nil {
+		return fmt.Errorf("the groups of the replicas can't be discovered: %w: %w", err, last)
+	}
+	return nil
+}
+
+// lookAgain has kube-apiserver look at once how the replicas are: it does when an APIService changes, and else tries more and more rarely.
+func (h *host) lookAgain(ctx context.Context) error {
+	client, err := dynamic.NewForConfig(h.config)
+	if err != nil {
+		return err
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{"example.com/looked":%q}}}`, time.Now())
+	for _, group := range renamedGroups() {
+		if _, err := client.Resource(apiServices()).Patch(ctx, "v1."+group, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// discover asks the replicas for each of their groups, and kube-apiserver for all there are.
+func (h *host) discover() error {
+	client, err := discovery.NewDiscoveryClientForConfig(h.config)
+	if err != nil {
+		return err
+	}
+	for _, group := range renamedGroups() {
+		if _, err := client.ServerResourcesForGroupVersion(group + "/v1"); err != nil {
+			return err
+		}
+	}
+	_, _, err = client.ServerGroupsAndResources()
+	return err
+}
+
+// register makes what leads to the replicas. They add the caBundle.
+func (h *host) register(ctx context.Context) error {
+	if err := h.cluster.Route(ctx, hostNamespace, hostService, h.service.port()); err != nil {
+		return err
+	}
+	client, err := dynamic.NewForConfig(h.config)
+	if err != nil {
+		return err
+	}
+	for _, group := range renamedGroups() {
+		_, err := client.Resource(apiServices()).Create(ctx, &unstructured.Unstructured{Object: map[string]any{
+			"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService",
+			"metadata": map[string]any{"name": "v1." + group},
+			"spec": map[string]any{
+				"group": group, "version": "v1", "groupPriorityMinimum": int64(1000), "versionPriority": int64(15),
+				"service": map[string]any{"namespace": hostNamespace, "name": hostService, "port": int64(h.service.port())},
+			},
+		}}, metav1.CreateOptions{})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func renamedGroups() []string { return []string{renamedApps, renamedCertificates} }
+
+func apiServices() schema.GroupVersionResource {
+	return schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"}
+}
+
+func (h *host) addReplica(ctx context.Context) error {
+	r, err := startReplica(ctx, h.service, "--kubeconfig="+h.cluster.Kubeconfig(), "--service="+hostNamespace+"/"+hostService,
+		"--api-group-suffix=pinnace.dev", "--etcd-servers="+h.etcd.EtcdEndpoint(), "--shutdown-delay-duration=5s")
+	if r != nil {
+		h.replicas = append(h.replicas, r)
+	}
+	return err
+}
+
+// stop ends what has been started.
+func (h *host) stop(ctx context.Context) error {
+	var errs []error
+	for _, r := range h.replicas {
+		r.signal()
+	}
+	for _, r := range h.replicas {
+		errs = append(errs, r.stop())
+	}
+	if h.service != nil {
+		errs = append(errs, h.service.listener.Close())
+	}
+	if h.etcd != nil {
+		errs = append(errs, h.etcd.Stop(ctx))
+	}
+	if h.cluster != nil {
+		errs = append(errs, stop(ctx, h.cluster, h.takeover))
+	}
+	return errors.Join(errs...)
+}
+
+// becomes waits until a call is answered with a code, and returns the answer.
+func (h *host) becomes(t *testing.T, code int, c call) (last answer) {
+	t.Helper()
+	eventually(t, func(context.Context) error {
+		if last = send(t, h.config, c); last.code != code {
+			return fmt.Errorf("%s %s: %d, want %d: %s", orElse(c.method, http.MethodGet), c.path, last.code, code, last.raw)
+		}
+		return nil
+	})
+	return last
+}

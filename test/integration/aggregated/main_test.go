@@ -1,0 +1,160 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+// patience is how long a test waits for what has to happen: the machine may be busy.
+const patience = 2 * time.Minute
+
+// shared is the cluster that tests use which harm neither it nor the server behind it. TestMain sets it.
+var shared struct {
+	cluster *kube.Cluster
+	server  *envtest.Environment
+	// openAPI is kube-apiserver's /openapi/v2 without a server behind it.
+	openAPI []byte
+	// missing says why there is no cluster.
+	missing error
+}
+
+func TestMain(m *testing.M) { os.Exit(run(m)) }
+
+func run(m *testing.M) (code int) {
+	if _, shared.missing = kube.Assets(); shared.missing != nil {
+		return m.Run()
+	}
+	ctx := context.Background()
+	if err := startShared(ctx); err != nil {
+		fmt.Fprintln(os.Stderr, "could not start:", err)
+		return 1
+	}
+	code = m.Run()
+	if err := errors.Join(ownHost.stop(ctx), stop(ctx, shared.cluster, shared.server)); err != nil {
+		fmt.Fprintln(os.Stderr, "could not stop:", err)
+		return 1
+	}
+	return code
+}
+
+func startShared(ctx context.Context) (err error) {
+	shared.cluster = &kube.Cluster{Args: kube.HostArgs()}
+	if err := shared.cluster.Start(ctx); err != nil {
+		return err
+	}
+	if shared.openAPI, err = openAPI(ctx, shared.cluster); err == nil {
+		shared.server, err = serveBehind(ctx, shared.cluster)
+	}
+	if err != nil {
+		return errors.Join(err, shared.cluster.Stop(ctx))
+	}
+	return nil
+}
+
+// start starts a kube-apiserver with further flags, and a server with renamed groups behind it.
+func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Cluster, *envtest.Environment, error) {
+	cluster := &kube.Cluster{Args: kube.HostArgs(clusterArgs...)}
+	if err := cluster.Start(ctx); err != nil {
+		return nil, nil, err
+	}
+	server, err := serveBehind(ctx, cluster, args...)
+	if err != nil {
+		return nil, nil, errors.Join(err, cluster.Stop(ctx))
+	}
+	return cluster, server, nil
+}
+
+// serveBehind starts a server behind a cluster.
+func serveBehind(ctx context.Context, cluster *kube.Cluster, args ...string) (*envtest.Environment, error) {
+	config, err := cluster.User("admin", "system:masters")
+	if err != nil {
+		return nil, err
+	}
+	server := &envtest.Environment{Cluster: config, Args: args, StartTimeout: patience, StopTimeout: patience}
+	_, err = server.Start(ctx)
+	return server, err
+}
+
+// openAPI returns what a cluster answers for /openapi/v2.
+func openAPI(ctx context.Context, cluster *kube.Cluster) ([]byte, error) {
+	config, err := cluster.User("admin", "system:masters")
+	if err != nil {
+		return nil, err
+	}
+	client, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	return client.RESTClient().Get().AbsPath("/openapi/v2").SetHeader("Accept", "application/json").DoRaw(ctx)
+}
+
+func stop(ctx context.Context, cluster *kube.Cluster, server *envtest.Environment) error {
+	serverErr := server.Stop(ctx)
+	if err := cluster.Stop(ctx); err != nil {
+		return err
+	}
+	return serverErr
+}
+
+// needCluster skips a test where there are no binaries.
+func needCluster(t *testing.T) {
+	t.Helper()
+	if shared.missing != nil {
+		t.Skip(shared.missing)
+	}
+}
+
+// user returns the configuration of a user of the shared cluster.
+func user(t *testing.T, name string, groups ...string) *rest.Config {
+	t.Helper()
+	needCluster(t)
+	config, err := shared.cluster.User(name, groups...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return config
+}
+
+// unique makes a name that no other test has.
+func unique(t *testing.T) string {
+	t.Helper()
+	name := strings.ToLower(strings.Map(func(r rune) rune {
+		if r == '/' || r == '_' {
+			return '-'
+		}
+		return r
+	}, t.Name()))
+	return name[:min(len(name), 50)]
+}
+
+// eventually asks until there is no error.
+func eventually(t *testing.T, ask func(context.Context) error) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	for {
+		err := ask(ctx)
+		if err == nil {
+			return
+		}
+		select {
+		case <-ctx.Done():
+			t.Fatalf("still after %s: %v", patience, err)
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+}

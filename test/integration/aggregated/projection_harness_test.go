@@ -1,0 +1,347 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+)
+
+const (
+	projectionPrefix = "projection.pinnace.dev/"
+	adoptPatch       = `{metadata: {annotations: {` + projectionPrefix + `adopt: "true"}}}`
+	// The namespace "unbound" is enabled, but has no RoleBinding for Pinnace.
+	enableProjection = "--daemonset-namespaces=agents,unbound,deleted-enabled,deleted-disabled,deleted-uninstalled"
+	projectionEtcd   = "/pinnace"
+)
+
+// projectionCluster has the real DaemonSet controller and two simulated nodes. Pinnace runs behind it with only the
+// permissions from the manifests and docs/operations/daemonsets.md.
+type projectionCluster struct {
+	*kube.Cluster
+	admin             *rest.Config
+	pinnaceKubeconfig string
+	// auditLog has Pinnace's writes to native DaemonSets.
+	auditLog string
+}
+
+func startProjectionCluster(t *testing.T) *projectionCluster {
+	t.Helper()
+	needCluster(t)
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir := t.TempDir()
+	c := &projectionCluster{pinnaceKubeconfig: filepath.Join(dir, "kubeconfig"), auditLog: filepath.Join(dir, "audit.log")}
+	policy := filepath.Join(dir, "audit.yaml")
+	check(os.WriteFile(policy, []byte(`
+apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [ResponseComplete]
+rules:
+- level: Metadata
+  users: ["system:serviceaccount:pinnace-system:pinnace"]
+  verbs: [create, update]
+  resources: [{group: apps}]
+`), 0o600))
+	c.Cluster = &kube.Cluster{Args: kube.HostArgs("--shutdown-send-retry-after=true", "--audit-policy-file="+policy, "--audit-log-path="+c.auditLog)}
+	check(c.Start(t.Context()))
+	t.Cleanup(func() { check(c.Stop(withoutEnd(t))) })
+	var err error
+	c.admin, err = c.User("admin", "system:masters")
+	check(err)
+	stopNodes, err := c.SimulateNodes(t.Context(), 2)
+	check(err)
+	t.Cleanup(stopNodes)
+
+	for _, name := range []string{"pinnace-system", "agents", "unbound", "unlisted", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
+		mustSend(t, c.admin, call{method: http.MethodPost, path: "/api/v1/namespaces",
+			body: "{metadata: {name: " + name + ", labels: {pod-security.kubernetes.io/enforce: baseline}}}"})
+	}
+	page, err := os.ReadFile("../../../docs/operations/daemonsets.md")
+	check(err)
+	_, rbac, _ := strings.Cut(string(page), "```yaml")
+	rbac, _, _ = strings.Cut(strings.ReplaceAll(rbac, "\n   ", "\n"), "```")
+	binding := strings.Split(rbac, "---")[1]
+	for _, name := range []string{"deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
+		rbac += "---" + strings.Replace(binding, "agents", name, 1)
+	}
+	args := []string{"create", "--validate=false", "-f", "-", "-f", "testdata/projection-policies.yaml"}
+	for _, file := range []string{"aggregated/rbac/serviceaccount", "aggregated/rbac/admission", "aggregated/rbac/delegation",
+		"aggregated/rbac/serving-secret", "components/renamed/rbac"} {
+		args = append(args, "-f", "../../../artifacts/"+file+".yaml")
+	}
+	c.kubectl(t, rbac, args...)
+	token, err := c.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")
+	check(err)
+	check(kube.WriteKubeconfig(c.pinnaceKubeconfig, token))
+	c.awaitPermission(t, token, "{group: apiregistration.k8s.io, resource: apiservices, verb: get, name: v1.apps.pinnace.dev}")
+	return c
+}
+
+// serve runs Pinnace until the end of t, and then deletes its APIServices.
+func (c *projectionCluster) serve(t *testing.T, args ...string) {
+	t.Helper()
+	server, err := serveBehind(t.Context(), c.Cluster, append([]string{
+		"--kubeconfig=" + c.pinnaceKubeconfig, "--etcd-servers=" + c.EtcdEndpoint(), "--etcd-prefix=" + projectionEtcd}, args...)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := server.Stop(withoutEnd(t)); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func (c *projectionCluster) kubectl(t *testing.T, stdin string, args ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), c.Kubectl(), append([]string{"--kubeconfig=" + c.Kubeconfig(), "--cache-dir=" + t.TempDir()}, args...)...)
+	cmd.Stdin = strings.NewReader(stdin)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("kubectl %q: %v: %s", args, err, out)
+	}
+	return string(out)
+}
+
+// user returns a user of the namespace "agents" with all verbs on sources, and the given ones on native DaemonSets.
+func (c *projectionCluster) user(t *testing.T, nativeVerbs string) *rest.Config {
+	t.Helper()
+	const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/agents/"
+	name := fresh(t)
+	mustSend(t, c.admin, call{method: http.MethodPost, path: rbac + "roles", body: `{metadata: {name: ` + name + `}, rules: [
+		{apiGroups: [apps.pinnace.dev], resources: ["*"], verbs: ["*"]}, {apiGroups: [apps], resources: [daemonsets], verbs: [` + nativeVerbs + `]}]}`})
+	mustSend(t, c.admin, call{method: http.MethodPost, path: rbac + "rolebindings",
+		body: fmt.Sprintf("{metadata: {name: %s}, roleRef: {kind: Role, name: %[1]s}, subjects: [{kind: User, name: %[1]s}]}", name)})
+	config, err := c.User(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.awaitPermission(t, config, "{group: apps.pinnace.dev, resource: daemonsets, verb: get, namespace: agents}")
+	return config
+}
+
+func (c *projectionCluster) awaitPermission(t *testing.T, config *rest.Config, attributes string) {
+	t.Helper()
+	eventually(t, func(context.Context) error {
+		a := send(t, config, call{method: http.MethodPost, path: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+			body: "{spec: {resourceAttributes: " + attributes + "}}"})
+		if allowed, _ := a.field("status.allowed").(bool); !allowed {
+			return fmt.Errorf("not allowed: %s", a.raw)
+		}
+		return nil
+	})
+}
+
+// await polls path until done accepts the response.
+func (c *projectionCluster) await(t *testing.T, path, what string, done func(answer) bool) (last answer) {
+	t.Helper()
+	eventually(t, func(context.Context) error {
+		if last = send(t, c.admin, call{path: path}); !done(last) {
+			return fmt.Errorf("waiting for %s of %s: %s", what, path, last.raw)
+		}
+		return nil
+	})
+	return last
+}
+
+func (c *projectionCluster) awaitGone(t *testing.T, path string) {
+	t.Helper()
+	c.await(t, path, "the deletion", func(a answer) bool { return a.code == http.StatusNotFound })
+}
+
+func (c *projectionCluster) deleteNamespace(t *testing.T, name string) {
+	t.Helper()
+	mustSend(t, c.admin, call{method: http.MethodDelete, path: "/api/v1/namespaces/" + name})
+	c.awaitGone(t, "/api/v1/namespaces/"+name)
+}
+
+// runAll runs subtests concurrently, each with a source of its name. They mostly wait, so -parallel should not apply.
+func (c *projectionCluster) runAll(t *testing.T, tests map[string]func(*testing.T, daemonSetRef)) {
+	var wg sync.WaitGroup
+	for name, test := range tests {
+		wg.Go(func() { t.Run(name, func(t *testing.T) { test(t, c.source(t, name)) }) })
+	}
+	wg.Wait()
+}
+
+// daemonSetRef names a source or a native DaemonSet. Its methods act as an administrator, and fail the test on error.
+type daemonSetRef struct {
+	t                      *testing.T
+	cluster                *projectionCluster
+	group, namespace, name string
+}
+
+func (c *projectionCluster) source(t *testing.T, name string) daemonSetRef {
+	return daemonSetRef{t: t, cluster: c, group: renamedApps, namespace: "agents", name: name}
+}
+
+func (d daemonSetRef) native() daemonSetRef { d.group = "apps"; return d }
+
+func (d daemonSetRef) in(namespace string) daemonSetRef { d.namespace = namespace; return d }
+
+func (d daemonSetRef) collection() string {
+	return "/apis/" + d.group + "/v1/namespaces/" + d.namespace + "/daemonsets"
+}
+
+func (d daemonSetRef) path() string { return d.collection() + "/" + d.name }
+
+func (d daemonSetRef) podsPath() string {
+	return "/api/v1/namespaces/" + d.namespace + "/pods?labelSelector=app%3D" + d.name
+}
+
+func (d daemonSetRef) etcdKey() string {
+	return projectionEtcd + "/" + d.group + "/daemonsets/" + d.namespace + "/" + d.name
+}
+
+// manifest has the image agent:1. metadata is a list of further fields.
+func (d daemonSetRef) manifest(metadata string) string {
+	return fmt.Sprintf(`{apiVersion: %s/v1, kind: DaemonSet, metadata: {name: %s, %s}, spec: {selector: {matchLabels: {app: %[2]s}},
+		template: {metadata: {labels: {app: %[2]s}}, spec: {containers: [{name: agent, image: "agent:1"}]}}}}`, d.group, d.name, metadata)
+}
+
+// ownedByNamespace returns metadata with a controller that exists.
+func (d daemonSetRef) ownedByNamespace() string {
+	uid := d.do(call{path: "/api/v1/namespaces/" + d.namespace}).text("metadata.uid")
+	return fmt.Sprintf("ownerReferences: [{apiVersion: v1, kind: Namespace, name: %s, uid: %q, controller: true}]", d.namespace, uid)
+}
+
+func (d daemonSetRef) decode(a answer) *appsv1.DaemonSet {
+	d.t.Helper()
+	ds := &appsv1.DaemonSet{}
+	if err := json.Unmarshal(a.raw, ds); err != nil {
+		d.t.Fatalf("%v: %s", err, a.raw)
+	}
+	return ds
+}
+
+func (d daemonSetRef) do(c call) answer {
+	d.t.Helper()
+	return mustSend(d.t, d.cluster.admin, c)
+}
+
+func (d daemonSetRef) get() *appsv1.DaemonSet {
+	d.t.Helper()
+	return d.decode(d.do(call{path: d.path()}))
+}
+
+func (d daemonSetRef) create(metadata string) {
+	d.t.Helper()
+	d.do(call{method: http.MethodPost, path: d.collection(), body: d.manifest(metadata)})
+}
+
+// start creates a source and waits for its pods.
+func (d daemonSetRef) start() {
+	d.t.Helper()
+	d.create("")
+	d.awaitRollout()
+}
+
+// patchCall returns a merge patch. suffix is a subresource or a query.
+func (d daemonSetRef) patchCall(suffix, body string) call {
+	return call{method: http.MethodPatch, path: d.path() + suffix, contentType: mergePatch, body: body}
+}
+
+func (d daemonSetRef) patch(body string) answer {
+	d.t.Helper()
+	return d.do(d.patchCall("", body))
+}
+
+func (d daemonSetRef) setImage(image string) {
+	d.t.Helper()
+	d.patch(`{spec: {template: {spec: {containers: [{name: agent, image: "` + image + `"}]}}}}`)
+}
+
+func (d daemonSetRef) delete(policy string) {
+	d.t.Helper()
+	d.do(call{method: http.MethodDelete, path: d.path() + "?propagationPolicy=" + policy})
+}
+
+// remove deletes in the background and waits until the object is gone.
+func (d daemonSetRef) remove() {
+	d.t.Helper()
+	d.delete("Background")
+	d.cluster.awaitGone(d.t, d.path())
+}
+
+func (d daemonSetRef) await(what string, done func(*appsv1.DaemonSet) bool) *appsv1.DaemonSet {
+	d.t.Helper()
+	return d.decode(d.cluster.await(d.t, d.path(), what, func(a answer) bool { return a.code == http.StatusOK && done(d.decode(a)) }))
+}
+
+func projectedCondition(ds *appsv1.DaemonSet) appsv1.DaemonSetCondition {
+	for _, condition := range ds.Status.Conditions {
+		if condition.Type == "Projected" {
+			return condition
+		}
+	}
+	return appsv1.DaemonSetCondition{}
+}
+
+func (d daemonSetRef) awaitRollout() *appsv1.DaemonSet {
+	d.t.Helper()
+	return d.await("the rollout", func(ds *appsv1.DaemonSet) bool {
+		return projectedCondition(ds).Status == "True" && ds.Status.ObservedGeneration == ds.Generation &&
+			ds.Status.UpdatedNumberScheduled == 2 && ds.Status.NumberAvailable == 2
+	})
+}
+
+func (d daemonSetRef) awaitProblem(reason, message string) *appsv1.DaemonSet {
+	d.t.Helper()
+	return d.await(reason+": "+message, func(ds *appsv1.DaemonSet) bool {
+		condition := projectedCondition(ds)
+		return condition.Status == "False" && condition.Reason == reason && strings.Contains(condition.Message, message)
+	})
+}
+
+// resync clears the conditions, so that the next one proves that the controller has seen all earlier writes.
+func (d daemonSetRef) resync() {
+	d.t.Helper()
+	d.do(d.patchCall("/status", "{status: {conditions: null}}"))
+}
+
+func (d daemonSetRef) awaitEvent(reason, message string) {
+	d.t.Helper()
+	path := fmt.Sprintf("/api/v1/namespaces/%s/events?fieldSelector=involvedObject.apiVersion=%s/v1,involvedObject.uid=%s,reason=%s",
+		d.namespace, d.group, d.get().UID, reason)
+	d.cluster.await(d.t, path, message, func(a answer) bool { return strings.Contains(a.text("items.0.message"), message) })
+}
+
+// expect checks the image and the generation, which would reveal a temporary change or a deletion.
+func (d daemonSetRef) expect(image string, generation int64) {
+	d.t.Helper()
+	ds := d.get()
+	if got := ds.Spec.Template.Spec.Containers[0].Image; got != image || ds.Generation != generation {
+		d.t.Errorf("%s has image %s at generation %d, want %s at %d", d.path(), got, ds.Generation, image, generation)
+	}
+}
+
+func (d daemonSetRef) expectAbsent() {
+	d.t.Helper()
+	d.expectError(d.cluster.admin, call{path: d.path()}, http.StatusNotFound, d.name)
+}
+
+func (d daemonSetRef) expectError(config *rest.Config, c call, code int, message string) {
+	d.t.Helper()
+	if a := send(d.t, config, c); a.code != code || !strings.Contains(a.text("message"), message) {
+		d.t.Errorf("%s %s %.200s: got %d %.500s, want %d with %q", c.method, c.path, c.body, a.code, a.raw, code, message)
+	}
+}

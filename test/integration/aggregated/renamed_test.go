@@ -1,0 +1,307 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
+)
+
+const (
+	renamedApps         = "apps.pinnace.dev"
+	renamedCertificates = "certificates.pinnace.dev"
+	pkiGroup            = "pki.pinnace.dev"
+)
+
+// renamed is a text of kube-apiserver about its own groups, as it reads for ours.
+func renamed(text string) string {
+	return strings.NewReplacer(
+		"group=certificates.k8s.io", "group=certificates.k8s.io", // field descriptions keep upstream's text
+		"certificates.k8s.io", renamedCertificates,
+		`"apps"`, `"`+renamedApps+`"`, "apps/v1", renamedApps+"/v1",
+		"daemonsets.apps ", "daemonsets."+renamedApps+" ", "DaemonSet.apps ", "DaemonSet."+renamedApps+" ",
+		"daemonset.apps/", "daemonset."+renamedApps+"/",
+		"io.k8s.api.apps.", "dev.pinnace.apps.", "io.k8s.api.certificates.", "dev.pinnace.certificates.",
+		"AppsV1", "AppsPinnaceDevV1", "CertificatesV1", "CertificatesPinnaceDevV1",
+		"apps_v1", "appsPinnaceDev_v1", "certificates_v1", "certificatesPinnaceDev_v1",
+	).Replace(text)
+}
+
+// always takes out of an answer what no two answers have in common.
+func always(t *testing.T, text string) any {
+	t.Helper()
+	text = regexp.MustCompile(`"(uid|resourceVersion|creationTimestamp|deletionTimestamp|time|lastUpdateTime|lastTransitionTime|storageVersionHash)": ?"[^"]+"`).
+		ReplaceAllString(text, `"$1":"X"`)
+	text = regexp.MustCompile(`"(\d+[dhms])+"`).ReplaceAllString(text, `"age"`)
+	var out any
+	if err := json.Unmarshal([]byte(text), &out); err != nil {
+		t.Fatalf("%v: %s", err, text)
+	}
+	return out
+}
+
+// wantSame fails the test unless what our server answers is what kube-apiserver answers about its own group.
+func wantSame(t *testing.T, native, ours answer) {
+	t.Helper()
+	if native.code != ours.code {
+		t.Errorf("status %d, want %d: %s", ours.code, native.code, ours.raw)
+	}
+	if diff := cmp.Diff(always(t, renamed(string(native.raw))), always(t, string(ours.raw))); diff != "" {
+		t.Errorf("answers (-kube-apiserver's own group +ours):\n%s", diff)
+	}
+}
+
+func creation(path, object string) call {
+	return call{method: http.MethodPost, path: path, body: object}
+}
+
+func apply(path, object string) call {
+	return call{method: http.MethodPatch, contentType: applyPatch, path: path, body: object}
+}
+
+func merge(path, patch string) call {
+	return call{method: http.MethodPatch, contentType: mergePatch, path: path, body: patch}
+}
+
+// Every answer is that of kube-apiserver about its own group, with the other name wherever that one has its own.
+func TestRenamedAnswers(t *testing.T) {
+	config, in := admin(t), namespace(t)
+	const (
+		table = "application/json;as=Table;v=v1;g=meta.k8s.io"
+		part  = "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io"
+	)
+	sets := "/apis/apps/v1/namespaces/" + in + "/daemonsets"
+	revisions := "/apis/apps/v1/namespaces/" + in + "/controllerrevisions"
+	daemon := func(change string) string {
+		return `{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: a}, spec: {selector: {matchLabels: {app: x}}, ` + change +
+			`template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: "img:1"}]}}}}`
+	}
+	// Managers are in the order of their names as well as of their times, which may be in one second here and in two there.
+	for _, step := range []struct {
+		what string
+		code int
+		call
+	}{
+		{"create", http.StatusCreated, creation(sets, daemon(""))},
+		{"create again", http.StatusConflict, creation(sets, daemon(""))},
+		{"another group's object", http.StatusBadRequest, creation(sets, strings.ReplaceAll(daemon(""), "apps/v1", "example.com/v1"))},
+		{"read", http.StatusOK, call{path: sets + "/a"}},
+		{"read metadata", http.StatusOK, call{path: sets + "/a", accept: part}},
+		{"read a missing one", http.StatusNotFound, call{path: sets + "/b"}},
+		{"list", http.StatusOK, call{path: sets}},
+		{"table", http.StatusOK, call{path: sets, accept: table}},
+		{"apply", http.StatusOK, apply(sets+"/a?fieldManager=ann&force=true", daemon("minReadySeconds: 1, "))},
+		{"apply in conflict", http.StatusConflict, apply(sets+"/a?fieldManager=bob", daemon("minReadySeconds: 2, "))},
+		{"update in conflict", http.StatusOK, merge(sets+"/a?fieldManager=cyd", "{spec: {minReadySeconds: 3}}")},
+		{"apply over an update", http.StatusConflict, apply(sets+"/a?fieldManager=ann", daemon("minReadySeconds: 1, "))},
+		{"strategic patch", http.StatusOK, call{method: http.MethodPatch, contentType: strategicPatch, path: sets + "/a?fieldManager=dan",
+			body: "{spec: {template: {spec: {containers: [{name: d, image: 'img:2'}]}}}}"}},
+		{"invalid", http.StatusUnprocessableEntity, merge(sets+"/a", "{spec: {minReadySeconds: -1, revisionHistoryLimit: -1}}")},
+		{"status", http.StatusOK, merge(sets+"/a/status?fieldManager=eve", "{status: {numberReady: 4}}")},
+		{"owned object", http.StatusCreated, creation(revisions, "{apiVersion: apps/v1, kind: ControllerRevision, revision: 1, data: {a: 1}, "+
+			"metadata: {name: a-1, ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: a, uid: 00000000-0000-4000-8000-000000000000, "+
+			"controller: true, blockOwnerDeletion: true}]}}")},
+		{"table of the owned", http.StatusOK, call{path: revisions, accept: table}},
+		{"delete in the foreground", http.StatusOK, call{method: http.MethodDelete, path: sets + "/a?propagationPolicy=Foreground"}},
+		{"read what is being deleted", http.StatusOK, call{path: sets + "/a"}},
+		{"create a request", http.StatusCreated, creation(nativeRequests, signingRequest(in, "example.com/robot", "", gen.RobotRequest()))},
+		{"approve", http.StatusOK, merge(nativeRequests+"/"+in+"/approval", "{status: {conditions: [{type: Approved, status: 'True', reason: R, message: M}]}}")},
+		{"withdraw an approval", http.StatusUnprocessableEntity, merge(nativeRequests+"/"+in+"/approval", "{status: {conditions: []}}")},
+		{"apply a status", http.StatusOK, apply(nativeRequests+"/"+in+"/status?fieldManager=eve", "{apiVersion: certificates.k8s.io/v1, "+
+			"kind: CertificateSigningRequest, status: {certificate: "+base64.StdEncoding.EncodeToString(gen.RobotCertificate())+"}}")},
+		// Tables of requests have more columns than kube-apiserver's. The parity corpus compares the others.
+		{"metadata of requests", http.StatusOK, call{path: nativeRequests + "/" + in, accept: part}},
+		{"delete a request", http.StatusOK, call{method: http.MethodDelete, path: nativeRequests + "/" + in}},
+		{"read a deleted one", http.StatusNotFound, call{path: nativeRequests + "/" + in}},
+	} {
+		t.Run(step.what, func(t *testing.T) {
+			if a := both(t, config, step.call); a.code != step.code {
+				t.Errorf("got %d, want %d: %s", a.code, step.code, a.raw)
+			}
+		})
+	}
+}
+
+// TestRenamedDiscovery compares all forms of discovery with those of the groups that kube-apiserver has itself.
+func TestRenamedDiscovery(t *testing.T) {
+	config := admin(t)
+	all := mustSend(t, config, call{path: "/apis", accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"})
+	listed := mustSend(t, config, call{path: "/apis"})
+	for group, test := range map[string]struct {
+		renamed   string
+		resources []string
+	}{
+		"apps":                {renamedApps, []string{"controllerrevisions", "daemonsets"}},
+		"certificates.k8s.io": {renamedCertificates, []string{"certificatesigningrequests", "clustertrustbundles"}},
+	} {
+		t.Run(group, func(t *testing.T) {
+			kept := func(name string) bool {
+				resource, _, _ := strings.Cut(name, "/")
+				return slices.Contains(test.resources, resource)
+			}
+			wantSame(t, mustSend(t, config, call{path: "/apis/" + group}), mustSend(t, config, call{path: "/apis/" + test.renamed}))
+			native := mustSend(t, config, call{path: "/apis/" + group + "/v1"})
+			native.object["resources"] = withoutShortNames(only(native.field("resources"), "name", kept))
+			wantSame(t, encoded(t, native.object), mustSend(t, config, call{path: "/apis/" + test.renamed + "/v1"}))
+
+			find := func(a answer, path, name string) any {
+				found := only(a.field(path), "name", func(other string) bool { return other == name })
+				if len(found) != 1 {
+					t.Fatalf("%s is %d times in %s", name, len(found), a.raw)
+				}
+				return found[0]
+			}
+			wantSame(t, encoded(t, find(listed, "groups", group)), encoded(t, find(listed, "groups", test.renamed)))
+
+			discovered := func(name string) answer {
+				items := slices.DeleteFunc(slices.Clone(all.field("items").([]any)), func(item any) bool {
+					return answer{object: item.(map[string]any)}.text("metadata.name") != name
+				})
+				if len(items) != 1 {
+					t.Fatalf("%s is discovered %d times", name, len(items))
+				}
+				return encoded(t, items[0])
+			}
+			whole := discovered(group)
+			version := whole.field("versions.0").(map[string]any)
+			version["resources"] = withoutShortNames(only(version["resources"], "resource", kept))
+			wantSame(t, encoded(t, whole.object), discovered(test.renamed))
+		})
+	}
+}
+
+// withoutShortNames takes the short names, which stay the cluster's, from resources.
+func withoutShortNames(resources []any) []any {
+	for _, resource := range resources {
+		delete(resource.(map[string]any), "shortNames")
+	}
+	return resources
+}
+
+// only are the objects of a list whose field is as it should be.
+func only(list any, field string, keep func(string) bool) []any {
+	all, _ := list.([]any)
+	return slices.DeleteFunc(slices.Clone(all), func(item any) bool { return !keep(answer{object: item.(map[string]any)}.text(field)) })
+}
+
+// encoded is an answer that consists of an object.
+func encoded(t *testing.T, object any) answer {
+	t.Helper()
+	raw, err := json.Marshal(object)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := answer{code: http.StatusOK, raw: raw}
+	out.object, _ = object.(map[string]any)
+	return out
+}
+
+// groupVersionKinds ties a definition to the kinds it describes.
+const groupVersionKinds = "x-kubernetes-group-version-kind"
+
+// Our definitions have names of their own, and those of the cluster stay as they are: an aggregator merges definitions of one name,
+// and gives one that differs another name.
+func TestRenamedOpenAPIV2(t *testing.T) {
+	config := admin(t)
+	before := decoded(t, shared.openAPI)
+	var after answer
+	eventually(t, func(context.Context) error {
+		after = mustSend(t, config, call{path: "/openapi/v2"})
+		described := after.object["paths"].(map[string]any)
+		for _, group := range []string{renamedApps + "/v1", renamedCertificates + "/v1", pkiGroup + "/v1alpha1"} {
+			if described["/apis/"+group+"/"] == nil {
+				return fmt.Errorf("%s is not described", group)
+			}
+		}
+		for path := range described {
+			// Another test may have had a server with other groups here.
+			if before.object["paths"].(map[string]any)[path] == nil && !strings.Contains(path, ".pinnace.dev/") {
+				return fmt.Errorf("%s is described", path)
+			}
+		}
+		return nil
+	})
+	natives := decoded(t, []byte(renamed(string(shared.openAPI))))
+	for _, part := range []string{"paths", "definitions"} {
+		was, is, native := before.object[part].(map[string]any), after.object[part].(map[string]any), natives.object[part].(map[string]any)
+		for name := range was {
+			if diff := cmp.Diff(was[name], withoutOurs(is[name])); diff != "" {
+				t.Errorf("%s of %s has changed (-before +after):\n%s", name, part, diff)
+			}
+			delete(is, name)
+		}
+		if len(is) == 0 {
+			t.Errorf("there are no %s of ours", part)
+		}
+		for name := range is {
+			if strings.HasPrefix(name, "/apis/"+pkiGroup+"/") || strings.HasPrefix(name, "dev.pinnace.pki.") || strings.HasSuffix(name, ".meta.v1.Duration") {
+				continue // only the group pki uses these, and kube-apiserver has no such group
+			}
+			if diff := cmp.Diff(native[name], is[name]); diff != "" {
+				t.Errorf("%s of %s (-kube-apiserver's own group +ours):\n%s", name, part, diff)
+			}
+		}
+	}
+}
+
+// withoutOurs is a definition that isn't for our kinds, such as DeleteOptions, which is for all.
+func withoutOurs(definition any) any {
+	object, _ := definition.(map[string]any)
+	if _, ok := object[groupVersionKinds].([]any); !ok {
+		return definition
+	}
+	out := maps.Clone(object)
+	out[groupVersionKinds] = only(out[groupVersionKinds], "group", func(group string) bool { return !strings.HasSuffix(group, ".pinnace.dev") })
+	return out
+}
+
+// TestRenamedOpenAPIV3 compares the documents of our groups with those of kube-apiserver's own.
+func TestRenamedOpenAPIV3(t *testing.T) {
+	config := admin(t)
+	document := func(group string) answer {
+		list := mustSend(t, config, call{path: "/openapi/v3"})
+		entry, _ := list.field("paths").(map[string]any)["apis/"+group+"/v1"].(map[string]any)
+		if entry == nil {
+			t.Fatalf("there is no document of %s: %s", group, list.raw)
+		}
+		return mustSend(t, config, call{path: entry["serverRelativeURL"].(string)})
+	}
+	for native, ours := range map[string]string{"apps": renamedApps, "certificates.k8s.io": renamedCertificates} {
+		t.Run(native, func(t *testing.T) {
+			want, got := decoded(t, []byte(renamed(string(document(native).raw)))), document(ours)
+			for _, part := range []string{"paths", "components.schemas"} {
+				wanted, described := want.field(part).(map[string]any), got.field(part).(map[string]any)
+				if len(described) == 0 {
+					t.Errorf("there are no %s", part)
+				}
+				for name, value := range described {
+					if diff := cmp.Diff(wanted[name], value); diff != "" {
+						t.Errorf("%s (-kube-apiserver's own group +ours):\n%s", name, diff)
+					}
+				}
+			}
+		})
+	}
+}
+
+func decoded(t *testing.T, raw []byte) answer {
+	t.Helper()
+	out := answer{raw: raw}
+	if err := json.Unmarshal(raw, &out.object); err != nil {
+		t.Fatal(err)
+	}
+	return out
+}

@@ -1,0 +1,348 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/pem"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/cert"
+
+	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+func writeSignersFile(t *testing.T, content string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "file")
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func signersFlag(t *testing.T, body string) string {
+	t.Helper()
+	return "--signers-config=" + writeSignersFile(t, "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"+body)
+}
+
+// signerKubeconfig returns the kubeconfig of a user that has the base permissions and those in docs/reference/signers.md.
+func signerKubeconfig(t *testing.T, ns string) string {
+	t.Helper()
+	for in, rules := range map[string]string{
+		"kube-system": `{apiGroups: [""], resources: [configmaps], resourceNames: [extension-apiserver-authentication], verbs: [get, list, watch]}`,
+		"default":     `{apiGroups: [""], resources: [events], verbs: [create, patch]}`,
+		ns: `{apiGroups: [""], resources: [secrets], resourceNames: [pinnace-ca-devices, pinnace-ca-pods], verbs: [get, create, patch]},
+			{apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]},
+			{apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [pinnace-certificates], verbs: [get, update]}`,
+	} {
+		rbac := "/apis/rbac.authorization.k8s.io/v1/namespaces/" + in
+		post(t, rbac+"/roles", fmt.Sprintf("{metadata: {name: %s}, rules: [%s]}", ns, rules))
+		post(t, rbac+"/rolebindings", fmt.Sprintf("{metadata: {name: %[1]s}, roleRef: {kind: Role, name: %[1]s}, subjects: [{kind: User, name: %[1]s}]}", ns))
+	}
+	grant(t, `{apiGroups: [""], resources: [namespaces], verbs: [get, list, watch]},
+		{apiGroups: [admissionregistration.k8s.io, flowcontrol.apiserver.k8s.io], resources: ["*"], verbs: [list, watch]},
+		{apiGroups: [authorization.k8s.io], resources: [subjectaccessreviews], verbs: [create]},
+		{apiGroups: [certificates.k8s.io], resources: [podcertificaterequests], verbs: [list, watch]},
+		{apiGroups: [certificates.k8s.io], resources: [podcertificaterequests/status], verbs: [update]},
+		{apiGroups: [certificates.k8s.io], resources: [signers], resourceNames: [example.com/pods], verbs: [sign, attest]},
+		{apiGroups: [certificates.k8s.io], resources: [clustertrustbundles], resourceNames: ["example.com:pods:pods"], verbs: [create, patch]}`, ns)
+	config, path := user(t, ns), filepath.Join(t.TempDir(), "kubeconfig")
+	awaitText(t, config, "/api/v1/namespaces/"+ns+"/secrets/pinnace-ca-pods", "reason", "NotFound")
+	awaitText(t, config, "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication", "kind", "ConfigMap")
+	if err := kube.WriteKubeconfig(path, config); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// awaitText waits until a field of an object is set and contains want.
+func awaitText(t *testing.T, config *rest.Config, path, field, want string) (a answer) {
+	t.Helper()
+	eventually(t, func(context.Context) error {
+		if a = send(t, config, call{path: path}); a.text(field) == "" || !strings.Contains(a.text(field), want) {
+			return fmt.Errorf("%s is empty or lacks %q: %s", field, want, a.raw)
+		}
+		return nil
+	})
+	return a
+}
+
+func verifyClientCertificate(t *testing.T, chain, ca []byte) *x509.Certificate {
+	t.Helper()
+	certificates, err := cert.ParseCertsPEM(chain)
+	if err != nil {
+		t.Fatal(err)
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(ca)
+	if _, err := certificates[0].Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}); err != nil {
+		t.Fatal(err)
+	}
+	return certificates[0]
+}
+
+// signingServer is a server with --signers-config that no APIService points to.
+type signingServer struct {
+	server, host     *rest.Config
+	group, namespace string
+}
+
+// as authenticates to the server with a client certificate of the host.
+func (s signingServer) as(user *rest.Config) signingServer {
+	s.server = rest.CopyConfig(s.server)
+	s.server.CertData, s.server.KeyData = user.CertData, user.KeyData
+	return s
+}
+
+func (s signingServer) creation(t *testing.T, signer string, groups ...string) call {
+	t.Helper()
+	request, _ := pemRequest(t, "system:node:a", groups...)
+	return creation("/apis/"+s.group+"/v1/certificatesigningrequests", fmt.Sprintf(
+		"{metadata: {generateName: signers-}, spec: {signerName: %s, usages: [digital signature, client auth], request: %s}}",
+		signer, base64.StdEncoding.EncodeToString(request)))
+}
+
+// request creates a CSR and returns its path.
+func (s signingServer) request(t *testing.T, signer string, groups ...string) string {
+	t.Helper()
+	c := s.creation(t, signer, groups...)
+	return c.path + "/" + mustSend(t, s.server, c).text("metadata.name")
+}
+
+func (s signingServer) approve(t *testing.T, path string) string {
+	t.Helper()
+	mustSend(t, s.server, merge(path+"/approval", `{status: {conditions: [{type: Approved, status: "True"}]}}`))
+	return path
+}
+
+func (s signingServer) wantIssued(t *testing.T, path string) {
+	t.Helper()
+	issued := awaitText(t, s.server, path, "status.certificate", "").text("status.certificate")
+	secret := mustSend(t, s.host, call{path: "/api/v1/namespaces/" + s.namespace + "/secrets/pinnace-ca-devices"})
+	verifyClientCertificate(t, decodeBase64(t, issued), decodeBase64(t, secret.field("data").(map[string]any)["tls.crt"].(string)))
+}
+
+// events is the path of a CSR's Events in the host.
+func (s signingServer) events(path string) string {
+	return "/api/v1/namespaces/default/events?fieldSelector=involvedObject.apiVersion=" + s.group + "/v1,involvedObject.name=" + filepath.Base(path)
+}
+
+// TestSigners runs two replicas with renamed groups and least privilege.
+func TestSigners(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	serving, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	proxy := shared.cluster.FrontProxyCA()
+	proxyFiles := fmt.Sprintf("certificateFile: %q, keyFile: %q", writeSignersFile(t, string(proxy.CertPEM)), writeSignersFile(t, string(proxy.KeyPEM)))
+	identity := []string{"--kubeconfig=" + signerKubeconfig(t, ns), "--service=" + ns + "/pinnace"}
+	args := append([]string{
+		"--api-group-suffix=pinnace.dev", "--etcd-servers=" + shared.cluster.EtcdEndpoint(), "--etcd-prefix=/" + ns, "--shutdown-delay-duration=0",
+		"--tls-cert-file=" + serving.ServingCertFile, "--tls-private-key-file=" + serving.ServingKeyFile, signersFlag(t, `
+authorities: [{name: devices}, {name: pods}, {name: proxy, `+proxyFiles+`}]
+signers:
+- {signerName: example.com/device, authority: devices, approval: [{name: all, expression: "true"}]}
+- {signerName: example.com/proxy, authority: proxy}
+- {signerName: kubernetes.io/kube-apiserver-client-kubelet, authority: devices, approval: [{name: nodes, subresource: nodeclient}]}
+podSigners:
+- signerName: example.com/pods
+  authority: pods
+  trustDomain: example.com
+  rules: [{name: web, expression: "pod.serviceAccountName == 'web'", message: only for web}]
+`)}, identity...)
+	service, err := newEndpoints(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = service.listener.Close() })
+	lease := "/apis/coordination.k8s.io/v1/namespaces/" + ns + "/leases/pinnace-certificates"
+	var replicas []*replica
+	for range 2 {
+		r, err := startReplica(t.Context(), service, args...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() {
+			if err := r.stop(); err != nil {
+				t.Error(err)
+			}
+		})
+		replicas = append(replicas, r)
+		awaitText(t, admin(t), lease, "spec.holderIdentity", "") // so that the first replica leads
+	}
+	s := signingServer{host: admin(t), group: renamedCertificates, namespace: ns, server: &rest.Config{
+		Host: "https://" + replicas[1].address, TLSClientConfig: rest.TLSClientConfig{CAData: serving.CA.CertPEM},
+	}}.as(admin(t))
+
+	t.Run("approves and signs", func(t *testing.T) { s.wantIssued(t, s.request(t, "example.com/device")) })
+	t.Run("explains an unknown signer", func(t *testing.T) {
+		path := s.request(t, "example.com/typo")
+		awaitText(t, s.host, s.events(path)+",reason=WaitingForApproval", "items.0.message", "example.com/typo is not configured")
+		awaitText(t, s.host, s.events(s.approve(t, path))+",reason=WaitingForSigner", "items.0.message", "example.com/typo is not configured")
+	})
+	t.Run("cleans", func(t *testing.T) {
+		path := s.approve(t, s.request(t, "example.com/external"))
+		mustSend(t, s.server, merge(path+"/status", "{status: {certificate: "+base64.StdEncoding.EncodeToString(expired(t))+"}}"))
+		awaitText(t, s.server, path, "reason", "NotFound")
+	})
+	t.Run("authorizes nodeclient in the renamed group", func(t *testing.T) {
+		request := func(group string) string {
+			grant(t, `{apiGroups: [certificates.pinnace.dev], resources: [certificatesigningrequests], verbs: [create]},
+				{apiGroups: [`+group+`], resources: [certificatesigningrequests/nodeclient], verbs: [create]}`, ns+group)
+			return s.as(user(t, ns+group)).request(t, certificatesv1.KubeAPIServerClientKubeletSignerName, "system:nodes")
+		}
+		s.wantIssued(t, request(renamedCertificates))
+		awaitText(t, s.host, s.events(request(certificatesv1.GroupName)), "items.0.message", "may not create certificatesigningrequests/nodeclient")
+	})
+	t.Run("guards a CA that the host trusts", func(t *testing.T) {
+		path := s.approve(t, s.request(t, "example.com/proxy", "system:masters"))
+		awaitText(t, s.server, path, "status.conditions.1.message", `trusts CA "proxy" for client authentication`)
+		if a := send(t, s.server, s.creation(t, certificatesv1.KubeAPIServerClientSignerName, "system:masters")); a.code != http.StatusForbidden {
+			t.Errorf("got %d, want 403: %s", a.code, a.raw)
+		}
+		_, err := startServer(t, append(identity, signersFlag(t,
+			"authorities: [{name: proxy, "+proxyFiles+"}]\npodSigners: [{signerName: example.com/pods, authority: proxy, trustDomain: example.com}]"))...)
+		if want := `the cluster trusts CA "proxy"`; err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	})
+	t.Run("records and revokes", s.wantRevocation)
+	t.Run("denies a pod", func(t *testing.T) {
+		a := awaitText(t, s.host, requestPodCertificate(t, ns, "other"), "status.conditions.0.type", "Denied")
+		if a.text("status.conditions.0.message") != `rule "web": only for web` || a.text("status.certificateChain") != "" {
+			t.Errorf("unexpected status: %s", a.raw)
+		}
+	})
+	t.Run("the next leader signs CSRs and pods with the same CAs", func(t *testing.T) {
+		bundle := mustSend(t, s.host, call{path: "/apis/certificates.k8s.io/v1/clustertrustbundles/example.com:pods:pods"}).text("spec.trustBundle")
+		if err := replicas[0].stop(); err != nil {
+			t.Fatal(err)
+		}
+		s.wantIssued(t, s.request(t, "example.com/device"))
+		a := awaitText(t, s.host, requestPodCertificate(t, ns, "web"), "status.conditions.0.type", "Issued")
+		leaf := verifyClientCertificate(t, []byte(a.text("status.certificateChain")), []byte(bundle))
+		if got, want := fmt.Sprint(leaf.URIs), "[spiffe://example.com/ns/"+ns+"/sa/web]"; got != want {
+			t.Errorf("got URIs %s, want %s", got, want)
+		}
+	})
+	t.Run("rotates its CAs", s.wantRotation)
+}
+
+// requestPodCertificate creates a node with a pod, requests the shortest certificate as its kubelet, and returns the path.
+func requestPodCertificate(t *testing.T, ns, account string) string {
+	t.Helper()
+	node, core := ns+"-"+account, "/api/v1/namespaces/"+ns
+	nodeUID := post(t, "/api/v1/nodes", "{metadata: {name: "+node+"}}").text("metadata.uid")
+	defer mustSend(t, admin(t), call{method: http.MethodDelete, path: "/api/v1/nodes/" + node})
+	accountUID := post(t, core+"/serviceaccounts", "{metadata: {name: "+account+"}}").text("metadata.uid")
+	podUID := post(t, core+"/pods", fmt.Sprintf(`{metadata: {name: %[1]s}, spec: {serviceAccountName: %[1]s, nodeName: %s, containers: [{name: main, image: app}],
+		volumes: [{name: tls, projected: {sources: [{podCertificate: {signerName: example.com/pods, keyType: ECDSAP256, credentialBundlePath: tls.pem}}]}}]}}`,
+		account, node)).text("metadata.uid")
+	request, _ := pemRequest(t, "")
+	stub, _ := pem.Decode(request)
+	c := creation("/apis/certificates.k8s.io/v1/namespaces/"+ns+"/podcertificaterequests", fmt.Sprintf(`{metadata: {name: %[1]s}, spec: {
+		signerName: example.com/pods, maxExpirationSeconds: 3600, podName: %[1]s, serviceAccountName: %[1]s,
+		nodeName: %s, podUID: %q, serviceAccountUID: %q, nodeUID: %q, stubPKCS10Request: %s}}`,
+		account, node, podUID, accountUID, nodeUID, base64.StdEncoding.EncodeToString(stub.Bytes)))
+	kubelet := user(t, "system:node:"+node, "system:nodes")
+	eventually(t, func(context.Context) error { // admission reads from caches
+		if a := send(t, kubelet, c); a.code != http.StatusCreated {
+			return fmt.Errorf("%d: %s", a.code, a.raw)
+		}
+		return nil
+	})
+	return c.path + "/" + account
+}
+
+// TestSignersInTakeover also covers a host that has no PodCertificateRequests.
+func TestSignersInTakeover(t *testing.T) {
+	h := needHost(t)
+	s := signingServer{host: h.config, group: certificatesv1.GroupName, namespace: h.newNamespace(t)}
+	start := func(signer string) (*rest.Config, error) {
+		return startServer(t, "--kubeconfig="+h.cluster.Kubeconfig(), "--api-group-suffix=", "--service="+s.namespace+"/pinnace", signersFlag(t, `
+authorities: [{name: devices}, {name: pods}]
+signers: [{signerName: `+signer+`, authority: devices}]
+podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: example.com}]`))
+	}
+	_, err := start(certificatesv1.KubeletServingSignerName)
+	if want := "kube-controller-manager serves this signer"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+	if s.server, err = start("example.com/device"); err != nil {
+		t.Fatal(err)
+	}
+	s = s.as(h.config)
+	native := s.approve(t, s.request(t, certificatesv1.KubeAPIServerClientSignerName))
+	s.wantIssued(t, s.approve(t, s.request(t, "example.com/device")))
+	awaitText(t, s.host, s.events(s.approve(t, s.request(t, "example.com/typo"))), "items.0.reason", "WaitingForSigner")
+	if a := mustSend(t, s.host, call{path: s.events(native)}); a.field("items.0") != nil {
+		t.Errorf("a CSR of kube-controller-manager has Events: %s", a.raw)
+	}
+}
+
+// TestCASecretRace lets one replica create the Secret between another's read and write.
+func TestCASecretRace(t *testing.T) {
+	t.Parallel()
+	ns, client := namespace(t), kubernetes.NewForConfigOrDie(admin(t)).CoreV1()
+	fast := newCA(t)
+	load := func(replica string, generated pki.KeyPair, meanwhile func()) {
+		err := casecrets.New(client, ns, "pinnace").Load(t.Context(), "devices", func() (signing.StoredCA, error) {
+			meanwhile()
+			return signing.StoredCA{Certificate: generated.CertPEM, Key: generated.KeyPEM}, nil
+		}, func(ca signing.StoredCA) error {
+			if !bytes.Equal(ca.Certificate, fast.CertPEM) || !bytes.Equal(ca.Key, fast.KeyPEM) {
+				t.Errorf("the %s replica uses %s, want the CA of the fast one", replica, ca)
+			}
+			return nil
+		})
+		if err != nil {
+			t.Error(err)
+		}
+	}
+	load("slow", newCA(t), func() { load("fast", fast, func() {}) })
+	load("later", newCA(t), func() {})
+}
+
+func TestDamagedCASecretIsKept(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	secrets := "/api/v1/namespaces/" + ns + "/secrets"
+	ca := newCA(t)
+	damaged := map[string]string{
+		"empty":     "",
+		"no-key":    fmt.Sprintf("tls.crt: %q", ca.CertPEM),
+		"truncated": fmt.Sprintf("tls.crt: %q, tls.key: %q", ca.CertPEM[:100], ca.KeyPEM),
+		"mismatch":  fmt.Sprintf("tls.crt: %q, tls.key: %q", ca.CertPEM, newCA(t).KeyPEM),
+	}
+	store := casecrets.New(kubernetes.NewForConfigOrDie(admin(t)).CoreV1(), ns, "pinnace")
+	for name, data := range damaged {
+		before := post(t, secrets, "{metadata: {name: pinnace-ca-"+name+"}, stringData: {"+data+"}}")
+		config := &signers.Configuration{TypeMeta: signers.Default().TypeMeta, Authorities: []signers.Authority{{Name: name}}}
+		_, err := signing.New(t.Context(), config, signing.Options{Store: store})
+		if want := "cannot use Secret " + ns + "/pinnace-ca-" + name; err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+		if after := mustSend(t, admin(t), call{path: secrets + "/pinnace-ca-" + name}); after.text("metadata.resourceVersion") != before.text("metadata.resourceVersion") {
+			t.Errorf("the %s Secret was modified", name)
+		}
+	}
+}

@@ -1,0 +1,469 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package aggregated
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"encoding/pem"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const frontProxy = "front-proxy-client"
+
+// as returns config with a certificate.
+func as(config *rest.Config, certificate pki.KeyPair) *rest.Config {
+	out := rest.CopyConfig(config)
+	out.CertData, out.KeyData = certificate.CertPEM, certificate.KeyPEM
+	return out
+}
+
+// issue makes a client certificate.
+func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyPair {
+	t.Helper()
+	out, err := ca.IssueClient(name, groups, time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// newCA makes an authority that nobody has heard of.
+func newCA(t *testing.T) pki.KeyPair {
+	t.Helper()
+	ca, err := pki.NewCA(pki.Terms{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ca
+}
+
+// TestWhoAsks sends requests past the aggregator. Our server believes what kube-apiserver, which trusts the same front proxy,
+// believes itself: a request for a certificate shows who it came from.
+func TestWhoAsks(t *testing.T) {
+	config, in := admin(t), namespace(t)
+	const create = "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [certificatesigningrequests], verbs: [create]}"
+	grant(t, create, "alice", "bob", "system:serviceaccount:"+in+":robot")
+	post(t, "/api/v1/namespaces/"+in+"/serviceaccounts", "{metadata: {name: robot}}")
+	token, err := shared.cluster.ServiceAccountToken(t.Context(), in, "robot")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	anonymous, ours, somebody := rest.AnonymousClientConfig(config), direct(t), pki.KeyPair{}
+	proxy, other := shared.cluster.FrontProxyClient(), issue(t, shared.cluster.FrontProxyCA(), "other")
+	client := func(config *rest.Config) pki.KeyPair {
+		return pki.KeyPair{CertPEM: config.CertData, KeyPEM: config.KeyData}
+	}
+	bob, impostor := client(user(t, "bob", "crew")), client(user(t, frontProxy))
+	alice := http.Header{"X-Remote-User": {"alice"}, "X-Remote-Uid": {"42"}, "X-Remote-Group": {"devs", "ops"}, "X-Remote-Extra-Acme.com%2fproject": {"p1"}}
+	bearer := func(token string, more http.Header) http.Header {
+		out := more.Clone()
+		if out == nil {
+			out = http.Header{}
+		}
+		out.Set("Authorization", "Bearer "+token)
+		return out
+	}
+	const refused, unknown = "403 anonymous", "401"
+	for name, test := range map[string]struct {
+		certificate pki.KeyPair
+		header      http.Header
+		want        string
+	}{
+		"the front proxy for a user":                 {proxy, alice, "201 alice 42 [devs ops system:authenticated] map[acme.com/project:[p1]]"},
+		"the front proxy for two users":              {proxy, http.Header{"X-Remote-User": {"alice", "admin"}}, "201 alice  [system:authenticated] map[]"},
+		"the front proxy for nobody":                 {proxy, nil, unknown},
+		"another name of the front proxy's CA":       {other, alice, unknown},
+		"the name of the front proxy of another CA":  {issue(t, newCA(t), frontProxy), alice, unknown},
+		"the name of the front proxy, a mere client": {impostor, alice, "403 " + frontProxy},
+		"no certificate for a user":                  {somebody, alice, refused},
+		"a client":                                   {bob, nil, "201 bob  [crew system:authenticated]"},
+		"a client for another user":                  {bob, alice, "201 bob  [crew system:authenticated]"},
+		"a token":                                    {somebody, bearer(token.BearerToken, nil), "201 system:serviceaccount:" + in + ":robot"},
+		"a token for another user":                   {somebody, bearer(token.BearerToken, alice), "201 system:serviceaccount:" + in + ":robot"},
+		"a wrong token":                              {somebody, bearer("wrong", nil), unknown},
+		"no credentials":                             {somebody, nil, refused},
+	} {
+		t.Run(name, func(t *testing.T) {
+			request := call{method: http.MethodPost, path: nativeRequests + "?dryRun=All", header: test.header,
+				body: signingRequest("a", "example.com/robot", "", gen.RobotRequest())}
+			native := send(t, as(anonymous, test.certificate), request)
+			request.path, request.body = renamed(request.path), renamed(request.body)
+			got := send(t, as(ours, test.certificate), request)
+			wantSame(t, native, got)
+			if whom := identity(got); !strings.HasPrefix(whom, test.want) {
+				t.Errorf("got %s, want %s: %s", whom, test.want, got.raw)
+			}
+		})
+	}
+}
+
+// identity is who a request for a certificate came from.
+func identity(a answer) string {
+	switch a.code {
+	case http.StatusCreated:
+		extra, _ := a.field("spec.extra").(map[string]any)
+		return fmt.Sprintf("201 %s %s %v %v", a.text("spec.username"), a.text("spec.uid"), a.field("spec.groups"), extra)
+	case http.StatusForbidden:
+		_, after, _ := strings.Cut(a.text("message"), `User "`)
+		name, _, _ := strings.Cut(after, `"`)
+		return "403 " + strings.TrimPrefix(name, "system:")
+	default:
+		return fmt.Sprint(a.code)
+	}
+}
+
+// What somebody is impersonated with arrives as it would at kube-apiserver.
+func TestImpersonation(t *testing.T) {
+	config := rest.CopyConfig(admin(t))
+	config.Impersonate = rest.ImpersonationConfig{UserName: "alice", UID: "77", Groups: []string{"system:masters"}, Extra: map[string][]string{"scopes": {"view"}}}
+	got := both(t, config, call{method: http.MethodPost, path: nativeRequests + "?dryRun=All",
+		body: signingRequest("a", "example.com/robot", "", gen.RobotRequest())})
+	if want := "201 alice 77 [system:masters system:authenticated] map[scopes:[view]]"; identity(got) != want {
+		t.Errorf("got %s, want %s", identity(got), want)
+	}
+}
+
+const (
+	// trustMap is where kube-apiserver tells servers behind it whom to trust.
+	trustMap         = "extension-apiserver-authentication"
+	allowedNames     = "requestheader-allowed-names"
+	proxyAuthorities = "requestheader-client-ca-file"
+)
+
+// A ConfigMap that somebody deletes comes back, and nobody notices.
+func TestDeletedTrust(t *testing.T) {
+	client, err := kubernetes.NewForConfig(admin(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	maps := client.CoreV1().ConfigMaps(metav1.NamespaceSystem)
+	before, err := maps.Get(t.Context(), trustMap, metav1.GetOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := maps.Delete(t.Context(), trustMap, metav1.DeleteOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	ours, list := direct(t), call{path: "/apis/" + renamedApps + "/v1/daemonsets"}
+	eventually(t, func(ctx context.Context) error {
+		mustSend(t, admin(t), list)
+		forged := list
+		forged.header = http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}
+		if a := send(t, as(ours, issue(t, shared.cluster.FrontProxyCA(), "other")), forged); a.code != http.StatusUnauthorized {
+			t.Errorf("somebody who isn't the front proxy got %d: %s", a.code, a.raw)
+		}
+		after, err := maps.Get(ctx, trustMap, metav1.GetOptions{})
+		if err == nil && after.UID == before.UID {
+			err = fmt.Errorf("%s has not been deleted", trustMap)
+		}
+		return err
+	})
+}
+
+// A user who may not read whom to trust is told what to do about it.
+func TestTrustForbidden(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "kubeconfig")
+	if err := kube.WriteKubeconfig(path, user(t, "nobody")); err != nil {
+		t.Fatal(err)
+	}
+	_, err := startServer(t, "--kubeconfig="+path)
+	if err == nil || !strings.Contains(err.Error(), "Role extension-apiserver-authentication-reader") {
+		t.Errorf("got the error %v, want one that names the role", err)
+	}
+}
+
+// webhook is an authorizer that a cluster asks. It lets the user "picky" read what selectors narrow down.
+type webhook struct {
+	*httptest.Server
+	lock  sync.Mutex
+	asked []authorizationv1.ResourceAttributes
+}
+
+func newWebhook(t *testing.T) *webhook {
+	t.Helper()
+	w := &webhook{}
+	w.Server = httptest.NewTLSServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		var review authorizationv1.SubjectAccessReview
+		if err := json.NewDecoder(request.Body).Decode(&review); err != nil {
+			http.Error(response, err.Error(), http.StatusBadRequest)
+			return
+		}
+		if asked := review.Spec.ResourceAttributes; asked != nil && review.Spec.User == "picky" {
+			w.lock.Lock()
+			w.asked = append(w.asked, *asked)
+			w.lock.Unlock()
+			review.Status.Allowed = asked.FieldSelector != nil && asked.LabelSelector != nil
+		}
+		response.Header().Set("Content-Type", jsonType)
+		_ = json.NewEncoder(response).Encode(review)
+	}))
+	t.Cleanup(w.Close)
+	return w
+}
+
+// caPEM is what clients of w trust.
+func caPEM(server *httptest.Server) []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+}
+
+// TestTrust changes whom a cluster of its own trusts. Its steps build on each other.
+func TestTrust(t *testing.T) {
+	needCluster(t)
+	authorizer := newWebhook(t)
+	webhookConfig := filepath.Join(t.TempDir(), "webhook")
+	way := &rest.Config{Host: authorizer.URL, TLSClientConfig: rest.TLSClientConfig{CAData: caPEM(authorizer.Server)}}
+	if err := kube.WriteKubeconfig(webhookConfig, way); err != nil {
+		t.Fatal(err)
+	}
+	cluster := &kube.Cluster{Args: []string{"--requestheader-allowed-names=",
+		"--authorization-mode=Node,Webhook,RBAC", "--authorization-webhook-version=v1", "--authorization-webhook-config-file=" + webhookConfig}}
+	if err := cluster.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := cluster.Stop(withoutEnd(t)); err != nil {
+			t.Error(err)
+		}
+	})
+	c := trusting{cluster: cluster}
+	t.Run("nobody is named", c.nobodyIsNamed)
+	c.publish(t, allowedNames, `["`+frontProxy+`"]`)
+	var err error
+	if c.ours, err = startServer(t, "--kubeconfig="+cluster.Kubeconfig()); err != nil {
+		t.Fatal(err)
+	}
+	t.Run("names change", c.namesChange)
+	t.Run("authorities change", c.authoritiesChange)
+	t.Run("selectors are passed on", func(t *testing.T) { c.selectors(t, authorizer) })
+	t.Run("the cluster is away", c.away)
+	t.Run("no front proxy", c.noFrontProxy)
+}
+
+// trusting are the steps of TestTrust.
+type trusting struct {
+	cluster *kube.Cluster
+	// ours leads to a server that wants names.
+	ours *rest.Config
+}
+
+// client is that of an administrator.
+func (c *trusting) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
+	t.Helper()
+	config, err := c.cluster.User("admin", "system:masters")
+	if err != nil {
+		t.Fatal(err)
+	}
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return config, client
+}
+
+// publish changes what the cluster says about its front proxy.
+func (c *trusting) publish(t *testing.T, key, value string) {
+	t.Helper()
+	_, client := c.client(t)
+	patch, err := json.Marshal(map[string]any{"data": map[string]string{key: value}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Patch(t.Context(), trustMap, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// asAdmin asks a server as a front proxy that speaks for an administrator.
+func asAdmin(t *testing.T, ours *rest.Config, proxy pki.KeyPair) answer {
+	t.Helper()
+	return send(t, as(ours, proxy), call{path: "/apis/" + renamedApps + "/v1/daemonsets",
+		header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}})
+}
+
+// becomes waits until a front proxy is answered with a status.
+func (c *trusting) becomes(t *testing.T, proxy pki.KeyPair, code int) {
+	t.Helper()
+	eventually(t, func(context.Context) error {
+		if a := asAdmin(t, c.ours, proxy); a.code != code {
+			return fmt.Errorf("got %d, want %d: %s", a.code, code, a.raw)
+		}
+		return nil
+	})
+}
+
+func (c *trusting) nobodyIsNamed(t *testing.T) {
+	kubeconfig := "--kubeconfig=" + c.cluster.Kubeconfig()
+	_, err := startServer(t, kubeconfig)
+	if err == nil || !strings.Contains(err.Error(), allowedNames) || !strings.Contains(err.Error(), "--allow-any-proxy-name") {
+		t.Errorf("got the error %v, want one that names what to change", err)
+	}
+	trustful, err := startServer(t, kubeconfig, "--allow-any-proxy-name")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a := asAdmin(t, trustful, issue(t, c.cluster.FrontProxyCA(), "anybody")); a.code != http.StatusOK {
+		t.Errorf("got %d: %s", a.code, a.raw)
+	}
+	if a := asAdmin(t, trustful, issue(t, newCA(t), frontProxy)); a.code != http.StatusUnauthorized {
+		t.Errorf("another authority: got %d: %s", a.code, a.raw)
+	}
+}
+
+func (c *trusting) namesChange(t *testing.T) {
+	proxy, next := c.cluster.FrontProxyClient(), issue(t, c.cluster.FrontProxyCA(), "next")
+	c.becomes(t, proxy, http.StatusOK)
+	c.becomes(t, next, http.StatusUnauthorized)
+	c.publish(t, allowedNames, `["`+frontProxy+`", "next"]`)
+	c.becomes(t, next, http.StatusOK)
+	c.publish(t, allowedNames, `[]`)
+	c.becomes(t, proxy, http.StatusUnauthorized)
+	c.becomes(t, next, http.StatusUnauthorized)
+	c.publish(t, allowedNames, `["`+frontProxy+`"]`)
+	c.becomes(t, proxy, http.StatusOK)
+}
+
+func (c *trusting) authoritiesChange(t *testing.T) {
+	was, next := c.cluster.FrontProxyCA(), newCA(t)
+	proxy := issue(t, next, frontProxy)
+	c.becomes(t, proxy, http.StatusUnauthorized)
+	c.publish(t, proxyAuthorities, string(was.CertPEM)+string(next.CertPEM))
+	c.becomes(t, proxy, http.StatusOK)
+	c.becomes(t, c.cluster.FrontProxyClient(), http.StatusOK)
+	eventually(t, func(context.Context) error {
+		// kube-apiserver adds its own again once a minute.
+		c.publish(t, proxyAuthorities, string(next.CertPEM))
+		if a := asAdmin(t, c.ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
+			return fmt.Errorf("the former authority is still trusted: %d", a.code)
+		}
+		return nil
+	})
+	c.becomes(t, proxy, http.StatusOK)
+	c.publish(t, proxyAuthorities, string(was.CertPEM))
+	c.becomes(t, c.cluster.FrontProxyClient(), http.StatusOK)
+}
+
+func (c *trusting) selectors(t *testing.T, authorizer *webhook) {
+	picky := call{path: "/apis/" + renamedApps + "/v1/namespaces/default/daemonsets", header: http.Header{"X-Remote-User": {"picky"}}}
+	ours := as(c.ours, c.cluster.FrontProxyClient())
+	if a := send(t, ours, picky); a.code != http.StatusForbidden {
+		t.Errorf("without selectors: got %d: %s", a.code, a.raw)
+	}
+	picky.path += "?fieldSelector=metadata.name%3Dmine&labelSelector=app+in+(x,y),!old"
+	if a := send(t, ours, picky); a.code != http.StatusOK {
+		t.Errorf("with selectors: got %d: %s", a.code, a.raw)
+	}
+	authorizer.lock.Lock()
+	defer authorizer.lock.Unlock()
+	asked := authorizationv1.ResourceAttributes{Namespace: "default", Verb: "list", Group: renamedApps, Version: "v1", Resource: "daemonsets"}
+	narrowed := asked
+	narrowed.Name = "mine" // a selector of one name is a name, too
+	narrowed.FieldSelector = &authorizationv1.FieldSelectorAttributes{Requirements: []metav1.FieldSelectorRequirement{
+		{Key: "metadata.name", Operator: metav1.FieldSelectorOpIn, Values: []string{"mine"}}}}
+	narrowed.LabelSelector = &authorizationv1.LabelSelectorAttributes{Requirements: []metav1.LabelSelectorRequirement{
+		{Key: "app", Operator: metav1.LabelSelectorOpIn, Values: []string{"x", "y"}}, {Key: "old", Operator: metav1.LabelSelectorOpDoesNotExist}}}
+	if diff := cmp.Diff([]authorizationv1.ResourceAttributes{asked, narrowed}, authorizer.asked); diff != "" {
+		t.Errorf("what the cluster's authorizer was asked (-want +got):\n%s", diff)
+	}
+}
+
+// Whatever needs an answer of the cluster is refused while there is none.
+func (c *trusting) away(t *testing.T) {
+	if err := c.cluster.StopServer(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	proxy, sets := as(c.ours, c.cluster.FrontProxyClient()), renamed("/apis/apps/v1/daemonsets")
+	t.Run("requests", func(t *testing.T) {
+		for name, test := range map[string]struct {
+			config *rest.Config
+			call
+			code int
+		}{
+			"may he read":       {proxy, call{path: sets, header: http.Header{"X-Remote-User": {"picky"}}}, http.StatusInternalServerError},
+			"whose token is it": {c.ours, call{path: sets, header: http.Header{"Authorization": {"Bearer abc"}}}, http.StatusUnauthorized},
+			"is there such a namespace": {proxy, call{method: http.MethodPost, path: renamed(nativeSets("new")), body: renamed(nativeSet("a", "")),
+				header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}}, http.StatusInternalServerError},
+			"is it alive": {c.ours, call{path: "/livez"}, http.StatusOK},
+		} {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				if a := send(t, test.config, test.call); a.code != test.code {
+					t.Errorf("got %d, want %d: %s", a.code, test.code, a.raw)
+				}
+			})
+		}
+	})
+}
+
+// A cluster whose kube-apiserver has no authority for front proxies is one that nobody can use our groups through: the server stays
+// up, and the APIService says why.
+func (c *trusting) noFrontProxy(t *testing.T) {
+	c.cluster.Args = []string{"--requestheader-client-ca-file=", "--requestheader-allowed-names="}
+	if err := c.cluster.StartServer(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	config, client := c.client(t)
+	maps := client.CoreV1().ConfigMaps(metav1.NamespaceSystem)
+	if err := maps.Delete(t.Context(), trustMap, metav1.DeleteOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, func(ctx context.Context) error {
+		found, err := maps.Get(ctx, trustMap, metav1.GetOptions{})
+		if err == nil && found.Data[proxyAuthorities] != "" {
+			err = fmt.Errorf("there still is %s", proxyAuthorities)
+		}
+		return err
+	})
+	c.becomes(t, c.cluster.FrontProxyClient(), http.StatusUnauthorized)
+	ours, err := startServer(t, "--kubeconfig="+c.cluster.Kubeconfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a := asAdmin(t, ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
+		t.Errorf("got %d: %s", a.code, a.raw)
+	}
+	_, port, _ := strings.Cut(strings.TrimPrefix(ours.Host, "https://"), ":")
+	number, err := strconv.Atoi(port)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := c.cluster.Route(t.Context(), "pinnace-system", "pinnace", number); err != nil {
+		t.Fatal(err)
+	}
+	const services = "/apis/apiregistration.k8s.io/v1/apiservices"
+	mustSend(t, config, call{method: http.MethodPost, path: services, body: "{metadata: {name: v1." + renamedApps + "}, spec: {group: " + renamedApps +
+		", version: v1, groupPriorityMinimum: 1000, versionPriority: 15, service: {namespace: pinnace-system, name: pinnace, port: " + port + "}, caBundle: " +
+		base64.StdEncoding.EncodeToString(ours.CAData) + "}}"})
+	eventually(t, func(context.Context) error {
+		service := mustSend(t, config, call{path: services + "/v1." + renamedApps})
+		if message := service.text("status.conditions.0.message"); !strings.HasSuffix(message, ": 401") {
+			return fmt.Errorf("the APIService says %q, want the status 401", message)
+		}
+		return nil
+	})
+	if a := send(t, config, call{path: "/apis/" + renamedApps + "/v1/daemonsets"}); a.code != http.StatusServiceUnavailable {
+		t.Errorf("through kube-apiserver: got %d: %s", a.code, a.raw)
+	}
+}

@@ -1,0 +1,300 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package apimachinery
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+// createSeveral creates n objects, whose names it returns in the order of a list.
+func (s fixture) createSeveral(t *testing.T, n int) []string {
+	t.Helper()
+	prefix := ts.UniqueName("o")
+	var names []string
+	for i := range n {
+		names = append(names, fmt.Sprintf("%s-%03d", prefix, i))
+		s.create(t, names[i])
+	}
+	return names
+}
+
+// token is what a continue parameter holds (k8s.io/apiserver/pkg/storage/continue.go).
+type token struct {
+	Version         string `json:"v"`
+	ResourceVersion int64  `json:"rv"`
+	Start           string `json:"start"`
+}
+
+func (k token) String() string {
+	// A struct of two strings and a number can always be encoded.
+	data, _ := json.Marshal(k)
+	return base64.RawURLEncoding.EncodeToString(data)
+}
+
+func parseToken(t *testing.T, text string) token {
+	t.Helper()
+	data, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil {
+		t.Fatalf("continue token %q: %v", text, err)
+	}
+	var out token
+	if err := json.Unmarshal(data, &out); err != nil {
+		t.Fatalf("continue token %q: %v", text, err)
+	}
+	return out
+}
+
+// TestListPagination checks that pages are those of one moment: neither a later write nor a later deletion changes what the
+// next pages hold, and all carry the resourceVersion of the first.
+func TestListPagination(t *testing.T) {
+	t.Parallel()
+	forEachKind(t, func(t *testing.T, s fixture) {
+		for _, limit := range []int{1, 2, 3, 6, 7, 100} {
+			t.Run(strconv.Itoa(limit), func(t *testing.T) {
+				t.Parallel()
+				s := s
+				s.label = ts.UniqueName("l")
+				names := s.createSeveral(t, 7)
+				whole := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath()}, http.StatusOK)
+				size := "limit=" + strconv.Itoa(limit)
+				page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(size)}, http.StatusOK)
+				version := page.Text("metadata.resourceVersion")
+				items, _ := page.Field("items").([]any)
+
+				ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: s.path(names[6])})
+				s.createLabelled(t, names[0]+"-late", nil)
+				ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(names[5]), Body: `{"metadata":{"labels":{"late":"yes"}}}`})
+
+				for page.Text("metadata.continue") != "" {
+					if got := len(page.Names()); got != limit {
+						t.Errorf("a page of %d items", got)
+					}
+					page = ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(size, parameter("continue", page.Text("metadata.continue")))}, http.StatusOK)
+					if got := page.Text("metadata.resourceVersion"); got != version {
+						t.Errorf("a page at version %s, the first was at %s", got, version)
+					}
+					more, _ := page.Field("items").([]any)
+					items = append(items, more...)
+				}
+				if diff := cmp.Diff(whole.Field("items"), any(items)); diff != "" {
+					t.Errorf("all pages together (-whole list +pages):\n%s", diff)
+				}
+			})
+		}
+	})
+}
+
+// TestListPaginationToken covers the list metadata that describes the remaining pages.
+func TestListPaginationToken(t *testing.T) {
+	t.Parallel()
+	s := daemonSetFixture(t)
+	names := s.createSeveral(t, 5)
+	list := func(queries ...string) ts.Response {
+		return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, queries...)}, http.StatusOK)
+	}
+	page := list("limit=2")
+	if got := page.Field("metadata.remainingItemCount"); got != 3.0 {
+		t.Errorf("remainingItemCount = %v, want 3", got)
+	}
+	version, err := strconv.ParseInt(page.Text("metadata.resourceVersion"), 10, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	next := parseToken(t, page.Text("metadata.continue"))
+	if diff := cmp.Diff(token{"meta.k8s.io/v1", version, "/" + names[1] + "\x00"}, next); diff != "" {
+		t.Errorf("token (-want +got):\n%s", diff)
+	}
+	page = list("limit=2", parameter("continue", next.String()))
+	if got := page.Field("metadata.remainingItemCount"); got != 1.0 || !cmp.Equal(page.Names(), names[2:4]) {
+		t.Errorf("second page: remainingItemCount = %v, items %v", got, page.Names())
+	}
+	page = list("limit=2", parameter("continue", page.Text("metadata.continue")))
+	if page.Field("metadata.remainingItemCount") != nil || page.Field("metadata.continue") != nil || !cmp.Equal(page.Names(), names[4:]) {
+		t.Errorf("last page: %s", page.Raw)
+	}
+	page = list("limit=2", "labelSelector=test%3D"+s.label)
+	if page.Field("metadata.remainingItemCount") != nil || page.Text("metadata.continue") == "" {
+		t.Errorf("a selector leaves the number of remaining items open: %v", page.Field("metadata"))
+	}
+	page = list("limit=2", "labelSelector=test%3D"+s.label, parameter("continue", token{"meta.k8s.io/v1", version, names[2] + "\x00"}.String()))
+	if page.Field("metadata.remainingItemCount") != nil || page.Field("metadata.continue") != nil || !cmp.Equal(page.Names(), names[3:]) {
+		t.Errorf("the last page of a selection: %s", page.Raw)
+	}
+	page = list(parameter("continue", next.String()))
+	if page.Field("metadata.continue") != nil || !cmp.Equal(page.Names(), names[2:]) {
+		t.Errorf("the rest without a limit: %s", page.Raw)
+	}
+	page = list("limit=1", parameter("continue", next.String()), "fieldSelector=metadata.name%3D"+names[3])
+	if !cmp.Equal(page.Names(), names[3:4]) {
+		t.Errorf("another selector than on the first page: %s", page.Raw)
+	}
+}
+
+// TestListPaginationOfAll covers the number of remaining items of a collection that other tests change meanwhile.
+func TestListPaginationOfAll(t *testing.T) {
+	t.Parallel()
+	for _, root := range []string{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "/apis/apps/v1/daemonsets"} {
+		s := csrFixture(t)
+		if strings.HasSuffix(root, "daemonsets") {
+			s = daemonSetFixture(t)
+		}
+		s.createSeveral(t, 3)
+		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(root, "limit=1")}, http.StatusOK)
+		rest := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(root, parameter("continue", page.Text("metadata.continue")))}, http.StatusOK)
+		if got, want := page.Field("metadata.remainingItemCount"), float64(len(rest.Names())); got != want || want < 2 {
+			t.Errorf("%s: remainingItemCount = %v, but there were %v more", root, got, want)
+		}
+		if rest.Text("metadata.resourceVersion") != page.Text("metadata.resourceVersion") {
+			t.Errorf("%s: the rest is of another version", root)
+		}
+	}
+}
+
+// TestListLimit covers values of the limit, and that lists served from the watch cache have none.
+func TestListLimit(t *testing.T) {
+	t.Parallel()
+	forEachKind(t, func(t *testing.T, s fixture) {
+		names := s.createSeveral(t, 4)
+		live := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath()}, http.StatusOK).Text("metadata.resourceVersion")
+		cases := map[string]struct {
+			query string
+			items int
+			more  bool
+		}{
+			"none":                            {items: 4},
+			"zero":                            {query: "limit=0", items: 4},
+			"negative":                        {query: "limit=-1", items: 4},
+			"less than there are":             {query: "limit=3", items: 3, more: true},
+			"as many as there are":            {query: "limit=4", items: 4},
+			"as many as there can be":         {query: "limit=9223372036854775807", items: 4},
+			"the first of two":                {query: "limit=1&limit=2", items: 1, more: true},
+			"any version":                     {query: "limit=3&resourceVersion=0", items: 4},
+			"any version that is not older":   {query: "limit=3&resourceVersion=0&resourceVersionMatch=NotOlderThan", items: 4},
+			"not older than a version":        {query: "limit=3&resourceVersionMatch=NotOlderThan&resourceVersion=" + live, items: 3, more: true},
+			"exactly a version":               {query: "limit=3&resourceVersionMatch=Exact&resourceVersion=" + live, items: 3, more: true},
+			"a version":                       {query: "limit=3&resourceVersion=" + live, items: 3, more: true},
+			"of one object that was selected": {query: "limit=1&fieldSelector=metadata.name%3D" + names[2], items: 1},
+		}
+		for sentence, tc := range cases {
+			a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query)}, http.StatusOK)
+			more := a.Text("metadata.continue") != ""
+			if s.namespace == "" && tc.items == 4 {
+				// There may be objects of other tests behind a full page.
+				more = false
+			}
+			if len(a.Names()) != tc.items || more != tc.more {
+				t.Errorf("%s: got %d items, continue %q; want %d, more = %t", sentence, len(a.Names()), a.Text("metadata.continue"), tc.items, tc.more)
+			}
+		}
+		for value, message := range map[string]string{
+			"x":                   `strconv.ParseInt: parsing "x": invalid syntax`,
+			"1.5":                 `strconv.ParseInt: parsing "1.5": invalid syntax`,
+			"9223372036854775808": `strconv.ParseInt: parsing "9223372036854775808": value out of range`,
+			"":                    `strconv.ParseInt: parsing "": invalid syntax`,
+		} {
+			got := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath(parameter("limit", value))}).Status()
+			if diff := cmp.Diff(ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: message}, got); diff != "" {
+				t.Errorf("limit %q (-want +got):\n%s", value, diff)
+			}
+		}
+	})
+}
+
+// TestListContinueErrors covers invalid continue tokens and options that conflict with a token.
+func TestListContinueErrors(t *testing.T) {
+	t.Parallel()
+	const invalid = "invalid continue token: continue key is not valid: "
+	raw := func(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
+	cases := map[string]struct{ query, message string }{
+		"no base64":              {query: "continue=*", message: invalid + "illegal base64 data at input byte 0"},
+		"padded base64":          {query: "continue=e30%3D", message: invalid + "illegal base64 data at input byte 3"},
+		"no JSON":                {query: "continue=" + raw("x"), message: invalid + "invalid character 'x' looking for beginning of value"},
+		"an array":               {query: "continue=" + raw("[]"), message: invalid + "json: cannot unmarshal array into Go value of type storage.continueToken"},
+		"no version":             {query: "continue=" + raw("{}"), message: invalid + "server does not recognize this encoded version "},
+		"an unknown version":     {query: "continue=" + token{"meta.k8s.io/v2", 5, "a"}.String(), message: invalid + "server does not recognize this encoded version meta.k8s.io/v2"},
+		"no resource version":    {query: "continue=" + token{"meta.k8s.io/v1", 0, "a"}.String(), message: invalid + "incorrect encoded start resourceVersion (version meta.k8s.io/v1)"},
+		"no start":               {query: "continue=" + token{"meta.k8s.io/v1", 5, ""}.String(), message: invalid + "encoded start key empty (version meta.k8s.io/v1)"},
+		"a start above the root": {query: "continue=" + token{"meta.k8s.io/v1", 5, "../secrets"}.String(), message: invalid + "../secrets"},
+		"a start with //":        {query: "continue=" + token{"meta.k8s.io/v1", 5, "a//b"}.String(), message: invalid + "a//b"},
+		"a resource version beside it": {query: "resourceVersion=5&continue=" + token{"meta.k8s.io/v1", 5, "a"}.String(),
+			message: "specifying resource version is not allowed when using continue"},
+	}
+	forEachKind(t, func(t *testing.T, s fixture) {
+		s.new(t)
+		for sentence, tc := range cases {
+			for _, limit := range []string{"", "limit=1"} {
+				got := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query, limit)}).Status()
+				if diff := cmp.Diff(ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: tc.message}, got); diff != "" {
+					t.Errorf("%s, %s (-want +got):\n%s", sentence, limit, diff)
+				}
+			}
+		}
+		// Version 0 asks for nothing that a token could contradict.
+		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("limit=1")}, http.StatusOK)
+		version, err := strconv.ParseInt(page.Text("metadata.resourceVersion"), 10, 64)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rest := token{"meta.k8s.io/v1", version, "zzz"}.String()
+		if got := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("resourceVersion=0", parameter("continue", rest))}, http.StatusOK).Names(); len(got) != 0 {
+			t.Errorf("got %v after the last key", got)
+		}
+		match := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.listPath("resourceVersionMatch=Exact", parameter("continue", rest))})
+		want := ts.StatusSummary{Code: 422, Reason: "Invalid", Message: `ListOptions.meta.k8s.io "" is invalid: [resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden unless resourceVersion is provided, ` +
+			`resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden when continue is provided]`}
+		if diff := cmp.Diff(want, match.Status()); diff != "" {
+			t.Errorf("a match beside it (-want +got):\n%s", diff)
+		}
+	})
+}
+
+// TestListContinueWithoutConsistency covers the token with version -1 that an expired list returns: it continues from the key
+// at the latest state.
+func TestListContinueWithoutConsistency(t *testing.T) {
+	t.Parallel()
+	s := daemonSetFixture(t)
+	names := s.createSeveral(t, 3)
+	late := names[1] + "-late"
+	s.create(t, late)
+	a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, "limit=2", parameter("continue", token{"meta.k8s.io/v1", -1, names[0] + "\x00"}.String()))}, http.StatusOK)
+	if diff := cmp.Diff([]string{names[1], late}, a.Names()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	next := parseToken(t, a.Text("metadata.continue"))
+	if strconv.FormatInt(next.ResourceVersion, 10) != a.Text("metadata.resourceVersion") {
+		t.Errorf("the next token is for version %d, the page is of %s", next.ResourceVersion, a.Text("metadata.resourceVersion"))
+	}
+}
+
+// TestListPaginationInOtherFormats checks that pages are the same in every representation.
+func TestListPaginationInOtherFormats(t *testing.T) {
+	t.Parallel()
+	s := daemonSetFixture(t)
+	names := s.createSeveral(t, 3)
+	for _, form := range []string{"Table", "PartialObjectMetadataList"} {
+		accept := "application/json;as=" + form + ";g=meta.k8s.io;v=v1"
+		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, "limit=2"), Accept: accept}, http.StatusOK)
+		if got := page.Field("metadata.remainingItemCount"); got != 1.0 || page.Text("kind") != form {
+			t.Errorf("%s: remainingItemCount = %v of a %s", form, got, page.Text("kind"))
+		}
+		rest := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.root, parameter("continue", page.Text("metadata.continue"))), Accept: accept}, http.StatusOK)
+		path := "items.0.metadata.name"
+		if form == "Table" {
+			path = "rows.0.object.metadata.name"
+		}
+		if got := rest.Text(path); got != names[2] {
+			t.Errorf("%s: the second page begins with %q", form, got)
+		}
+	}
+}

@@ -1,0 +1,16 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package apimachinery
+
+import (
+	"context"
+	"os"
+	"testing"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+func TestMain(m *testing.M) {
+	os.Exit(ts.Main(context.Background(), m))
+}

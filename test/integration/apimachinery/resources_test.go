@@ -1,0 +1,509 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package apimachinery
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
+	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+	"github.com/pinnace-io/pinnace/pkg/controllers/systemnamespaces"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// example is what the tests that walk every resource need to know of one.
+type example struct {
+	// stub is a valid object without a name.
+	stub map[string]any
+	// changes is merged into stub to change every top-level field that the resource has, its status included.
+	changes map[string]any
+	// written lists, by endpoint, reset fields that are still written: kube-apiserver resets only their ownership.
+	written map[string][]string
+	// key is where kube-apiserver stores the object in namespace "default" whose name it ends in.
+	key string
+	// storedAs is the version that it's stored as, "" for the served one.
+	storedAs string
+	// namespaced means that the object names its namespace a second time, which is the default one here.
+	namespaced bool
+}
+
+// examples has one row for each served resource; a resource without one fails the tests below.
+func examples() map[string]example {
+	template := map[string]any{
+		"metadata": map[string]any{"labels": map[string]any{"app": "x"}},
+		"spec":     map[string]any{"containers": []any{map[string]any{"name": "c", "image": "img:1"}}},
+	}
+	role := func(key string) example {
+		return example{
+			stub: map[string]any{"rules": []any{map[string]any{"verbs": []any{"get"}, "apiGroups": []any{""}, "resources": []any{"pods"}}}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"rules":    []any{map[string]any{"verbs": []any{"list"}, "apiGroups": []any{""}, "resources": []any{"pods"}}},
+			},
+			key: key,
+		}
+	}
+	binding := func(key string) example {
+		return example{
+			stub: map[string]any{"roleRef": map[string]any{"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "r"}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"subjects": []any{map[string]any{"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": "bound"}},
+			},
+			key: key,
+		}
+	}
+	data := func(key string) example {
+		return example{
+			stub: map[string]any{"data": map[string]any{"a": "b25l"}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"data":     map[string]any{"a": "dHdv"},
+			},
+			key: key,
+		}
+	}
+	return map[string]example{
+		"configmaps": data("/registry/configmaps/default/x"),
+		"secrets":    data("/registry/secrets/default/x"),
+		"daemonsets.apps": {
+			stub: map[string]any{"spec": map[string]any{
+				"selector": map[string]any{"matchLabels": map[string]any{"app": "x"}},
+				"template": template,
+			}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"minReadySeconds": 7},
+				"status": map[string]any{
+					"numberReady": 3, "currentNumberScheduled": 3, "desiredNumberScheduled": 3, "numberMisscheduled": 0,
+					"conditions": []any{map[string]any{"type": "Odd", "status": "True"}},
+				},
+			},
+			key: "/registry/daemonsets/default/x",
+		},
+		"controllerrevisions.apps": {
+			stub:    map[string]any{"data": map[string]any{"a": "b"}, "revision": 1},
+			changes: map[string]any{"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}}, "revision": 2},
+			key:     "/registry/controllerrevisions/default/x",
+		},
+		"certificatesigningrequests.certificates.k8s.io": {
+			stub: map[string]any{"spec": map[string]any{
+				"request": gen.RobotRequest(), "signerName": "example.com/robot", "usages": []any{"client auth"},
+			}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"signerName": "example.com/other", "usages": []any{"server auth"}},
+				"status": map[string]any{
+					"conditions":  []any{map[string]any{"type": "Odd", "status": "True"}},
+					"certificate": gen.RobotCertificate(),
+				},
+			},
+			written: map[string][]string{"status": {"status.conditions"}},
+			key:     "/registry/certificatesigningrequests/x",
+		},
+		"clustertrustbundles.certificates.k8s.io": {
+			stub: map[string]any{"spec": map[string]any{"trustBundle": string(gen.RobotAuthority())}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"trustBundle": "changed\n" + string(gen.RobotAuthority())},
+			},
+			key: "/registry/clustertrustbundles/x", storedAs: "certificates.k8s.io/v1beta1",
+		},
+		"roles.rbac.authorization.k8s.io":               role("/registry/roles/default/x"),
+		"clusterroles.rbac.authorization.k8s.io":        role("/registry/clusterroles/x"),
+		"rolebindings.rbac.authorization.k8s.io":        binding("/registry/rolebindings/default/x"),
+		"clusterrolebindings.rbac.authorization.k8s.io": binding("/registry/clusterrolebindings/x"),
+		"events": {
+			stub: map[string]any{"involvedObject": map[string]any{"namespace": "default", "name": "x"}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"reason":   "Changed", "count": 2,
+			},
+			key: "/registry/events/default/x", namespaced: true,
+		},
+		"events.events.k8s.io": {
+			stub: map[string]any{
+				"regarding": map[string]any{"namespace": "default", "name": "x"}, "eventTime": "2026-01-02T03:04:05.000006Z", "type": "Normal",
+				"action": "Test", "reason": "Tested", "reportingController": "example.com/test", "reportingInstance": "test",
+			},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"series":   map[string]any{"count": 2, "lastObservedTime": "2026-01-02T03:04:06.000006Z"},
+			},
+			key: "/registry/events/default/y", storedAs: "v1", namespaced: true,
+		},
+		"leases.coordination.k8s.io": {
+			stub: map[string]any{"spec": map[string]any{"holderIdentity": "x"}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"holderIdentity": "y"},
+			},
+			key: "/registry/leases/default/x",
+		},
+		"issuedcertificates.pki.pinnace.dev": {
+			stub: map[string]any{"spec": map[string]any{"serialNumber": "01", "signerName": "example.com/x", "request": map[string]any{"name": "x"}}},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"status":   map[string]any{"revocationReason": "superseded"},
+			},
+			key: "/registry/pki.pinnace.dev/issuedcertificates/x",
+		},
+		"certificaterevocations.pki.pinnace.dev": {
+			stub:    map[string]any{"spec": map[string]any{"serialNumber": "01", "authority": "pinnace"}},
+			changes: map[string]any{"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}}},
+			key:     "/registry/pki.pinnace.dev/certificaterevocations/01.pinnace",
+		},
+		"certificateauthorities.pki.pinnace.dev": {
+			stub: map[string]any{},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"publishFor": "1h0m0s"},
+				"status":   map[string]any{"message": "odd"},
+			},
+			key: "/registry/pki.pinnace.dev/certificateauthorities/x",
+		},
+		"namespaces": {
+			stub: map[string]any{},
+			changes: map[string]any{
+				"metadata": map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"spec":     map[string]any{"finalizers": []any{"kubernetes", "example.com/odd"}},
+				"status":   map[string]any{"conditions": []any{map[string]any{"type": "Odd", "status": "True"}}},
+			},
+			key: "/registry/namespaces/x",
+		},
+	}
+}
+
+// servedGroups are the named groups, each with its one version, and upstreamGroups those among them that kube-apiserver has.
+var servedGroups, upstreamGroups = namedGroups()
+
+func namedGroups() (served, upstream []string) {
+	for _, group := range registry.Groups() {
+		if group.Name == "" {
+			continue
+		}
+		served = append(served, group.Name)
+		if scheme.Scheme.IsGroupRegistered(group.Name) {
+			upstream = append(upstream, group.Name)
+		}
+	}
+	return served, upstream
+}
+
+// versionOf returns the one version of a built-in group.
+func versionOf(name string) string {
+	for _, group := range registry.Groups() {
+		if group.Name == name {
+			return group.Version
+		}
+	}
+	return ""
+}
+
+// subresourcesOf adds the hand-written subresource to the declared ones.
+func subresourcesOf(r resource.Resource) []resource.Subresource {
+	if r.Plural == "certificateauthorities" {
+		return append(slices.Clone(r.Subresources), resource.Subresource{Name: "crl", Verbs: []string{"get"}})
+	}
+	return r.Subresources
+}
+
+// served is a resource with its group.
+type served struct {
+	resource.Resource
+	group resource.Group
+}
+
+// name is the resource as in "daemonsets.apps".
+func (s served) name() string {
+	return strings.TrimSuffix(s.Plural+"."+s.group.Name, ".")
+}
+
+// path is the URL of the collection in a namespace.
+func (s served) path(namespace string) string {
+	root := "/apis/" + s.group.Name
+	if s.group.Name == "" {
+		root = "/api"
+	}
+	path := root + "/" + s.group.Version
+	if s.Namespaced {
+		path += "/namespaces/" + namespace
+	}
+	return path + "/" + s.Plural
+}
+
+// object is body as an object of this resource called name.
+func (s served) object(name string, body map[string]any) map[string]any {
+	return overlaid(body, map[string]any{
+		"apiVersion": s.group.GroupVersion().String(), "kind": s.Kind, "metadata": map[string]any{"name": name},
+	})
+}
+
+// everyResource runs body for each resource of the resource table, with its example.
+func everyResource(t *testing.T, body func(*testing.T, served, example)) {
+	t.Helper()
+	rows := examples()
+	for _, group := range registry.Groups() {
+		for _, r := range group.Resources {
+			if !r.Stored() {
+				continue // has no objects
+			}
+			s := served{Resource: r, group: group.Group}
+			row, ok := rows[s.name()]
+			if !ok {
+				t.Errorf("%s is served, but has no row in examples", s.name())
+				continue
+			}
+			delete(rows, s.name())
+			t.Run(s.name(), func(t *testing.T) { body(t, s, row) })
+		}
+	}
+	for name := range rows {
+		t.Errorf("%s has a row in examples, but is not served", name)
+	}
+}
+
+// overlaid returns a copy of base with over merged into it, as a JSON merge patch would.
+func overlaid(base, over map[string]any) map[string]any {
+	out := map[string]any{}
+	for key, value := range base {
+		out[key] = value
+	}
+	for key, value := range over {
+		inner, ok := value.(map[string]any)
+		if old, was := out[key].(map[string]any); ok && was {
+			out[key] = overlaid(old, inner)
+			continue
+		}
+		out[key] = value
+	}
+	return out
+}
+
+func TestResourceStorage(t *testing.T) {
+	t.Parallel()
+	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can read")
+	etcd := ts.StartEtcd(t)
+	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--etcd-servers=" + etcd.Endpoints()[0], "--controllers="}})
+	var keys []string
+	everyResource(t, func(t *testing.T, s served, row example) {
+		ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPost, Path: s.path("default"), Body: s.object(path.Base(row.key), row.stub)})
+		checkStored(t, etcd, config, s, row)
+		keys = append(keys, row.key)
+	})
+	// Whatever else lies in etcd would surprise a kube-apiserver that reads it.
+	all, err := etcd.Get(t.Context(), "/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, kv := range all.Kvs {
+		if !strings.HasPrefix(string(kv.Key), "/registry/keyrings.pinnace.dev/") { // how replicas share CAs
+			got = append(got, string(kv.Key))
+		}
+	}
+	for _, name := range systemnamespaces.Names() {
+		keys = append(keys, "/registry/namespaces/"+name)
+	}
+	policy, err := rbac.NewPolicy()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, role := range policy.ClusterRoles {
+		keys = append(keys, "/registry/clusterroles/"+role.Name)
+	}
+	for _, binding := range policy.ClusterRoleBindings {
+		keys = append(keys, "/registry/clusterrolebindings/"+binding.Name)
+	}
+	slices.Sort(keys)
+	if diff := cmp.Diff(keys, got); diff != "" {
+		t.Errorf("keys in etcd (-want +got):\n%s", diff)
+	}
+}
+
+// checkStored checks that the object of a row lies under its key in kube-apiserver's protobuf envelope, or in JSON if it has no protobuf, and
+// that it can be read.
+func checkStored(t *testing.T, etcd *clientv3.Client, config *rest.Config, s served, row example) {
+	t.Helper()
+	key := row.key
+	stored, err := etcd.Get(t.Context(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(stored.Kvs) != 1 {
+		t.Fatalf("nothing is stored under %s", key)
+	}
+	want := runtime.TypeMeta{APIVersion: ts.OrDefault(row.storedAs, s.group.GroupVersion().String()), Kind: s.Kind}
+	if diff := cmp.Diff(want, storedType(t, s, stored.Kvs[0].Value)); diff != "" {
+		t.Errorf("type of what is stored under %s (-want +got):\n%s", key, diff)
+	}
+	read := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: s.path("default") + "/" + path.Base(key)})
+	if got, want := read.Text("metadata.resourceVersion"), fmt.Sprint(stored.Kvs[0].ModRevision); got != want {
+		t.Errorf("resourceVersion is %s, want the revision of the key, %s", got, want)
+	}
+}
+
+// storedType is the type that stored bytes name.
+func storedType(t *testing.T, s served, value []byte) runtime.TypeMeta {
+	t.Helper()
+	if !s.Protobuf() {
+		var named runtime.TypeMeta
+		if err := json.Unmarshal(value, &named); err != nil {
+			t.Fatalf("%s is not stored as JSON: %v: %q", s.name(), err, value)
+		}
+		return named
+	}
+	envelope, ok := bytes.CutPrefix(value, []byte("k8s\x00"))
+	if !ok {
+		t.Fatalf("%s is not stored as protobuf: %q", s.name(), value)
+	}
+	var unknown runtime.Unknown
+	if err := unknown.Unmarshal(envelope); err != nil {
+		t.Fatalf("%s is stored without an envelope: %v", s.name(), err)
+	}
+	return unknown.TypeMeta
+}
+
+func TestResourceDiscovery(t *testing.T) {
+	t.Parallel()
+	everyResource(t, func(t *testing.T, s served, _ example) {
+		root := strings.TrimSuffix(s.path("x"), "/"+s.Plural)
+		root = strings.TrimSuffix(root, "/namespaces/x")
+		list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: root})
+		got := map[string]any{}
+		for i := range list.Field("resources").([]any) {
+			name := list.Text(fmt.Sprintf("resources.%d.name", i))
+			if name == s.Plural || strings.HasPrefix(name, s.Plural+"/") {
+				got[name] = list.Field(fmt.Sprintf("resources.%d.verbs", i))
+			}
+		}
+		want := map[string]any{s.Plural: asAny(s.Verbs)}
+		for _, sub := range subresourcesOf(s.Resource) {
+			want[s.Plural+"/"+sub.Name] = asAny(sub.Verbs)
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("endpoints and verbs (-declared +discovered):\n%s", diff)
+		}
+	})
+}
+
+func TestResourceResetFields(t *testing.T) {
+	t.Parallel()
+	namespace := ts.NewNamespace(t)
+	everyResource(t, func(t *testing.T, s served, row example) {
+		endpoints := append([]resource.Subresource{{Verbs: s.Verbs, ResetFields: s.ResetFields}}, s.Subresources...)
+		for _, endpoint := range endpoints {
+			t.Run(ts.OrDefault(endpoint.Name, "main"), func(t *testing.T) {
+				checkReset(t, resetCase{served: s, example: row, endpoint: endpoint, namespace: namespace})
+			})
+		}
+	})
+}
+
+type resetCase struct {
+	served
+	example
+	endpoint  resource.Subresource
+	namespace string
+}
+
+// checkReset writes every field of an object through one endpoint and checks that the fields which the endpoint resets
+// have kept their values and are not owned by the writer.
+func checkReset(t *testing.T, c resetCase) {
+	t.Helper()
+	name := ts.UniqueName("reset")
+	if c.namespaced {
+		c.namespace = "default"
+	}
+	if c.Plural == "certificaterevocations" { // named after the serial number, which can be revoked only once
+		c.stub = overlaid(c.stub, map[string]any{"spec": map[string]any{"serialNumber": fmt.Sprintf("%x", name)}})
+	}
+	before := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: c.path(c.namespace), Body: c.served.object(name, c.stub)})
+	name = before.Text("metadata.name")
+	object := c.path(c.namespace) + "/" + name
+	write := ts.Request{
+		Method: http.MethodPatch, ContentType: ts.ApplyPatch,
+		Path: strings.TrimSuffix(object+"/"+c.endpoint.Name, "/") + "?fieldManager=writer&force=true",
+		Body: overlaid(c.served.object(name, c.stub), c.changes),
+	}
+	if !slices.Contains(c.endpoint.Verbs, "patch") {
+		write.Method, write.ContentType = http.MethodPut, ts.ContentJSON
+		write.Path = strings.Replace(write.Path, "&force=true", "", 1)
+		write.Body = overlaid(before.Object, c.changes)
+	}
+	ts.MustSend(t, write)
+	after := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: object})
+
+	// A generated /status endpoint ignores metadata.
+	changedStatus := c.endpoint.Name == "status" && c.group.Name == "pki.pinnace.dev" && cmp.Equal(after.Field("status"), c.changes["status"])
+	if after.Text("metadata.labels.changed") != "yes" && !changedStatus {
+		t.Errorf("the write had no effect: %s", after.Raw)
+	}
+	owned := ownedBy(t, after, "writer")
+	for _, path := range c.endpoint.ResetFields {
+		compared := path
+		if path == "metadata" { // the server itself changes other parts of it
+			compared = "metadata.labels"
+		}
+		if diff := cmp.Diff(before.Field(compared), after.Field(compared)); diff != "" && !slices.Contains(c.written[c.endpoint.Name], path) {
+			t.Errorf("%s is reset by the endpoint, but has changed (-before +after):\n%s", path, diff)
+		}
+		var steps []any
+		for _, step := range strings.Split(path, ".") {
+			steps = append(steps, step)
+		}
+		reset := fieldpath.NewSet(fieldpath.MakePathOrDie(steps...))
+		if left := owned.Difference(owned.RecursiveDifference(reset)); !left.Empty() {
+			t.Errorf("%s is reset by the endpoint, but the writer owns %s", path, left)
+		}
+	}
+}
+
+// ownedBy is the set of fields that managedFields say manager owns.
+func ownedBy(t *testing.T, a ts.Response, manager string) *fieldpath.Set {
+	t.Helper()
+	owned := fieldpath.NewSet()
+	entries, _ := a.Field("metadata.managedFields").([]any)
+	for _, entry := range entries {
+		entry := entry.(map[string]any)
+		if entry["manager"] != manager {
+			continue
+		}
+		data, err := json.Marshal(entry["fieldsV1"])
+		if err != nil {
+			t.Fatal(err)
+		}
+		set := fieldpath.NewSet()
+		if err := set.FromJSON(bytes.NewReader(data)); err != nil {
+			t.Fatal(err)
+		}
+		owned = owned.Union(set)
+	}
+	return owned
+}
+
+func asAny(values []string) any {
+	out := make([]any, 0, len(values))
+	for _, value := range values {
+		out = append(out, value)
+	}
+	return out
+}

@@ -1,0 +1,302 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"bytes"
+	"crypto/elliptic"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/json"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/types"
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+// eventsOf returns a request's audit events that were written before its response.
+func eventsOf(t *testing.T, log string, a ts.Response) []auditv1.Event {
+	t.Helper()
+	content, err := os.ReadFile(log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var events []auditv1.Event
+	for line := range strings.Lines(string(content)) {
+		var event auditv1.Event
+		if err := json.Unmarshal([]byte(line), &event); err != nil {
+			t.Fatalf("%s is no event: %v", line, err)
+		}
+		if event.AuditID == types.UID(a.Header.Get("Audit-Id")) {
+			events = append(events, event)
+		}
+	}
+	return events
+}
+
+// recorder is an audit webhook.
+type recorder struct {
+	mu     sync.Mutex
+	events map[types.UID]auditv1.Event
+}
+
+// ServeHTTP takes a list of events.
+func (r *recorder) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+	var list auditv1.EventList
+	if err := json.NewDecoder(request.Body).Decode(&list); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, event := range list.Items {
+		r.events[event.AuditID] = event
+	}
+}
+
+func (r *recorder) event(a ts.Response) (auditv1.Event, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	event, found := r.events[types.UID(a.Header.Get("Audit-Id"))]
+	return event, found
+}
+
+// webhook starts an audit webhook and returns its kubeconfig.
+func webhook(t *testing.T) (*recorder, string) {
+	t.Helper()
+	r := &recorder{events: map[types.UID]auditv1.Event{}}
+	server := httptest.NewServer(r)
+	t.Cleanup(server.Close)
+	path := filepath.Join(t.TempDir(), "webhook.kubeconfig")
+	ts.WriteFile(t, path, fmt.Sprintf(`{apiVersion: v1, kind: Config, clusters: [{name: a, cluster: {server: %q}}], contexts: [{name: a, context: {cluster: a}}], current-context: a}`, server.URL))
+	return r, path
+}
+
+// bodies reports which bodies an event has.
+func bodies(event auditv1.Event) string {
+	out := string(event.Level)
+	if event.RequestObject != nil {
+		out += " request"
+	}
+	if event.ResponseObject != nil {
+		out += " response"
+	}
+	return out
+}
+
+// Every level, at both backends at once.
+func TestAuditLevels(t *testing.T) {
+	t.Parallel()
+	ts.SkipIfExternal(t, "the test starts a server with flags")
+	dir := t.TempDir()
+	ts.WriteFile(t, filepath.Join(dir, "policy.yaml"), `apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived]
+rules:
+- {level: RequestResponse, verbs: [create]}
+- {level: Request, verbs: [patch]}
+- {level: Metadata, verbs: [get]}
+- {level: None}
+`)
+	hook, kubeconfig := webhook(t)
+	log := filepath.Join(dir, "audit.log")
+	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{
+		"--audit-policy-file=" + filepath.Join(dir, "policy.yaml"), "--audit-log-path=" + log,
+		"--audit-webhook-config-file=" + kubeconfig, "--audit-webhook-mode=blocking",
+	}})
+	const path = "/api/v1/namespaces"
+	for _, test := range []struct {
+		call ts.Request
+		want string
+	}{
+		{ts.Request{Method: http.MethodPost, Path: path, Body: `{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "audited"}}`}, "RequestResponse request response"},
+		{ts.Request{Method: http.MethodPatch, Path: path + "/audited", ContentType: ts.MergePatch, Body: `{"metadata": {"labels": {"a": "b"}}}`}, "Request request"},
+		{ts.Request{Method: http.MethodGet, Path: path + "/audited"}, "Metadata"},
+		{ts.Request{Method: http.MethodGet, Path: path}, ""},
+	} {
+		test.call.Config = config
+		a := ts.MustSend(t, test.call)
+		var logged string
+		if events := eventsOf(t, log, a); len(events) > 0 {
+			logged = bodies(events[0])
+		}
+		if logged != test.want {
+			t.Errorf("%s %s is logged as %q, want %q", test.call.Method, test.call.Path, logged, test.want)
+		}
+		event, found := hook.event(a)
+		if found != (test.want != "") || found && bodies(event) != test.want {
+			t.Errorf("%s %s is sent as %q, want %q", test.call.Method, test.call.Path, bodies(event), test.want)
+		}
+	}
+}
+
+// A log without managedFields is one, and clients get theirs.
+func TestAuditOfListsWithoutManagedFields(t *testing.T) {
+	t.Parallel()
+	ts.SkipIfExternal(t, "the test starts a server with flags")
+	dir := t.TempDir()
+	policy, log := filepath.Join(dir, "policy.yaml"), filepath.Join(dir, "audit.log")
+	ts.WriteFile(t, policy, `apiVersion: audit.k8s.io/v1
+kind: Policy
+omitManagedFields: true
+omitStages: [RequestReceived]
+rules:
+- {level: RequestResponse, verbs: [list]}
+`)
+	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--audit-policy-file=" + policy, "--audit-log-path=" + log}})
+	for _, when := range []string{"first", "again"} {
+		a := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/apis/rbac.authorization.k8s.io/v1/clusterroles"})
+		if a.Field("items.0.metadata.managedFields") == nil {
+			t.Errorf("%s: the client gets no managedFields", when)
+		}
+		events := eventsOf(t, log, a)
+		if len(events) != 1 || events[0].ResponseObject == nil || bytes.Contains(events[0].ResponseObject.Raw, []byte("managedFields")) {
+			t.Errorf("%s: the log should have the list once, without managedFields", when)
+		}
+	}
+}
+
+// The default policy records approvals, signing, other writes and rejected requests, but never secrets.
+func TestDefaultAuditPolicy(t *testing.T) {
+	t.Parallel()
+	ts.SkipIfExternal(t, "the policy is ours")
+	log := filepath.Join(t.TempDir(), "audit.log")
+	hook, kubeconfig := webhook(t)
+	environment := &envtest.Environment{Args: []string{"--audit-log-path=" + log, "--audit-webhook-config-file=" + kubeconfig, "--audit-webhook-mode=blocking"}}
+	config := ts.StartEnvironment(t, environment)
+	bob, err := environment.AddUser("bob")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// A private key is appended to both the request and the certificate.
+	key, err := x509.MarshalPKCS8PrivateKey(ts.ECDSAKey(t, elliptic.P256()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	secret := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})
+	body := ts.CSR(t, "robot")
+	spec, _ := body["spec"].(map[string]any)
+	request, err := base64.StdEncoding.DecodeString(fmt.Sprint(spec["request"]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec["request"] = append(request, secret...)
+	applied, err := json.Marshal(body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	body["metadata"] = map[string]any{"name": "robot", "annotations": map[string]string{"kubectl.kubernetes.io/last-applied-configuration": string(applied)}}
+	certificate := gen.RobotCertificate()
+
+	mistaken := ts.CSR(t, "mistaken")
+	spec, _ = mistaken["spec"].(map[string]any)
+	spec["request"] = secret
+
+	const token = "this-is-a-secret-token"
+	for _, test := range []struct {
+		what string
+		call ts.Request
+		code int
+		want string
+	}{
+		{"a request for a certificate", ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: body}, 201, "Metadata"},
+		{"a key instead of a request, which the error quotes", ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: mistaken}, 422, "Metadata"},
+		{"its approval", ts.Request{Method: http.MethodPatch, Path: ts.CSRPath("robot", "approval"), ContentType: ts.MergePatch, Body: ts.WithConditions(ts.Condition("Approved"))}, 200, "RequestResponse request response"},
+		{"a certificate with a key", ts.Request{Method: http.MethodPatch, Path: ts.CSRPath("robot", "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(append(certificate, secret...))}, 422, "RequestResponse request response"},
+		{"the certificate", ts.Request{Method: http.MethodPatch, Path: ts.CSRPath("robot", "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(certificate)}, 200, "RequestResponse request response"},
+		{"a namespace", ts.Request{Method: http.MethodPost, Path: "/api/v1/namespaces", Body: `{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "audited"}}`}, 201, "Metadata"},
+		{"a review of a token", ts.Request{Method: http.MethodPost, Path: "/apis/authentication.k8s.io/v1/tokenreviews", Body: `{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": {"token": "` + token + `"}}`}, 0, "Metadata"},
+		{"a read", ts.Request{Method: http.MethodGet, Path: ts.CSRPath("robot")}, 200, ""},
+		{"a list", ts.Request{Method: http.MethodGet, Path: ts.CSRsPath}, 200, ""},
+		{"a watch", ts.Request{Method: http.MethodGet, Path: ts.CSRsPath + "?watch=true&timeoutSeconds=1"}, 200, ""},
+		{"discovery", ts.Request{Method: http.MethodGet, Path: "/apis"}, 200, ""},
+		{"health", ts.Request{Method: http.MethodGet, Path: "/readyz", Accept: "*/*"}, 200, ""},
+		{"health, with a token that nobody knows", ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/livez"}, 401, ""},
+		{"a read that is refused", ts.Request{Config: bob, Method: http.MethodGet, Path: ts.CSRsPath}, 403, "Metadata"},
+		{"a watch that is refused", ts.Request{Config: bob, Method: http.MethodGet, Path: ts.CSRsPath + "?watch=true"}, 403, "Metadata, Metadata"},
+		{"a path that is refused", ts.Request{Config: rest.AnonymousClientConfig(config), Method: http.MethodGet, Path: "/metrics"}, 403, "Metadata"},
+		{"an approval that is refused", ts.Request{Config: bob, Method: http.MethodPatch, Path: ts.CSRPath("robot", "approval"), ContentType: ts.MergePatch, Body: ts.WithConditions(ts.Condition("Denied"))}, 403, "RequestResponse response"},
+		{"a token that nobody knows", ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: ts.CSRsPath}, 401, "Metadata"},
+		{"a lease", ts.Request{Method: http.MethodPut, Path: "/apis/coordination.k8s.io/v1/namespaces/default/leases/a", Body: "{}"}, 0, ""},
+	} {
+		if test.call.Config == nil {
+			test.call.Config = config
+		}
+		a := ts.Send(t, test.call)
+		if test.code != 0 && a.Code != test.code {
+			t.Errorf("%s: answered %d, want %d: %s", test.what, a.Code, test.code, a.Raw)
+		}
+		var got []string
+		for _, event := range eventsOf(t, log, a) {
+			got = append(got, bodies(event))
+			if event.ResponseStatus == nil || int(event.ResponseStatus.Code) != a.Code {
+				t.Errorf("%s: the event is about status %v", test.what, event.ResponseStatus)
+			}
+		}
+		if diff := cmp.Diff(test.want, strings.Join(got, ", ")); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", test.what, diff)
+		}
+		if _, found := hook.event(a); found != (test.want != "") {
+			t.Errorf("%s: the webhook was told: %t", test.what, found)
+		}
+	}
+
+	content, err := os.ReadFile(log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for what, pattern := range map[string]string{"a private key": "PRIVATE KEY-----", "a token": token, "managedFields": "managedFields"} {
+		if strings.Contains(string(content), pattern) {
+			t.Errorf("the log has %s", what)
+		}
+	}
+	// Base64 has three ways to write a text, by where it begins.
+	for _, run := range regexp.MustCompile(`[A-Za-z0-9+/]{40,}={0,2}`).FindAllString(string(content), -1) {
+		if decoded, err := io.ReadAll(base64.NewDecoder(base64.StdEncoding, strings.NewReader(run))); err == nil && strings.Contains(string(decoded), "PRIVATE KEY") {
+			t.Error("the log has a private key in base64")
+		}
+	}
+	if !strings.Contains(string(content), base64.StdEncoding.EncodeToString(certificate)) {
+		t.Error("the log doesn't have the certificate that was signed")
+	}
+}
+
+// A policy that was printed and passed back does the same.
+func TestAuditPolicyCanBeCopied(t *testing.T) {
+	t.Parallel()
+	policy, err := exec.Command(ts.Binary(t), "audit-policy").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	ts.WriteFile(t, filepath.Join(dir, "policy.yaml"), string(policy))
+	log := filepath.Join(dir, "audit.log")
+	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--audit-policy-file=" + filepath.Join(dir, "policy.yaml"), "--audit-log-path=" + log}})
+	read := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces"}, http.StatusOK)
+	refused := ts.MustSend(t, ts.Request{Config: rest.AnonymousClientConfig(config), Method: http.MethodGet, Path: "/api/v1/namespaces"}, http.StatusForbidden)
+	if events := eventsOf(t, log, read); len(events) > 0 {
+		t.Errorf("a read was recorded: %+v", events)
+	}
+	if events := eventsOf(t, log, refused); len(events) != 1 {
+		t.Errorf("there are %d events about what was refused, want 1", len(events))
+	}
+}

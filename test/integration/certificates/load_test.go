@@ -1,0 +1,193 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certificates
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+)
+
+const (
+	// leaked are the requests that nobody needs any more.
+	leaked = 100_000
+	// windows are how often ordinary requests are measured for a window, every second time while the cleaner works. Whatever else the machine does
+	// befalls both alike.
+	windows, window = 20, 5 * time.Second
+	// pause is between two rounds of ordinary requests, of which each has four.
+	pause = 20 * time.Millisecond
+)
+
+// BenchmarkCleaning makes 100,000 CertificateSigningRequests, which are then cleaned away. It shows how long ordinary requests take, of which there
+// are some 200 in a second, while the cleaner rests and while it works, and how fast that is:
+//
+//	go test ./test/integration/certificates -run '^$' -bench Cleaning -benchtime 1x -timeout 1h
+func BenchmarkCleaning(b *testing.B) {
+	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nretention: {pending: 1m}"))
+	if err != nil {
+		b.Fatal(err)
+	}
+	made, err := signing.New(b.Context(), config, signing.Options{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: patience, StopTimeout: patience}
+		config, err := server.Start(b.Context())
+		if err != nil {
+			b.Fatal(err)
+		}
+		begin := time.Now()
+		leak(b, config)
+		b.ReportMetric(leaked/time.Since(begin).Seconds(), "created/s")
+		time.Sleep(time.Until(begin.Add(2 * time.Minute))) // some are due by then
+
+		requests := &paused{CertificateSigningRequestInterface: connect(b, config).CertificatesV1().CertificateSigningRequests()}
+		requests.gate.Lock()
+		ctx, end := context.WithCancel(b.Context())
+		informer := informers.NewSharedInformerFactory(connect(b, config), 0).Certificates().V1().CertificateSigningRequests().Informer()
+		go informer.RunWithContext(ctx)
+		cache.WaitForCacheSync(ctx.Done(), informer.HasSynced)
+		cleaner := certificatecleaning.New(certificatecleaning.Config{Config: certificaterequests.Config{
+			Requests: requests, Informer: informer, Signers: func() *signing.Signers { return made }, Metrics: certificaterequests.NewMetrics(),
+		}})
+		var cleaning sync.WaitGroup
+		cleaning.Go(func() { cleaner.Run(ctx) })
+
+		var resting, working []time.Duration
+		for range windows / 2 {
+			resting = append(resting, ordinary(b, config)...)
+			requests.gate.Unlock()
+			working = append(working, ordinary(b, config)...)
+			requests.gate.Lock()
+		}
+		requests.gate.Unlock()
+		end()
+		cleaning.Wait()
+		b.ReportMetric(float64(requests.deleted.Load())/(windows/2*window).Seconds(), "cleaned/s")
+		for name, took := range map[string][]time.Duration{"resting": resting, "working": working} {
+			slices.Sort(took)
+			for _, share := range []int{50, 99} {
+				b.ReportMetric(float64(took[len(took)*share/100].Microseconds())/1000, fmt.Sprintf("p%d-%s-ms", share, name))
+			}
+		}
+		if err := server.Stop(context.WithoutCancel(b.Context())); err != nil {
+			b.Error(err)
+		}
+	}
+}
+
+// paused deletes nothing while somebody holds its gate.
+type paused struct {
+	certificatesclient.CertificateSigningRequestInterface
+	gate    sync.RWMutex
+	deleted atomic.Int64
+}
+
+func (p *paused) Delete(ctx context.Context, name string, o metav1.DeleteOptions) error {
+	p.gate.RLock()
+	defer p.gate.RUnlock()
+	err := p.CertificateSigningRequestInterface.Delete(ctx, name, o)
+	if err == nil {
+		p.deleted.Add(1)
+	}
+	return err
+}
+
+// leak creates requests that nobody decides on.
+func leak(b *testing.B, config *rest.Config) {
+	b.Helper()
+	client := connect(b, config)
+	var number atomic.Int64
+	var creating sync.WaitGroup
+	for range 16 {
+		creating.Go(func() {
+			for i := number.Add(1); i <= leaked; i = number.Add(1) {
+				if _, err := client.CertificatesV1().CertificateSigningRequests().Create(b.Context(), gen.CSR(fmt.Sprintf("leaked-%d", i)), metav1.CreateOptions{}); err != nil {
+					b.Error(err)
+					return
+				}
+			}
+		})
+	}
+	creating.Wait()
+}
+
+// ordinary creates, reads, changes and deletes DaemonSets for a window, and returns how long each request took. They begin when it's their time,
+// however long others take.
+func ordinary(b *testing.B, config *rest.Config) []time.Duration {
+	b.Helper()
+	client := connect(b, config).AppsV1().DaemonSets(metav1.NamespaceDefault)
+	var lock sync.Mutex
+	var took []time.Duration
+	measure := func(ask func() error) {
+		begin := time.Now()
+		err := ask()
+		lock.Lock()
+		defer lock.Unlock()
+		took = append(took, time.Since(begin))
+		if err != nil {
+			b.Error(err)
+		}
+	}
+	var asking sync.WaitGroup
+	ticker := time.NewTicker(pause)
+	defer ticker.Stop()
+	for i := range window / pause {
+		<-ticker.C
+		asking.Go(func() {
+			set := daemonSet(fmt.Sprintf("agent-%d", i))
+			measure(func() error { _, err := client.Create(b.Context(), set, metav1.CreateOptions{}); return err })
+			measure(func() (err error) { set, err = client.Get(b.Context(), set.Name, metav1.GetOptions{}); return err })
+			set.Labels = map[string]string{"changed": "yes"}
+			measure(func() error { _, err := client.Update(b.Context(), set, metav1.UpdateOptions{}); return err })
+			measure(func() error { return client.Delete(b.Context(), set.Name, metav1.DeleteOptions{}) })
+		})
+	}
+	asking.Wait()
+	return took
+}
+
+func connect(b *testing.B, config *rest.Config) kubernetes.Interface {
+	b.Helper()
+	config = rest.CopyConfig(config)
+	config.ContentType = runtime.ContentTypeProtobuf
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return client
+}
+
+func daemonSet(name string) *appsv1.DaemonSet {
+	labels := map[string]string{"app": name}
+	return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: appsv1.DaemonSetSpec{
+		Selector: &metav1.LabelSelector{MatchLabels: labels},
+		Template: corev1.PodTemplateSpec{
+			ObjectMeta: metav1.ObjectMeta{Labels: labels},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "registry.example/agent:1"}}},
+		},
+	}}
+}

@@ -1,0 +1,209 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certificates
+
+import (
+	"crypto/x509/pkix"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/component-base/metrics/testutil"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+// monitoring is where the dashboard and the rules are.
+var monitoring = filepath.Join("..", "..", "..", "artifacts", "monitoring")
+
+// TestMonitoring holds the dashboard and the alerts to what a server shows that has issued, refused and left requests: a metric or a label with
+// another name would leave a panel empty, and an alert silent, without anybody noticing.
+func TestMonitoring(t *testing.T) {
+	t.Parallel()
+	shown := showEverything(t)
+	for place, used := range map[string][]use{"dashboard.json": readDashboard(t), "rules.yaml": readRules(t)} {
+		if len(used) < 10 {
+			t.Errorf("%s has %d queries", place, len(used))
+		}
+		for _, u := range used {
+			q, err := parseQuery(u.query)
+			if err != nil {
+				t.Errorf("%s: %s: %v", place, u.name, err)
+				continue
+			}
+			if u.name == "PinnacePodCertificatesFail" {
+				continue // the metric needs a host cluster; internal/pki/podsigner checks this alert
+			}
+			for _, missing := range q.check(shown) {
+				t.Errorf("%s: %s: the server doesn't show %s", place, u.name, missing)
+			}
+			answered := q.answered(shown)
+			for _, label := range u.labels {
+				if !slices.Contains(answered, label) {
+					t.Errorf("%s: %s shows the label %s, which the answer doesn't have", place, u.name, label)
+				}
+			}
+		}
+	}
+}
+
+// use is a query in its place.
+type use struct {
+	name, query string
+	// labels are those that a legend, a column or a message shows.
+	labels []string
+}
+
+func readDashboard(t *testing.T) []use {
+	t.Helper()
+	var dashboard struct {
+		Templating struct {
+			List []struct{ Name, Type, Definition string }
+		}
+		Panels []struct {
+			Title, Description, Type string
+			Targets                  []struct{ Expr, LegendFormat string }
+			Transformations          []struct {
+				Options struct{ RenameByName map[string]string }
+			}
+		}
+	}
+	content, err := os.ReadFile(filepath.Join(monitoring, "dashboard.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(content, &dashboard); err != nil {
+		t.Fatal(err)
+	}
+	var used []use
+	values := regexp.MustCompile(`^label_values\((\w+)(\{.*\})?, (\w+)\)$`)
+	for _, variable := range dashboard.Templating.List {
+		if variable.Type != "query" {
+			continue
+		}
+		match := values.FindStringSubmatch(variable.Definition)
+		if match == nil {
+			t.Fatalf("the variable %s is %s, want label_values", variable.Name, variable.Definition)
+		}
+		used = append(used, use{name: variable.Name, query: match[1] + "{" + strings.Trim(match[2], "{}") + "}", labels: match[3:]})
+	}
+	legend := regexp.MustCompile(`{{\s*(\w+)\s*}}`)
+	for _, panel := range dashboard.Panels {
+		if panel.Type != "row" && (panel.Description == "" || len(panel.Targets) == 0) {
+			t.Errorf("the panel %q has no description, or no query", panel.Title)
+		}
+		for _, target := range panel.Targets {
+			u := use{name: panel.Title, query: target.Expr}
+			for _, match := range legend.FindAllStringSubmatch(target.LegendFormat, -1) {
+				u.labels = append(u.labels, match[1])
+			}
+			for _, transformation := range panel.Transformations {
+				for column := range transformation.Options.RenameByName {
+					if column != "Value" {
+						u.labels = append(u.labels, column)
+					}
+				}
+			}
+			used = append(used, u)
+		}
+	}
+	return used
+}
+
+func readRules(t *testing.T) []use {
+	t.Helper()
+	var file struct {
+		Groups []struct {
+			Rules []struct {
+				Alert, Expr string
+				Annotations map[string]string
+			}
+		}
+	}
+	content, err := os.ReadFile(filepath.Join(monitoring, "rules.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := yaml.Unmarshal(content, &file); err != nil {
+		t.Fatal(err)
+	}
+	var used []use
+	label := regexp.MustCompile(`\$labels\.(\w+)`)
+	for _, group := range file.Groups {
+		for _, rule := range group.Rules {
+			u := use{name: rule.Alert, query: rule.Expr}
+			for _, annotation := range []string{"summary", "description"} {
+				if rule.Annotations[annotation] == "" {
+					t.Errorf("%s has no %s", rule.Alert, annotation)
+				}
+				for _, match := range label.FindAllStringSubmatch(rule.Annotations[annotation], -1) {
+					u.labels = append(u.labels, match[1])
+				}
+			}
+			used = append(used, u)
+		}
+	}
+	return used
+}
+
+// showEverything returns the metrics of a server that has seen requests of all sorts. It's a process of its own, as metrics are the process's,
+// and its etcd is none of its own, since it takes part in no election otherwise.
+func showEverything(t *testing.T) testutil.Metrics {
+	t.Helper()
+	signers := &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
+	signers.configure(t, `signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: pinnace}]`)
+	etcd := testserver.StartEtcd(t)
+	r := &replica{program: testserver.Binary(t), args: []string{
+		"standalone", "--data-dir=" + t.TempDir(), "--secure-port=0", "--signers-config=" + signers.signers, "--etcd-servers=" + etcd.Endpoints()[0],
+	}}
+	r.start(t)
+	awaitLeader(t, []*replica{r})
+
+	s := &server{client: r.client, requests: r.client.CertificatesV1().CertificateSigningRequests()}
+	name := pkix.Name{CommonName: "robot"}
+	s.create(t, newRequest(t, "pending", name))
+	s.decide(t, s.create(t, newRequest(t, "issued", name)), certificatesv1.CertificateApproved, time.Time{})
+	s.await(t, "issued", "its certificate", hasCertificate)
+	refused := newRequest(t, "refused", name)
+	refused.Spec.Usages = []certificatesv1.KeyUsage{certificatesv1.UsageServerAuth}
+	s.decide(t, s.create(t, refused), certificatesv1.CertificateApproved, time.Time{})
+	s.await(t, "refused", "failed", hasFailed)
+	if _, err := s.requests.Get(t.Context(), "missing", metav1.GetOptions{}); err == nil {
+		t.Error("there is a request that nobody has made")
+	}
+	storeCorruptCSR(t, etcd, r.client)
+
+	var shown testutil.Metrics
+	eventually(t, func() string {
+		content, err := r.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
+		if err != nil {
+			return err.Error()
+		}
+		shown = testutil.NewMetrics()
+		if err := testutil.ParseMetrics(string(content), &shown); err != nil {
+			return err.Error()
+		}
+		// The informer that is counted from may be a moment behind.
+		counted := map[string]float64{}
+		for _, sample := range shown["pinnace_certificate_requests"] {
+			counted[string(sample.Metric["state"])] += float64(sample.Value)
+		}
+		if counted["pending"] != 1 || counted["issued"] != 1 || counted["failed"] != 1 {
+			return fmt.Sprintf("requests by state: %v", counted)
+		}
+		return ""
+	})
+	r.end(t, syscall.SIGTERM)
+	return shown
+}

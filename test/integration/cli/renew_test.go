@@ -1,0 +1,198 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+func (s session) csrClient() certificatesclient.CertificateSigningRequestInterface {
+	return kubernetes.NewForConfigOrDie(s.restConfig()).CertificatesV1().CertificateSigningRequests()
+}
+
+// deleteCSR stands in for the cleaner.
+func (s session) deleteCSR(name string) {
+	s.t.Helper()
+	if err := s.csrClient().Delete(s.t.Context(), name, metav1.DeleteOptions{}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// failingCRL returns a session whose CRL requests get the status code in status, unless that is zero.
+func (s session) failingCRL(status *atomic.Int32) session {
+	config := s.restConfig()
+	target, err := url.Parse(config.Host)
+	transport, transportErr := rest.TransportFor(config)
+	if err := errors.Join(err, transportErr); err != nil {
+		s.t.Fatal(err)
+	}
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport = transport
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if code := status.Load(); code != 0 && strings.HasSuffix(r.URL.Path, "/crl") {
+			http.Error(w, "no CRL", int(code))
+			return
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	s.t.Cleanup(server.Close)
+	s.kubeconfig = s.path("proxy.kubeconfig")
+	ts.WriteFile(s.t, s.kubeconfig, fmt.Sprintf(
+		"apiVersion: v1\nkind: Config\ncurrent-context: a\ncontexts: [{name: a, context: {cluster: a}}]\nclusters: [{name: a, cluster: {server: %q}}]\n", server.URL))
+	return s
+}
+
+func testUnavailableCRL(t *testing.T, s session) {
+	var status atomic.Int32
+	requester := s.newUser("una", "--group=requesters").failingCRL(&status)
+	s.ok("certificate request @unchecked --dns=unchecked.test --approve", "^Issued")
+	old := s.verify("unchecked")
+
+	// The check after the wait for approval counts too.
+	waiting := requester.start("certificate renew @unchecked --force")
+	name := waiting.await(`approve (\S+)\n`)
+	status.Store(http.StatusServiceUnavailable)
+	s.ok("certificate approve "+name, "approved")
+	waiting.exits(exitFailure, "cannot check whether the certificate is revoked.*not installed yet")
+
+	for _, code := range []int32{http.StatusTooManyRequests, http.StatusServiceUnavailable, http.StatusForbidden, http.StatusNotFound, http.StatusOK} {
+		status.Store(code)
+		for _, command := range []string{"renew @unchecked", "renew @unchecked --force", "request @unchecked --dns=unchecked.test"} {
+			requester.fails("certificate "+command, "cannot check whether the certificate is revoked: reading the CRL of CA serving")
+		}
+	}
+	if !s.verify("unchecked").Equal(old) {
+		t.Error("the certificate was replaced without a check")
+	}
+	status.Store(0)
+	requester.ok("certificate renew @unchecked --force", "Resuming.*Renewed")
+}
+
+func testLateApproval(t *testing.T, s session) {
+	// approveAndDelete returns the certificate of the CSR.
+	approveAndDelete := func(name string) string {
+		s.ok("certificate approve "+name, "approved")
+		defer s.deleteCSR(name)
+		return s.awaitCertificate(name)
+	}
+	for _, command := range []string{"request @daily --dns=daily.test", "renew @daily --force", "renew @daily --force --new-key"} {
+		issued := approveAndDelete(s.abandon("certificate " + command))
+		s.ok("certificate "+command+" --timeout=20s", "issued for the deleted CSR")
+		if s.verify("daily"); s.read("daily.crt") != issued {
+			t.Errorf("%s did not install the approved certificate", command)
+		}
+	}
+
+	// A user who cannot list records asks the cleaner to keep the CSR.
+	const renew = "certificate renew @daily --force"
+	requester := s.newUser("dana", "--group=requesters")
+	name := requester.abandon(renew)
+	if csr, err := s.csrClient().Get(t.Context(), name, metav1.GetOptions{}); err != nil || csr.Annotations["pinnace.dev/awaited"] != "true" {
+		t.Errorf("the CSR is not marked as awaited: %v, %v", csr, err)
+	}
+
+	// A pending CSR can reach the end of its retention just after a run has resumed it.
+	waiting := requester.start(renew)
+	waiting.await("(?s)Resuming.*Waiting for approval")
+	s.deleteCSR(name)
+	waiting.await("(?s)Submitting a new CSR.*Waiting for approval")
+	waiting.interrupt()
+	waiting.exits(exitFailure, "is kept")
+
+	ts.WriteFile(t, s.path("withdrawn.crt"), approveAndDelete(name))
+	s.ok("certificate revoke @withdrawn.crt", "^Revoked")
+	s.fails(renew, "was revoked at")
+}
+
+func testExpiringLogin(_ *testing.T, s session) {
+	s.ok("certificate request @outliving --dns=outliving.test --duration=30d --approve", "^Issued")
+	s.newUser("eve", "--group=requesters --duration=10d").ok("certificate renew @outliving", `^Warning: your login expires at \S+ too early for the renewal that is due at`)
+	s.newUser("lee", "--group=requesters --duration=25d").ok("certificate renew @outliving", `^\S+ is due for renewal`)
+}
+
+func testRenewBefore(_ *testing.T, s session) {
+	for lifetime, before := range map[string]string{"90d": "120d", "30d": "30d", "1h": "1h"} {
+		s.ok("certificate request @early --dns=early.test --approve --duration="+lifetime, "Issued")
+		s.ok("certificate renew @early --approve --renew-before="+before, `^Warning: --renew-before is not shorter than the lifetime[^\n]*\n\S+ is due for renewal`)
+	}
+}
+
+// testCompromisedKey plays an external signer that refuses a key.
+func testCompromisedKey(t *testing.T, s session) {
+	refuse := func(name string) {
+		s.ok("certificate approve "+name, "approved")
+		csr, err := s.csrClient().Get(t.Context(), name, metav1.GetOptions{})
+		if err == nil {
+			csr.Status.Conditions = append(csr.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
+				Type: certificatesv1.CertificateFailed, Status: "True", Reason: "KeyCompromised", Message: "the key has leaked",
+			})
+			_, err = s.csrClient().UpdateStatus(t.Context(), csr, metav1.UpdateOptions{})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.ok("certificate request @burned --dns=burned.test --approve", "^Issued")
+	const renew = "certificate renew @burned --force --signer=example.net/external"
+	watch := s.start(renew + " --watch")
+	refuse(watch.await(`approve (\S+)\n`))
+	watch.exits(exitFailure, "the key has leaked.*with --new-key")
+	s.fails(renew, "^[^\n]*not refreshing[^\n]*\nerror: [^\n]*the key has leaked.*with --new-key")
+
+	refuse(s.abandon(renew + " --new-key"))
+	s.fails(renew+" --new-key", "the key has leaked.*burned.key.new is removed")
+	s.ok("certificate renew @burned --force --new-key --approve", "^Renewed")
+}
+
+func testFileForms(t *testing.T, s session) {
+	s.ok("certificate request @formed --dns=formed.test --approve", "^Issued")
+	old := s.verify("formed")
+	for _, name := range []string{"formed.key", "formed.crt", "formed-ca.crt"} {
+		block, _ := pem.Decode([]byte(s.read(name)))
+		ts.WriteFile(t, s.path(name+".der"), string(block.Bytes))
+		if err := errors.Join(os.Remove(s.path(name)), os.Symlink(name+".der", s.path(name))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, flag := range []string{"--new-key", ""} {
+		s.ok("certificate renew @formed --force --approve "+flag, "^Renewed")
+		certificate, err := x509.ParseCertificate([]byte(s.read("formed.crt.der")))
+		if err != nil {
+			t.Fatalf("the certificate is no longer DER: %v", err)
+		}
+		_, err = x509.ParsePKCS8PrivateKey([]byte(s.read("formed.key.der")))
+		key, readErr := certfiles.ReadKey(s.path("formed.key"))
+		if err := errors.Join(err, readErr); err != nil {
+			t.Fatalf("the key is no longer DER: %v", err)
+		}
+		if certificate.Equal(old) || !certfiles.SameKey(key.Public(), certificate.PublicKey) {
+			t.Errorf("%q: the links' targets do not have a new, matching pair", flag)
+		}
+		old = certificate
+	}
+	if _, _, err := userfile.Certificates([]byte(s.read("formed-ca.crt"))); err == nil {
+		t.Error("the root is no longer DER")
+	}
+}

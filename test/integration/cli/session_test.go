@@ -1,0 +1,195 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+)
+
+const exitFailure = 1
+
+// session runs client commands as one user, with a directory for their files.
+type session struct {
+	t               *testing.T
+	kubeconfig, dir string
+}
+
+// in returns the session for a parallel subtest, with its own directory.
+func (s session) in(t *testing.T) session {
+	t.Parallel()
+	return session{t: t, kubeconfig: s.kubeconfig, dir: t.TempDir()}
+}
+
+func (s session) path(name string) string { return filepath.Join(s.dir, name) }
+
+// output is what a command writes while the test reads it.
+type output struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (o *output) Write(p []byte) (int, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.text.Write(p)
+}
+
+func (o *output) String() string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.text.String()
+}
+
+// running is a command in the background.
+type running struct {
+	t              *testing.T
+	stdout, stderr output
+	interrupt      context.CancelFunc
+	code           chan int
+}
+
+// start runs a command line, in which @ stands for the session's directory. Only the arguments in more can have spaces.
+func (s session) start(line string, more ...string) *running {
+	ctx, cancel := context.WithTimeout(s.t.Context(), 2*ts.Timeout)
+	r := &running{t: s.t, interrupt: cancel, code: make(chan int, 1)}
+	args := append(strings.Fields(line), append(more, "--kubeconfig="+s.kubeconfig)...)
+	for i := range args {
+		args[i] = strings.ReplaceAll(args[i], "@", s.dir+"/")
+	}
+	go func() {
+		defer cancel()
+		r.code <- app.Execute(ctx, args, &r.stdout, &r.stderr)
+	}()
+	return r
+}
+
+func (r *running) text() string { return ts.WithoutProgress(r.stderr.String()) + r.stdout.String() }
+
+// await waits for output that matches a pattern, and returns the last group of the match.
+func (r *running) await(pattern string) (found string) {
+	r.t.Helper()
+	ts.Eventually(r.t, func() error {
+		match := regexp.MustCompile(pattern).FindStringSubmatch(r.text())
+		if match == nil {
+			return fmt.Errorf("output %q does not match %q", r.text(), pattern)
+		}
+		found = match[len(match)-1]
+		return nil
+	})
+	return found
+}
+
+// exits checks the exit code, and standard error followed by standard output. It returns standard output.
+func (r *running) exits(code int, pattern string) string {
+	r.t.Helper()
+	if got := <-r.code; got != code || !regexp.MustCompile("(?s)"+pattern).MatchString(r.text()) {
+		r.t.Fatalf("exit code is %d, want %d and a match of %q:\n%s", got, code, pattern, r.text())
+	}
+	return r.stdout.String()
+}
+
+func (s session) ok(line, pattern string) string {
+	s.t.Helper()
+	return s.start(line).exits(0, pattern)
+}
+
+func (s session) fails(line, pattern string) {
+	s.t.Helper()
+	s.start(line).exits(exitFailure, pattern)
+}
+
+func (s session) read(name string) string {
+	s.t.Helper()
+	content, err := os.ReadFile(s.path(name))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return string(content)
+}
+
+// verify checks that NAME.crt matches NAME.key and chains to NAME-ca.crt, and returns it.
+func (s session) verify(name string) *x509.Certificate {
+	s.t.Helper()
+	pair, err := userfile.ReadKeyPair(s.path(name+".crt"), s.path(name+".key"))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	roots, err := cert.NewPool(s.path(name + "-ca.crt"))
+	if err == nil {
+		_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
+	}
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return pair.Leaf
+}
+
+// newUser creates a kubeconfig and returns a session that uses it.
+func (s session) newUser(name, flags string) session {
+	s.t.Helper()
+	content := s.ok("kubeconfig create --approve "+name+" "+flags, "^Issued certificate")
+	s.kubeconfig = s.path(name + ".kubeconfig")
+	ts.WriteFile(s.t, s.kubeconfig, content)
+	return s
+}
+
+// authenticatesAs checks who the session's user is.
+func (s session) authenticatesAs(name string) {
+	s.t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	review := ts.MustSend(s.t, ts.Request{Config: config, Method: http.MethodPost, Path: "/apis/authentication.k8s.io/v1/selfsubjectreviews", Body: "{}"})
+	if got := review.Text("status.userInfo.username"); got != name {
+		s.t.Errorf("authenticated as %q, want %q", got, name)
+	}
+}
+
+// abandon interrupts a command that waits for approval, and returns the name of its CSR.
+func (s session) abandon(line string) string {
+	s.t.Helper()
+	waiting := s.start(line)
+	name := waiting.await(`approve (\S+)\n`)
+	waiting.interrupt()
+	waiting.exits(exitFailure, "is kept")
+	return name
+}
+
+// awaitCertificate returns the certificate of a CSR.
+func (s session) awaitCertificate(name string) string {
+	s.t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	var issued []byte
+	ts.Eventually(s.t, func() error {
+		csr, err := kubernetes.NewForConfigOrDie(config).CertificatesV1().CertificateSigningRequests().Get(s.t.Context(), name, metav1.GetOptions{})
+		if err != nil {
+			return err
+		}
+		issued = csr.Status.Certificate
+		return ts.DiffError(true, len(issued) > 0)
+	})
+	return string(issued)
+}

@@ -1,0 +1,111 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+// patience is how long a test waits for what has to happen: the machine may be busy.
+const patience = 3 * time.Minute
+
+// servers are what the tests run on. TestMain sets it.
+var servers = map[string]*rest.Config{}
+
+// upstream is the one that isn't ours.
+const upstream = "kube-apiserver"
+
+func TestMain(m *testing.M) { os.Exit(run(m)) }
+
+func run(m *testing.M) (code int) {
+	ctx := context.Background()
+	var stops []func(context.Context) error
+	defer func() {
+		for i := len(stops) - 1; i >= 0; i-- {
+			if err := stops[i](ctx); err != nil {
+				fmt.Fprintln(os.Stderr, "could not stop:", err)
+				code = 1
+			}
+		}
+	}()
+	start := func(args ...string) (*rest.Config, error) {
+		server := &envtest.Environment{Args: args, StartTimeout: patience, StopTimeout: patience}
+		config, err := server.Start(ctx)
+		stops = append(stops, server.Stop)
+		return config, err
+	}
+	var err error
+	if servers["alone"], err = start(); err != nil {
+		fmt.Fprintln(os.Stderr, "could not start:", err)
+		return 1
+	}
+	if _, missing := kube.Assets(); missing != nil {
+		fmt.Fprintln(os.Stderr, "tested on one server only:", missing)
+		return m.Run()
+	}
+	etcd, cluster := &kube.Cluster{EtcdOnly: true}, &kube.Cluster{}
+	stops = append(stops, etcd.Stop, cluster.Stop)
+	err = etcd.Start(ctx)
+	for range 2 {
+		if err == nil {
+			servers["two of one etcd"], err = start("--etcd-servers=" + etcd.EtcdEndpoint())
+		}
+	}
+	if err == nil {
+		servers[upstream], err = startCluster(ctx, cluster)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "could not start:", err)
+		return 1
+	}
+	return m.Run()
+}
+
+// startCluster starts a kube-apiserver with the two controllers. Others would put things into the namespaces, and make pods.
+func startCluster(ctx context.Context, cluster *kube.Cluster) (*rest.Config, error) {
+	if err := cluster.Start(ctx); err != nil {
+		return nil, err
+	}
+	config, err := cluster.User("admin", "system:masters")
+	return config, errors.Join(err, cluster.StartControllerManager(ctx, "--controllers=namespace-controller,garbage-collector-controller"))
+}
+
+// onEach runs a test on each server, at once.
+func onEach(t *testing.T, test func(*testing.T, *rest.Config)) {
+	t.Helper()
+	t.Parallel()
+	if _, err := kube.Assets(); err != nil {
+		t.Run(upstream, func(t *testing.T) { t.Skip(err) })
+	}
+	for name, config := range servers {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, config)
+		})
+	}
+}
+
+// eventually asks until there is nothing to complain of.
+func eventually(t *testing.T, ask func() string) {
+	t.Helper()
+	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+		complaint := ask()
+		if complaint == "" {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("still after %s: %s", patience, complaint)
+		}
+	}
+}

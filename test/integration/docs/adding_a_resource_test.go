@@ -1,0 +1,194 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+const addingAResource = "docs/development/adding-a-resource.md"
+
+// maxLines is the bound on hand-written lines that the guide promises.
+const maxLines = 60
+
+// file matches a source file in the guide: its path in backquotes, followed by a Go block.
+var file = regexp.MustCompile("(?m)^`([^`]+\\.go)`\n```go\n((?s:.*?))^```$")
+
+// TestAddingAResource follows the guide in a copy of the module.
+func TestAddingAResource(t *testing.T) {
+	t.Parallel()
+	ts.SkipIfExternal(t, "the test builds a server")
+	requireTools(t, "bash", "kubectl", "make")
+	root := filepath.Join("..", "..", "..")
+	page, err := os.ReadFile(filepath.Join(root, addingAResource))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := copyModule(t, root)
+	lines := 0
+	for _, match := range file.FindAllStringSubmatch(string(page), -1) {
+		path := filepath.Join(dir, match[1])
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(match[2]), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		lines += handWritten(match[2])
+	}
+	if lines == 0 || lines >= maxLines {
+		t.Errorf("the page has %d hand-written lines, want fewer than %d", lines, maxLines)
+	}
+
+	steps, err := parseConsole(string(page))
+	if err != nil {
+		t.Fatal(err)
+	}
+	last := len(steps) - 1
+	if len(steps) < 4 || !strings.HasPrefix(steps[0].command, "make ") || !strings.HasPrefix(steps[last-1].command, "rm ") {
+		t.Fatalf("the page doesn't generate, use what it has, remove it and generate again: %+v", steps)
+	}
+	generate(t, dir, steps[0])
+	inModule(t, dir, "go build -o pinnace ./cmd/pinnace")
+
+	data := t.TempDir()
+	p := ts.StartBinary(t, filepath.Join(dir, "pinnace"), data)
+	ts.MustSend(t, ts.Request{Config: p.Config, Method: "GET", Path: "/apis/scheduling.k8s.io/v1"})
+	session := append([]consoleStep{{command: "export KUBECONFIG=" + filepath.Join(data, "admin.kubeconfig")}}, steps[1:last-1]...)
+	outputs := runSession(t, t.TempDir(), session)
+	for i, step := range session {
+		checkStep(t, addingAResource, step, outputs[i])
+	}
+
+	inModule(t, dir, steps[last-1].command)
+	generate(t, dir, steps[last])
+	original, err := filepath.Abs(filepath.Join(root, "pkg"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	inModule(t, dir, "diff -r '"+original+"' pkg") // removal must restore the original tree
+}
+
+// generate runs a code generation step and compares its output.
+func generate(t *testing.T, dir string, step consoleStep) {
+	t.Helper()
+	if diff := cmp.Diff(sortedLines(step.output), sortedLines(inModule(t, dir, step.command))); diff != "" {
+		t.Errorf("%s:%d: %s (-want +got):\n%s", addingAResource, step.line, step.command, diff)
+	}
+}
+
+// handWritten counts lines, excluding blank ones and the license header.
+func handWritten(text string) int {
+	count := 0
+	for line := range strings.Lines(text) {
+		if strings.TrimSpace(line) != "" && !strings.HasPrefix(line, "// SPDX-") {
+			count++
+		}
+	}
+	return count
+}
+
+// sortedLines sorts the lines of text, because stdout and stderr can interleave.
+func sortedLines(text string) []string {
+	var lines []string
+	for line := range strings.Lines(text) {
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	slices.Sort(lines)
+	return lines
+}
+
+// scratchDir returns a path that is the same in every run, because Go's build cache is keyed by directory.
+// A lock serializes concurrent runs.
+func scratchDir(t *testing.T, root string) string {
+	t.Helper()
+	dir, err := filepath.Abs(filepath.Join(root, "bin", "test", "adding-a-resource"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	lock, err := os.Create(dir + ".lock")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = lock.Close() })
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		t.Fatal(err)
+	}
+	remove := func() {
+		if err := os.RemoveAll(dir); err != nil {
+			t.Error(err)
+		}
+	}
+	remove()
+	t.Cleanup(remove)
+	return dir
+}
+
+// copyModule copies the module's sources to the scratch directory.
+func copyModule(t *testing.T, root string) string {
+	t.Helper()
+	dir := scratchDir(t, root)
+	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		relative, err := filepath.Rel(root, path)
+		if err != nil {
+			return err
+		}
+		switch {
+		case entry.IsDir() && relative != "." && (strings.HasPrefix(entry.Name(), ".") || entry.Name() == "bin"):
+			return filepath.SkipDir
+		case entry.IsDir():
+			return os.MkdirAll(filepath.Join(dir, relative), 0o755)
+		case !entry.Type().IsRegular() || entry.Name() == ".git": // in a linked worktree, .git is a file
+			return nil
+		}
+		info, err := entry.Info()
+		if err != nil {
+			return err
+		}
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(filepath.Join(dir, relative), data, info.Mode().Perm())
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// inModule runs a command that must succeed in dir and returns its output.
+func inModule(t *testing.T, dir, command string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	defer cancel()
+	c := exec.CommandContext(ctx, "bash", "-c", command)
+	c.Dir = dir
+	c.Env = environWithout("MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES")
+	out, err := c.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v: %s", command, err, out)
+	}
+	return string(out)
+}

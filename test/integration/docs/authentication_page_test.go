@@ -1,0 +1,73 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"bytes"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/testing/issuer"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+// TestAuthenticationPage runs the examples against a local OIDC issuer.
+func TestAuthenticationPage(t *testing.T) {
+	t.Parallel()
+	var token string
+	dir := page{
+		path: "docs/reference/authentication.md", tools: []string{"curl", "openssl"}, usesCLI: true,
+		before: func(dir string) {
+			provider := issuer.Start(t)
+			token = provider.Token(t, map[string]any{"aud": "pinnace", "email": "carol@example.com", "email_verified": true, "hd": "example.com", "groups": []string{"developers"}})
+			ts.WriteFile(t, filepath.Join(dir, "carol.token"), token)
+			configuration, err := os.ReadFile(filepath.Join(dir, "authentication.yaml"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			authority := "\n    certificateAuthority: |\n      " + strings.ReplaceAll(strings.TrimSpace(provider.CA), "\n", "\n      ")
+			ts.WriteFile(t, filepath.Join(dir, "authentication.yaml"), strings.Replace(string(configuration), "https://issuer.example", provider.URL+authority, 1))
+		},
+		after: func(config *rest.Config) {
+			ts.Poll(t, func() string {
+				if a := ts.Send(t, ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/api"}); a.Code != http.StatusOK {
+					return "the issuer's token isn't known: " + string(a.Raw)
+				}
+				return ""
+			})
+		},
+	}.run(t)
+	for _, user := range []string{"ann", "bob", "carol"} {
+		checkUserKubeconfig(t, dir, user)
+	}
+}
+
+// checkUserKubeconfig checks that a kubeconfig can be handed to its user: it is self-contained and has no other credentials.
+func checkUserKubeconfig(t *testing.T, dir, user string) {
+	t.Helper()
+	adminKey, err := os.ReadFile(filepath.Join(dir, pageDataDir, "pki", "admin.key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	config, err := clientcmd.LoadFromFile(filepath.Join(dir, user+".kubeconfig"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, credentials := range config.AuthInfos {
+		if !strings.HasPrefix(name+"@", user+"@") || bytes.Equal(credentials.ClientKeyData, adminKey) {
+			t.Errorf("%s.kubeconfig has another user's credentials in the entry %q", user, name)
+		}
+	}
+	for _, path := range clientcmd.GetConfigFileReferences(config) {
+		if *path != "" {
+			t.Errorf("%s.kubeconfig depends on the file %s", user, *path)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+// TestReadme runs the first example as a user who has no kubeconfig.
+func TestReadme(t *testing.T) {
+	t.Parallel()
+	ts.SkipIfExternal(t, "the page is about Pinnace")
+	requireTools(t, "bash")
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", "README.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	steps, err := parseConsole(string(text))
+	if err != nil || len(steps) == 0 {
+		t.Fatalf("the README has no example to run: %v", err)
+	}
+	home := t.TempDir()
+	steps = append([]consoleStep{{command: cliSetup(t) + "; HOME=" + home}}, steps...)
+	ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(home, ".local", "share", "pinnace")})
+	for i, output := range runSession(t, home, steps) {
+		checkStep(t, "README.md", steps[i], output)
+	}
+}
+
+func TestTLSServerPage(t *testing.T) {
+	t.Parallel()
+	page{
+		path: "docs/tutorials/tls-server.md", tools: []string{"curl", "openssl"}, usesCLI: true,
+		edit: func(text string) string { return withFreePorts(t, text, "8443") },
+	}.run(t)
+}
+
+func TestTLSClientsPage(t *testing.T) {
+	t.Parallel()
+	page{
+		path: "docs/operations/tls-clients.md", tools: []string{"curl", "openssl", "nginx", "node", "keytool"}, usesCLI: true,
+		edit: func(text string) string {
+			// Only root can create nginx's default directories.
+			const dirs = "client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;"
+			return withFreePorts(t, strings.Replace(text, "access_log off;", "access_log off; "+dirs, 1), "8443", "9443")
+		},
+	}.run(t)
+}
+
+// withFreePorts replaces ports in the text of a page.
+func withFreePorts(t *testing.T, text string, ports ...string) string {
+	t.Helper()
+	var pairs []string
+	for _, port := range ports {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer listener.Close()
+		_, free, _ := net.SplitHostPort(listener.Addr().String())
+		pairs = append(pairs, port, free)
+	}
+	return strings.NewReplacer(pairs...).Replace(text)
+}
+
+func TestNewUserPage(t *testing.T) {
+	t.Parallel()
+	checkUserKubeconfig(t, page{path: "docs/tutorials/new-user.md", usesCLI: true}.run(t), "ada")
+}

@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+// TestCustomAPITutorial goes from an empty directory outside the checkout to kubectl.
+func TestCustomAPITutorial(t *testing.T) {
+	t.Parallel()
+	ts.SkipIfExternal(t, "the test builds a server")
+	requireTools(t, "bash", "kubectl")
+	const tutorial, serve = "docs/tutorials/custom-api.md", "go run . standalone --data-dir=data"
+	root, err := filepath.Abs(filepath.Join("..", "..", ".."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(filepath.Join(root, tutorial))
+	if err != nil {
+		t.Fatal(err)
+	}
+	setup := regexp.MustCompile("```sh\n(.*)\n(.*)\n" + regexp.QuoteMeta(serve) + "\n```").FindStringSubmatch(string(text))
+	steps, err := parseConsole(string(text))
+	if err != nil || setup == nil || len(steps) == 0 || !strings.Contains(steps[0].command, " get ") {
+		t.Fatalf("the fourth command of %s is not kubectl get: %v", tutorial, err)
+	}
+
+	dir, bin := t.TempDir(), t.TempDir()
+	for _, command := range setup[1:] {
+		inModule(t, dir, "export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+strings.ReplaceAll(command, "~/pinnace", "'"+root+"'"))
+	}
+	// "go run" would hide the server's process from the test.
+	inModule(t, dir, "go build -ldflags=-w -o server .")
+	ts.StartBinary(t, filepath.Join(dir, "server"), filepath.Join(dir, "data"))
+	for i, output := range runSession(t, dir, steps) {
+		checkStep(t, tutorial, steps[i], output)
+	}
+
+	// Compile the module's own test without linking a second server.
+	inModule(t, dir, "go list -export -test .")
+	if manifests := inModule(t, dir, "kubectl kustomize deploy"); !strings.Contains(manifests, "name: v1alpha1.toys.example.com") {
+		t.Errorf("the manifests have no APIService:\n%s", manifests)
+	}
+	if help := inModule(t, dir, `env $(sed -n 's/^ENV //p' Dockerfile) ./server backup --help`); !strings.Contains(help, "/data/toys") {
+		t.Errorf("backup does not default to the image's data directory:\n%s", help)
+	}
+	if files := inModule(t, dir, "grep -rIl 'The Pinnace Authors' . || true"); files != "" {
+		t.Errorf("files with Pinnace's copyright notice:\n%s", files)
+	}
+}

@@ -1,0 +1,25 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+)
+
+// TestKubeletPage follows the tutorial with a real kubelet.
+func TestKubeletPage(t *testing.T) {
+	t.Parallel()
+	assets, err := kube.Assets()
+	if err != nil {
+		t.Skip(err)
+	}
+	if _, err := os.Stat(filepath.Join(assets, "kubelet")); err != nil {
+		t.Skipf(`run "make kube-binaries" without KUBEBUILDER_ASSETS: %v`, err)
+	}
+	page{path: "docs/tutorials/kubelet.md", tools: []string{"openssl"}, programs: assets}.run(t)
+}

@@ -1,0 +1,96 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package docs
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/rest"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+// page is a document whose commands run in an empty directory. The test replaces the one that starts the server with envtest.
+type page struct {
+	// path is relative to the root of the module.
+	path string
+	// tools are the programs that it needs besides bash and kubectl.
+	tools []string
+	// programs is a directory to add to PATH.
+	programs string
+	// usesCLI puts the pinnace binary in PATH.
+	usesCLI bool
+	// edit changes the text of the page. It may be nil.
+	edit func(string) string
+	// before is called in the directory before the server starts, and after when it is ready. Both may be nil.
+	before func(dir string)
+	after  func(*rest.Config)
+}
+
+// run runs the commands of the page and compares their output. It returns the working directory.
+func (p page) run(t *testing.T) string {
+	t.Helper()
+	ts.SkipIfExternal(t, "the page is about Pinnace")
+	requireTools(t, append([]string{"bash", "kubectl"}, p.tools...)...)
+	const start, dataDir = "pinnace standalone ", "--data-dir=.pinnace"
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", p.path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p.edit != nil {
+		text = []byte(p.edit(string(text)))
+	}
+	steps, err := parseConsole(string(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	serving := slices.IndexFunc(steps, func(step consoleStep) bool { return strings.HasPrefix(step.command, start+dataDir) })
+	if serving < 0 {
+		t.Fatalf("%s doesn't start a server", p.path)
+	}
+	dir := t.TempDir()
+	setup := "PATH=$PATH:" + p.programs
+	if p.usesCLI {
+		setup += "; " + cliSetup(t)
+	}
+	session := func(steps []consoleStep) {
+		steps = append([]consoleStep{{command: setup}}, steps...)
+		for i, output := range runSession(t, dir, steps) {
+			checkStep(t, p.path, steps[i], output)
+		}
+	}
+	session(steps[:serving])
+	if p.before != nil {
+		p.before(dir)
+	}
+	var args []string
+	for _, arg := range strings.Fields(strings.TrimPrefix(steps[serving].command, start+dataDir)) {
+		flag, value, _ := strings.Cut(arg, "=")
+		if _, err := os.Stat(filepath.Join(dir, value)); err == nil {
+			value = filepath.Join(dir, value) // the test isn't in that directory
+		}
+		args = append(args, flag+"="+value)
+	}
+	config := ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(dir, ".pinnace"), Args: args})
+	if p.after != nil {
+		p.after(config)
+	}
+	session(steps[serving+1:])
+	return dir
+}
+
+// cliSetup returns shell commands that put the pinnace binary first in PATH, and keep its files below HOME.
+func cliSetup(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.Symlink(ts.Binary(t), filepath.Join(dir, "pinnace")); err != nil {
+		t.Fatal(err)
+	}
+	return "PATH=" + dir + ":$PATH; export no_proxy='*'; unset XDG_CACHE_HOME XDG_DATA_HOME PINNACE_DATA_DIR"
+}

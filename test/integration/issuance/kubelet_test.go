@@ -1,0 +1,163 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package issuance
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"google.golang.org/grpc"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+)
+
+// TestKubelet starts a real kubelet. Without a container runtime it goes no further than to its certificate: that is what the test is about, and it
+// leaves the machine alone.
+func TestKubelet(t *testing.T) {
+	assets, err := kube.Assets()
+	if err != nil {
+		t.Skip(err)
+	}
+	program := filepath.Join(assets, "kubelet")
+	if _, err := os.Stat(program); err != nil {
+		t.Skipf(`run "make kube-binaries" without KUBEBUILDER_ASSETS: %v`, err)
+	}
+	onEach(t, func(t *testing.T, s *server) {
+		t.Run("gets its first certificate by a bootstrap token", func(t *testing.T) {
+			t.Parallel()
+			k := s.newKubelet(t, program, "new")
+			s.checkRequestor(t, k.awaitOther(t, nil), bootstrapUser)
+			k.checkKubeconfig(t, s)
+		})
+		t.Run("renews an old one by that", func(t *testing.T) {
+			t.Parallel()
+			k := s.newKubelet(t, program, "aged")
+			s.storeOld(t, k.node, k.certificates())
+			before := k.certificate()
+			s.checkRequestor(t, k.awaitOther(t, before), "system:node:"+k.node)
+			k.checkKubeconfig(t, s)
+		})
+	})
+}
+
+// kubelet is one that wants to be a node.
+type kubelet struct{ program, node, dir string }
+
+// newKubelet makes a folder for one, with a bootstrap token.
+func (s *server) newKubelet(t *testing.T, program, node string) *kubelet {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "kubelet-") //nolint:usetesting // the path of a socket has to be short
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := os.RemoveAll(dir); err != nil {
+			t.Error(err)
+		}
+	})
+	config := rest.AnonymousClientConfig(s.config)
+	if err := rest.LoadTLSFiles(config); err != nil {
+		t.Fatal(err)
+	}
+	config.BearerToken = bootstrapToken
+	if err := kube.WriteKubeconfig(filepath.Join(dir, "bootstrap.kubeconfig"), config); err != nil {
+		t.Fatal(err)
+	}
+	return &kubelet{program: program, node: node, dir: dir}
+}
+
+func (k *kubelet) certificates() string { return filepath.Join(k.dir, "pki") }
+func (k *kubelet) current() string {
+	return filepath.Join(k.certificates(), "kubelet-client-current.pem")
+}
+
+// certificate is the one that kubelet uses, nil when there is none or it's just being written.
+func (k *kubelet) certificate() *tls.Certificate {
+	pair, err := tls.LoadX509KeyPair(k.current(), k.current())
+	if err != nil {
+		return nil
+	}
+	return &pair
+}
+
+// awaitOther runs kubelet until it has another certificate than before.
+func (k *kubelet) awaitOther(t *testing.T, before *tls.Certificate) *tls.Certificate {
+	t.Helper()
+	// kubelet gets certificates beside its start, and gives up without a container runtime. This one takes its time to answer.
+	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "unix", filepath.Join(k.dir, "cri.sock"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	runtime := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, call grpc.ServerStream) error {
+		<-call.Context().Done()
+		return call.Context().Err()
+	}))
+	defer runtime.Stop()
+	go func() { _ = runtime.Serve(listener) }()
+	config := fmt.Sprintf(`apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+containerRuntimeEndpoint: unix://%s
+rotateCertificates: true
+failCgroupV1: false
+authentication: {anonymous: {enabled: false}, webhook: {enabled: false}}
+authorization: {mode: AlwaysAllow}
+`, listener.Addr())
+	if err := os.WriteFile(filepath.Join(k.dir, "config.yaml"), []byte(config), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	command := exec.CommandContext(ctx, k.program, "--config=config.yaml", "--bootstrap-kubeconfig=bootstrap.kubeconfig", "--kubeconfig=kubeconfig", //nolint:gosec // a test
+		"--cert-dir="+k.certificates(), "--root-dir="+filepath.Join(k.dir, "root"), "--hostname-override="+k.node)
+	var printed bytes.Buffer
+	command.Dir, command.Stdout, command.Stderr = k.dir, &printed, &printed
+	if err := command.Start(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		_ = command.Wait() // what it printed tells more
+	}()
+	var after *tls.Certificate
+	eventually(t, func() string {
+		over := false
+		select {
+		case <-ended:
+			over = true
+		default:
+		}
+		if after = k.certificate(); after != nil && (before == nil || !after.Leaf.Equal(before.Leaf)) {
+			return ""
+		}
+		if over {
+			t.Fatalf("kubelet has ended without a new certificate:\n%s", &printed)
+		}
+		return "kubelet has no new certificate"
+	})
+	cancel()
+	<-ended
+	return after
+}
+
+// checkKubeconfig checks that kubelet's own kubeconfig makes it the node.
+func (k *kubelet) checkKubeconfig(t *testing.T, s *server) {
+	t.Helper()
+	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(k.dir, "kubeconfig"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := whoAmI(t, config), "system:node:"+k.node; got != want {
+		t.Errorf("the server takes it for %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,290 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package issuance
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	authorizationv1 "k8s.io/api/authorization/v1"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/pki"
+)
+
+const (
+	// patience is how long a test waits for what has to happen: the machine may be busy.
+	patience = 3 * time.Minute
+	// bootstrapToken is of the user bootstrapUser in the group bootstrapGroup.
+	bootstrapToken = "07401b.f395accd246ae52d"
+	bootstrapUser  = "system:bootstrap:07401b"
+	bootstrapGroup = "system:bootstrappers"
+	// nodesGroup is what nodes are in by their certificates.
+	nodesGroup = "system:nodes"
+	// requestorsGroup may ask, and no more.
+	requestorsGroup = "developers"
+	// servingLife is how long the CA of serving certificates lasts. It's shorter than what a certificate would.
+	servingLife = 30 * 24 * time.Hour
+)
+
+// server is one that the tests run on.
+type server struct {
+	// config is an administrator's.
+	config *rest.Config
+	// clients signs client certificates, serving those of kubelets' servers.
+	clients, serving pki.KeyPair
+	// namesRules tells that an approval names the rule of the configuration.
+	namesRules bool
+	// etcd has the data.
+	etcd *clientv3.Client
+	// clean has old requests removed soon.
+	clean func(context.Context) error
+}
+
+// servers are set by TestMain.
+var servers = map[string]*server{}
+
+func TestMain(m *testing.M) { os.Exit(run(m)) }
+
+func run(m *testing.M) (code int) {
+	ctx := context.Background()
+	dir, err := os.MkdirTemp("", "issuance-")
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "could not make a directory:", err)
+		return 1
+	}
+	stops := []func(context.Context) error{func(context.Context) error { return os.RemoveAll(dir) }}
+	defer func() {
+		for i := len(stops) - 1; i >= 0; i-- {
+			if err := stops[i](ctx); err != nil {
+				fmt.Fprintln(os.Stderr, "could not stop:", err)
+				code = 1
+			}
+		}
+	}()
+	f, err := writeFiles(dir)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "could not write files:", err)
+		return 1
+	}
+	alone := &envtest.Environment{StartTimeout: patience, StopTimeout: patience}
+	stops = append(stops, alone.Stop)
+	servers["Pinnace"], err = f.startAlone(ctx, alone)
+	if _, missing := kube.Assets(); missing != nil {
+		fmt.Fprintln(os.Stderr, "tested on one server only:", missing)
+	} else if err == nil {
+		mixed := &envtest.Environment{StartTimeout: patience, StopTimeout: patience}
+		etcd, cluster := &kube.Cluster{EtcdOnly: true}, &kube.Cluster{Args: []string{"--token-auth-file=" + f.tokens}}
+		stops = append(stops, etcd.Stop, cluster.Stop, mixed.Stop)
+		servers["Pinnace with kube-controller-manager"], err = f.startMixed(ctx, mixed, etcd)
+		if err == nil {
+			servers["kube-apiserver"], err = f.startUpstream(ctx, cluster)
+		}
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "could not start:", err)
+		return 1
+	}
+	return m.Run()
+}
+
+// files are what servers are told of.
+type files struct {
+	tokens, signers, servingCert, servingKey string
+	serving                                  pki.KeyPair
+}
+
+func writeFiles(dir string) (out files, err error) {
+	now := time.Now()
+	out.serving, err = pki.NewCA(pki.Terms{Name: "serving-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(servingLife)})
+	if err != nil {
+		return out, err
+	}
+	write := func(name string, content []byte) string {
+		path := filepath.Join(dir, name)
+		err = errors.Join(err, os.WriteFile(path, content, 0o600))
+		return path
+	}
+	out.tokens = write("tokens.csv", fmt.Appendf(nil, "%s,%s,1,%s\n", bootstrapToken, bootstrapUser, bootstrapGroup))
+	out.servingCert, out.servingKey = write("serving-ca.crt", out.serving.CertPEM), write("serving-ca.key", out.serving.KeyPEM)
+	out.signers = write("signers.yaml", fmt.Appendf(nil, `apiVersion: pinnace.dev/v1alpha1
+kind: SignersConfiguration
+authorities:
+- {name: serving, certificateFile: %q, keyFile: %q}
+signers:
+- {signerName: kubernetes.io/kube-apiserver-client, authority: pinnace}
+- {signerName: kubernetes.io/kubelet-serving, authority: serving}
+- signerName: kubernetes.io/kube-apiserver-client-kubelet
+  authority: pinnace
+  approval: [{name: renewals, subresource: selfnodeclient}, {name: new-nodes, subresource: nodeclient}]
+`, out.servingCert, out.servingKey))
+	return out, err
+}
+
+// startAlone starts Pinnace with its own controllers.
+func (f files) startAlone(ctx context.Context, alone *envtest.Environment) (*server, error) {
+	alone.Args = []string{"--token-auth-file=" + f.tokens, "--signers-config=" + f.signers}
+	config, err := alone.Start(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ca, err := pki.LoadCA(filepath.Join(alone.DataDir, "pki"))
+	if err != nil {
+		return nil, err
+	}
+	return &server{config: config, clients: ca, serving: f.serving, namesRules: true}, bindNodeRoles(ctx, config)
+}
+
+// startMixed starts Pinnace without those controllers that are tested, and a kube-controller-manager that takes it for a kube-apiserver.
+func (f files) startMixed(ctx context.Context, mixed *envtest.Environment, etcd *kube.Cluster) (*server, error) {
+	if err := etcd.Start(ctx); err != nil {
+		return nil, err
+	}
+	mixed.Args = []string{"--controllers=*,-csrapproving,-csrsigning,-csrcleaner", "--token-auth-file=" + f.tokens, "--etcd-servers=" + etcd.EtcdEndpoint()}
+	config, err := mixed.Start(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return f.complete(ctx, config, etcd, filepath.Join(mixed.DataDir, "pki"), "--kubeconfig="+mixed.KubeconfigPath)
+}
+
+func (f files) startUpstream(ctx context.Context, cluster *kube.Cluster) (*server, error) {
+	if err := cluster.Start(ctx); err != nil {
+		return nil, err
+	}
+	config, err := cluster.User("admin", "system:masters")
+	if err != nil {
+		return nil, err
+	}
+	return f.complete(ctx, config, cluster, filepath.Join(cluster.Dir, "pki"))
+}
+
+// complete adds the controllers, and the roles that kubeadm gives to nodes. pkiDir has the server's own CA, which signs client certificates.
+func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.Cluster, pkiDir string, args ...string) (*server, error) {
+	ca, err := pki.LoadCA(pkiDir)
+	if err != nil {
+		return nil, err
+	}
+	clean := func(ctx context.Context) error {
+		// The cleaner looks once an hour, and first when it starts. By then it has to know the requests.
+		return cluster.StartControllerManager(ctx, append(args[:len(args):len(args)], "--controllers=csrcleaner", "--controller-start-interval=1s")...)
+	}
+	signing := append(args[:len(args):len(args)], "--controllers=csrsigning,csrapproving", "--leader-elect", "--cluster-signing-cert-file=", "--cluster-signing-key-file=",
+		"--cluster-signing-kubelet-serving-cert-file="+f.servingCert, "--cluster-signing-kubelet-serving-key-file="+f.servingKey)
+	for _, signer := range []string{"kube-apiserver-client", "kubelet-client", "legacy-unknown"} {
+		signing = append(signing, "--cluster-signing-"+signer+"-cert-file="+filepath.Join(pkiDir, "ca.crt"), "--cluster-signing-"+signer+"-key-file="+filepath.Join(pkiDir, "ca.key"))
+	}
+	if err := cluster.StartControllerManager(ctx, signing...); err != nil {
+		return nil, err
+	}
+	return &server{config: config, clients: ca, serving: f.serving, etcd: cluster.Etcd(), clean: clean}, bindNodeRoles(ctx, config)
+}
+
+// bindNodeRoles gives nodes the rights that kubeadm gives them: who has a bootstrap token may have the certificate of any node, and a node may renew
+// its own. They are in force when it returns.
+func bindNodeRoles(ctx context.Context, config *rest.Config) error {
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return err
+	}
+	for _, grant := range []struct {
+		role, subresource string
+		groups            []string
+	}{
+		// In a cluster the node authorizer lets nodes ask.
+		{"system:node-bootstrapper", "", []string{bootstrapGroup, nodesGroup, requestorsGroup}},
+		{"system:certificates.k8s.io:certificatesigningrequests:nodeclient", "nodeclient", []string{bootstrapGroup}},
+		{"system:certificates.k8s.io:certificatesigningrequests:selfnodeclient", "selfnodeclient", []string{nodesGroup}},
+	} {
+		binding := &rbacv1.ClusterRoleBinding{
+			ObjectMeta: metav1.ObjectMeta{GenerateName: "nodes-"}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: grant.role},
+		}
+		for _, group := range grant.groups {
+			binding.Subjects = append(binding.Subjects, rbacv1.Subject{APIGroup: rbacv1.GroupName, Kind: rbacv1.GroupKind, Name: group})
+		}
+		if _, err := client.RbacV1().ClusterRoleBindings().Create(ctx, binding, metav1.CreateOptions{}); err != nil {
+			return err
+		}
+		asked := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{Groups: grant.groups[:1], ResourceAttributes: &authorizationv1.ResourceAttributes{
+			Verb: "create", Group: certificatesv1.GroupName, Resource: "certificatesigningrequests", Subresource: grant.subresource,
+		}}}
+		if err := wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+			review, err := client.AuthorizationV1().SubjectAccessReviews().Create(ctx, asked, metav1.CreateOptions{})
+			return err == nil && review.Status.Allowed, err
+		}); err != nil {
+			return fmt.Errorf("%s doesn't take effect: %w", grant.role, err)
+		}
+	}
+	return nil
+}
+
+// onEach runs a test on each server, at once.
+func onEach(t *testing.T, test func(*testing.T, *server)) {
+	t.Helper()
+	t.Parallel()
+	if _, err := kube.Assets(); err != nil {
+		t.Run("kube-apiserver", func(t *testing.T) { t.Skip(err) })
+	}
+	for name, server := range servers {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, server)
+		})
+	}
+}
+
+// as is a client of another user, by an administrator's right to impersonate.
+func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Interface {
+	t.Helper()
+	config := rest.CopyConfig(s.config)
+	if user != "" {
+		config.Impersonate = rest.ImpersonationConfig{UserName: user, Groups: groups}
+	}
+	return clientOf(t, config)
+}
+
+func clientOf(t *testing.T, config *rest.Config) kubernetes.Interface {
+	t.Helper()
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return client
+}
+
+// eventually asks until there is nothing to complain of.
+func eventually(t *testing.T, ask func() string) {
+	t.Helper()
+	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+		complaint := ask()
+		if complaint == "" {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("still after %s: %s", patience, complaint)
+		}
+	}
+}
+
+// issuer is the CA of a signer.
+func (s *server) issuer(signerName string) *x509.Certificate {
+	if signerName == kubeletServing {
+		return s.serving.Certificate
+	}
+	return s.clients.Certificate
+}

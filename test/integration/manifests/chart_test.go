@@ -1,0 +1,216 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package manifests
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+)
+
+const (
+	chart      = artifacts + "/charts/pinnace"
+	demoValues = "--values=../../../examples/mtls/values.yaml"
+)
+
+// helmTemplate renders the chart, by default in pinnace-system. It skips the test if helm is not installed.
+func helmTemplate(t *testing.T, args ...string) ([]byte, error) {
+	t.Helper()
+	helm, err := exec.LookPath("helm")
+	if err != nil {
+		t.Skip(err)
+	}
+	command := exec.CommandContext(t.Context(), helm, "template", "pinnace", chart, "--kube-version=1.33.0", "--namespace=pinnace-system")
+	command.Args = append(command.Args, args...)
+	var stderr bytes.Buffer
+	command.Stderr = &stderr
+	out, err := command.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s", err, &stderr)
+	}
+	return out, nil
+}
+
+func renderChart(t *testing.T, args ...string) []byte {
+	t.Helper()
+	out, err := helmTemplate(t, args...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// normalize indexes objects by kind, namespace and name, and removes the intended differences between the chart and the overlays.
+func normalize(t *testing.T, manifests []byte) map[string]unstructured.Unstructured {
+	t.Helper()
+	out := map[string]unstructured.Unstructured{}
+	for _, object := range objects(t, manifests) {
+		// Helm itself creates the namespace.
+		if object.GetKind() == "Namespace" {
+			continue
+		}
+		unstructured.RemoveNestedField(object.Object, "metadata", "annotations", "pinnace.dev/storage")
+		if len(object.GetAnnotations()) == 0 {
+			object.SetAnnotations(nil)
+		}
+		if text, found, _ := unstructured.NestedString(object.Object, "data", "signers.yaml"); found {
+			if err := unstructured.SetNestedMap(object.Object, objects(t, []byte(text))[0].Object, "data", "signers.yaml"); err != nil {
+				t.Fatal(err)
+			}
+		}
+		out[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()] = object
+	}
+	return out
+}
+
+// inlineEtcdSettings replaces the ConfigMap of the external-etcd component with literal flags, as the chart has them.
+func inlineEtcdSettings(t *testing.T, all map[string]unstructured.Unstructured) {
+	t.Helper()
+	for key, configMap := range all {
+		if !strings.HasPrefix(key, "ConfigMap/pinnace-system/pinnace-etcd-") {
+			continue
+		}
+		delete(all, key)
+		settings, _, _ := unstructured.NestedStringMap(configMap.Object, "data")
+		expand := strings.NewReplacer("$(ETCD_SERVERS)", settings["servers"], "$(ETCD_PREFIX)", settings["prefix"])
+		containers, found, err := unstructured.NestedFieldNoCopy(all["Deployment/pinnace-system/pinnace"].Object, "spec", "template", "spec", "containers")
+		if !found {
+			t.Fatalf("the Deployment has no containers: %v", err)
+		}
+		server := containers.([]any)[0].(map[string]any)
+		delete(server, "env")
+		args := server["args"].([]any)
+		for i, arg := range args {
+			args[i] = expand.Replace(arg.(string))
+		}
+	}
+}
+
+func TestChartMatchesOverlays(t *testing.T) {
+	t.Parallel()
+	assets, err := kube.Assets()
+	if err != nil {
+		t.Skip(err)
+	}
+	const external = "--set=etcd.external.servers={https://etcd.example:2379}"
+	values := map[string][]string{
+		"renamed":                nil,
+		"renamed-demo":           {demoValues},
+		"renamed-external-etcd":  {external},
+		"takeover":               {"--set=mode=takeover"},
+		"takeover-external-etcd": {"--set=mode=takeover", external},
+		"standalone":             {"--namespace=pinnace-standalone", "--set=mode=standalone"},
+		"standalone-nodeport":    {"--namespace=pinnace-standalone", "--set=mode=standalone,service.type=NodePort,service.nodePort=30743"},
+		"crl":                    {"--set=crl.enabled=true"},
+		"standalone-crl":         {"--namespace=pinnace-standalone", "--set=mode=standalone,crl.enabled=true"},
+		"monitored":              {"--set=serviceMonitor.enabled=true"},
+		"signers":                {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
+	}
+	dirs, err := filepath.Glob(artifacts + "/overlays/*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/crl", "testdata/standalone-crl")
+	if len(dirs) != len(values) {
+		t.Fatalf("got %d kustomizations, but chart values for %d: %v", len(dirs), len(values), dirs)
+	}
+	for _, dir := range dirs {
+		t.Run(filepath.Base(dir), func(t *testing.T) {
+			// The overlays get etcd's Secrets from a script.
+			got := normalize(t, renderChart(t, append(values[filepath.Base(dir)], "--set=etcd.generateCertificates=false")...))
+			overlay, err := exec.CommandContext(t.Context(), filepath.Join(assets, "kubectl"), "kustomize", dir).Output()
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := normalize(t, overlay)
+			inlineEtcdSettings(t, want)
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("objects differ (-kustomize +helm):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestChartRejectsInvalidValues(t *testing.T) {
+	t.Parallel()
+	for set, want := range map[string]string{
+		"daemonsetNamespaces={demo}":                         "daemonsetNamespaces",
+		"daemonSetNamespaces={*}":                            "daemonSetNamespaces",
+		"mode=aggregated":                                    "renamed",
+		"image.repository=pinnace:v1":                        "repository",
+		"signersConfig.podSigners[0].signerName=a.example/b": "trustDomain",
+		"mode=takeover,daemonSetNamespaces={demo}":           "requires mode=renamed",
+		"mode=standalone,serviceMonitor.enabled=true":        "requires aggregated mode",
+		"crl.enabled=true,crl.nodePort=30080":                "crl.nodePort requires",
+		"certificateRecordRetention=30d":                     "certificateRecordRetention",
+		"service.nodePort=30743":                             "requires service.type",
+	} {
+		t.Run(set, func(t *testing.T) {
+			if _, err := helmTemplate(t, "--set="+set); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("got error %v, want one that contains %q", err, want)
+			}
+		})
+	}
+}
+
+func TestChartGrantsNoSecretForCAFiles(t *testing.T) {
+	t.Parallel()
+	out := renderChart(t, "--show-only=templates/rbac/signers.yaml",
+		"--set-json", `signersConfig.authorities=[{"name":"own","certificateFile":"/ca/tls.crt","keyFile":"/ca/tls.key"}]`)
+	if bytes.Contains(out, []byte("secrets")) {
+		t.Errorf("the roles grant access to Secrets:\n%s", out)
+	}
+}
+
+func TestChartOmitsEmptyPriorityClass(t *testing.T) {
+	t.Parallel()
+	out := renderChart(t, "--set=priorityClassName=")
+	for _, workload := range []string{"pinnace", "pinnace-etcd"} {
+		if class := containerOf(t, out, workload).pod.Spec.PriorityClassName; class != "" {
+			t.Errorf("%s has the priority class %q", workload, class)
+		}
+	}
+}
+
+func TestChartUsesNamespaceAndSuffix(t *testing.T) {
+	t.Parallel()
+	out := renderChart(t, demoValues, "--namespace=other", "--set=apiGroupSuffix=example.org,serviceMonitor.enabled=true")
+	if lines := regexp.MustCompile(`.*(pinnace-system|[.=]pinnace\.dev).*`).FindAll(out, -1); lines != nil {
+		t.Errorf("defaults remain in %q", lines)
+	}
+	if !bytes.Contains(out, []byte("--service=other/pinnace")) {
+		t.Error("--service does not name the release's namespace")
+	}
+}
+
+func TestChartCustomizesPod(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("testdata/custom-pod.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := containerOf(t, renderChart(t, "--values=testdata/custom-values.yaml"), "pinnace").pod
+	var want corev1.Pod
+	if err := yaml.UnmarshalStrict(text, &want); err != nil {
+		t.Fatal(err)
+	}
+	// TestChartMatchesOverlays covers these fields.
+	c := &got.Spec.Containers[0]
+	got.Spec.SecurityContext, c.SecurityContext, c.Ports, c.StartupProbe, c.ReadinessProbe = nil, nil, nil, nil, nil
+	if diff := cmp.Diff(&want, got); diff != "" {
+		t.Errorf("pod (-want +got):\n%s", diff)
+	}
+}

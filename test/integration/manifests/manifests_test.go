@@ -1,0 +1,244 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package manifests tests what is in artifacts: a real kube-apiserver accepts every object without a warning, the service
+// account may do what Pinnace does and nothing else, and etcd starts with what it's given.
+package manifests
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/yaml"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/pkg/version"
+)
+
+// artifacts are the files under test.
+const artifacts = "../../../artifacts"
+
+// tools are a cluster and an administrator's kubectl.
+type tools struct {
+	cluster *kube.Cluster
+	admin   kubernetes.Interface
+}
+
+// newTools starts a cluster that leaves certificates.k8s.io/v1 to others, as the takeover wants it. It skips the test where there
+// are no binaries.
+func newTools(t *testing.T) tools {
+	t.Helper()
+	if _, err := kube.Assets(); err != nil {
+		t.Skip(err)
+	}
+	out := tools{cluster: &kube.Cluster{Dir: t.TempDir(), Args: kube.TakeoverArgs(
+		// The plugin for service accounts is off by default here, and pods must be able to have theirs.
+		"--disable-admission-plugins=",
+	)}}
+	if err := out.cluster.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := out.cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
+			t.Error(err)
+		}
+	})
+	config, err := out.cluster.User("admin", "system:masters")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out.admin, err = kubernetes.NewForConfig(config); err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// run runs kubectl, with input as its standard input, and returns what it printed and its error with what it complained of.
+func (k tools) run(t *testing.T, input []byte, args ...string) ([]byte, error) {
+	t.Helper()
+	// It's also called when the test is over.
+	command := exec.CommandContext(context.WithoutCancel(t.Context()), k.cluster.Kubectl(), args...) //nolint:gosec // the arguments are the test's
+	command.Env = append(os.Environ(), "KUBECONFIG="+k.cluster.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(k.cluster.Dir, "cache"))
+	var complaints bytes.Buffer
+	command.Stdin, command.Stderr = bytes.NewReader(input), &complaints
+	out, err := command.Output()
+	if err != nil {
+		err = fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, complaints.Bytes())
+	}
+	return out, err
+}
+
+// apply has to succeed without a warning.
+func (k tools) apply(t *testing.T, manifests []byte) {
+	t.Helper()
+	if _, err := k.run(t, manifests, "apply", "--warnings-as-errors", "--filename=-"); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// render returns the objects of a kustomization.
+func (k tools) render(t *testing.T, dir string) []byte {
+	t.Helper()
+	out, err := k.run(t, nil, "kustomize", dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// install applies a kustomization and returns its objects.
+func (k tools) install(t *testing.T, dir string) []byte {
+	t.Helper()
+	manifests := k.render(t, dir)
+	k.apply(t, manifests)
+	// The servers of APIServices aren't there, for which kubectl would wait from now on.
+	t.Cleanup(func() {
+		if _, err := k.run(t, nil, "delete", "apiservices", "--selector=app.kubernetes.io/name=pinnace"); err != nil {
+			t.Error(err)
+		}
+	})
+	return manifests
+}
+
+// objects reads YAML documents.
+func objects(t *testing.T, manifests []byte) []unstructured.Unstructured {
+	t.Helper()
+	var out []unstructured.Unstructured
+	decoder := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(manifests), 4096)
+	for {
+		var object unstructured.Unstructured
+		switch err := decoder.Decode(&object.Object); {
+		case errors.Is(err, io.EOF):
+			return out
+		case err != nil:
+			t.Fatal(err)
+		case len(object.Object) > 0:
+			out = append(out, object)
+		}
+	}
+}
+
+// podOf returns a pod of a workload, with empty volumes where it would have claims; nil for other objects.
+func podOf(t *testing.T, object unstructured.Unstructured) *corev1.Pod {
+	t.Helper()
+	var workload struct {
+		Spec appsv1.StatefulSetSpec `json:"spec"`
+	}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &workload); err != nil {
+		t.Fatal(err)
+	}
+	template := workload.Spec.Template
+	if len(template.Spec.Containers) == 0 {
+		return nil
+	}
+	for _, claim := range workload.Spec.VolumeClaimTemplates {
+		template.Spec.Volumes = append(template.Spec.Volumes, corev1.Volume{
+			Name: claim.Name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+	}
+	out := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
+	out.Namespace, out.GenerateName = object.GetNamespace(), object.GetName()+"-"
+	return out
+}
+
+// TestCluster is one test, as everything in it needs a cluster.
+func TestCluster(t *testing.T) {
+	k := newTools(t)
+	overlays, err := filepath.Glob(filepath.Join(artifacts, "overlays", "*"))
+	if err != nil || len(overlays) == 0 {
+		t.Fatalf("there are no overlays: %v", err)
+	}
+	// The permissions of renamed-demo would remain, so it is applied after the checks of the other overlays' permissions.
+	demo := filepath.Join(artifacts, "overlays", "renamed-demo")
+	for _, dir := range append(overlays, filepath.Join(artifacts, "standalone")) {
+		if dir == demo {
+			continue
+		}
+		t.Run("accepts "+filepath.Base(dir), func(t *testing.T) { accepts(t, k, dir) })
+	}
+	for overlay, apiServices := range apiServiceRights() {
+		t.Run("grants no more than is meant by "+overlay, func(t *testing.T) { grants(t, k, overlay, apiServices) })
+	}
+	t.Run("refuses the programs nothing", func(t *testing.T) { refusesNothing(t, k) })
+	t.Run("accepts renamed-demo", func(t *testing.T) {
+		k.apply(t, []byte(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "demo"}}`))
+		accepts(t, k, demo)
+	})
+}
+
+// accepts applies a kustomization, and makes a pod of every workload: pod security judges only those.
+func accepts(t *testing.T, k tools, dir string) {
+	workloads := 0
+	for _, object := range objects(t, k.install(t, dir)) {
+		pod := podOf(t, object)
+		if pod == nil {
+			continue
+		}
+		workloads++
+		if err := k.create(t, pod, metav1.DryRunAll); err != nil {
+			t.Errorf("%s %s gets no pods: %v", object.GetKind(), object.GetName(), err)
+		}
+	}
+	if workloads == 0 {
+		t.Error("there are no workloads")
+	}
+}
+
+// create makes a pod, and the service account that a controller would have made for it.
+func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
+	t.Helper()
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
+	_, err := k.admin.CoreV1().ServiceAccounts(pod.Namespace).Create(t.Context(), account, metav1.CreateOptions{})
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		t.Fatal(err)
+	}
+	_, err = k.admin.CoreV1().Pods(pod.Namespace).Create(t.Context(), pod, metav1.CreateOptions{DryRun: dryRun})
+	return err
+}
+
+// TestServiceMonitor only renders it: the kind isn't Kubernetes's own.
+func TestServiceMonitor(t *testing.T) {
+	assets, err := kube.Assets()
+	if err != nil {
+		t.Skip(err)
+	}
+	kubectl := filepath.Join(assets, "kubectl")
+	out, err := exec.CommandContext(t.Context(), kubectl, "kustomize", "testdata/monitored").Output() //nolint:gosec // it's the one under test
+	if err != nil {
+		t.Fatal(err)
+	}
+	kinds := map[string]int{}
+	for _, object := range objects(t, out) {
+		kinds[object.GetKind()]++
+	}
+	if kinds["ServiceMonitor"] != 1 || kinds["Deployment"] != 1 {
+		t.Errorf("the objects are %v", kinds)
+	}
+}
+
+// TestImageOfEtcd holds the version against the one that is inside Pinnace.
+func TestImageOfEtcd(t *testing.T) {
+	t.Parallel()
+	content, err := os.ReadFile(filepath.Join(artifacts, "components", "etcd", "statefulset.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	image := containerOf(t, content, "pinnace-etcd").Image
+	if want := version.Get().Etcd; !strings.HasSuffix(image, ":"+want) {
+		t.Errorf("the image is %s, want version %s", image, want)
+	}
+}

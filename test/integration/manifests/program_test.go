@@ -1,0 +1,284 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package manifests
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+)
+
+const (
+	// programVariable makes the test binary be Pinnace.
+	programVariable = "PINNACE_TEST_PROGRAM"
+	// startTimeout is for a machine that has much else to do.
+	startTimeout = 2 * time.Minute
+)
+
+func TestMain(m *testing.M) {
+	if os.Getenv(programVariable) != "" {
+		os.Exit(app.Execute(genericapiserver.SetupSignalContext(), os.Args[1:], os.Stdout, os.Stderr))
+	}
+	os.Exit(m.Run())
+}
+
+// container is one of a workload that runs as a process on this machine.
+type container struct {
+	corev1.Container
+	pod     *corev1.Pod
+	process *exec.Cmd
+	// ended is closed when the process has ended. Only then is the log complete, and err how it ended.
+	ended chan struct{}
+	log   bytes.Buffer
+	err   error
+}
+
+// containerOf finds the container of a workload.
+func containerOf(t *testing.T, manifests []byte, workload string) *container {
+	t.Helper()
+	for _, object := range objects(t, manifests) {
+		if pod := podOf(t, object); pod != nil && object.GetName() == workload {
+			return &container{Container: pod.Spec.Containers[0], pod: pod, ended: make(chan struct{})}
+		}
+	}
+	t.Fatalf("there is no workload %s", workload)
+	return nil
+}
+
+// start runs a program with the container's arguments, in which addresses and paths of the cluster are replaced by those of
+// this machine, and with further ones.
+func (c *container) start(t *testing.T, program string, here *strings.Replacer, further ...string) {
+	t.Helper()
+	var args []string
+	for _, arg := range c.Args {
+		args = append(args, here.Replace(arg))
+	}
+	c.process = exec.Command(program, append(args, further...)...) //nolint:gosec,noctx // stop ends it
+	c.process.Env = append(os.Environ(), programVariable+"=yes")
+	c.process.Stdout, c.process.Stderr = &c.log, &c.log
+	if err := c.process.Start(); err != nil {
+		t.Fatal(err)
+	}
+	go func() {
+		defer close(c.ended)
+		c.err = c.process.Wait()
+	}()
+	t.Cleanup(func() {
+		_ = c.process.Process.Kill()
+		<-c.ended
+		if t.Failed() {
+			t.Logf("the log of %s:\n%s", c.Name, c.log.String())
+		}
+	})
+}
+
+// stop ends the process as the kubelet does.
+func (c *container) stop(t *testing.T) {
+	t.Helper()
+	if err := c.process.Process.Signal(syscall.SIGTERM); err != nil {
+		t.Error(err)
+	}
+	select {
+	case <-c.ended:
+	case <-time.After(startTimeout):
+		t.Fatal("the process does not end")
+	}
+	if c.err != nil {
+		t.Errorf("the process has failed: %v", c.err)
+	}
+}
+
+// passes waits until a probe succeeds as the kubelet asks it.
+func (c *container) passes(t *testing.T, name string, probe *corev1.Probe, port int) {
+	t.Helper()
+	scheme := strings.ToLower(string(probe.HTTPGet.Scheme))
+	if scheme == "" {
+		scheme = "http"
+	}
+	url := fmt.Sprintf("%s://127.0.0.1:%d%s", scheme, port, probe.HTTPGet.Path)
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}} //nolint:gosec // the kubelet doesn't look either
+	var last error
+	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, startTimeout, true, func(ctx context.Context) (bool, error) {
+		select {
+		case <-c.ended:
+			return false, fmt.Errorf("the process has ended: %w", c.err)
+		default:
+		}
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+		if err != nil {
+			return false, err
+		}
+		response, err := client.Do(request)
+		if err != nil {
+			last = err
+			return false, nil
+		}
+		last = fmt.Errorf("the answer is %s", response.Status)
+		return response.StatusCode == http.StatusOK, response.Body.Close()
+	})
+	if err != nil {
+		t.Fatalf("%s probe %s: %v; %v", name, url, err, last)
+	}
+}
+
+func (c *container) passesAll(t *testing.T, port int) {
+	t.Helper()
+	c.passes(t, "startup", c.StartupProbe, port)
+	c.passes(t, "liveness", c.LivenessProbe, port)
+	c.passes(t, "readiness", c.ReadinessProbe, port)
+}
+
+// ports finds free ports, which stay reserved until the test is over.
+func ports(t *testing.T, n int) []int {
+	t.Helper()
+	var out []int
+	for range n {
+		port, err := kube.HoldPort()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = port.Close() })
+		out = append(out, port.Number)
+	}
+	return out
+}
+
+// refusesNothing runs etcd and Pinnace as their containers would be, with the certificates of etcd's script, and with a token of
+// the service account and nothing else.
+func refusesNothing(t *testing.T, k tools) {
+	overlays := map[string][]byte{}
+	for overlay := range apiServiceRights() {
+		overlays[overlay] = k.render(t, filepath.Join(artifacts, "overlays", overlay))
+	}
+	secrets := etcdSecrets(t, k)
+	free := ports(t, 3)
+	client, peer, metrics := free[0], free[1], free[2]
+	etcd := containerOf(t, overlays["renamed"], "pinnace-etcd")
+	etcd.start(t, filepath.Join(filepath.Dir(k.cluster.Kubectl()), "etcd"), strings.NewReplacer(
+		"/var/lib/etcd", t.TempDir(), "/etc/etcd", secrets["pinnace-etcd-server"],
+		"$(POD_NAME).pinnace-etcd.pinnace-system.svc", "localhost", "$(POD_NAME)", "pinnace-etcd-0", "0.0.0.0", "127.0.0.1",
+		":2379", fmt.Sprint(":", client), ":2380", fmt.Sprint(":", peer), ":2381", fmt.Sprint(":", metrics),
+	), fmt.Sprintf("--initial-cluster=pinnace-etcd-0=https://localhost:%d", peer)) // the other two aren't there
+	etcd.passesAll(t, metrics)
+
+	here := []string{"/etc/pinnace/etcd", secrets["pinnace-etcd-client"]}
+	for member := range 3 {
+		here = append(here, fmt.Sprintf("pinnace-etcd-%d.pinnace-etcd.pinnace-system.svc:2379", member), fmt.Sprint("localhost:", client))
+	}
+	for overlay, manifests := range overlays {
+		t.Run(overlay, func(t *testing.T) {
+			k.install(t, filepath.Join(artifacts, "overlays", overlay))
+			config, err := k.cluster.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")
+			if err != nil {
+				t.Fatal(err)
+			}
+			kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
+			if err := kube.WriteKubeconfig(kubeconfig, config); err != nil {
+				t.Fatal(err)
+			}
+			pinnace, port := startPinnace(t, manifests, strings.NewReplacer(here...), "--kubeconfig="+kubeconfig)
+			k.reach(t, port)
+			if pinnace.stop(t); strings.Contains(strings.ToLower(pinnace.log.String()), "forbidden") {
+				t.Error("something is forbidden to the service account")
+			}
+		})
+	}
+}
+
+// reach leads the APIServices to a port of this machine, and waits until they're available: until Pinnace has made a certificate
+// and had kube-apiserver trust it.
+func (k tools) reach(t *testing.T, port int) {
+	t.Helper()
+	if err := k.cluster.Route(t.Context(), "pinnace-system", "pinnace", port); err != nil {
+		t.Fatal(err)
+	}
+	// The Service of the manifests can't be applied upon this one.
+	t.Cleanup(func() {
+		if _, err := k.run(t, nil, "delete", "service", "pinnace", "--namespace=pinnace-system"); err != nil {
+			t.Error(err)
+		}
+	})
+	names, err := k.run(t, nil, "get", "apiservices", "--selector=app.kubernetes.io/name=pinnace", "--output=name")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range strings.Fields(string(names)) {
+		if _, err := k.run(t, nil, "patch", name, "--type=merge", fmt.Sprintf(`--patch={"spec": {"service": {"port": %d}}}`, port)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := k.run(t, nil, "wait", name, "--for=condition=Available", "--timeout="+startTimeout.String()); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// TestStandalone runs Pinnace as its container would be.
+func TestStandalone(t *testing.T) {
+	t.Parallel()
+	content, err := os.ReadFile(filepath.Join(artifacts, "standalone", "statefulset.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	pinnace, _ := startPinnace(t, content, strings.NewReplacer("/data/", t.TempDir()+"/"))
+	pinnace.stop(t)
+}
+
+// startPinnace starts Pinnace on a free port, and returns when its probes are passed.
+func startPinnace(t *testing.T, manifests []byte, here *strings.Replacer, further ...string) (*container, int) {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	port := ports(t, 1)[0]
+	pinnace := containerOf(t, manifests, "pinnace")
+	pinnace.start(t, self, here, append(further, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port), "--shutdown-delay-duration=0")...)
+	pinnace.passesAll(t, port)
+	return pinnace, port
+}
+
+// etcdSecrets applies the Secrets of etcd's script, and returns the directories that hold what is in them.
+func etcdSecrets(t *testing.T, k tools) map[string]string {
+	t.Helper()
+	if _, err := k.run(t, nil, "apply", "--filename="+filepath.Join(artifacts, "aggregated", "namespace.yaml")); err != nil {
+		t.Fatal(err)
+	}
+	script, err := exec.CommandContext(t.Context(), filepath.Join(artifacts, "components", "etcd", "certificates.sh")).Output() //nolint:gosec // it's ours
+	if err != nil {
+		t.Fatal(err)
+	}
+	k.apply(t, script)
+	out := map[string]string{}
+	for _, object := range objects(t, script) {
+		var secret corev1.Secret
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &secret); err != nil {
+			t.Fatal(err)
+		}
+		dir := t.TempDir()
+		for name, content := range secret.Data {
+			if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		out[secret.Name] = dir
+	}
+	return out
+}

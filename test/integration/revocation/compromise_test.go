@@ -1,0 +1,164 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"crypto/sha1"
+	"crypto/x509"
+	"fmt"
+	"math/big"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// TestRevocationTakesFullEffect covers the inputs whose effect goes beyond one certificate file.
+func TestRevocationTakesFullEffect(t *testing.T) {
+	t.Parallel()
+	dir, auditLog := t.TempDir(), filepath.Join(t.TempDir(), "audit.log")
+	s := connect(ts.StartProcess(t, dir, "--audit-log-path="+auditLog).Config)
+	for name, test := range map[string]func(*testing.T){
+		"compromised key":       func(t *testing.T) { testCompromisedKey(t, s) },
+		"key of another signer": func(t *testing.T) { testKeyOfAnotherSigner(t, s) },
+		"expired certificate":   func(t *testing.T) { testKeyOfExpiredCertificate(t, s, dir) },
+		"serial numbers":        func(t *testing.T) { testSerialNumberForms(t, s) },
+		"interrupted":           func(t *testing.T) { testRepeatRepairsRecord(t, s) },
+		"audit log": func(t *testing.T) {
+			unrecorded := issueOffline(t, dir, "unrecorded", time.Hour)
+			s.mustRevoke(t, unrecorded)
+			ts.Eventually(t, func() error {
+				return ts.DiffError(true, strings.Contains(string(readFile(t, auditLog)), unrecorded.serial()))
+			})
+		},
+		"watch": func(t *testing.T) {
+			// The lifetime leaves a busy machine time to open the watch.
+			s.as(issueOffline(t, dir, "brief", 10*time.Second)).openWatch(t)()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t)
+		})
+	}
+}
+
+func (s server) issueForKeyOf(t *testing.T, signer string, c credential) credential {
+	t.Helper()
+	return s.awaitCertificate(t, s.approvedCSRForKey(t, signer, c.Subject.CommonName, c.keyPEM), c.keyPEM)
+}
+
+// wantRecord checks the revocation reason of a record, which is empty for a valid certificate.
+func (s server) wantRecord(t *testing.T, c credential, want pkiv1alpha1.RevocationReason) {
+	t.Helper()
+	record, err := s.pki.IssuedCertificates().Get(t.Context(), c.serial(), metav1.GetOptions{})
+	check(t, err)
+	if record.Status.RevocationReason != want {
+		t.Errorf("the record of %s has the reason %q, want %q", c.Subject, record.Status.RevocationReason, want)
+	}
+}
+
+func (s server) wantKeyRefused(t *testing.T, c credential) {
+	t.Helper()
+	name := s.approvedCSRForKey(t, servingSigner, "again.test", c.keyPEM).Name
+	ts.Eventually(t, func() error {
+		csr, err := s.kube.CertificatesV1().CertificateSigningRequests().Get(t.Context(), name, metav1.GetOptions{})
+		if check(t, err); len(csr.Status.Certificate) > 0 {
+			t.Fatal("the compromised key was certified again")
+		}
+		return ts.DiffError("KeyCompromised", csr.Status.Conditions[len(csr.Status.Conditions)-1].Reason)
+	})
+}
+
+func testCompromisedKey(t *testing.T, s server) {
+	earlier := s.issue(t, loginSigner, "ada.test")
+	later, serving := s.issueForKeyOf(t, loginSigner, earlier), s.issueForKeyOf(t, servingSigner, earlier)
+
+	// Other reasons leave the key alone, and do not prevent a later keyCompromise.
+	_, err := s.revoke(t, spec{Certificate: string(later.certPEM), Reason: pkiv1alpha1.ReasonSuperseded})
+	check(t, err)
+	check(t, s.as(earlier).login(t.Context()))
+	s.mustRevoke(t, later)
+
+	s.as(earlier).wantUnauthorized(t)
+	for _, c := range []credential{earlier, later, serving} {
+		s.wantRecord(t, c, pkiv1alpha1.ReasonKeyCompromise)
+	}
+	if !onCRL(t, s.crls(t, "pinnace"), earlier) || !onCRL(t, s.crls(t, "pinnace-serving"), serving) {
+		t.Error("a CRL lacks a certificate of the key")
+	}
+	s.wantKeyRefused(t, earlier)
+}
+
+func testKeyOfAnotherSigner(t *testing.T, s server) {
+	login := s.issue(t, loginSigner, "bob.test")
+	serving := s.issueForKeyOf(t, servingSigner, login)
+	compromise := spec{Certificate: string(serving.certPEM), Reason: pkiv1alpha1.ReasonKeyCompromise}
+	if _, err := s.revoker(t, servingSigner).revoke(t, compromise); !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), login.serial()) {
+		t.Errorf("got %v, want Forbidden with the serial number that stays valid", err)
+	}
+	s.wantRecord(t, serving, pkiv1alpha1.ReasonKeyCompromise)
+	check(t, s.as(login).login(t.Context()))
+
+	if _, err := s.revoke(t, compromise); !apierrors.IsAlreadyExists(err) {
+		t.Errorf("repeating as the administrator: got %v, want AlreadyExists", err)
+	}
+	s.as(login).wantUnauthorized(t)
+}
+
+func testKeyOfExpiredCertificate(t *testing.T, s server, dir string) {
+	expired := issueOffline(t, dir, "carol", -time.Minute)
+	renewed := s.issueForKeyOf(t, loginSigner, expired)
+	s.mustRevoke(t, expired)
+	s.as(renewed).wantUnauthorized(t)
+	s.wantKeyRefused(t, expired)
+}
+
+func decimalSerial(c *x509.Certificate) string {
+	digits := c.SerialNumber.String()
+	return strings.Repeat("0", len(digits)%2) + digits
+}
+
+func testSerialNumberForms(t *testing.T, s server) {
+	web := s.issue(t, servingSigner, "web.test")
+	fingerprint := sha1.Sum(web.Raw)
+	for want, invalid := range map[string]spec{
+		"exceeds 20 octets": {SerialNumber: strings.Repeat("ab", 32), Authority: "pinnace-serving"},
+		"fingerprint of the certificate with serial number " + web.serial(): {
+			SerialNumber: certid.Serial(new(big.Int).SetBytes(fingerprint[:])), Authority: "pinnace-serving",
+		},
+		"appears to be decimal":     {SerialNumber: strings.Repeat("12", 19), Authority: "pinnace-serving"},
+		"is not a key of authority": {SerialNumber: web.serial(), Authority: "pinnace"},
+	} {
+		if _, err := s.revoke(t, invalid); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%+v: got %v, want %q", invalid, err, want)
+		}
+	}
+	_, err := s.revoke(t, spec{SerialNumber: decimalSerial(web.Certificate), Authority: "pinnace-serving"})
+	check(t, err)
+	s.wantRecord(t, web, pkiv1alpha1.ReasonUnspecified)
+}
+
+func testRepeatRepairsRecord(t *testing.T, s server) {
+	web := s.issue(t, servingSigner, "interrupted.test")
+	s.mustRevoke(t, web)
+	// This stands for a server that was killed before it updated the record.
+	record, err := s.pki.IssuedCertificates().Get(t.Context(), web.serial(), metav1.GetOptions{})
+	check(t, err)
+	record.Status = pkiv1alpha1.IssuedCertificateStatus{}
+	_, err = s.pki.IssuedCertificates().UpdateStatus(t.Context(), record, metav1.UpdateOptions{})
+	check(t, err)
+
+	if _, err := s.revoke(t, spec{SerialNumber: web.serial()}); !apierrors.IsAlreadyExists(err) {
+		check(t, fmt.Errorf("want AlreadyExists, got: %w", err))
+	}
+	s.wantRecord(t, web, pkiv1alpha1.ReasonKeyCompromise)
+}

@@ -1,0 +1,155 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+)
+
+const memoryLimitMiB = 256
+
+func secret(name string, size int) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string][]byte{"data": make([]byte, size)}}
+}
+
+// editor returns a client of a user who has the role edit.
+func (s server) editor(t *testing.T, login credential) kubernetes.Interface {
+	t.Helper()
+	name := login.Subject.CommonName
+	_, err := s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: name}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: name}},
+	}, metav1.CreateOptions{})
+	check(t, err)
+	client := protobufClient(s.as(login).config)
+	ts.Eventually(t, func() error {
+		_, err := client.CoreV1().Secrets("default").List(t.Context(), metav1.ListOptions{})
+		return err
+	})
+	return client
+}
+
+// fillMemory calls create concurrently until it is refused, and returns the number of successes.
+func fillMemory(t *testing.T, writers int, create func(name string) error) int {
+	t.Helper()
+	var attempts, created atomic.Int64
+	var wg sync.WaitGroup
+	errs, prefix := make([]error, writers), ts.UniqueName("fill")
+	for i := range errs {
+		wg.Go(func() {
+			for errs[i] == nil || apierrors.IsTooManyRequests(errs[i]) {
+				if errs[i] = create(fmt.Sprintf("%s-%d", prefix, attempts.Add(1))); errs[i] == nil {
+					created.Add(1)
+				}
+			}
+		})
+	}
+	wg.Wait()
+	for _, err := range errs {
+		wantInsufficientStorage(t, err, "memory limit of")
+	}
+	return int(created.Load())
+}
+
+// fillWatches opens watches of Secrets until one is refused, and returns a function that closes them.
+func fillWatches(t *testing.T, client kubernetes.Interface) (stop func()) {
+	t.Helper()
+	var stops []func()
+	for range 10_000 {
+		w, err := client.CoreV1().Secrets("default").Watch(t.Context(), metav1.ListOptions{})
+		if err == nil {
+			stops = append(stops, w.Stop)
+			continue
+		}
+		if !apierrors.IsTooManyRequests(err) || !strings.Contains(err.Error(), "memory limit of") {
+			t.Fatalf("watch %d: got %v, want 429 with the memory limit", len(stops), err)
+		}
+		t.Logf("%d watches were accepted", len(stops))
+		return func() {
+			for _, stop := range stops {
+				stop()
+			}
+		}
+	}
+	t.Fatal("no watch was refused")
+	return nil
+}
+
+func TestMemoryLimit(t *testing.T) {
+	t.Parallel()
+	ctx, dir := t.Context(), t.TempDir()
+	p := ts.StartWithMemoryLimit(t, memoryLimitMiB, dir)
+	s := connect(p.Config)
+	login := s.issue(t, loginSigner, "busy")
+	busy, other := s.editor(t, login), s.editor(t, s.issue(t, loginSigner, "other"))
+	secrets := busy.CoreV1().Secrets("default")
+
+	stop := fillWatches(t, busy)
+	w, err := other.CoreV1().Secrets("default").Watch(ctx, metav1.ListOptions{})
+	check(t, err)
+	w.Stop()
+	stop()
+
+	// The old versions alone would exceed the limit, in the watch cache and in etcd's log.
+	churned, err := secrets.Create(ctx, secret("churned", 1_000_000), metav1.CreateOptions{})
+	check(t, err)
+	for range 130 {
+		churned.Data["data"][0]++
+		churned, err = secrets.Update(ctx, churned, metav1.UpdateOptions{})
+		check(t, err)
+	}
+
+	stored := 1
+	for _, step := range []struct{ writers, size int }{{20, 1_000_000}, {1, 100_000}, {1, 10_000}, {1, 100}} {
+		stored += fillMemory(t, step.writers, func(name string) error {
+			_, err := secrets.Create(ctx, secret(name, step.size), metav1.CreateOptions{})
+			return err
+		})
+		t.Logf("%d Secrets are stored", stored)
+	}
+	wantAll := func(client kubernetes.Interface) {
+		t.Helper()
+		list, err := client.CoreV1().Secrets("default").List(ctx, metav1.ListOptions{})
+		check(t, err)
+		if len(list.Items) != stored {
+			t.Errorf("got %d Secrets, want %d", len(list.Items), stored)
+		}
+	}
+	// Each of these watches starts with all Secrets, and its client reads none.
+	burst, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for range 50 {
+		go func() { _, _ = secrets.Watch(burst, metav1.ListOptions{}) }()
+	}
+	<-burst.Done()
+	wantAll(other)
+	ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/api/v1/secrets", Accept: ts.ContentYAML}, http.StatusInsufficientStorage)
+	s.mustRevoke(t, login)
+	s.as(login).wantUnauthorized(t)
+
+	_ = p.Stop(t, syscall.SIGKILL)
+	restarted := protobufClient(ts.StartWithMemoryLimit(t, memoryLimitMiB, dir).Config)
+	wantAll(restarted)
+	secrets = restarted.CoreV1().Secrets("default")
+	check(t, secrets.DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{}))
+	ts.Eventually(t, func() error {
+		_, err := secrets.Create(ctx, secret("resumed", 1_000_000), metav1.CreateOptions{})
+		return err
+	})
+}

@@ -1,0 +1,8 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package upgrade tests that the current code opens the data that each release wrote.
+//
+// "make update-compat" runs the latest released binary on testdata/objects.yaml and testdata/signers.yaml, and records
+// the results in testdata/<commit>. The fixtures of earlier releases stay. Their private keys are used only by these tests.
+package upgrade

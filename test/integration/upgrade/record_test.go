@@ -1,0 +1,188 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package upgrade
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/pkg/envtest"
+)
+
+var (
+	recordWith    = flag.String("record-with", "", "record fixtures with this released pinnace binary")
+	recordRelease = flag.String("record-release", "", "the commit of that binary")
+)
+
+// managedResources have only objects that the server creates and updates.
+var managedResources = []string{"certificateauthorities.pki.pinnace.dev", "clustertrustbundles.certificates.k8s.io"}
+
+// TestFixtures checks that the tests cover every recorded release, after recording one if asked to.
+func TestFixtures(t *testing.T) {
+	if *recordWith != "" {
+		check(t, os.MkdirAll(filepath.Join("testdata", *recordRelease), 0o755))
+		recordDataDir(t)
+		recordHostObjects(t)
+	}
+	entries, err := os.ReadDir("testdata")
+	check(t, err)
+	for _, entry := range entries {
+		if entry.IsDir() && !slices.Contains(releases, entry.Name()) {
+			t.Errorf("add %s to releases", entry.Name())
+		}
+	}
+}
+
+// recorder runs the released binary and kubectl in the directory that becomes a fixture.
+type recorder struct{ dir, kubeconfig string }
+
+func newRecorder(t *testing.T) *recorder {
+	t.Helper()
+	r := &recorder{dir: t.TempDir()}
+	check(t, os.WriteFile(filepath.Join(r.dir, "signers.yaml"), readFile(t, "testdata/signers.yaml"), 0o600))
+	return r
+}
+
+func (r *recorder) command(t *testing.T, program string, args ...string) *exec.Cmd {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), program, args...)
+	command.Env = append(os.Environ(), "KUBECONFIG="+r.kubeconfig, "HOME="+t.TempDir())
+	return command
+}
+
+func (r *recorder) run(t *testing.T, args ...string) {
+	t.Helper()
+	command := r.command(t, *recordWith, args...)
+	command.Dir = r.dir
+	if output, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("pinnace %q: %v\n%s", args, err, output)
+	}
+}
+
+func (r *recorder) kubectl(t *testing.T, args ...string) []byte {
+	t.Helper()
+	assets, err := kube.Assets()
+	check(t, err)
+	command := r.command(t, filepath.Join(assets, "kubectl"), args...)
+	command.Stderr = os.Stderr
+	output, err := command.Output()
+	check(t, err)
+	return output
+}
+
+func (r *recorder) write(t *testing.T, name string, value any) {
+	t.Helper()
+	data, err := json.Marshal(value)
+	check(t, err)
+	check(t, os.WriteFile(filepath.Join(r.dir, name), data, 0o600))
+}
+
+// rotate leaves the CA "web" with a Retiring, an Active and a Pending key, and a certificate from each of the first two.
+func (r *recorder) rotate(t *testing.T) {
+	t.Helper()
+	r.run(t, "certificate", "request", "retiring", "--signer=example.com/web", "--dns=web.example.com", "--approve")
+	r.run(t, "ca", "rotate", "web", "--publish-for=0s")
+	r.run(t, "certificate", "request", "active", "--signer=example.com/web", "--dns=web.example.com", "--approve")
+	r.run(t, "ca", "rotate", "web", "--publish-for=8760h")
+}
+
+// recordDataDir archives a data directory of the released binary, the objects as that binary served them, a backup,
+// the files of its client commands, and the rings that it shares through external etcd.
+func recordDataDir(t *testing.T) {
+	t.Helper()
+	r := newRecorder(t)
+	env := startStandalone(t, r.dir, *recordWith)
+	r.kubeconfig = env.KubeconfigPath
+	r.kubectl(t, "apply", "--server-side", "--filename=testdata/objects.yaml")
+	// A failed CSR has a status but, unlike an issued one, no certificate whose expiry would make the cleaner delete it.
+	requestCertificate(t, env.Config, "fixture-failed", "www.example.com")
+
+	r.rotate(t)
+	r.run(t, "certificate", "request", "revoked", "--signer=kubernetes.io/kube-apiserver-client", "--common-name=revoked", "--usage=client-auth", "--approve")
+	r.run(t, "certificate", "revoke", "revoked.crt", "--reason=keyCompromise")
+	if r.command(t, *recordWith, "certificate", "renew", filepath.Join(r.dir, "revoked")).Run() == nil { // saves the time of the revocation
+		t.Fatal("a revoked certificate was renewed")
+	}
+	csrs := kubernetes.NewForConfigOrDie(env.Config).CertificatesV1().CertificateSigningRequests()
+	list, err := csrs.List(t.Context(), metav1.ListOptions{})
+	check(t, err)
+	for _, csr := range list.Items {
+		if len(csr.Status.Certificate) > 0 {
+			check(t, csrs.Delete(t.Context(), csr.Name, metav1.DeleteOptions{}))
+		}
+	}
+
+	objects := listAll(t, env.Config)
+	for resource, items := range objects {
+		if !slices.ContainsFunc(items, isFixture) && !slices.Contains(managedResources, resource) {
+			t.Fatalf("testdata/objects.yaml has no %s", resource)
+		}
+	}
+	r.write(t, "objects.json", objects)
+	r.run(t, "backup", "backup.tar.gz", "--data-dir=data")
+	check(t, env.Stop(t.Context()))
+
+	etcd, replica := ts.StartEtcd(t), t.TempDir()
+	check(t, os.CopyFS(replica, os.DirFS(r.dir)))
+	check(t, startStandalone(t, replica, *recordWith, "--etcd-servers="+etcd.Endpoints()[0]).Stop(t.Context()))
+	response, err := etcd.Get(t.Context(), "/registry/keyrings.pinnace.dev/", clientv3.WithPrefix())
+	check(t, err)
+	shared := map[string][]byte{}
+	for _, kv := range response.Kvs {
+		shared[string(kv.Key)] = kv.Value
+	}
+	r.write(t, "shared-rings.json", shared)
+	pack(t, dataDirFixture(*recordRelease), r.dir)
+}
+
+// recordHostObjects archives the Secrets that the released binary creates in aggregated mode, and a projected DaemonSet.
+func recordHostObjects(t *testing.T) {
+	t.Helper()
+	cluster := &kube.Cluster{Dir: t.TempDir()}
+	check(t, cluster.Start(t.Context()))
+	defer func() { check(t, cluster.Stop(context.WithoutCancel(t.Context()))) }()
+	admin, err := cluster.User("admin", "system:masters")
+	check(t, err)
+	r := newRecorder(t)
+	signers := filepath.Join(r.dir, "signers.yaml")
+	check(t, os.WriteFile(signers, []byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration,
+  authorities: [{name: web}], signers: [{signerName: example.com/web, authority: web}]}`), 0o600))
+	env := &envtest.Environment{Program: *recordWith, Cluster: admin, Args: []string{
+		"--service=fixture/api", "--serving-secret=serving", "--signers-config=" + signers, "--daemonset-namespaces=fixture",
+	}}
+	_, err = env.Start(t.Context())
+	check(t, err)
+	defer func() { check(t, env.Stop(context.WithoutCancel(t.Context()))) }()
+	r.kubeconfig = env.KubeconfigPath
+	r.rotate(t)
+
+	source := filepath.Join(t.TempDir(), "source.yaml")
+	check(t, os.WriteFile(source, []byte(`apiVersion: apps.pinnace.dev/v1
+kind: DaemonSet
+metadata: {name: agent, namespace: fixture, labels: {team: edge}}
+spec:
+  selector: {matchLabels: {app: agent}}
+  template: {metadata: {labels: {app: agent}}, spec: {containers: [{name: agent, image: "example.com/agent:v1"}]}}`), 0o600))
+	r.kubectl(t, "create", "--validate=false", "--filename="+source)
+	r.kubectl(t, "wait", "--namespace=fixture", "--for=create", "daemonsets.apps/agent")
+	for file, object := range map[string]string{
+		"secret.json": "secret/serving", "ca-secret.json": "secret/api-ca-web", "projection-secret.json": "secret/pinnace-projection",
+		"source.json": "daemonsets.apps.pinnace.dev/agent", "copy.json": "daemonsets.apps/agent",
+	} {
+		r.write(t, file, json.RawMessage(r.kubectl(t, "get", "--namespace=fixture", "--output=json", "--show-managed-fields", object)))
+	}
+	pack(t, secretsFixture(*recordRelease), r.dir)
+}

@@ -1,0 +1,222 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package traffic runs concurrent API clients and records what they see.
+package traffic
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/test/robustness/history"
+)
+
+// Config configures the clients.
+type Config struct {
+	Seed uint64
+	// Endpoints serve the same data. Each gets its own clients.
+	Endpoints []*rest.Config
+	// GroupSuffix is set in aggregated mode, where Pinnace has no ConfigMaps and no garbage collector.
+	GroupSuffix string
+	// SignerName is a signer of client certificates that the servers run.
+	SignerName string
+}
+
+// Traffic is a running set of clients.
+type Traffic struct {
+	config    Config
+	resources []history.Resource
+	endpoints []rest.Interface
+	started   time.Time
+	clients   int
+	cancel    context.CancelFunc
+	running   sync.WaitGroup
+	bursts    atomic.Int32
+
+	mu       sync.Mutex
+	history  history.History
+	revision int64 // the highest in a response
+	// counts is how often each activity has succeeded, and goals how often it must do so to show progress.
+	counts, goals map[activity]int
+	lastErrors    map[int]error // by endpoint
+	err           error
+}
+
+// activity is something that clients do repeatedly on an endpoint.
+type activity struct {
+	endpoint int
+	name     string
+}
+
+// anyEndpoint is the endpoint of clients that move between them. They need to make progress only when all are up.
+const anyEndpoint = -1
+
+// step is one iteration of a client.
+type step func(context.Context) error
+
+// Start starts the clients. They run until Stop.
+func Start(ctx context.Context, config Config) (*Traffic, error) {
+	t := &Traffic{
+		config: config, resources: []history.Resource{history.DaemonSets, history.CSRs}, started: time.Now(),
+		counts: map[activity]int{}, goals: map[activity]int{}, lastErrors: map[int]error{},
+	}
+	if config.GroupSuffix == "" {
+		t.resources = append(t.resources, history.ConfigMaps)
+	}
+	for _, endpoint := range config.Endpoints {
+		restClient, err := newRESTClient(endpoint)
+		if err != nil {
+			return nil, err
+		}
+		t.endpoints = append(t.endpoints, restClient)
+	}
+	ctx, t.cancel = context.WithCancel(ctx)
+	for endpoint := range t.endpoints {
+		t.startClients(ctx, endpoint)
+	}
+	return t, nil
+}
+
+func (t *Traffic) startClients(ctx context.Context, endpoint int) {
+	start := func(pace time.Duration, newStep func(*client) step) {
+		t.clients++
+		c := &client{Traffic: t, id: t.clients, endpoint: endpoint, rest: t.endpoints[endpoint], random: rand.New(rand.NewPCG(t.config.Seed, uint64(t.clients)))}
+		next := newStep(c)
+		// The total rate does not depend on the number of endpoints.
+		t.running.Go(func() { c.repeat(ctx, pace*time.Duration(len(t.endpoints)), next) })
+	}
+	for range 3 {
+		start(40*time.Millisecond, (*client).daemonSetWriter)
+	}
+	start(150*time.Millisecond, (*client).certificateRequester)
+	start(100*time.Millisecond, (*client).lister)
+	if slices.Contains(t.resources, history.ConfigMaps) {
+		start(300*time.Millisecond, (*client).ownerDeleter)
+	}
+	for _, resource := range t.resources {
+		start(100*time.Millisecond, func(c *client) step { return c.watcher(resource, false) })
+	}
+	for range 2 {
+		start(100*time.Millisecond, func(c *client) step { return c.watcher(history.DaemonSets, true) })
+	}
+}
+
+func (c *client) repeat(ctx context.Context, pace time.Duration, next step) {
+	for ; ctx.Err() == nil; c.pause(ctx, pace) {
+		err := next(ctx)
+		if apierrors.IsBadRequest(err) || apierrors.IsInvalid(err) {
+			c.must(err)
+		}
+		if err != nil {
+			c.mu.Lock()
+			c.lastErrors[c.endpoint] = err
+			c.mu.Unlock()
+		}
+	}
+}
+
+// Burst makes the clients all but skip their pauses for a while. It returns immediately.
+func (t *Traffic) Burst(duration time.Duration) {
+	t.bursts.Add(1)
+	time.AfterFunc(duration, func() { t.bursts.Add(-1) })
+}
+
+// Stop stops the clients and returns the history, without its final state. It can be called repeatedly.
+func (t *Traffic) Stop() *history.History {
+	t.cancel()
+	t.running.Wait()
+	return &t.history
+}
+
+// Err returns the first error that no fault explains, such as a malformed object.
+func (t *Traffic) Err() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.err
+}
+
+func (t *Traffic) must(err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.err == nil {
+		t.err = err
+	}
+}
+
+func (t *Traffic) record(add func(*history.History)) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	add(&t.history)
+}
+
+func (t *Traffic) now() time.Duration { return time.Since(t.started) }
+
+// Revision returns the highest revision that a server has acknowledged.
+func (t *Traffic) Revision() int64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.revision
+}
+
+// require makes Progress wait for an activity to succeed goal times. It returns the function that counts a success.
+func (c *client) require(name string, goal int) func() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	key := activity{c.endpoint, name}
+	c.goals[key] = goal
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.counts[key]++
+	}
+}
+
+// Progress returns a check that passes once every activity on the endpoints has reached its goal, counting from now.
+// No endpoints means all.
+func (t *Traffic) Progress(endpoints ...int) func() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	before := maps.Clone(t.counts)
+	return func() error {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		var missing []string
+		for key, goal := range t.goals {
+			if done := t.counts[key] - before[key]; done < goal && (len(endpoints) == 0 || slices.Contains(endpoints, key.endpoint)) {
+				missing = append(missing, fmt.Sprintf("endpoint %d: %s %d/%d", key.endpoint, key.name, done, goal))
+			}
+		}
+		if len(missing) == 0 {
+			return nil
+		}
+		slices.Sort(missing)
+		return fmt.Errorf("%q; last error by endpoint: %v", missing, t.lastErrors)
+	}
+}
+
+// ListAll returns a consistent list of each resource on a server. It does not record them.
+func (t *Traffic) ListAll(ctx context.Context, server *rest.Config) ([]history.List, error) {
+	restClient, err := newRESTClient(server)
+	if err != nil {
+		return nil, err
+	}
+	c := &client{Traffic: t, rest: restClient}
+	var lists []history.List
+	for _, resource := range t.resources {
+		list, err := c.list(ctx, history.List{Resource: resource, Consistent: true}, 0)
+		if err != nil {
+			return nil, err
+		}
+		lists = append(lists, list)
+	}
+	return lists, nil
+}

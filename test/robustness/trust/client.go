@@ -1,0 +1,208 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/test/robustness/cluster"
+)
+
+const (
+	pkiPath = "/apis/pki.pinnace.dev/v1alpha1/"
+	// requestTimeout ends one attempt. A timeout is never a violation by itself.
+	requestTimeout = 15 * time.Second
+
+	signersFile, auditFile = "signers.yaml", "audit.log"
+)
+
+// replica is a server and the test's connections to it.
+type replica struct {
+	*cluster.Server
+	name string
+	// cutAt is when the replica lost etcd, or zero if it is connected.
+	cutAt time.Time
+	// observer and editor use tokens, which no step invalidates.
+	observer, editor *client
+	// open has a connection for each certificate that stays open between steps.
+	open map[*certificate]*client
+}
+
+func (r *run) newReplica(i int, server *cluster.Server) *replica {
+	p := &replica{Server: server, name: fmt.Sprint("replica ", i), open: map[*certificate]*client{}}
+	p.observer, p.editor = r.newClient(p, nil), r.newClient(p, nil)
+	p.observer.token, p.editor.token = r.tokens.observer, r.tokens.editor
+	return p
+}
+
+func (p *replica) connected() bool    { return p.cutAt.IsZero() }
+func (p *replica) kubeconfig() string { return filepath.Join(p.DataDir, "admin.kubeconfig") }
+
+// admin returns the administrator's current certificate and key, and the roots that go with them, as PEM.
+func (p *replica) admin() (certificate, key, roots []byte, err error) {
+	config, err := clientcmd.BuildConfigFromFlags("", p.kubeconfig())
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	return config.CertData, config.KeyData, config.CAData, nil
+}
+
+// client sends requests with one credential to one replica.
+type client struct {
+	ctx       context.Context
+	url       string
+	token     string
+	transport *http.Transport
+	// served is the server's certificate in the last response.
+	served *x509.Certificate
+}
+
+func (r *run) newClient(p *replica, certificate *tls.Certificate) *client {
+	// A client that distrusted the server would hide what the server accepts. checkServer verifies its certificate.
+	config := &tls.Config{InsecureSkipVerify: true}
+	if certificate != nil {
+		// Unlike Certificates, this also sends a certificate from a CA that the server does not ask for.
+		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return certificate, nil }
+	}
+	return &client{ctx: r.t.Context(), url: p.Admin.Host, transport: &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true}}
+}
+
+// statusError is a response that is not a success.
+type statusError struct {
+	code int
+	body string
+}
+
+func (e *statusError) Error() string { return fmt.Sprint(e.code, " ", e.body) }
+
+func statusOf(err error) int {
+	if status, ok := errors.AsType[*statusError](err); ok {
+		return status.code
+	}
+	return 0
+}
+
+func (c *client) do(method, path, body string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(c.ctx, requestTimeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, method, c.url+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	if c.token != "" {
+		request.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	response, err := c.transport.RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	c.served = response.TLS.PeerCertificates[0]
+	content, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode >= http.StatusMultipleChoices {
+		err = &statusError{response.StatusCode, strings.Join(strings.Fields(string(content)), " ")}
+	}
+	return content, err
+}
+
+func (c *client) get(path string, into any) error {
+	content, err := c.do(http.MethodGet, path, "")
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(content, into)
+}
+
+// login returns nil if the server authenticates the client. Discovery needs neither etcd nor a role binding.
+func (c *client) login() error {
+	_, err := c.do(http.MethodGet, "/api", "")
+	if statusOf(err) == http.StatusForbidden && !strings.Contains(err.Error(), "system:anonymous") {
+		return nil // a starting server has not loaded its roles yet
+	}
+	return err
+}
+
+// login logs in with a new TLS handshake.
+func (r *run) login(p *replica, certificate *tls.Certificate) error {
+	c := r.newClient(p, certificate)
+	defer c.transport.CloseIdleConnections()
+	return c.login()
+}
+
+// command returns a command whose home and working directory are the test's.
+func (r *run) command(ctx context.Context, program string, args ...string) *exec.Cmd {
+	command := exec.CommandContext(ctx, program, args...)
+	command.Dir, command.Env = r.dir, []string{"HOME=" + r.dir}
+	return command
+}
+
+// try runs a pinnace command once, as the administrator of a replica.
+func (r *run) try(p *replica, args ...string) error {
+	ctx, cancel := context.WithTimeout(r.t.Context(), r.Patience+time.Minute)
+	defer cancel()
+	out, err := r.pinnace(ctx, p, args...).CombinedOutput()
+	out = bytes.ReplaceAll(bytes.TrimSpace(out), []byte("\n"), []byte(" | "))
+	r.note("      %.500s", out)
+	if err != nil {
+		return fmt.Errorf("pinnace %s: %w: %s", strings.Join(args, " "), err, out)
+	}
+	return nil
+}
+
+func (r *run) pinnace(ctx context.Context, p *replica, args ...string) *exec.Cmd {
+	r.note("  %s: pinnace %s", p.name, strings.Join(args, " "))
+	command := r.command(ctx, r.Cluster.Binary, args...)
+	command.Env = append(command.Env, "KUBECONFIG="+p.kubeconfig(), "PINNACE_DATA_DIR="+p.DataDir)
+	return command
+}
+
+// must runs a pinnace command until it succeeds.
+func (r *run) must(p *replica, args ...string) error {
+	return r.retry(func() error { return r.try(p, args...) })
+}
+
+func (r *run) read(name string) []byte {
+	content, err := os.ReadFile(filepath.Join(r.dir, name))
+	r.check(err)
+	return content
+}
+
+// write replaces a file atomically and returns its path.
+func (r *run) write(name string, content []byte) string {
+	path := filepath.Join(r.dir, name)
+	r.check(os.WriteFile(path+".new", content, 0o600))
+	r.check(os.Rename(path+".new", path))
+	return path
+}
+
+// parsePEM parses each block of a PEM file.
+func parsePEM[T any](content []byte, parse func([]byte) (T, error)) (parsed []T, err error) {
+	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
+		item, err := parse(block.Bytes)
+		if err != nil {
+			return nil, err
+		}
+		parsed = append(parsed, item)
+	}
+	return parsed, nil
+}

@@ -1,0 +1,189 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+package trust
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"regexp"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/pinnace-io/pinnace/test/robustness/cluster"
+)
+
+const (
+	// quotaBytes leaves external etcd enough space beside the reserve for revocations.
+	quotaBytes = 32 << 20
+	configMaps = "/api/v1/namespaces/default/configmaps"
+)
+
+// kill kills a replica as soon as it enforces a revocation, which is usually before the command returns. The user then
+// repeats the command.
+func kill(r *run) error {
+	c, err := r.anyValid(loginCA())
+	if err != nil {
+		return err
+	}
+	r.verify()
+	p := r.anyReplica()
+	ctx, cancel := context.WithTimeout(r.t.Context(), r.Patience)
+	defer cancel()
+	command := r.pinnace(ctx, p, "certificate", "revoke", c.name+".crt")
+	r.check(command.Start())
+	for p.open[c].login() == nil && ctx.Err() == nil {
+		time.Sleep(200 * time.Microsecond)
+	}
+	r.stop(p, syscall.SIGKILL)
+	p.Start()
+	if command.Wait() == nil {
+		c.revoked, r.acknowledged, r.handler = true, time.Now(), p
+		r.verify()
+	}
+	return r.revoke(r.must, c, c.name+".crt")
+}
+
+func (r *run) stop(p *replica, signal syscall.Signal) {
+	r.note("  %s: %s", p.name, signal)
+	p.Stop(signal)
+}
+
+// partition cuts a replica off from etcd while the other one revokes a certificate and runs one more step.
+func partition(r *run) error {
+	c, err := r.anyValid(loginCA())
+	if err != nil {
+		return err
+	}
+	r.verify()
+	p := r.anyReplica()
+	if pick(r, false, true) {
+		r.note("  %s: connections to etcd are closed", p.name)
+		p.Link.Cut()
+	} else {
+		r.note("  %s: connections to etcd stall", p.name)
+		p.Link.Stall()
+	}
+	p.cutAt = time.Now()
+	err = r.revoke(r.must, c, c.name+".crt")
+	r.verify()
+	r.do(pick(r, "revoke a key", "retire", "replace all CAs"))
+	r.note("  %s: etcd is reachable again", p.name)
+	p.Link.Heal()
+	p.cutAt = time.Time{}
+	return err
+}
+
+// elect kills the etcd leader while a user keeps logging in to each replica, until a replica that no longer confirmed its
+// revocations would have noticed.
+func elect(r *run) error {
+	c, err := r.anyValid(loginCA())
+	if err != nil {
+		return err
+	}
+	r.verify()
+	ctx, cancel := context.WithCancel(r.t.Context())
+	defer cancel()
+	var wg sync.WaitGroup
+	errs := make([]error, len(r.replicas))
+	for i, p := range r.replicas {
+		wg.Go(func() {
+			for ; ctx.Err() == nil && errs[i] == nil; time.Sleep(50 * time.Millisecond) {
+				if err := r.login(p, &c.Certificate); statusOf(err) != 0 {
+					errs[i] = fmt.Errorf("%s rejected %s during an election: %w", p.name, c.name, err)
+				}
+			}
+		})
+	}
+	election := r.cluster.Etcd.KillLeader(r.random.IntN(cluster.EtcdMembers))
+	time.Sleep(staleness - election)
+	cancel()
+	wg.Wait()
+	if election > staleness/2 {
+		r.t.Logf("the election took %s, so logins may fail", election)
+		return nil
+	}
+	return errors.Join(errs...)
+}
+
+// storeUnreadable stores an object that no replica can decode. Revoking may then fail, but must not be acknowledged in vain.
+func storeUnreadable(r *run) error {
+	c, err := r.anyValid(loginCA())
+	if err != nil {
+		return err
+	}
+	r.verify()
+	const key = "/registry/pki.pinnace.dev/certificaterevocations/unreadable"
+	r.cluster.Etcd.Do(clientv3.OpPut(key, "not an object"))
+	if r.revoke(r.try, c, c.name+".crt") == nil {
+		r.unreadable = true
+		r.verify()
+		r.unreadable = false
+	}
+	var errs []error
+	for _, p := range r.replicas {
+		errs = append(errs, r.must(p, "ca", "list"))
+	}
+	r.cluster.Etcd.Do(clientv3.OpDelete(key))
+	return errors.Join(append(errs, r.revoke(r.must, c, c.name+".crt"))...)
+}
+
+// fillDatabase lets an ordinary user fill the database. Revoking and deleting must still work.
+func fillDatabase(r *run) error {
+	c, err := r.anyValid(loginCA())
+	if err != nil {
+		return err
+	}
+	p := r.anyReplica()
+	var errs []error
+	// Smaller objects fill what the larger ones leave.
+	for _, size := range []int{512 << 10, 32 << 10, 2 << 10} {
+		errs = append(errs, r.retry(func() error { return fill(p, size) }))
+	}
+	r.note("  the database is full")
+	errs = append(errs, r.revoke(r.must, c, c.name+".crt"))
+	r.verify()
+	errs = append(errs, r.retry(func() error {
+		_, err := p.editor.do(http.MethodDelete, configMaps+"?labelSelector=filler", "")
+		return err
+	}))
+	if r.cluster.Etcd != nil {
+		r.cluster.Etcd.Reclaim()
+	}
+	r.cluster.Await("the database to accept writes", func(context.Context) error { return createConfigMap(p, 2<<10) })
+	return errors.Join(errs...)
+}
+
+// fill returns nil once a write is refused for lack of space.
+func fill(p *replica, size int) error {
+	full := regexp.MustCompile(`(?i)quota|space exceeded|full`)
+	for range 2 * quotaBytes / size {
+		if err := createConfigMap(p, size); err != nil {
+			if full.MatchString(err.Error()) {
+				return nil
+			}
+			return err
+		}
+	}
+	return errors.New("the database accepts more than its quota")
+}
+
+func createConfigMap(p *replica, size int) error {
+	_, err := p.editor.do(http.MethodPost, configMaps,
+		`{"metadata": {"generateName": "filler-", "labels": {"filler": ""}}, "data": {"text": "`+strings.Repeat("x", size)+`"}}`)
+	return err
+}
+
+func (r *run) bindEditor() error {
+	_, err := r.replicas[0].observer.do(http.MethodPost, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+		`{"metadata": {"generateName": "editor-"}, "roleRef": {"kind": "ClusterRole", "name": "edit"}, "subjects": [{"kind": "User", "name": "editor"}]}`)
+	return err
+}

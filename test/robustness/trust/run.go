@@ -1,0 +1,224 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build linux
+
+// Package trust runs random sequences of certificate commands and faults against the pinnace binary, and compares what
+// clients see after each step with a model of what they may trust.
+//
+// Start with the table of steps in steps.go and the table of checks in checks.go. model.go has the expected state.
+package trust
+
+import (
+	"context"
+	cryptorand "crypto/rand"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pinnace-io/pinnace/test/robustness/cluster"
+)
+
+// Config configures Run.
+type Config struct {
+	Cluster cluster.Config
+	// Start selects the topology.
+	Start func(*testing.T, cluster.Config) *cluster.Cluster
+	// Seed selects the order and the targets of the steps. Each of the Rounds runs every step that the topology supports.
+	Seed   uint64
+	Rounds int
+	// The sequence is dealt out to Shards clusters. Shard is the number of this one, from 0.
+	Shard, Shards int
+	// Steps, if set, replaces the random sequence of a round.
+	Steps []string
+	// KeepGoing continues after a violation, and reports each one once.
+	KeepGoing bool
+	// Patience is how long to wait for a result that has no stated bound.
+	Patience time.Duration
+}
+
+// run is one sequence of steps.
+type run struct {
+	Config
+	model
+	t       *testing.T
+	random  *rand.Rand
+	cluster *cluster.Cluster
+	// dir is the working directory and the home directory of all commands.
+	dir      string
+	replicas []*replica
+	tokens   struct{ observer, editor string }
+	// names counts the names that newName has returned.
+	names int
+	// trace has the steps and commands so far.
+	trace    []string
+	reported map[string]bool
+}
+
+// Run starts a cluster, runs the steps, and fails the test if a check does.
+func Run(t *testing.T, config Config) {
+	r := &run{
+		Config: config, model: newModel(), t: t, random: rand.New(rand.NewPCG(config.Seed, uint64(1+config.Shard))), dir: t.TempDir(), reported: map[string]bool{},
+	}
+	defer func() {
+		r.check(os.WriteFile(filepath.Join(r.Cluster.LogDir, "steps.log"), []byte(strings.Join(r.trace, "\n")+"\n"), 0o644))
+		if t.Failed() {
+			t.Logf("steps with -seed=%d:\n%s", r.Seed, strings.Join(r.trace, "\n"))
+		}
+	}()
+	r.start()
+	for _, name := range r.plan() {
+		r.do(name)
+	}
+}
+
+// plan returns the names of the steps to run.
+func (r *run) plan() []string {
+	var names []string
+	for _, s := range steps() {
+		if !s.external || r.cluster.Etcd != nil {
+			names = append(names, s.name)
+		}
+	}
+	if len(r.Steps) > 0 {
+		for _, name := range r.Steps {
+			if !slices.Contains(names, name) {
+				r.t.Fatalf("this topology has no step %q; its steps are: %s", name, strings.Join(names, ", "))
+			}
+		}
+		return slices.Concat([]string{"back up"}, slices.Repeat(r.Steps, r.Rounds))
+	}
+	names = slices.Repeat(names, r.Rounds)
+	rand.New(rand.NewPCG(r.Seed, 0)).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	// The first backup predates everything and the last step restores it, so every sequence tries to undo all its steps.
+	plan := []string{"back up"}
+	for i := r.Shard; i < len(names); i += r.Shards {
+		plan = append(plan, names[i])
+	}
+	return append(plan, "restore the oldest backup")
+}
+
+func (r *run) start() {
+	r.writeSigners("")
+	r.tokens.observer, r.tokens.editor = cryptorand.Text(), cryptorand.Text()
+	var err error
+	r.Cluster.Binary, err = filepath.Abs(r.Cluster.Binary)
+	r.check(err)
+	config := r.Cluster
+	config.QuotaBytes = quotaBytes
+	config.Flags = []string{
+		"--signers-config=" + filepath.Join(r.dir, signersFile),
+		"--token-auth-file=" + r.write("tokens.csv", fmt.Appendf(nil, "%s,observer,1,system:masters\n%s,editor,2\n", r.tokens.observer, r.tokens.editor)),
+		"--audit-log-path=" + filepath.Join(config.LogDir, auditFile),
+	}
+	r.cluster = r.Start(r.t, config)
+	for i, server := range r.cluster.Servers {
+		r.replicas = append(r.replicas, r.newReplica(i, server))
+	}
+	r.check(r.retry(r.bindEditor))
+	r.verify()
+}
+
+// do runs a step and then the checks.
+func (r *run) do(name string) {
+	i := slices.IndexFunc(steps(), func(s step) bool { return s.name == name })
+	r.t.Logf("%s %s", time.Now().Format(time.TimeOnly), name)
+	r.note("%s", name)
+	if err := steps()[i].run(r); err != nil {
+		r.report("effect", fmt.Sprintf("step %q failed: %v", name, err))
+	}
+	r.verify()
+}
+
+// verify repeats all checks until they pass, or until one fails after its deadline. It also runs while a replica starts
+// or reconnects, which is when stale state would show.
+func (r *run) verify() {
+	limit, shown := time.Now().Add(r.Patience), map[string]bool{}
+	r.cluster.Await("the checks to pass", func(context.Context) error {
+		var pending []error
+		for _, replica := range r.replicas {
+			// Deadlines are compared with the time before the requests, so a slow machine cannot cause a violation.
+			began, seen := time.Now(), r.observe(replica)
+			for _, c := range checks() {
+				seen.fail = func(deadline time.Time, format string, args ...any) {
+					message := replica.name + " " + fmt.Sprintf(format, args...)
+					switch {
+					case r.reported[summary(message)]:
+					case !began.After(deadline):
+						pending = append(pending, errors.New(message))
+					case shown[format+seen.state()]: // one example of each kind is enough
+						r.reported[summary(message)] = true
+					default:
+						shown[format+seen.state()] = true
+						r.report(c.name, message)
+					}
+				}
+				seen.limit = limit
+				if c.always || replica.connected() && seen.err == nil {
+					c.run(r, seen)
+				}
+			}
+		}
+		return errors.Join(pending...)
+	})
+	r.settle()
+}
+
+// report fails the test.
+func (r *run) report(check, message string) {
+	r.reported[summary(message)] = true
+	r.note("  VIOLATION of %s: %s", check, message)
+	r.t.Errorf("violation of %s: %s", check, message)
+	if !r.KeepGoing {
+		r.t.FailNow()
+	}
+}
+
+// summary identifies a violation. The details after the first colon can vary.
+func summary(message string) string {
+	before, _, _ := strings.Cut(message, ": ")
+	return before
+}
+
+// retry repeats an operation that must succeed, because any request can time out on a slow machine.
+func (r *run) retry(operation func() error) error {
+	limit := time.Now().Add(r.Patience)
+	err := operation()
+	if err != nil {
+		r.t.Logf("retrying after: %v", err)
+	}
+	for err != nil && time.Now().Before(limit) {
+		time.Sleep(500 * time.Millisecond)
+		err = operation()
+	}
+	return err
+}
+
+func (r *run) note(format string, args ...any) {
+	r.trace = append(r.trace, time.Now().Format("15:04:05.000 ")+fmt.Sprintf(format, args...))
+}
+
+func (r *run) newName(prefix string) string {
+	r.names++
+	return fmt.Sprint(prefix, "-", r.names)
+}
+
+// check stops the test after an error that is not Pinnace's.
+func (r *run) check(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func pick[T any](r *run, choices ...T) T { return choices[r.random.IntN(len(choices))] }
+
+func filter[T any](items []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })
+}
