@@ -166,6 +166,8 @@ const (
 	snapshotCount  = 2500
 	catchUpEntries = 100
 	maxWALFiles    = 2
+	// limitedSnapshotCount replaces snapshotCount under a memory limit, because an entry can take 1.5 MiB.
+	limitedSnapshotCount = 250
 
 	// slowWarning is the threshold for slow-request warnings. etcd's default of 100 ms assumes a dedicated disk.
 	slowWarning = time.Second
@@ -184,8 +186,8 @@ func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 
 	cfg.TickMs, cfg.ElectionMs = tickMilliseconds, electionMilliseconds
 	cfg.SnapshotCount, cfg.SnapshotCatchUpEntries = snapshotCount, catchUpEntries
-	if c.memoryLimit > 0 { // an entry can take 1.5 MiB
-		cfg.SnapshotCatchUpEntries = 1
+	if c.memoryLimit > 0 {
+		cfg.SnapshotCount, cfg.SnapshotCatchUpEntries = limitedSnapshotCount, 1
 	}
 	cfg.MaxWalFiles = maxWALFiles
 	cfg.WarningApplyDuration, cfg.WarningUnaryRequestDuration = slowWarning, slowWarning
@@ -262,6 +264,7 @@ func Start(ctx context.Context, config EmbeddedConfig) (*Embedded, error) {
 		closed:  make(chan struct{}),
 	}
 	e.gate.BufferBytes = config.memoryLimit / 64
+	e.gate.EntryBytes = e.gate.BufferBytes / limitedSnapshotCount
 	if err := e.start(ctx); err != nil {
 		return nil, fmt.Errorf("etcd in %s cannot start: %w", dir, err)
 	}

@@ -29,6 +29,11 @@ func TestMemoryLimit(t *testing.T) {
 		if files, _ := filepath.Glob(filepath.Join(etcddatadir.ToSnapDir(dir), "*.snap")); len(files) == 0 {
 			t.Error("there is no snapshot")
 		}
+		first, err := e.client.Get(t.Context(), want[0])
+		must(t, err)
+		if got := first.Header.Revision - first.Kvs[0].CreateRevision; got != 49 {
+			t.Errorf("49 writes created %d revisions", got)
+		}
 	})
 	t.Run("a range ends early, and can be continued", func(t *testing.T) {
 		for _, limit := range []int64{0, 3, 11, 1000} {

@@ -7,7 +7,6 @@ package inprocess
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -25,9 +24,10 @@ import (
 // Gate tracks the clients of a server and their calls in flight. It does the draining that a gRPC server would do at
 // shutdown: a call that reaches a closed database panics.
 type Gate struct {
-	// BufferBytes, if positive, bounds the memory of a response and of the Raft log. Set it before the first NewClient.
+	// BufferBytes, if positive, bounds the memory of a response. Set it and EntryBytes before the first NewClient.
 	BufferBytes int64
-	written     atomic.Int64 // since the last Raft snapshot
+	// EntryBytes, if positive, bounds the average size of a Raft entry.
+	EntryBytes int64
 
 	mu      sync.RWMutex
 	closed  bool                      // guarded by mu
@@ -164,7 +164,7 @@ func (s *gatedKV) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, e
 	if err := checkRequestSize(r); err != nil {
 		return nil, err
 	}
-	s.countWrite(r)
+	defer s.padLog(ctx, proto.Size(r))
 	return admit(ctx, s.gate, s.server.Txn, r)
 }
 

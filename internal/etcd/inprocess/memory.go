@@ -6,6 +6,7 @@ package inprocess
 import (
 	"context"
 	"errors"
+	"sync"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -15,6 +16,9 @@ import (
 
 // rangeStep is how many values are read at once. Their sizes are not known beforehand.
 const rangeStep = 8
+
+// paddingKey is never stored.
+const paddingKey = "\x01padding"
 
 // boundedRange reads a range, and stops early after about Gate.BufferBytes. Callers continue as after a page.
 func (s *gatedKV) boundedRange(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
@@ -61,12 +65,19 @@ func isPlainList(r *pb.RangeRequest) bool {
 	return len(r.RangeEnd) > 1 && (r.Limit == 0 || r.Limit > rangeStep) && proto.Equal(r, plain)
 }
 
-// countWrite requests a Raft snapshot after every Gate.BufferBytes. etcd keeps the entries since the last one in memory, and
-// loads them at startup, but limits only their number.
-func (s *gatedKV) countWrite(r *pb.TxnRequest) {
-	if s.gate.BufferBytes > 0 && s.gate.written.Add(int64(proto.Size(r))) >= s.gate.BufferBytes {
-		s.gate.written.Store(0)
-		// This sets a flag without synchronization. etcd clears it only while it takes a snapshot, so a lost request is harmless.
-		s.etcd.ForceSnapshot()
+// padLog follows a large write with no-op Raft entries, one for each Gate.EntryBytes. etcd keeps recent entries in memory and
+// loads those since the last snapshot at startup, but limits only their number. EtcdServer.ForceSnapshot is no alternative:
+// only etcd's apply goroutine may call it.
+func (s *gatedKV) padLog(ctx context.Context, size int) {
+	if s.gate.EntryBytes <= 0 {
+		return
 	}
+	var proposals sync.WaitGroup // concurrent proposals share an fsync
+	for range min(int64(size)/s.gate.EntryBytes, int64(s.etcd.Cfg.SnapshotCount)) {
+		proposals.Go(func() {
+			// Deleting a key that does not exist creates no revision. A failure only delays the snapshot.
+			_, _ = s.DeleteRange(context.WithoutCancel(ctx), &pb.DeleteRangeRequest{Key: []byte(paddingKey)})
+		})
+	}
+	proposals.Wait()
 }
