@@ -8,6 +8,8 @@ import (
 	"io"
 	"path/filepath"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestFileIsWrittenAtomically(t *testing.T) {
@@ -26,7 +28,7 @@ func TestFileIsWrittenAtomically(t *testing.T) {
 	wantTree(t, dir, tree{"a": "old"})
 
 	// Concurrent backups neither remove each other's temporary file nor replace each other's result.
-	must(t, write("a", true, "new", func() error { return write("b", false, "b", succeed) }))
+	require.NoError(t, write("a", true, "new", func() error { return write("b", false, "b", succeed) }))
 	wantError(t, write("c", false, "slow", func() error { return write("c", false, "fast", succeed) }), "already exists")
 	wantTree(t, dir, tree{"a": "new", "b": "b", "c": "fast"})
 }

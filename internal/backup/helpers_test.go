@@ -13,17 +13,12 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // tree maps relative paths to file contents.
 type tree map[string]string
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func wantError(t *testing.T, err error, part string) {
 	t.Helper()
@@ -36,8 +31,8 @@ func (files tree) writeTo(t *testing.T, dir string) string {
 	t.Helper()
 	for name, content := range files {
 		path := filepath.Join(dir, name)
-		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
-		must(t, os.WriteFile(path, []byte(content), 0o600))
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
 	}
 	return dir
 }
@@ -46,7 +41,7 @@ func (files tree) writeTo(t *testing.T, dir string) string {
 func wantTree(t *testing.T, dir string, want tree) {
 	t.Helper()
 	got := tree{}
-	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+	require.NoError(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || entry.Name() == "LOCK" {
 			return err
 		}
@@ -65,7 +60,7 @@ func wantTree(t *testing.T, dir string, want tree) {
 func archiveOf(t *testing.T, files tree) []byte {
 	t.Helper()
 	var archive bytes.Buffer
-	must(t, Source{DataDir: files.writeTo(t, t.TempDir())}.writeArchive(t.Context(), &archive, newManifest(time.Unix(1e9, 0))))
+	require.NoError(t, Source{DataDir: files.writeTo(t, t.TempDir())}.writeArchive(t.Context(), &archive, newManifest(time.Unix(1e9, 0))))
 	return archive.Bytes()
 }
 

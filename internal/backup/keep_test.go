@@ -17,6 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -24,14 +25,14 @@ import (
 func ensurePKI(t *testing.T, dataDir string) *pki.Bundle {
 	t.Helper()
 	bundle, err := pki.EnsureContext(t.Context(), pki.Config{Dir: filepath.Join(dataDir, datadir.PKIDir)})
-	must(t, err)
+	require.NoError(t, err)
 	return bundle
 }
 
 func loadRing(t *testing.T, dataDir, authority string) keyring.Ring {
 	t.Helper()
 	ring, found, err := ringDir(dataDir, authority).Load(t.Context())
-	if must(t, err); !found {
+	if require.NoError(t, err); !found {
 		t.Fatalf("%s has no CA %q", dataDir, authority)
 	}
 	return ring
@@ -41,9 +42,9 @@ func restoreFrom(t *testing.T, source, target string) Result {
 	t.Helper()
 	var archive bytes.Buffer
 	_, err := Create(t.Context(), source, &archive, nil)
-	must(t, err)
+	require.NoError(t, err)
 	result, err := Restorer{DataDir: target, Overwrite: true}.FromArchive(t.Context(), &archive)
-	must(t, err)
+	require.NoError(t, err)
 	return result
 }
 
@@ -55,7 +56,7 @@ func TestRestoreMergesKeys(t *testing.T) {
 	first := loadRing(t, origin, "pinnace")
 	stage := func(ring keyring.Ring) keyring.Ring {
 		staged, err := ring.Staged("pinnace", time.Now())
-		must(t, err)
+		require.NoError(t, err)
 		return staged
 	}
 	later := time.Now().Add(time.Hour)
@@ -63,7 +64,7 @@ func TestRestoreMergesKeys(t *testing.T) {
 	switched, diverged := staged.Switched(later), stage(first).Switched(later)
 	retired := switched.Without(first.Active().ID())
 	replaced, err := staged.Replaced("pinnace", time.Now())
-	must(t, err)
+	require.NoError(t, err)
 	leaked := diverged.Without(first.Active().ID())
 	names := map[string]string{replaced.Active().ID(): "new", first.Active().ID(): "first", switched.Active().ID(): "second", diverged.Active().ID(): "other"}
 	for name, tc := range map[string]struct {
@@ -89,13 +90,13 @@ func TestRestoreMergesKeys(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			source, target := t.TempDir(), t.TempDir()
-			must(t, ringDir(source, "pinnace").Save(t.Context(), tc.archived))
-			must(t, ringDir(target, "pinnace").Save(t.Context(), tc.replaced))
-			must(t, ringDir(target, "added").Save(t.Context(), first))
+			require.NoError(t, ringDir(source, "pinnace").Save(t.Context(), tc.archived))
+			require.NoError(t, ringDir(target, "pinnace").Save(t.Context(), tc.replaced))
+			require.NoError(t, ringDir(target, "added").Save(t.Context(), first))
 			archived := ensurePKI(t, source)
 			ensurePKI(t, target)
 			if tc.lost != "" {
-				must(t, os.Remove(filepath.Join(target, datadir.PKIDir, tc.lost)))
+				require.NoError(t, os.Remove(filepath.Join(target, datadir.PKIDir, tc.lost)))
 			}
 			restoreFrom(t, source, target)
 
@@ -122,20 +123,20 @@ func newDatabase(t *testing.T, values map[string]string) string {
 	dataDir := t.TempDir()
 	dir := filepath.Join(dataDir, datadir.EtcdDir)
 	_, err := etcd.Renumber(t.Context(), dir)
-	must(t, err)
+	require.NoError(t, err)
 	writer, err := dbfile.NewWriter(dir)
-	must(t, err)
+	require.NoError(t, err)
 	for key, value := range values {
 		writer.Put(key, []byte(value), nil)
 	}
-	must(t, writer.Close())
+	require.NoError(t, writer.Close())
 	return dataDir
 }
 
 func wantValues(t *testing.T, dataDir string, want map[string]string) {
 	t.Helper()
 	got := map[string]string{}
-	must(t, dbfile.Read(filepath.Join(dataDir, datadir.EtcdDir), func(key string) bool { return strings.HasPrefix(key, "/") },
+	require.NoError(t, dbfile.Read(filepath.Join(dataDir, datadir.EtcdDir), func(key string) bool { return strings.HasPrefix(key, "/") },
 		func(kv *mvccpb.KeyValue) { got[string(kv.Key)] = string(kv.Value) }))
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("database (-want +got):\n%s", diff)
@@ -153,7 +154,7 @@ func TestRestoreKeepsOnlyTrustObjects(t *testing.T) {
 		prefix + "01": "garbage", prefix + "02": "garbage", prefix + "03": encrypted, "/r/secrets/certificaterevocations/name": encrypted,
 	})
 	ensurePKI(t, target)
-	must(t, ringDir(source, "pinnace").Save(t.Context(), loadRing(t, target, "pinnace")))
+	require.NoError(t, ringDir(source, "pinnace").Save(t.Context(), loadRing(t, target, "pinnace")))
 	result := restoreFrom(t, source, target)
 	wantValues(t, target, map[string]string{prefix + "01": "k8s\x00", prefix + "02": "garbage", prefix + "03": encrypted, bundles + "own": "k8s\x00"})
 	if diff := cmp.Diff(Kept{
@@ -185,10 +186,10 @@ func TestBackupOfAFullDisk(t *testing.T) {
 	tree{tempPrefix + "killed/member/snap/db": "abandoned"}.writeTo(t, scratch)
 	offline.scratchDirs = append(offline.scratchDirs, scratch)
 	_, err = createOffline(t.Context(), dataDir, &archive, offline)
-	must(t, err)
+	require.NoError(t, err)
 	wantTree(t, scratch, tree{})
 	_, err = Restorer{DataDir: scratch}.FromArchive(t.Context(), &archive)
-	must(t, err)
+	require.NoError(t, err)
 	wantValues(t, scratch, values)
 }
 
@@ -200,7 +201,7 @@ func TestRestoreWarnsDespiteEarlierReplacedData(t *testing.T) {
 	if got := restoreFrom(t, source, target).Warnings; len(got) > 0 {
 		t.Errorf("warnings = %q, want none", got)
 	}
-	must(t, os.RemoveAll(filepath.Join(target, datadir.PKIDir)))
+	require.NoError(t, os.RemoveAll(filepath.Join(target, datadir.PKIDir)))
 	if got := restoreFrom(t, source, target).Warnings; len(got) != 1 || !strings.Contains(got[0], "may be trusted again") {
 		t.Errorf("warnings = %q, want one about retired keys", got)
 	}
@@ -212,9 +213,9 @@ func TestRestoreKeepsASwappedCA(t *testing.T) {
 	ensurePKI(t, source)
 	ensurePKI(t, other)
 	own, swapped := loadRing(t, source, "pinnace"), loadRing(t, other, "pinnace")
-	must(t, ringDir(source, "devices").Save(t.Context(), own))
-	must(t, ringDir(target, "pinnace").Save(t.Context(), own))
-	must(t, ringDir(target, "devices").Save(t.Context(), swapped))
+	require.NoError(t, ringDir(source, "devices").Save(t.Context(), own))
+	require.NoError(t, ringDir(target, "pinnace").Save(t.Context(), own))
+	require.NoError(t, ringDir(target, "devices").Save(t.Context(), swapped))
 	restoreFrom(t, source, target)
 	if !sameRing(loadRing(t, target, "devices"), swapped) {
 		t.Error("the backup's key is back")

@@ -13,12 +13,13 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestVerifyDetectsAnyTruncationOrChangedByte(t *testing.T) {
 	archive := archiveOf(t, tree{"pki/ca.key": "key"})
 	_, err := Verify(t.Context(), bytes.NewReader(archive), nil)
-	must(t, err)
+	require.NoError(t, err)
 	for n := range archive {
 		if _, err := Verify(t.Context(), bytes.NewReader(archive[:n]), nil); err == nil {
 			t.Errorf("accepted the first %d of %d bytes", n, len(archive))
@@ -29,7 +30,7 @@ func TestVerifyDetectsAnyTruncationOrChangedByte(t *testing.T) {
 			// Some bytes, such as gzip's timestamp, do not affect the content.
 			dir := t.TempDir()
 			_, err := Restorer{DataDir: dir}.FromArchive(t.Context(), bytes.NewReader(changed))
-			must(t, err)
+			require.NoError(t, err)
 			wantTree(t, dir, tree{"pki/ca.key": "key"})
 		}
 	}
@@ -40,11 +41,11 @@ func TestInvalidArchiveChangesNothing(t *testing.T) {
 		var archive bytes.Buffer
 		a := newArchiveWriter(&archive, time.Unix(0, 0))
 		if manifest != "" {
-			must(t, a.add(manifestName, []byte(manifest)))
+			require.NoError(t, a.add(manifestName, []byte(manifest)))
 		}
-		must(t, a.add("pki/ca.key", []byte("new")))
-		must(t, add(a))
-		must(t, a.finish())
+		require.NoError(t, a.add("pki/ca.key", []byte("new")))
+		require.NoError(t, add(a))
+		require.NoError(t, a.finish())
 		return archive.Bytes()
 	}
 	file := func(name string) func(*archiveWriter) error {
@@ -88,14 +89,14 @@ func TestRestoreReplacesOnlyOnRequest(t *testing.T) {
 	}
 	wantError(t, restore(Restorer{}), "pass --overwrite")
 	wantError(t, restore(Restorer{OnRestart: true}), "pass --overwrite")
-	must(t, restore(Restorer{OnRestart: true, Overwrite: true}))
+	require.NoError(t, restore(Restorer{OnRestart: true, Overwrite: true}))
 	wantError(t, restore(Restorer{Overwrite: true}), "already pending")
-	must(t, CancelPending(t.Context(), dir))
+	require.NoError(t, CancelPending(t.Context(), dir))
 	wantError(t, CancelPending(t.Context(), dir), "no restore is pending")
-	must(t, ApplyPending(t.Context(), dir))
+	require.NoError(t, ApplyPending(t.Context(), dir))
 	wantTree(t, dir, old)
 
-	must(t, restore(Restorer{Overwrite: true}))
+	require.NoError(t, restore(Restorer{Overwrite: true}))
 	wantTree(t, dir, tree{
 		"pki/ca.key": "new", "pki/authorities/web/ca.key": "web", "replaced/pki/ca.key": "old", "etcd/member/db": "old", "tokens.csv": "unrelated",
 	})
@@ -105,11 +106,11 @@ func TestOnlyReplacedDirectoriesMustShareTheMount(t *testing.T) {
 	archive := archiveOf(t, tree{"pki/ca.key": "new"})
 	restoreWithLink := func(name string) error {
 		dir := t.TempDir()
-		must(t, os.Symlink("unmounted", filepath.Join(dir, name))) // a dangling link is on no device
+		require.NoError(t, os.Symlink("unmounted", filepath.Join(dir, name))) // a dangling link is on no device
 		_, err := Restorer{DataDir: dir}.FromArchive(t.Context(), bytes.NewReader(archive))
 		return err
 	}
-	must(t, restoreWithLink("etcd"))
+	require.NoError(t, restoreWithLink("etcd"))
 	wantError(t, restoreWithLink("pki"), "separate mount")
 }
 
@@ -117,8 +118,8 @@ func TestMistakenRestoreCreatesNothing(t *testing.T) {
 	archive := archiveOf(t, tree{"pki/ca.key": "new"})
 	dir := tree{"backup": string(archive)}.writeTo(t, t.TempDir())
 	file, err := os.Open(filepath.Join(dir, "backup"))
-	must(t, err)
-	defer func() { must(t, file.Close()) }()
+	require.NoError(t, err)
+	defer func() { require.NoError(t, file.Close()) }()
 	target := filepath.Join(dir, "typo")
 
 	_, err = Restorer{DataDir: target, OnRestart: true}.FromArchive(t.Context(), file)
@@ -132,7 +133,7 @@ func TestMistakenRestoreCreatesNothing(t *testing.T) {
 
 func TestCrashBeforeCommitKeepsOldData(t *testing.T) {
 	dir := tree{"pki/ca.key": "old", "run/LOCK": "", stagingDir + "/pki/ca.key": "new"}.writeTo(t, t.TempDir())
-	must(t, ApplyPending(t.Context(), dir))
+	require.NoError(t, ApplyPending(t.Context(), dir))
 	wantTree(t, dir, tree{"pki/ca.key": "old"})
 }
 
@@ -141,22 +142,22 @@ func TestCrashAfterAnySwapStepIsCompleted(t *testing.T) {
 		dir := tree{"pki/ca.key": "old", "etcd/db": "old"}.writeTo(t, t.TempDir())
 		swapping := tree{"pki/ca.key": "new", "etcd/db": "new"}.writeTo(t, filepath.Join(dir, swappingDir))
 		for range steps {
-			must(t, swapStep(dir, filepath.Join(dir, "replaced-1")))
+			require.NoError(t, swapStep(dir, filepath.Join(dir, "replaced-1")))
 		}
 		interrupted = datadir.Exists(swapping)
-		must(t, ApplyPending(t.Context(), dir))
+		require.NoError(t, ApplyPending(t.Context(), dir))
 		wantTree(t, dir, tree{"pki/ca.key": "new", "etcd/db": "new", "replaced/pki/ca.key": "old", "replaced/etcd/db": "old"})
 	}
 }
 
 func TestSymlinkedKeysAreRestoredAsFiles(t *testing.T) {
 	dir := tree{"pki/ca.key": "key", "elsewhere/ca.key": "web"}.writeTo(t, t.TempDir())
-	must(t, os.Symlink("../elsewhere", filepath.Join(dir, "pki", "web")))
+	require.NoError(t, os.Symlink("../elsewhere", filepath.Join(dir, "pki", "web")))
 	var archive bytes.Buffer
 	_, err := Create(t.Context(), dir, &archive, nil)
-	must(t, err)
+	require.NoError(t, err)
 	restored := t.TempDir()
 	_, err = Restorer{DataDir: restored}.FromArchive(t.Context(), &archive)
-	must(t, err)
+	require.NoError(t, err)
 	wantTree(t, restored, tree{"pki/ca.key": "key", "pki/web/ca.key": "web"})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -39,7 +40,7 @@ func TestSchedule(t *testing.T) {
 		t.Helper()
 		eventually(t, "the schedule to sleep", clock.HasWaiters)
 		entries, err := os.ReadDir(dir)
-		must(t, err)
+		require.NoError(t, err)
 		var got []string
 		for _, entry := range entries {
 			got = append(got, strings.TrimSuffix(strings.TrimPrefix(entry.Name(), "pinnace-20260101T"), "00Z.tar.gz"))
@@ -58,7 +59,7 @@ func TestSchedule(t *testing.T) {
 	clock.Step(time.Hour)
 	want("beyond the retention", "0000 0200 0300")
 
-	must(t, os.RemoveAll(filepath.Join(dataDir, "pki")))
+	require.NoError(t, os.RemoveAll(filepath.Join(dataDir, "pki")))
 	clock.Step(time.Hour)
 	want("after a failure", "0000 0200 0300")
 	ca.writeTo(t, dataDir)
@@ -84,10 +85,10 @@ func TestScheduleIDChangesWhenDataIsLost(t *testing.T) {
 		dir := tree{"etcd/member/snap/db": "db", "pki/ca.key": "key", "pki/authorities/web/ca.key": "web"}.writeTo(t, t.TempDir())
 		s := Schedule{Source: Source{DataDir: dir, Etcd: &etcd.Embedded{}}}
 		before, err := s.id()
-		must(t, err)
-		must(t, os.RemoveAll(filepath.Join(dir, lost)))
+		require.NoError(t, err)
+		require.NoError(t, os.RemoveAll(filepath.Join(dir, lost)))
 		after, err := s.id()
-		must(t, err)
+		require.NoError(t, err)
 		if after == before {
 			t.Errorf("the ID is unchanged after the loss of %s", lost)
 		}

@@ -18,6 +18,8 @@ import (
 
 	"github.com/go-logr/logr/funcr"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // startSocket serves a data directory whose path is too long for a socket address.
@@ -44,12 +46,12 @@ func TestSocket(t *testing.T) {
 	}
 	for _, path := range []string{runDir(dir), filepath.Join(runDir(dir), socketName)} {
 		info, err := os.Stat(path)
-		must(t, err)
+		require.NoError(t, err)
 		if info.Mode().Perm()&0o077 != 0 {
 			t.Errorf("%s has mode %s", path, info.Mode())
 		}
 	}
-	must(t, os.RemoveAll(filepath.Join(dir, "pki")))
+	require.NoError(t, os.RemoveAll(filepath.Join(dir, "pki")))
 	_, err := Create(t.Context(), dir, io.Discard, nil)
 	wantError(t, err, "the server could not write the backup: the CA is missing")
 }
@@ -60,9 +62,9 @@ func TestStalledClientIsDisconnected(t *testing.T) {
 	incompressible := make([]byte, 8<<20)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(incompressible)
 	conn, err := dial(ctx, startSocket(ctx, t, tree{"pki/ca.key": string(incompressible)}, 50*time.Millisecond))
-	must(t, err)
+	require.NoError(t, err)
 	defer conn.Close()
 	_, err = io.WriteString(conn, "GET "+archivePath+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
-	must(t, err)
+	require.NoError(t, err)
 	eventually(t, "the server to give up", timedOut.Load)
 }

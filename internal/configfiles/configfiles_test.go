@@ -23,19 +23,14 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/client-go/util/cert"
 	cliflag "k8s.io/component-base/cli/flag"
-)
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
 
 // writeWithBOM replaces a file with one that k8s.io/apiserver cannot read correctly.
 func writeWithBOM(t *testing.T, path, content string) {
 	t.Helper()
-	must(t, errors.Join(os.WriteFile(path+".new", []byte("\ufeff"+content), 0o600), os.Rename(path+".new", path)))
+	require.NoError(t, errors.Join(os.WriteFile(path+".new", []byte("\ufeff"+content), 0o600), os.Rename(path+".new", path)))
 }
 
 func eventually(t *testing.T, what string, done func() bool) {
@@ -50,28 +45,28 @@ func TestCertificatesAreReloaded(t *testing.T) {
 	certFile, keyFile := filepath.Join(t.TempDir(), "tls.crt"), filepath.Join(t.TempDir(), "tls.key")
 	rotate := func() []byte {
 		chain, key, err := cert.GenerateSelfSignedCertKey("example.com", nil, nil)
-		must(t, err)
+		require.NoError(t, err)
 		writeWithBOM(t, certFile, string(chain))
 		writeWithBOM(t, keyFile, string(key))
 		return chain
 	}
 	rotate()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	require.NoError(t, err)
 	defer listener.Close()
 	var config genericapiserver.Config
-	must(t, ApplyServing(t.Context(), genericoptions.SecureServingOptions{
+	require.NoError(t, ApplyServing(t.Context(), genericoptions.SecureServingOptions{
 		Listener:    listener,
 		ServerCert:  genericoptions.GeneratableKeyCert{CertKey: genericoptions.CertKey{CertFile: certFile, KeyFile: keyFile}},
 		SNICertKeys: []cliflag.NamedCertKey{{CertFile: certFile, KeyFile: keyFile}},
 	}, &config))
 	serving, sni := config.SecureServing.Cert, config.SecureServing.SNICerts[1]
 	ca, err := ClientCA(t.Context(), genericoptions.ClientCertAuthenticationOptions{ClientCA: certFile})
-	must(t, err)
+	require.NoError(t, err)
 	var copies Copies
 	defer copies.Close()
 	copied, err := copies.KeyPair(t.Context(), certFile, keyFile)
-	must(t, err)
+	require.NoError(t, err)
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	for _, provider := range []dynamiccertificates.Notifier{serving, sni, ca} {
@@ -81,11 +76,11 @@ func TestCertificatesAreReloaded(t *testing.T) {
 	want := rotate()
 	eventually(t, "the new certificate", func() bool {
 		_, err := tls.X509KeyPair(serving.CurrentCertKeyContent())
-		must(t, err)
+		require.NoError(t, err)
 		servingCert, _ := serving.CurrentCertKeyContent()
 		sniCert, _ := sni.CurrentCertKeyContent()
 		content, err := os.ReadFile(copied)
-		must(t, err)
+		require.NoError(t, err)
 		return bytes.Equal(servingCert, want) && bytes.Equal(sniCert, want) && bytes.Equal(ca.CurrentCABundleContent(), want) && bytes.HasPrefix(content, want)
 	})
 
@@ -102,7 +97,7 @@ func TestReloadedYAML(t *testing.T) {
 	var copies Copies
 	defer copies.Close()
 	copied, err := copies.ReloadedYAML(t.Context(), path)
-	must(t, err)
+	require.NoError(t, err)
 	for _, step := range []struct{ content, want string }{{"a: 1", "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4", "a: 4"}} {
 		writeWithBOM(t, path, step.content)
 		eventually(t, step.content, func() bool {
@@ -117,11 +112,11 @@ func TestAdmissionConfigChecksPluginFiles(t *testing.T) {
 	dir := t.TempDir()
 	path, plugin := filepath.Join(dir, "admission.yaml"), filepath.Join(dir, "plugin.yaml")
 	writeWithBOM(t, path, "kind: AdmissionConfiguration\nplugins: [{name: PodSecurity, path: plugin.yaml}]")
-	must(t, os.WriteFile(plugin, []byte("a: b"), 0o600))
+	require.NoError(t, os.WriteFile(plugin, []byte("a: b"), 0o600))
 	var copies Copies
 	defer copies.Close()
 	copied, err := copies.AdmissionConfig(t.Context(), path)
-	must(t, err)
+	require.NoError(t, err)
 	if got, err := os.ReadFile(copied); err != nil || !strings.Contains(string(got), "path: "+plugin) {
 		t.Errorf("got %q, %v, want an absolute plugin path", got, err)
 	}
@@ -135,16 +130,16 @@ func TestPrivateFileIsReplacedAtomically(t *testing.T) {
 	t.Parallel()
 	for _, create := range []func() (privateFile, error){newPrivateFile, newTempFile} {
 		file, err := create()
-		must(t, err)
-		must(t, file.replace([]byte("old")))
+		require.NoError(t, err)
+		require.NoError(t, file.replace([]byte("old")))
 		reader, err := os.Open(file.path())
-		must(t, err)
-		must(t, file.replace([]byte("new")))
+		require.NoError(t, err)
+		require.NoError(t, file.replace([]byte("new")))
 		before, _ := io.ReadAll(reader)
 		after, _ := os.ReadFile(file.path())
 		if string(before) != "old" || string(after) != "new" {
 			t.Errorf("%T: an open reader got %q and a new one %q", file, before, after)
 		}
-		must(t, errors.Join(reader.Close(), file.remove()))
+		require.NoError(t, errors.Join(reader.Close(), file.remove()))
 	}
 }

@@ -26,21 +26,15 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
 	"github.com/pinnace-io/pinnace/internal/pki/podsigner"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // loadPodSigner (re)loads a configuration with one pod signer and its generated CA.
 func loadPodSigner(t *testing.T, loader *signerLoader, authority string) error {
 	t.Helper()
 	loader.file = filepath.Join(t.TempDir(), "signers.yaml")
-	must(t, os.WriteFile(loader.file, []byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: "+authority+"}]\n"+
+	require.NoError(t, os.WriteFile(loader.file, []byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [{name: "+authority+"}]\n"+
 		"podSigners: [{signerName: example.com/pods, trustDomain: example.com, authority: "+authority+"}]\n"), 0o600))
 	return loader.load(t.Context())
 }
@@ -51,7 +45,7 @@ func newAggregatedLoader(t *testing.T, host *fake.Clientset) *signerLoader {
 	loader := &signerLoader{
 		options: signing.Options{Store: secrets}, store: secrets, pollPeriod: secretPollPeriod, catalog: &cacontroller.Catalog{}, validateMode: AggregatedConfig{}.validate,
 	}
-	must(t, loadPodSigner(t, loader, "first"))
+	require.NoError(t, loadPodSigner(t, loader, "first"))
 	return loader
 }
 
@@ -89,7 +83,7 @@ func TestCASecretChangesWhileRunning(t *testing.T) {
 			t.Helper()
 			settle()
 			secret, err := secrets.Get(ctx, name, metav1.GetOptions{})
-			must(t, err)
+			require.NoError(t, err)
 			if stored := string(secret.Data[corev1.TLSCertKey]); stored != wantStored || currentCA(loader) != wantUsed {
 				t.Fatalf("%s: stored %q and using %q, want %q and %q", step, stored, currentCA(loader), wantStored, wantUsed)
 			}
@@ -99,27 +93,27 @@ func TestCASecretChangesWhileRunning(t *testing.T) {
 		secret := check("generated", original, original)
 		secret.Data[corev1.TLSCertKey] = []byte("damaged")
 		_, err := secrets.Update(ctx, secret, metav1.UpdateOptions{})
-		must(t, err)
+		require.NoError(t, err)
 		check("damaged", "damaged", original)
 		if !strings.Contains(logs.String(), "cannot use Secret system/"+name) {
 			t.Errorf("the log does not name the damaged Secret:\n%s", logs)
 		}
 
-		must(t, secrets.Delete(ctx, name, metav1.DeleteOptions{}))
+		require.NoError(t, secrets.Delete(ctx, name, metav1.DeleteOptions{}))
 		secret = check("deleted", original, original)
 
 		backup, err := otherHost.CoreV1().Secrets("system").Get(ctx, name, metav1.GetOptions{})
-		must(t, err)
+		require.NoError(t, err)
 		secret.Data = backup.Data
 		_, err = secrets.Update(ctx, secret, metav1.UpdateOptions{})
-		must(t, err)
+		require.NoError(t, err)
 		check("replaced", replacement, replacement)
 		if !strings.Contains(logs.String(), "Switching to a different CA key") {
 			t.Errorf("the log does not report the new CA:\n%s", logs)
 		}
 
-		must(t, loadPodSigner(t, loader, "second"))
-		must(t, secrets.Delete(ctx, name, metav1.DeleteOptions{}))
+		require.NoError(t, loadPodSigner(t, loader, "second"))
+		require.NoError(t, secrets.Delete(ctx, name, metav1.DeleteOptions{}))
 		settle()
 		if _, err := secrets.Get(ctx, name, metav1.GetOptions{}); err == nil {
 			t.Error("the Secret of a removed authority was restored")
@@ -130,30 +124,30 @@ func TestCASecretChangesWhileRunning(t *testing.T) {
 func TestRejectedCAIsNotRestored(t *testing.T) {
 	ctx, host := t.Context(), fake.NewClientset()
 	loader, secrets := newAggregatedLoader(t, host), host.CoreV1().Secrets("system")
-	must(t, os.WriteFile(loader.file, []byte(`apiVersion: pinnace.dev/v1alpha1
+	require.NoError(t, os.WriteFile(loader.file, []byte(`apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 authorities: [{name: first}, {name: devices}]
 signers: [{signerName: example.com/device, authority: devices}]
 podSigners: [{signerName: example.com/pods, trustDomain: example.com, authority: first}]
 `), 0o600))
-	must(t, loader.load(ctx))
+	require.NoError(t, loader.load(ctx))
 	get := func(authority string) *corev1.Secret {
 		secret, err := secrets.Get(ctx, "pinnace-ca-"+authority, metav1.GetOptions{})
-		must(t, err)
+		require.NoError(t, err)
 		return secret
 	}
 
 	secret := get("first")
 	secret.Data = get("devices").Data
 	_, err := secrets.Update(ctx, secret, metav1.UpdateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	if err := loader.load(ctx); err == nil || !strings.Contains(err.Error(), "same root CA") {
 		t.Fatalf("got %v, want the shared CA to be rejected", err)
 	}
 
-	must(t, secrets.Delete(ctx, secret.Name, metav1.DeleteOptions{}))
+	require.NoError(t, secrets.Delete(ctx, secret.Name, metav1.DeleteOptions{}))
 	_, err = loader.store.Sync(ctx)
-	must(t, err)
+	require.NoError(t, err)
 	if got, want := string(get("first").Data[corev1.TLSCertKey]), currentCA(loader); got != want {
 		t.Errorf("restored %q, want the CA in use, %q", got, want)
 	}
@@ -187,7 +181,7 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 			failing.Store(step.failing)
 			settle()
 			request, err := host.CertificatesV1().PodCertificateRequests("shop").Get(ctx, "web", metav1.GetOptions{})
-			must(t, err)
+			require.NoError(t, err)
 			if completed := len(request.Status.Conditions) > 0; completed != (step.failing == "nothing") || !strings.Contains(logs.String(), step.log) {
 				t.Fatalf("%s failing: conditions are %v, and the log should have %q:\n%s", step.failing, request.Status.Conditions, step.log, logs)
 			}
@@ -195,13 +189,13 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 
 		// A deleted bundle returns, and stays when the signer gets another CA.
 		bundles, first := host.CertificatesV1().ClusterTrustBundles(), currentCA(loader)
-		must(t, bundles.Delete(ctx, "example.com:pods:first", metav1.DeleteOptions{}))
+		require.NoError(t, bundles.Delete(ctx, "example.com:pods:first", metav1.DeleteOptions{}))
 		settle()
-		must(t, loadPodSigner(t, loader, "second"))
+		require.NoError(t, loadPodSigner(t, loader, "second"))
 		settle()
 		for name, want := range map[string]string{"example.com:pods:first": first, "example.com:pods:second": currentCA(loader)} {
 			bundle, err := bundles.Get(ctx, name, metav1.GetOptions{})
-			must(t, err)
+			require.NoError(t, err)
 			if bundle.Spec.TrustBundle != want {
 				t.Errorf("%s has %q, want %q", name, bundle.Spec.TrustBundle, want)
 			}

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestFlock(t *testing.T) {
@@ -18,11 +20,11 @@ func TestFlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "lock")
 		holder, err := os.Create(path)
-		must(t, err)
+		require.NoError(t, err)
 		waiter, err := os.Open(path)
-		must(t, err)
+		require.NoError(t, err)
 		defer waiter.Close()
-		must(t, Flock(t.Context(), holder, 0, nil))
+		require.NoError(t, Flock(t.Context(), holder, 0, nil))
 
 		notices := 0
 		if err := Flock(t.Context(), waiter, time.Minute, func() { notices++ }); !errors.Is(err, ErrLocked) || notices != 1 {
@@ -34,13 +36,6 @@ func TestFlock(t *testing.T) {
 			t.Errorf("got %v, want the context's error", err)
 		}
 		time.AfterFunc(time.Second/2, func() { _ = holder.Close() })
-		must(t, Flock(t.Context(), waiter, time.Minute, func() { t.Error("a short wait was reported") }))
+		require.NoError(t, Flock(t.Context(), waiter, time.Minute, func() { t.Error("a short wait was reported") }))
 	})
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

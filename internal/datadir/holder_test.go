@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestParseLocks(t *testing.T) {
@@ -49,18 +51,18 @@ func TestLockHolderWithStaleFile(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	lock, err := Acquire(t.Context(), dir, time.Second)
-	must(t, err)
+	require.NoError(t, err)
 	// The file names a process that is gone, and /proc/locks this one.
-	must(t, os.WriteFile(filepath.Join(dir, LockName), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: gone\n"), FileMode))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, LockName), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: gone\n"), FileMode))
 	if got := lockHolder(dir, lock.file); got.PID != os.Getpid() || got.Command != strings.Join(os.Args, " ") || !got.Since.IsZero() {
 		t.Errorf("holder: %+v", got)
 	}
-	must(t, lock.Release())
+	require.NoError(t, lock.Release())
 	// Without an entry in /proc/locks, the file is the only source.
 	file, err := os.Open(filepath.Join(dir, LockName))
-	must(t, err)
+	require.NoError(t, err)
 	defer file.Close()
-	must(t, os.WriteFile(file.Name(), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: far away\n"), FileMode))
+	require.NoError(t, os.WriteFile(file.Name(), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: far away\n"), FileMode))
 	got := lockHolder(dir, file)
 	if got.PID != 1<<30 || got.Command != "far away" || got.Since.Year() != 2026 {
 		t.Errorf("holder: %+v", got)

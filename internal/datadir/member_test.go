@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestRemoveLeftoversTreatsPathLiterally(t *testing.T) {
@@ -21,10 +23,10 @@ func TestRemoveLeftoversTreatsPathLiterally(t *testing.T) {
 			filepath.Join(parent, "data1/member/snap/db.tmp.1"): true, // another server's
 		}
 		for path := range wantKept {
-			must(t, os.MkdirAll(filepath.Dir(path), DirMode))
-			must(t, os.WriteFile(path, nil, FileMode))
+			require.NoError(t, os.MkdirAll(filepath.Dir(path), DirMode))
+			require.NoError(t, os.WriteFile(path, nil, FileMode))
 		}
-		must(t, RemoveLeftovers(dir))
+		require.NoError(t, RemoveLeftovers(dir))
 		for path, want := range wantKept {
 			if _, err := os.Stat(path); (err == nil) != want {
 				t.Errorf("%s: %s exists: %t, want %t", name, path, err == nil, want)

@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -43,25 +44,18 @@ func TestOnKubeAPIServer(t *testing.T) {
 	}
 	// Not kube.TakeoverArgs: testNative creates a pod that needs the PodCertificateRequest feature gate.
 	l := &lab{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
-	must(t, l.cluster.Start(t.Context()))
-	t.Cleanup(func() { must(t, l.cluster.Stop(context.WithoutCancel(t.Context()))) })
+	require.NoError(t, l.cluster.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, l.cluster.Stop(context.WithoutCancel(t.Context()))) })
 	var err error
 	l.config, err = l.cluster.User("admin", "system:masters")
-	must(t, err)
+	require.NoError(t, err)
 	l.client, err = kubernetes.NewForConfig(l.config)
-	must(t, err)
+	require.NoError(t, err)
 	t.Run("not installed", l.testNone)
 	t.Run("renamed groups", l.testRenamed)
 	t.Run("native groups", l.testNative)
 	t.Run("etcd away", l.testStorage)
 	t.Run("faults", l.testFaults)
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // question is what is looked at, and as whom. The zero value is an administrator's look at the usual installation.
@@ -76,7 +70,7 @@ func (l *lab) examine(t *testing.T, q question) doctor.Report {
 		q.as = l.config
 	}
 	clients, err := doctor.NewClients(q.as)
-	must(t, err)
+	require.NoError(t, err)
 	if q.Service.Name == "" {
 		q.Service = types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}
 	}
@@ -110,7 +104,7 @@ func (l *lab) expect(t *testing.T, q question, want string) doctor.Report {
 func (l *lab) mend(t *testing.T, report doctor.Report) {
 	t.Helper()
 	assets, err := kube.Assets()
-	must(t, err)
+	require.NoError(t, err)
 	for _, f := range report.Findings {
 		if f.Status != doctor.Problem || f.Command == "" || strings.Contains(f.Command, " logs ") {
 			continue
@@ -142,11 +136,11 @@ func (l *lab) start(t *testing.T, args ...string) {
 	t.Helper()
 	server := &envtest.Environment{Cluster: l.config, Args: args, StartTimeout: patience, StopTimeout: patience}
 	_, err := server.Start(t.Context())
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Stop(context.WithoutCancel(t.Context()))) })
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(t.Context()))) })
 	patch := []byte(`{"spec":{"selector":{"app.kubernetes.io/name":"pinnace"}}}`)
 	_, err = l.client.CoreV1().Services("pinnace-system").Patch(t.Context(), "pinnace", types.MergePatchType, patch, metav1.PatchOptions{})
-	must(t, err)
+	require.NoError(t, err)
 }
 
 // addReadyPod makes the server appear to run in the cluster until the test ends.
@@ -157,11 +151,13 @@ func (l *lab) addReadyPod(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: "pinnace", Labels: map[string]string{"app.kubernetes.io/name": "pinnace"}},
 		Spec:       corev1.PodSpec{ServiceAccountName: "pinnace", Containers: []corev1.Container{{Name: "pinnace", Image: "pinnace"}}},
 	}, metav1.CreateOptions{})
-	must(t, err)
-	t.Cleanup(func() { must(t, pods.Delete(context.WithoutCancel(t.Context()), pod.Name, metav1.DeleteOptions{})) })
+	require.NoError(t, err)
+	t.Cleanup(func() {
+		require.NoError(t, pods.Delete(context.WithoutCancel(t.Context()), pod.Name, metav1.DeleteOptions{}))
+	})
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 	_, err = pods.UpdateStatus(t.Context(), pod, metav1.UpdateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 }
 
 func (l *lab) testRenamed(t *testing.T) {
@@ -202,7 +198,7 @@ func (l *lab) testRenamed(t *testing.T) {
 
 	t.Run("by a user with the permissions of the help text", func(t *testing.T) {
 		visitor, err := l.cluster.User("visitor")
-		must(t, err)
+		require.NoError(t, err)
 		l.grant(t, "visitor",
 			rbacv1.PolicyRule{APIGroups: []string{"apiregistration.k8s.io"}, Resources: []string{"apiservices"}, Verbs: []string{"list"}},
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods"}, Verbs: []string{"list"}},
@@ -215,7 +211,7 @@ func (l *lab) testRenamed(t *testing.T) {
 	})
 	t.Run("by a user without permissions", func(t *testing.T) {
 		stranger, err := l.cluster.User("stranger")
-		must(t, err)
+		require.NoError(t, err)
 		l.expect(t, question{as: stranger}, lines(
 			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 			`ok       host          kube-apiserver is ready`,
@@ -239,13 +235,13 @@ func (l *lab) testRenamed(t *testing.T) {
 func (l *lab) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
 	t.Helper()
 	_, err := l.client.RbacV1().ClusterRoles().Create(t.Context(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: user}, Rules: rules}, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	_, err = l.client.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: user},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: user},
 		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 	}, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 }
 
 func (l *lab) testNative(t *testing.T) {
@@ -264,7 +260,7 @@ func (l *lab) testNative(t *testing.T) {
 		}}}}},
 	}}
 	_, err := l.client.CoreV1().Pods("default").Create(t.Context(), pod, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	l.expect(t, question{}, `\nok       namespaces .*\n`+
 		`warning  kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, so pods that use it in a projected volume cannot start: default/user → return the group .*\n$`)
 }

@@ -23,6 +23,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -363,7 +364,7 @@ func TestCertificateInTheCluster(t *testing.T) {
 	other := p.terms
 	other.Names = []string{"pinnace.default.svc"}
 	wrong, err := p.ca.IssueServing(other)
-	must(t, err)
+	require.NoError(t, err)
 	secret := func(pair pki.KeyPair) *corev1.Secret {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "pinnace-system", Name: "pinnace-serving"}, Data: map[string][]byte{"tls.crt": pair.CertPEM}}
 	}

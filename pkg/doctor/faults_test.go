@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/pki"
@@ -49,7 +50,7 @@ func newPatient(t *testing.T, name string) *patient {
 	t.Helper()
 	now := time.Now()
 	ca, err := pki.NewCA(pki.Terms{Name: "ca", NotBefore: now.AddDate(-1, 0, 0), NotAfter: now.AddDate(1, 0, 0)})
-	must(t, err)
+	require.NoError(t, err)
 	return &patient{
 		name: name, ca: ca,
 		terms:  pki.Terms{Name: "pinnace", Names: []string{"pinnace." + name + ".svc"}, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(0, 0, 90)},
@@ -70,9 +71,9 @@ func (p *patient) question() question {
 func (p *patient) serve(t *testing.T) {
 	t.Helper()
 	pair, err := p.ca.IssueServing(p.terms)
-	must(t, err)
+	require.NoError(t, err)
 	certificate, err := tls.X509KeyPair(pair.CertPEM, pair.KeyPEM)
-	must(t, err)
+	require.NoError(t, err)
 	p.server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		if !p.answer(w, r) {
@@ -90,7 +91,7 @@ func (p *patient) serve(t *testing.T) {
 func (l *lab) install(t *testing.T, p *patient) {
 	t.Helper()
 	p.serve(t)
-	must(t, l.cluster.Route(t.Context(), p.name, "pinnace", p.port))
+	require.NoError(t, l.cluster.Route(t.Context(), p.name, "pinnace", p.port))
 	for _, group := range p.groups() {
 		l.register(t, p, group, "v1")
 	}
@@ -125,8 +126,8 @@ func status(code int, message string) func(http.ResponseWriter, *http.Request) b
 func (l *lab) post(t *testing.T, path string, object map[string]any) {
 	t.Helper()
 	body, err := json.Marshal(object)
-	must(t, err)
-	must(t, l.client.Discovery().RESTClient().Post().AbsPath(path).Body(body).Do(t.Context()).Error())
+	require.NoError(t, err)
+	require.NoError(t, l.client.Discovery().RESTClient().Post().AbsPath(path).Body(body).Do(t.Context()).Error())
 }
 
 // testFaults makes one thing wrong in each installation.
@@ -147,7 +148,7 @@ func (l *lab) testFaults(t *testing.T) {
 
 		"no service": {
 			later: func(t *testing.T, p *patient) {
-				must(t, l.client.CoreV1().Services(p.name).Delete(t.Context(), "pinnace", metav1.DeleteOptions{}))
+				require.NoError(t, l.client.CoreV1().Services(p.name).Delete(t.Context(), "pinnace", metav1.DeleteOptions{}))
 			},
 			want: `\nproblem  availability  v1\.apps\.NAME\.example and v1\.certificates\.NAME\.example cannot be reached, which blocks namespace deletion: ` +
 				`there is no Service NAME/pinnace → restore the Service, or delete the APIServices: kubectl delete apiservice v1\.apps\.NAME\.example v1\.certificates\.NAME\.example\n`,
@@ -222,7 +223,7 @@ func (l *lab) testFaults(t *testing.T) {
 
 		"one group missing": {
 			later: func(t *testing.T, p *patient) {
-				must(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, "v1.apps."+p.name+".example").Do(t.Context()).Error())
+				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, "v1.apps."+p.name+".example").Do(t.Context()).Error())
 			},
 			want: `\nok       registration  .* v1\.certificates\.NAME\.example\nwarning  registration  there is no APIService v1\.apps\.NAME\.example, so the group is not served → `,
 		},
@@ -242,7 +243,7 @@ func (l *lab) testFaults(t *testing.T) {
 		"custom resources": {
 			later: func(t *testing.T, p *patient) {
 				group := "apps." + p.name + ".example"
-				must(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, "v1."+group).Do(t.Context()).Error())
+				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, "v1."+group).Do(t.Context()).Error())
 				l.post(t, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", map[string]any{
 					"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": map[string]any{"name": "things." + group},
 					"spec": map[string]any{
@@ -287,17 +288,17 @@ func date(ahead time.Duration) func(http.ResponseWriter, *http.Request) bool {
 // An etcd that is away, as Pinnace itself has it.
 func (l *lab) testStorage(t *testing.T) {
 	etcd := &kube.Cluster{EtcdOnly: true}
-	must(t, etcd.Start(t.Context()))
-	t.Cleanup(func() { must(t, etcd.Stop(context.WithoutCancel(t.Context()))) })
+	require.NoError(t, etcd.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, etcd.Stop(context.WithoutCancel(t.Context()))) })
 	server := &envtest.Environment{
 		Cluster: l.config, Args: []string{"--service=storage/pinnace", "--api-group-suffix=storage.example", "--etcd-servers=" + etcd.EtcdEndpoint()},
 		StartTimeout: patience, StopTimeout: patience,
 	}
 	_, err := server.Start(t.Context())
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Stop(context.WithoutCancel(t.Context()))) })
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(t.Context()))) })
 	q := question{Config: doctor.Config{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}}
 	l.expect(t, q, `\nok       storage `)
-	must(t, etcd.Stop(t.Context()))
+	require.NoError(t, etcd.Stop(t.Context()))
 	l.expect(t, q, `\nproblem  storage       \w+ cannot be listed: .* → `)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
@@ -54,11 +55,11 @@ problem  oars   there are none
 func TestFiles(t *testing.T) {
 	t.Parallel()
 	sources, err := filepath.Glob("*.go")
-	must(t, err)
+	require.NoError(t, err)
 	named := 0
 	for _, source := range sources {
 		text, err := os.ReadFile(source)
-		must(t, err)
+		require.NoError(t, err)
 		for _, path := range regexp.MustCompile(`\bartifacts/[\w*/.-]*\w`).FindAllString(string(text), -1) {
 			named++
 			if found, err := filepath.Glob(filepath.Join("..", "..", path)); err != nil || len(found) == 0 {

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apiserver/pkg/apis/example"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // benchPod is a pod of some 2 KiB, as a certificate signing request is.
@@ -31,7 +33,7 @@ func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface))
 	b.Run("transport=process", func(b *testing.B) {
 		e := start(b)
 		s, destroy, err := storageFactory{e, nil}.newStorage(podConfig(b, false), podsPrefix, newPod, newPodList)
-		must(b, err)
+		require.NoError(b, err)
 		defer destroy()
 		run(b, s)
 	})
@@ -42,7 +44,7 @@ func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface))
 		config.Transport.ServerList = []string{socket.String()}
 		config.Prefix = DefaultPrefix
 		s, destroy, err := generic.NewRawStorage(config, newPod, newPodList, podsPrefix)
-		must(b, err)
+		require.NoError(b, err)
 		defer destroy()
 		run(b, s)
 	})
@@ -85,7 +87,7 @@ func BenchmarkGet(b *testing.B) {
 			forEachTransport(b, func(b *testing.B, s storage.Interface) {
 				b.Helper()
 				key := podsPrefix + "ns/pod"
-				must(b, s.Create(b.Context(), key, benchPod("pod"), &example.Pod{}, 0))
+				require.NoError(b, s.Create(b.Context(), key, benchPod("pod"), &example.Pod{}, 0))
 				inParallel(b, goroutines, func(int64) error {
 					return s.Get(b.Context(), key, storage.GetOptions{}, &example.Pod{})
 				})

@@ -26,6 +26,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/watchprogress"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // backends start etcd, and return it with a client.
@@ -41,7 +42,7 @@ func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 			address := freePort(t, "http")
 			server(t, address)
 			x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
-			must(t, WaitReady(t.Context(), x))
+			require.NoError(t, WaitReady(t.Context(), x))
 			return x, x.client
 		},
 	}
@@ -68,9 +69,9 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 				var took []time.Duration
 				for n := range count {
 					pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprintf("%s-%d", reading[:4], n)}}
-					must(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
+					require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 					_, err := client.Put(t.Context(), "/other", "one more")
-					must(t, err)
+					require.NoError(t, err)
 					begin := time.Now()
 					names := read(t, s)
 					took = append(took, time.Since(begin))
@@ -101,30 +102,30 @@ func TestProgressIsPerWatch(t *testing.T) {
 				w, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{
 					Predicate: predicate, Recursive: true, ProgressNotify: true, ResourceVersion: strconv.FormatInt(after, 10),
 				})
-				must(t, err)
+				require.NoError(t, err)
 				return w
 			}
 			for n := range 5 {
 				put, err := client.Put(t.Context(), "/other", "x")
-				must(t, err)
+				require.NoError(t, err)
 				last := begin(put.Header.Revision)
 				pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprint("p", n)}}
-				must(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
+				require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 				<-last.ResultChan()
 				for range 100 { // enough that some are still pending
-					must(t, s.RequestWatchProgress(t.Context()))
+					require.NoError(t, s.RequestWatchProgress(t.Context()))
 				}
 				next := begin(put.Header.Revision)
 				if event := <-next.ResultChan(); event.Type != watch.Added {
 					t.Errorf("before it has seen %s, a watch received: %s %+v", pod.Name, event.Type, event.Object)
 				}
-				must(t, s.RequestWatchProgress(t.Context()))
+				require.NoError(t, s.RequestWatchProgress(t.Context()))
 				if event := <-next.ResultChan(); event.Type != watch.Bookmark {
 					t.Errorf("response to the progress request: %s %+v", event.Type, event.Object)
 				}
 				last.Stop()
 				next.Stop()
-				must(t, s.RequestWatchProgress(t.Context()))
+				require.NoError(t, s.RequestWatchProgress(t.Context()))
 			}
 		})
 	}
@@ -155,7 +156,7 @@ func watchedNames(t *testing.T, s storage.Interface) []string {
 	predicate := everything(0, "")
 	predicate.AllowWatchBookmarks = true
 	w, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{Predicate: predicate, SendInitialEvents: ptr.To(true), Recursive: true})
-	must(t, err)
+	require.NoError(t, err)
 	defer w.Stop()
 	var pods []example.Pod
 	for event := range w.ResultChan() {
@@ -190,9 +191,9 @@ func TestCacherMatchesUpstream(t *testing.T) {
 	config.Transport.ServerList, config.Prefix = x.config.Endpoints, DefaultPrefix
 	keyFunc := func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) }
 	upstream, destroy, err := genericregistry.StorageWithCacher()(config, podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(destroy)
-	must(t, wait.PollUntilContextTimeout(t.Context(), time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+	require.NoError(t, wait.PollUntilContextTimeout(t.Context(), time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
 		return upstream.ReadinessCheck() == nil && feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress), nil
 	}))
 	compareStorage(t, x.client, upstream, ours)
@@ -204,7 +205,7 @@ func compareStorage(t *testing.T, client *clientv3.Client, want, got storage.Int
 	all := storage.ListOptions{Predicate: everything(0, "")}
 	events := func(s storage.Interface) func() watch.Event {
 		w, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{Predicate: all.Predicate, Recursive: true, ResourceVersion: list(t, s, all).ResourceVersion})
-		must(t, err)
+		require.NoError(t, err)
 		t.Cleanup(w.Stop)
 		return func() watch.Event {
 			event := <-w.ResultChan()
@@ -220,17 +221,17 @@ func compareStorage(t *testing.T, client *clientv3.Client, want, got storage.Int
 		key, out := podsPrefix+"ns/"+name, &example.Pod{}
 		switch step / 3 {
 		case 0:
-			must(t, got.Create(t.Context(), key, &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: map[string]string{"app": "agent"}}}, out, 0))
+			require.NoError(t, got.Create(t.Context(), key, &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: map[string]string{"app": "agent"}}}, out, 0))
 		case 1:
-			must(t, got.GuaranteedUpdate(t.Context(), key, out, false, nil, storage.SimpleUpdate(func(obj runtime.Object) (runtime.Object, error) {
+			require.NoError(t, got.GuaranteedUpdate(t.Context(), key, out, false, nil, storage.SimpleUpdate(func(obj runtime.Object) (runtime.Object, error) {
 				obj.(*example.Pod).Labels["app"] = name
 				return obj, nil
 			}), nil))
 		case 2:
-			must(t, got.Delete(t.Context(), key, out, nil, storage.ValidateAllObjectFunc, nil, storage.DeleteOptions{}))
+			require.NoError(t, got.Delete(t.Context(), key, out, nil, storage.ValidateAllObjectFunc, nil, storage.DeleteOptions{}))
 		}
 		_, err := client.Put(t.Context(), "/other", "x") // makes the lists wait for a progress notification
-		must(t, err)
+		require.NoError(t, err)
 		if diff := cmp.Diff(list(t, want, all), list(t, got, all)); diff != "" {
 			t.Errorf("step %d: list (-want +got):\n%s", step, diff)
 		}

@@ -31,6 +31,8 @@ import (
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -46,7 +48,7 @@ func podConfig(t testing.TB, json bool) *storagebackend.ConfigForResource {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	metav1.AddToGroupVersion(scheme, metav1.SchemeGroupVersion)
-	must(t, errors.Join(example.AddToScheme(scheme), examplev1.AddToScheme(scheme)))
+	require.NoError(t, errors.Join(example.AddToScheme(scheme), examplev1.AddToScheme(scheme)))
 	pb := protobuf.NewSerializer(scheme, scheme)
 	codec := serializer.NewCodecFactory(scheme).CodecForVersions(pb, pb, schema.GroupVersions{examplev1.SchemeGroupVersion}, nil)
 	config := storagebackend.NewDefaultConfig("ignored", codec).ForResource(schema.GroupResource{Resource: "pods"})
@@ -92,12 +94,12 @@ func newRawStore(t *testing.T) *rawStore {
 	s.codec = config.Codec
 	var err error
 	s.client, err = s.embedded.gate.NewClient(s.embedded.etcd.Server)
-	must(t, err)
+	require.NoError(t, err)
 	s.lists = storagetesting.NewKubernetesRecorder(s.client.Kubernetes)
 	s.kv = storagetesting.NewKVRecorder(s.client.KV, s.lists)
 	s.client.KV, s.client.Kubernetes = s.kv, s.lists
 	store, closeStore, err := storageFactory{s.embedded, &s.embedded.interned}.newStore(s.client, config, podsPrefix, newPod, newPodList)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(closeStore)
 	s.Interface = store
 	// Keep the call that detects RangeStream out of the counts.
@@ -128,12 +130,12 @@ func (s *rawStore) UpdateTransformer(modify storagetesting.TransformerModifier) 
 func (s *rawStore) validateKey(ctx context.Context, t *testing.T, key string) {
 	t.Helper()
 	got, err := s.client.KV.Get(ctx, DefaultPrefix+key)
-	must(t, err)
+	require.NoError(t, err)
 	if len(got.Kvs) != 1 {
 		t.Fatalf("%s: %d values", key, len(got.Kvs))
 	}
 	obj, err := runtime.Decode(s.codec, got.Kvs[0].Value[len(valuePrefix):])
-	must(t, err)
+	require.NoError(t, err)
 	if pod := obj.(*example.Pod); pod.ResourceVersion != "" || pod.SelfLink != "" { //nolint:forcetypeassert // a test
 		t.Errorf("stored with resourceVersion %q and selfLink %q", pod.ResourceVersion, pod.SelfLink)
 	}
@@ -163,12 +165,12 @@ func compact(client *clientv3.Client, store interface{ CompactRevision() int64 }
 	return func(ctx context.Context, t *testing.T, resourceVersion string) {
 		t.Helper()
 		revision, err := storage.APIObjectVersioner{}.ParseResourceVersion(resourceVersion)
-		must(t, err)
+		require.NoError(t, err)
 		version, _, _, err := etcd3.Compact(ctx, client, 0, int64(revision))
 		if err != nil {
 			_, _, _, err = etcd3.Compact(ctx, client, version, int64(revision))
 		}
-		must(t, err)
+		require.NoError(t, err)
 		for deadline := time.Now().Add(20 * time.Second); store.CompactRevision() != int64(revision); time.Sleep(20 * time.Millisecond) {
 			if time.Now().After(deadline) {
 				t.Fatalf("the store's compaction is at %d, want %d", store.CompactRevision(), revision)
@@ -181,7 +183,7 @@ func increaseRV(client *clientv3.Client) storagetesting.IncreaseRVFunc {
 	return func(ctx context.Context, t *testing.T) int64 {
 		t.Helper()
 		got, err := client.Put(ctx, "increaseRV", "ok")
-		must(t, err)
+		require.NoError(t, err)
 		return got.Header.Revision
 	}
 }
@@ -422,7 +424,7 @@ func pods(t testing.TB, decorator generic.StorageDecorator, resource string, nam
 	config.GroupResource.Resource = resource
 	config.Transformer = identity.NewEncryptCheckTransformer()
 	s, destroy, err := decorator(config, podsPrefix, keyFunc, newPod, newPodList, podAttrs, storage.IndexerFuncs{"spec.nodeName": nodeName}, &indexers)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(destroy)
 	return s
 }

@@ -14,6 +14,8 @@ import (
 	"go.etcd.io/bbolt"
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"go.etcd.io/etcd/server/v3/storage/schema"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // On these directories etcd itself hangs or panics, so it is started in a child process.
@@ -27,7 +29,7 @@ func TestDamageIsReportedWithFileAndRemedy(t *testing.T) {
 			return []string{etcddatadir.ToBackendFileName(dir), "is newer than its write-ahead log", "copied while the server was running", fromDB}
 		},
 		"the only segment is empty": func(t *testing.T, _, segment string) []string {
-			must(t, os.Truncate(segment, 0))
+			require.NoError(t, os.Truncate(segment, 0))
 			return []string{segment + " is empty", fromDB}
 		},
 		"the only segment is zeroed": func(t *testing.T, _, segment string) []string {
@@ -42,13 +44,13 @@ func TestDamageIsReportedWithFileAndRemedy(t *testing.T) {
 		"a page is zeroed": func(t *testing.T, dir, _ string) []string {
 			path := etcddatadir.ToBackendFileName(dir)
 			db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true})
-			must(t, err)
+			require.NoError(t, err)
 			var page int
-			must(t, db.View(func(tx *bbolt.Tx) error {
+			require.NoError(t, db.View(func(tx *bbolt.Tx) error {
 				page = int(tx.Bucket(schema.Key.Name()).Root())
 				return nil
 			}))
-			must(t, db.Close())
+			require.NoError(t, db.Close())
 			overwrite(t, path, page*os.Getpagesize(), make([]byte, os.Getpagesize()))
 			return []string{path + ": invalid page", "pinnace restore"}
 		},

@@ -21,6 +21,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestDataDirHeldByAnotherProcess(t *testing.T) {
@@ -124,7 +125,7 @@ func TestLockDir(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(newDir(t), "data")
 	lock, err := LockDir(t.Context(), dir)
-	must(t, err)
+	require.NoError(t, err)
 	if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != datadir.DirMode {
 		t.Errorf("the directory: %v %v", info, err)
 	}
@@ -132,17 +133,17 @@ func TestLockDir(t *testing.T) {
 	defer cancel()
 	_, err = LockDir(ctx, dir)
 	wantError(t, err, "waiting for %s: context deadline exceeded", filepath.Join(dir, datadir.LockName))
-	must(t, lock.Release())
-	must(t, lock.Release())
+	require.NoError(t, lock.Release())
+	require.NoError(t, lock.Release())
 	lock, err = LockDir(t.Context(), dir)
-	must(t, err)
-	must(t, lock.Release())
+	require.NoError(t, err)
+	require.NoError(t, lock.Release())
 
 	// A symlink in place of the lock file is not followed.
 	other := filepath.Join(newDir(t), "other")
 	writeFile(t, other, "content")
-	must(t, os.Remove(filepath.Join(dir, datadir.LockName)))
-	must(t, os.Symlink(other, filepath.Join(dir, datadir.LockName)))
+	require.NoError(t, os.Remove(filepath.Join(dir, datadir.LockName)))
+	require.NoError(t, os.Symlink(other, filepath.Join(dir, datadir.LockName)))
 	_, err = LockDir(t.Context(), dir)
 	wantError(t, err, "data directory %s cannot be written: LOCK: too many levels of symbolic links", dir)
 	if content, err := os.ReadFile(other); err != nil || string(content) != "content" {
@@ -168,13 +169,13 @@ func TestDataDirErrors(t *testing.T) {
 		},
 		"a dangling link": {
 			func(t *testing.T, dir string) {
-				must(t, os.MkdirAll(filepath.Dir(dir), 0o700))
-				must(t, os.Symlink("nowhere", dir))
+				require.NoError(t, os.MkdirAll(filepath.Dir(dir), 0o700))
+				require.NoError(t, os.Symlink("nowhere", dir))
 			},
 			"data directory %[1]s cannot be created: file exists",
 		},
 		"the lock is a directory": {
-			func(t *testing.T, dir string) { must(t, os.MkdirAll(filepath.Join(dir, "LOCK"), 0o700)) },
+			func(t *testing.T, dir string) { require.NoError(t, os.MkdirAll(filepath.Join(dir, "LOCK"), 0o700)) },
 			"data directory %[1]s cannot be written: LOCK: is a directory",
 		},
 		"the member directory is a file": {
@@ -182,7 +183,9 @@ func TestDataDirErrors(t *testing.T) {
 			"data directory %[1]s cannot be read: %[1]s/member/snap/db: not a directory",
 		},
 		"the database is a directory": {
-			func(t *testing.T, dir string) { must(t, os.MkdirAll(etcddatadir.ToBackendFileName(dir), 0o700)) },
+			func(t *testing.T, dir string) {
+				require.NoError(t, os.MkdirAll(etcddatadir.ToBackendFileName(dir), 0o700))
+			},
 			"data directory %[1]s is damaged: %[1]s/member/snap/db is a directory",
 		},
 		"the log is a file": {
@@ -219,9 +222,9 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 		// The build directory may be inaccessible to the user "nobody".
 		copied := filepath.Join(publicDir(t), "etcd.test")
 		binary, err := os.ReadFile(os.Args[0])
-		must(t, err)
-		must(t, os.WriteFile(copied, binary, 0o700))
-		must(t, os.Chmod(copied, 0o755))
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(copied, binary, 0o700))
+		require.NoError(t, os.Chmod(copied, 0o755))
 		c.Path, c.Dir = copied, "/"
 	}
 	for name, tt := range map[string]struct {
@@ -233,7 +236,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 			"data directory %s cannot be created: permission denied\n",
 		},
 		"owned by another user": {
-			func(t *testing.T, dir string) { must(t, os.Mkdir(dir, 0o777)) },
+			func(t *testing.T, dir string) { require.NoError(t, os.Mkdir(dir, 0o777)) },
 			"data directory %s belongs to user 0, but this process runs as user 65534: run it as that user, or change the owner\n",
 		},
 	} {
@@ -248,19 +251,19 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 		}
 	}
 	dir := newDir(t)
-	must(t, os.Mkdir(dir, 0o700))
-	must(t, os.Chown(dir, nobody, nobody))
+	require.NoError(t, os.Mkdir(dir, 0o700))
+	require.NoError(t, os.Chown(dir, nobody, nobody))
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
 	if want := fmt.Sprintf("data directory %s belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner", dir); err == nil || err.Error() != want {
 		t.Errorf("error: %v, want %s", err, want)
 	}
 	// Another user's symlink could point to any directory.
 	link := dir + ".link"
-	must(t, os.Symlink(t.TempDir(), link))
+	require.NoError(t, os.Symlink(t.TempDir(), link))
 	lock, err := LockDir(t.Context(), link)
-	must(t, err)
-	must(t, lock.Release())
-	must(t, os.Lchown(link, nobody, nobody))
+	require.NoError(t, err)
+	require.NoError(t, lock.Release())
+	require.NoError(t, os.Lchown(link, nobody, nobody))
 	want := fmt.Sprintf("data directory %s is a symlink owned by user 65534, but this process runs as user 0: recreate the symlink as the process's user or as root", link)
 	_, startErr := Start(t.Context(), EmbeddedConfig{DataDir: link})
 	_, lockErr := LockDir(t.Context(), link)
@@ -273,7 +276,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 
 func testDataDirUnprivileged(t *testing.T) {
 	parent := t.TempDir()
-	must(t, os.Chmod(parent, 0o500))
+	require.NoError(t, os.Chmod(parent, 0o500))
 	dir := filepath.Join(parent, "etcd")
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
 	if want := fmt.Sprintf("data directory %s cannot be created: permission denied", dir); err == nil || err.Error() != want {
@@ -285,9 +288,9 @@ func testDataDirUnprivileged(t *testing.T) {
 func publicDir(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "pinnace-etcd-") //nolint:usetesting // others must be able to look into its parent
-	must(t, err)
-	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
-	must(t, os.Chmod(dir, 0o755))
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, os.RemoveAll(dir)) })
+	require.NoError(t, os.Chmod(dir, 0o755))
 	return dir
 }
 
@@ -295,13 +298,13 @@ func TestDataDirPermissionsAreRestricted(t *testing.T) {
 	t.Parallel()
 	ctx, log := captureLogs(t, 0)
 	dir := newDir(t)
-	must(t, os.Mkdir(dir, 0o700))
-	must(t, os.Chmod(dir, 0o775))
+	require.NoError(t, os.Mkdir(dir, 0o700))
+	require.NoError(t, os.Chmod(dir, 0o775))
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
-	must(t, err)
+	require.NoError(t, err)
 	closeBackend(t, e)
 	info, err := os.Stat(dir)
-	must(t, err)
+	require.NoError(t, err)
 	if info.Mode().Perm() != 0o700 {
 		t.Errorf("mode %v", info.Mode())
 	}
@@ -340,20 +343,20 @@ func TestLockDirChecksPermissions(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := newDir(t)
-			must(t, os.Mkdir(dir, 0o700))
+			require.NoError(t, os.Mkdir(dir, 0o700))
 			if tt.shared {
 				writeFile(t, filepath.Join(dir, "other"), "content")
 			}
-			must(t, os.Chmod(dir, tt.mode))
+			require.NoError(t, os.Chmod(dir, tt.mode))
 			if tt.owner != 0 || tt.group != 0 {
-				must(t, os.Chown(dir, tt.owner, max(tt.owner, tt.group)))
+				require.NoError(t, os.Chown(dir, tt.owner, max(tt.owner, tt.group)))
 			}
 			lock, err := LockDir(t.Context(), dir)
 			if tt.want != "" {
 				wantError(t, err, "%s", strings.ReplaceAll(tt.want, "DIR", dir))
 			} else {
-				must(t, err)
-				must(t, lock.Release())
+				require.NoError(t, err)
+				require.NoError(t, lock.Release())
 			}
 			if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != tt.wantMode {
 				t.Errorf("afterwards it is %v %v, want mode %s", info.Mode(), err, tt.wantMode)
@@ -387,9 +390,9 @@ func TestFreeSpaceCheck(t *testing.T) {
 	}
 	wantError(t, inspect(freeSpace(100<<20, nil)), "data directory %s: only 100 MiB are free on its file system, etcd needs 138 MiB", dir)
 	wantError(t, inspect(freeSpace(0, errors.New("no idea"))), "data directory %s: checking free disk space: no idea", dir)
-	must(t, inspect(freeSpace(1<<30, nil)))
+	require.NoError(t, inspect(freeSpace(1<<30, nil)))
 	closeBackend(t, start(t, inDir(dir)))
-	must(t, inspect(freeSpace(100<<20, nil)))
+	require.NoError(t, inspect(freeSpace(100<<20, nil)))
 	wantError(t, inspect(freeSpace(15<<20, nil)), "data directory %s: only 15 MiB are free on its file system, etcd needs 16 MiB", dir)
 	if free, err := datadir.FreeBytes(dir); err != nil || free == 0 {
 		t.Errorf("freeBytes: %d %v", free, err)

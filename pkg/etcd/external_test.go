@@ -38,6 +38,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/logging"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // server starts an etcd with a client listener.
@@ -49,9 +50,9 @@ func server(t testing.TB, listen url.URL, change ...func(*embed.Config)) *listen
 	for _, f := range change {
 		f(cfg)
 	}
-	must(t, os.MkdirAll(cfg.Dir, datadir.DirMode))
+	require.NoError(t, os.MkdirAll(cfg.Dir, datadir.DirMode))
 	e, err := embed.StartEtcd(cfg)
-	must(t, err)
+	require.NoError(t, err)
 	l := &listener{Etcd: e, close: sync.OnceFunc(e.Close)}
 	t.Cleanup(l.close)
 	select {
@@ -72,7 +73,7 @@ type listener struct {
 func freePort(t testing.TB, scheme string) url.URL {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // a test
-	must(t, err)
+	require.NoError(t, err)
 	defer listener.Close()
 	return url.URL{Scheme: scheme, Host: listener.Addr().String()}
 }
@@ -80,7 +81,7 @@ func freePort(t testing.TB, scheme string) url.URL {
 func connect(t testing.TB, config ExternalConfig) *External {
 	t.Helper()
 	x, err := Connect(t.Context(), config)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, x) })
 	return x
 }
@@ -90,7 +91,7 @@ func TestExternalLifecycle(t *testing.T) {
 	address := freePort(t, "http")
 	ctx, log := captureLogs(t, 2)
 	x, err := Connect(ctx, ExternalConfig{Endpoints: []string{address.String()}})
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, x) })
 	if got, want := x.String(), "etcd at "+address.String(); got != want {
 		t.Errorf("String: %s, want %s", got, want)
@@ -115,11 +116,11 @@ func TestExternalLifecycle(t *testing.T) {
 	e := server(t, address)
 	waiting, cancel = context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	must(t, WaitReady(waiting, x))
-	must(t, WaitReady(waiting, x))
-	must(t, x.Pending())
-	must(t, x.HealthChecks()[0].Check(request))
-	must(t, x.ReadyChecks()[0].Check(request))
+	require.NoError(t, WaitReady(waiting, x))
+	require.NoError(t, WaitReady(waiting, x))
+	require.NoError(t, x.Pending())
+	require.NoError(t, x.HealthChecks()[0].Check(request))
+	require.NoError(t, x.ReadyChecks()[0].Check(request))
 	if got := x.Version(); got != "3.7.3" {
 		t.Errorf("Version: %s", got)
 	}
@@ -180,7 +181,7 @@ func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	x := connect(t, ExternalConfig{Endpoints: []string{missing.Host, there.String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	must(t, WaitReady(ctx, x))
+	require.NoError(t, WaitReady(ctx, x))
 	if got, err := x.Monitors()[0].Monitor(ctx); err != nil || got.Size == 0 {
 		t.Errorf("Monitor: %+v %v", got, err)
 	}
@@ -204,7 +205,7 @@ func TestExternalWithAMemberThatHangs(t *testing.T) {
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String(), "http://" + member.Addr().String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	must(t, WaitReady(ctx, x))
+	require.NoError(t, WaitReady(ctx, x))
 	if _, err := x.client.Status(ctx, x.config.Endpoints[1]); err != nil {
 		t.Fatal(err)
 	}
@@ -240,9 +241,9 @@ func TestExternalElectsALeader(t *testing.T) {
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	must(t, WaitReady(ctx, x))
+	require.NoError(t, WaitReady(ctx, x))
 	x.client.KV = &electingKV{KV: x.client.KV}
-	must(t, x.probe(ctx))
+	require.NoError(t, x.probe(ctx))
 }
 
 // The error names the unresponsive members.
@@ -254,7 +255,7 @@ func TestExternalThatHangs(t *testing.T) {
 	x := connect(t, ExternalConfig{Endpoints: []string{"http://" + only.Addr().String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	must(t, WaitReady(ctx, x))
+	require.NoError(t, WaitReady(ctx, x))
 	only.hang.Lock()
 	t.Cleanup(only.hang.Unlock)
 	wantError(t, x.probe(ctx), "etcd at http://%s: context deadline exceeded", only.Addr().String())
@@ -273,13 +274,13 @@ func TestCheckResultsAreCached(t *testing.T) {
 		gone, leave := context.WithCancel(t.Context())
 		leave()
 		for _, ctx := range []context.Context{gone, t.Context(), t.Context()} {
-			must(t, check.Check(httptest.NewRequestWithContext(ctx, "GET", "/", nil)))
+			require.NoError(t, check.Check(httptest.NewRequestWithContext(ctx, "GET", "/", nil)))
 		}
 		if reads != 1 {
 			t.Errorf("three that follow each other made %d reads", reads)
 		}
 		time.Sleep(checkTimeout / 2)
-		must(t, check.Check(httptest.NewRequestWithContext(t.Context(), "GET", "/", nil)))
+		require.NoError(t, check.Check(httptest.NewRequestWithContext(t.Context(), "GET", "/", nil)))
 		if reads != 2 {
 			t.Errorf("one later made %d reads in all", reads)
 		}
@@ -296,7 +297,7 @@ type tcpProxy struct {
 func newTCPProxy(t *testing.T, to string) *tcpProxy {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // a test
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = listener.Close() })
 	r := &tcpProxy{Listener: listener, to: to}
 	go func() {
@@ -370,7 +371,7 @@ func TestExternalDecoratorTraces(t *testing.T) {
 	address := freePort(t, "http")
 	server(t, address)
 	x := connect(t, ExternalConfig{Endpoints: []string{address.String()}})
-	must(t, WaitReady(t.Context(), x))
+	require.NoError(t, WaitReady(t.Context(), x))
 	provider := &countingTracerProvider{}
 	traced, untraced := podConfig(t, false), podConfig(t, false)
 	traced.Transport.TracerProvider, untraced.Transport.TracerProvider = provider, nil
@@ -379,7 +380,7 @@ func TestExternalDecoratorTraces(t *testing.T) {
 			t.Error("a storage asked another's provider")
 		}
 		_, destroy, err := x.Decorator()(config, "/pods", nil, newPod, newPodList, podAttrs, nil, nil)
-		must(t, err)
+		require.NoError(t, err)
 		t.Cleanup(destroy)
 	}
 	if provider.called.Load() == 0 {
@@ -404,30 +405,30 @@ func newPKI(t *testing.T) pki {
 	dir := t.TempDir()
 	p := pki{filepath.Join(dir, "ca.crt"), filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")}
 	caKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	must(t, err)
+	require.NoError(t, err)
 	ca := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "test CA"}, IsCA: true, BasicConstraintsValid: true,
 		NotBefore: time.Now().Add(-time.Minute), NotAfter: time.Now().Add(time.Hour), KeyUsage: x509.KeyUsageCertSign,
 	}
 	caDER, err := x509.CreateCertificate(rand.Reader, ca, ca, &caKey.PublicKey, caKey)
-	must(t, err)
+	require.NoError(t, err)
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	must(t, err)
+	require.NoError(t, err)
 	leaf := &x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "etcd"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		NotBefore: ca.NotBefore, NotAfter: ca.NotAfter, KeyUsage: x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
 	leafDER, err := x509.CreateCertificate(rand.Reader, leaf, ca, &key.PublicKey, caKey)
-	must(t, err)
+	require.NoError(t, err)
 	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
-	must(t, err)
+	require.NoError(t, err)
 	for path, block := range map[string]*pem.Block{
 		p.ca:   {Type: "CERTIFICATE", Bytes: caDER},
 		p.cert: {Type: "CERTIFICATE", Bytes: leafDER},
 		p.key:  {Type: "PRIVATE KEY", Bytes: keyDER},
 	} {
-		must(t, os.WriteFile(path, pem.EncodeToMemory(block), datadir.FileMode))
+		require.NoError(t, os.WriteFile(path, pem.EncodeToMemory(block), datadir.FileMode))
 	}
 	return p
 }
@@ -444,7 +445,7 @@ func TestExternalOverTLS(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	x := connect(t, ExternalConfig{Endpoints: endpoints, CertFile: p.cert, KeyFile: p.key, CAFile: p.ca})
-	must(t, WaitReady(ctx, x))
+	require.NoError(t, WaitReady(ctx, x))
 	s := decorated(t, x, "pods", true)
 	createPods(t, s, 1)
 

@@ -10,6 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/apis/example"
 	"k8s.io/apiserver/pkg/storage"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // An object read with Get may be modified, so it must not share values.
@@ -18,22 +20,22 @@ func TestOnlyListsAndWatchesAreInterned(t *testing.T) {
 	labels := map[string]string{"team": "agents"}
 	create := func(s storage.Interface, name string) {
 		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: labels}}
-		must(t, s.Create(t.Context(), podsPrefix+"ns/"+name, pod, &example.Pod{}, 0))
+		require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+name, pod, &example.Pod{}, 0))
 	}
 	s, destroy, err := storageFactory{e, &e.interned}.newStorage(podConfig(t, false), podsPrefix, newPod, newPodList)
-	must(t, err)
+	require.NoError(t, err)
 	defer destroy()
 	watching, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{ResourceVersion: "1", Predicate: storage.Everything, Recursive: true})
-	must(t, err)
+	require.NoError(t, err)
 	defer watching.Stop()
 	create(s, "one")
 	create(s, "two")
 
 	seen := (<-watching.ResultChan()).Object.(*example.Pod)
 	var list example.PodList
-	must(t, s.GetList(t.Context(), podsPrefix, storage.ListOptions{Predicate: storage.Everything, Recursive: true}, &list))
+	require.NoError(t, s.GetList(t.Context(), podsPrefix, storage.ListOptions{Predicate: storage.Everything, Recursive: true}, &list))
 	var own example.Pod
-	must(t, s.Get(t.Context(), podsPrefix+"ns/one", storage.GetOptions{}, &own))
+	require.NoError(t, s.Get(t.Context(), podsPrefix+"ns/one", storage.GetOptions{}, &own))
 	place := func(pod *example.Pod) uintptr { return reflect.ValueOf(pod.Labels).Pointer() }
 	if place(seen) != place(&list.Items[0]) || place(seen) != place(&list.Items[1]) {
 		t.Error("the labels of what is listed and what is watched are not shared")
@@ -46,6 +48,6 @@ func TestOnlyListsAndWatchesAreInterned(t *testing.T) {
 func TestInterningDoesNotChangeResponses(t *testing.T) {
 	e := start(t)
 	_, err := e.client.Put(t.Context(), "/other", "x")
-	must(t, err)
+	require.NoError(t, err)
 	compareStorage(t, e.client, pods(t, e.Uncached(), "pods", true), decorated(t, e, "pods", true))
 }

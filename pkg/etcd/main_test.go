@@ -28,6 +28,7 @@ import (
 	"k8s.io/klog/v2/textlogger"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // Tests that kill etcd, limit its file size or change its user re-execute the test binary with these variables.
@@ -272,13 +273,6 @@ func goroutines() map[string]string {
 	return stacks
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func wantError(t *testing.T, err error, format string, args ...any) {
 	t.Helper()
 	if want := fmt.Sprintf(format, args...); err == nil || err.Error() != want {
@@ -289,6 +283,6 @@ func wantError(t *testing.T, err error, format string, args ...any) {
 // writeFile writes a file and makes the directories above it.
 func writeFile(t *testing.T, path, content string) {
 	t.Helper()
-	must(t, os.MkdirAll(filepath.Dir(path), 0o700))
-	must(t, os.WriteFile(path, []byte(content), datadir.FileMode))
+	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	require.NoError(t, os.WriteFile(path, []byte(content), datadir.FileMode))
 }

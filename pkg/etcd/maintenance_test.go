@@ -20,6 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // fill overwrites a few keys with 512 KiB values until etcd rejects them. It commits after each write, so the file ends
@@ -48,7 +49,7 @@ func quota(bytes int64) func(*EmbeddedConfig) {
 func alarms(t *testing.T, e *Embedded) []string {
 	t.Helper()
 	status, err := e.Status(t.Context())
-	must(t, err)
+	require.NoError(t, err)
 	return status.Alarms
 }
 
@@ -58,7 +59,7 @@ func raiseAlarm(t *testing.T, e *Embedded, alarm pb.AlarmType) {
 	_, err := e.etcd.Server.Alarm(t.Context(), &pb.AlarmRequest{
 		Action: pb.AlarmRequest_ACTIVATE, Alarm: alarm, MemberID: uint64(e.etcd.Server.MemberID()),
 	})
-	must(t, err)
+	require.NoError(t, err)
 }
 
 // store20MiB writes values of half a mebibyte under some keys, in turn, and then sets the alarm.
@@ -67,7 +68,7 @@ func store20MiB(t *testing.T, e *Embedded, keys int) {
 	value := strings.Repeat("v", 512<<10)
 	for n := range 40 {
 		_, err := e.client.Put(t.Context(), fmt.Sprintf("/fill/%d", n%keys), value)
-		must(t, err)
+		require.NoError(t, err)
 	}
 	raiseAlarm(t, e, pb.AlarmType_NOSPACE)
 }
@@ -112,7 +113,7 @@ func TestFullDatabase(t *testing.T) {
 
 			ctx, log := captureLogs(t, 0)
 			again, err := Start(ctx, EmbeddedConfig{DataDir: dir, QuotaBackendBytes: tt.after})
-			must(t, err)
+			require.NoError(t, err)
 			t.Cleanup(func() { closeBackend(t, again) })
 			if !strings.Contains(log.Errors(), tt.line) {
 				t.Errorf("got\n%swant\n%s", log, tt.line)
@@ -133,7 +134,7 @@ func TestFullOfObjects(t *testing.T) {
 	t.Parallel()
 	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t), QuotaBackendBytes: MinQuotaBackendBytes})
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, e) })
 	const want = "Delete objects, or restart with a higher quota"
 	value := strings.Repeat("v", 512<<10)
@@ -156,7 +157,7 @@ func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	fill(t, e)
 	e.recoverSpace() // may suffice, since old revisions take most of the space
 	_, err := e.client.Delete(t.Context(), "/", clientv3.WithPrefix())
-	must(t, err)
+	require.NoError(t, err)
 	for deadline := time.Now().Add(time.Minute); len(alarms(t, e)) > 0 && time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		e.recoverSpace() // space compacted by one call is seen as free by the next
 	}
@@ -184,12 +185,12 @@ func TestDefragment(t *testing.T) {
 	e := start(t, quota(MinQuotaBackendBytes))
 	fill(t, e)
 	full, err := e.Status(t.Context())
-	must(t, err)
+	require.NoError(t, err)
 	_, err = e.client.Compact(t.Context(), full.Revision, clientv3.WithCompactPhysical())
-	must(t, err)
-	must(t, e.Defragment(t.Context()))
+	require.NoError(t, err)
+	require.NoError(t, e.Defragment(t.Context()))
 	got, err := e.Status(t.Context())
-	must(t, err)
+	require.NoError(t, err)
 	if got.DatabaseBytes >= full.DatabaseBytes/2 || got.InUseBytes > got.DatabaseBytes || got.QuotaBytes != MinQuotaBackendBytes || got.Revision != full.Revision {
 		t.Errorf("status %+v, before %+v", got, full)
 	}
@@ -220,17 +221,17 @@ func TestDefragmentAtStart(t *testing.T) {
 			value := strings.Repeat("v", 512<<10)
 			for range 10 {
 				_, err := e.client.Put(t.Context(), "/key", value)
-				must(t, err)
+				require.NoError(t, err)
 			}
 			before, err := e.Status(t.Context())
-			must(t, err)
+			require.NoError(t, err)
 			_, err = e.client.Compact(t.Context(), before.Revision, clientv3.WithCompactPhysical())
-			must(t, err)
+			require.NoError(t, err)
 			closeBackend(t, e)
 			closed, err := os.Stat(etcddatadir.ToBackendFileName(dir))
-			must(t, err)
+			require.NoError(t, err)
 			left := etcddatadir.ToBackendFileName(dir) + ".tmp.1" // left by an interrupted defragmentation
-			must(t, os.WriteFile(left, nil, datadir.FileMode))
+			require.NoError(t, os.WriteFile(left, nil, datadir.FileMode))
 			start(t, inDir(dir), func(c *EmbeddedConfig) {
 				c.DefragmentBytes, c.free = tt.threshold, func(string) (uint64, error) { return tt.disk, nil }
 			})
@@ -238,7 +239,7 @@ func TestDefragmentAtStart(t *testing.T) {
 				t.Errorf("what a killed defragmentation has left: %v", err)
 			}
 			got, err := os.Stat(etcddatadir.ToBackendFileName(dir))
-			must(t, err)
+			require.NoError(t, err)
 			if shrunk := got.Size() < closed.Size()/2; shrunk != tt.shrinks {
 				t.Errorf("%d bytes, before %d", got.Size(), closed.Size())
 			}
@@ -259,7 +260,7 @@ func TestSnapshotErrors(t *testing.T) {
 	t.Parallel()
 	e := start(t)
 	status, err := e.Status(t.Context())
-	must(t, err)
+	require.NoError(t, err)
 	wantError(t, e.Snapshot(t.Context(), &failingWriter{}), "%s: snapshot: meta 0 copy: the disk is full", e)
 	if err := e.Snapshot(t.Context(), &failingWriter{after: int(status.DatabaseBytes)}); err == nil {
 		t.Error("the checksum was written to a full disk")

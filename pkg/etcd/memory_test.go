@@ -12,6 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestMemoryLimit(t *testing.T) {
@@ -22,7 +24,7 @@ func TestMemoryLimit(t *testing.T) {
 	for n := range 50 {
 		want = append(want, fmt.Sprintf("/list/%02d", n))
 		_, err := e.client.Txn(t.Context()).Then(clientv3.OpPut(want[n], strings.Repeat("v", 5000))).Commit()
-		must(t, err)
+		require.NoError(t, err)
 	}
 
 	t.Run("large writes trigger Raft snapshots", func(t *testing.T) {
@@ -30,7 +32,7 @@ func TestMemoryLimit(t *testing.T) {
 			t.Error("there is no snapshot")
 		}
 		first, err := e.client.Get(t.Context(), want[0])
-		must(t, err)
+		require.NoError(t, err)
 		if got := first.Header.Revision - first.Kvs[0].CreateRevision; got != 49 {
 			t.Errorf("49 writes created %d revisions", got)
 		}
@@ -40,7 +42,7 @@ func TestMemoryLimit(t *testing.T) {
 			var got []string
 			for key, more := "/list/", true; more; key = got[len(got)-1] + "\x00" {
 				page, err := e.client.Get(t.Context(), key, clientv3.WithRange("/list0"), clientv3.WithLimit(limit))
-				must(t, err)
+				require.NoError(t, err)
 				if n := int64(len(page.Kvs)); n > 24 || limit > 0 && n > limit || page.Count != int64(len(want)-len(got)) {
 					t.Fatalf("limit %d: got %d of %d keys after %d", limit, n, page.Count, len(got))
 				}
@@ -55,10 +57,10 @@ func TestMemoryLimit(t *testing.T) {
 		}
 	})
 	t.Run("defragmentation must fit", func(t *testing.T) {
-		must(t, e.Defragment(t.Context()))
+		require.NoError(t, e.Defragment(t.Context()))
 		for range 3 {
 			_, err := e.client.Put(t.Context(), "/large", strings.Repeat("v", 1<<20))
-			must(t, err)
+			require.NoError(t, err)
 		}
 		if err := e.Defragment(t.Context()); err == nil || !strings.Contains(err.Error(), "a copy needs 3 MiB of memory") {
 			t.Errorf("got %v, want an error about memory", err)

@@ -29,6 +29,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // Acknowledged writes survive SIGKILL.
@@ -54,10 +55,10 @@ func TestKilledWhileWriting(t *testing.T) {
 	}
 	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, e) })
 	got, err := e.client.Get(t.Context(), "/test/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
-	must(t, err)
+	require.NoError(t, err)
 	for _, kv := range got.Kvs {
 		delete(stored, string(kv.Key))
 	}
@@ -79,7 +80,7 @@ func TestKilledDuringFirstStart(t *testing.T) {
 			c := startChild(t, "start", dir)
 			delay := time.Duration(rand.Int64N(int64(200 * time.Millisecond)))
 			time.Sleep(delay)
-			must(t, c.Process.Kill())
+			require.NoError(t, c.Process.Kill())
 			c.exitCode(t)
 		}
 		ctx, log := captureLogs(t, 0)
@@ -91,7 +92,7 @@ func TestKilledDuringFirstStart(t *testing.T) {
 			discarded++
 		}
 		_, err = e.client.Put(t.Context(), "/key", "value")
-		must(t, err)
+		require.NoError(t, err)
 		closeBackend(t, e)
 	}
 	t.Logf("%d of 20 began again", discarded)
@@ -104,11 +105,11 @@ func populatedDir(t *testing.T) (dir, segment string) {
 	e := start(t, inDir(dir))
 	for n := range 20 {
 		_, err := e.client.Put(t.Context(), fmt.Sprintf("/key/%02d", n), strings.Repeat("v", 600))
-		must(t, err)
+		require.NoError(t, err)
 	}
 	closeBackend(t, e)
 	names, err := fs.Glob(os.DirFS(etcddatadir.ToWALDir(dir)), "*.wal")
-	must(t, err)
+	require.NoError(t, err)
 	if len(names) != 1 {
 		t.Fatalf("segments: %v", names)
 	}
@@ -128,7 +129,7 @@ func (f frame) end() int { return f.offset + 8 + f.length }
 func frames(t *testing.T, segment string) []frame {
 	t.Helper()
 	data, err := os.ReadFile(segment)
-	must(t, err)
+	require.NoError(t, err)
 	var all []frame
 	for at := 0; at+8 < len(data); {
 		length := int(binary.LittleEndian.Uint64(data[at:]) &^ (0xff << 56))
@@ -136,7 +137,7 @@ func frames(t *testing.T, segment string) []frame {
 			break
 		}
 		f := frame{offset: at, length: length, record: &walpb.Record{}}
-		must(t, proto.Unmarshal(data[at+8:at+8+length], f.record))
+		require.NoError(t, proto.Unmarshal(data[at+8:at+8+length], f.record))
 		all = append(all, f)
 		at += 8 + (length+7)/8*8
 	}
@@ -159,9 +160,9 @@ func lastEntry(t *testing.T, all []frame) frame {
 func overwrite(t *testing.T, path string, offset int, content []byte) {
 	t.Helper()
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
-	must(t, err)
+	require.NoError(t, err)
 	_, err = file.WriteAt(content, int64(offset))
-	must(t, errors.Join(err, file.Close()))
+	require.NoError(t, errors.Join(err, file.Close()))
 }
 
 // setApplied sets the index of the last entry that the database says it has.
@@ -173,8 +174,8 @@ func setApplied(t *testing.T, dir string, index uint64) {
 func setMeta(t *testing.T, dir string, key, value []byte) {
 	t.Helper()
 	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
-	must(t, err)
-	must(t, errors.Join(db.Update(func(tx *bbolt.Tx) error {
+	require.NoError(t, err)
+	require.NoError(t, errors.Join(db.Update(func(tx *bbolt.Tx) error {
 		return tx.Bucket(schema.Meta.Name()).Put(key, value)
 	}), db.Close()))
 }
@@ -182,7 +183,7 @@ func setMeta(t *testing.T, dir string, key, value []byte) {
 func entryIndex(t *testing.T, f frame) uint64 {
 	t.Helper()
 	entry := &raftpb.Entry{}
-	must(t, proto.Unmarshal(f.record.Data, entry))
+	require.NoError(t, proto.Unmarshal(f.record.Data, entry))
 	return entry.GetIndex()
 }
 
@@ -241,21 +242,21 @@ func TestDamagedLog(t *testing.T) {
 		"cut, and the database has more": {
 			func(t *testing.T, _, segment string, all []frame) int {
 				middle := all[len(all)/2]
-				must(t, os.Truncate(segment, int64(middle.offset+12)))
+				require.NoError(t, os.Truncate(segment, int64(middle.offset+12)))
 				return middle.offset
 			},
 			"data directory %[1]s is damaged: write-ahead log %[2]s ends at offset %[3]d with entry ",
 		},
 		"the log is gone": {
 			func(t *testing.T, dir, _ string, _ []frame) int {
-				must(t, os.RemoveAll(etcddatadir.ToWALDir(dir)))
+				require.NoError(t, os.RemoveAll(etcddatadir.ToWALDir(dir)))
 				return 0
 			},
 			"data directory %[1]s is damaged: its write-ahead log %[1]s/member/wal is missing, so the most recent writes are lost: restore the directory from a snapshot",
 		},
 		"the log's segment is gone": {
 			func(t *testing.T, _, segment string, _ []frame) int {
-				must(t, os.Remove(segment))
+				require.NoError(t, os.Remove(segment))
 				return 0
 			},
 			"data directory %[1]s is damaged: its write-ahead log %[1]s/member/wal is missing, ",
@@ -277,7 +278,7 @@ func TestDamagedLog(t *testing.T) {
 		"damage in a segment that is not the last": {
 			func(t *testing.T, dir, segment string, all []frame) int {
 				middle := all[len(all)/2]
-				must(t, os.Truncate(segment, int64(middle.offset+12)))
+				require.NoError(t, os.Truncate(segment, int64(middle.offset+12)))
 				writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir), "0000000000000001-0000000000000063.wal"), "")
 				return middle.offset
 			},
@@ -294,8 +295,8 @@ func TestDamagedLog(t *testing.T) {
 		},
 		"the segment can't be read": {
 			func(t *testing.T, _, segment string, _ []frame) int {
-				must(t, os.Remove(segment))
-				must(t, os.Mkdir(segment, 0o700))
+				require.NoError(t, os.Remove(segment))
+				require.NoError(t, os.Mkdir(segment, 0o700))
 				return -1
 			},
 			"data directory %[1]s cannot be read: write-ahead log %[2]s: is a directory",
@@ -338,7 +339,7 @@ func TestTornLog(t *testing.T) {
 		},
 		"the file ends in the last entry": func(t *testing.T, segment string, all []frame) frame {
 			last := lastEntry(t, all)
-			must(t, os.Truncate(segment, int64(last.end()-100)))
+			require.NoError(t, os.Truncate(segment, int64(last.end()-100)))
 			return last
 		},
 		"the last entry's first sector is lost, its rest is there": func(t *testing.T, segment string, all []frame) frame {
@@ -358,7 +359,7 @@ func TestTornLog(t *testing.T) {
 
 			ctx, log := captureLogs(t, 0)
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
-			must(t, err)
+			require.NoError(t, err)
 			t.Cleanup(func() { closeBackend(t, e) })
 			for _, want := range []string{
 				"The write-ahead log ends in a torn record, typically after a power loss", `log="` + segment + `"`,
@@ -373,12 +374,12 @@ func TestTornLog(t *testing.T) {
 				t.Errorf("copy: %v %v", copied, err)
 			}
 			got, err := e.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
-			must(t, err)
+			require.NoError(t, err)
 			if len(got.Kvs) < 19 {
 				t.Errorf("%d keys are left", len(got.Kvs))
 			}
 			_, err = e.client.Put(t.Context(), "/key/new", "value")
-			must(t, err)
+			require.NoError(t, err)
 			closeBackend(t, e)
 			again := start(t, inDir(dir))
 			if got, err := again.client.Get(t.Context(), "/key/new"); err != nil || len(got.Kvs) != 1 {
@@ -392,18 +393,18 @@ func TestTornLog(t *testing.T) {
 func zeroFrom(t *testing.T, segment string, offset int) {
 	t.Helper()
 	info, err := os.Stat(segment)
-	must(t, err)
-	must(t, os.Truncate(segment, int64(offset)))
-	must(t, os.Truncate(segment, info.Size()))
+	require.NoError(t, err)
+	require.NoError(t, os.Truncate(segment, int64(offset)))
+	require.NoError(t, os.Truncate(segment, info.Size()))
 }
 
 func TestTornLogThatCannotBeSaved(t *testing.T) {
 	t.Parallel()
 	dir, segment := populatedDir(t)
 	last := lastEntry(t, frames(t, segment))
-	must(t, os.Truncate(segment, int64(last.end()-100)))
+	require.NoError(t, os.Truncate(segment, int64(last.end()-100)))
 	setApplied(t, dir, entryIndex(t, last)-1)
-	must(t, os.Mkdir(segment+".broken", 0o700))
+	require.NoError(t, os.Mkdir(segment+".broken", 0o700))
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir})
 	wantError(t, err, "data directory %s: write-ahead log %s ends in a torn record and cannot be backed up before truncation: is a directory", dir, segment)
 }
@@ -415,7 +416,9 @@ func TestDamagedDatabase(t *testing.T) {
 		want   string
 	}{
 		"it is cut short": {
-			func(t *testing.T, dir string) { must(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 16<<10)) },
+			func(t *testing.T, dir string) {
+				require.NoError(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 16<<10))
+			},
 			"data directory %[1]s is damaged: %[1]s/member/snap/db: the file is truncated: 16384 bytes of ",
 		},
 		"not a database": {
@@ -427,7 +430,7 @@ func TestDamagedDatabase(t *testing.T) {
 		"corrupt pages": {
 			func(t *testing.T, dir string) {
 				info, err := os.Stat(etcddatadir.ToBackendFileName(dir))
-				must(t, err)
+				require.NoError(t, err)
 				overwrite(t, etcddatadir.ToBackendFileName(dir), 8<<10, []byte(strings.Repeat("x", int(info.Size())-8<<10)))
 			},
 			"data directory %[1]s is damaged: %[1]s/member/snap/db: ",
@@ -463,8 +466,10 @@ func TestDamagedDatabase(t *testing.T) {
 func TestMissingDatabase(t *testing.T) {
 	t.Parallel()
 	for name, damage := range map[string]func(t *testing.T, dir string){
-		"it is gone":      func(t *testing.T, dir string) { must(t, os.Remove(etcddatadir.ToBackendFileName(dir))) },
-		"it is cut short": func(t *testing.T, dir string) { must(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 5000)) },
+		"it is gone": func(t *testing.T, dir string) { require.NoError(t, os.Remove(etcddatadir.ToBackendFileName(dir))) },
+		"it is cut short": func(t *testing.T, dir string) {
+			require.NoError(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 5000))
+		},
 	} {
 		t.Run(name+", the log is whole", func(t *testing.T) {
 			t.Parallel()
@@ -472,7 +477,7 @@ func TestMissingDatabase(t *testing.T) {
 			damage(t, dir)
 			ctx, log := captureLogs(t, 0)
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
-			must(t, err)
+			require.NoError(t, err)
 			t.Cleanup(func() { closeBackend(t, e) })
 			got, err := e.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 			if err != nil || len(got.Kvs) != 20 {
@@ -515,18 +520,18 @@ func TestUnfinishedFirstStart(t *testing.T) {
 	makeWAL := func(t *testing.T, dir string) {
 		t.Helper()
 		w, err := wal.Create(nil, etcddatadir.ToWALDir(dir), []byte("metadata"))
-		must(t, err)
-		must(t, w.Close())
+		require.NoError(t, err)
+		require.NoError(t, w.Close())
 	}
 	makeDB := func(t *testing.T, dir string) {
 		t.Helper()
-		must(t, os.MkdirAll(filepath.Dir(etcddatadir.ToBackendFileName(dir)), 0o700))
+		require.NoError(t, os.MkdirAll(filepath.Dir(etcddatadir.ToBackendFileName(dir)), 0o700))
 		db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
-		must(t, err)
-		must(t, db.Close())
+		require.NoError(t, err)
+		require.NoError(t, db.Close())
 	}
 	for name, leave := range map[string]func(t *testing.T, dir string){
-		"an empty member directory": func(t *testing.T, dir string) { must(t, os.MkdirAll(etcddatadir.ToMemberDir(dir), 0o700)) },
+		"an empty member directory": func(t *testing.T, dir string) { require.NoError(t, os.MkdirAll(etcddatadir.ToMemberDir(dir), 0o700)) },
 		"an empty database":         func(t *testing.T, dir string) { writeFile(t, etcddatadir.ToBackendFileName(dir), "") },
 		"half a database": func(t *testing.T, dir string) {
 			writeFile(t, etcddatadir.ToBackendFileName(dir), strings.Repeat("x", 4096))
@@ -536,7 +541,7 @@ func TestUnfinishedFirstStart(t *testing.T) {
 			makeDB(t, dir)
 			writeFile(t, filepath.Join(etcddatadir.ToWALDir(dir)+".tmp", "0000000000000000-0000000000000000.wal"), "x")
 		},
-		"an empty log directory": func(t *testing.T, dir string) { must(t, os.MkdirAll(etcddatadir.ToWALDir(dir), 0o700)) },
+		"an empty log directory": func(t *testing.T, dir string) { require.NoError(t, os.MkdirAll(etcddatadir.ToWALDir(dir), 0o700)) },
 		"a log without entries":  func(t *testing.T, dir string) { makeDB(t, dir); makeWAL(t, dir) },
 		"a log whose first entry is torn": func(t *testing.T, dir string) {
 			makeDB(t, dir)
@@ -553,7 +558,7 @@ func TestUnfinishedFirstStart(t *testing.T) {
 			leave(t, dir)
 			ctx, log := captureLogs(t, 0)
 			e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
-			must(t, err)
+			require.NoError(t, err)
 			closeBackend(t, e)
 			if want := `"Previous initialization was interrupted before any data was stored; reinitializing" logger="etcd" removed="` + etcddatadir.ToMemberDir(dir); !strings.Contains(log.Errors(), want) {
 				t.Errorf("got\n%swant\n%s", log, want)
@@ -569,14 +574,14 @@ func TestLegacyWAL(t *testing.T) {
 	closeBackend(t, start(t, inDir(dir)))
 	setMeta(t, dir, schema.MetaStorageVersionName, nil)
 	log, err := wal.Open(nil, etcddatadir.ToWALDir(dir), &walpb.Snapshot{})
-	must(t, err)
+	require.NoError(t, err)
 	_, state, entries, err := log.ReadAll()
-	must(t, err)
+	require.NoError(t, err)
 	index := entries[len(entries)-1].GetIndex() + 1
 	state.Commit = &index
 	const request = "\x08\x01" + "\x12\x03PUT" + "\x1a\x0c/0/members/1"
-	must(t, log.Save(state, []*raftpb.Entry{{Type: raftpb.EntryNormal.Enum(), Term: state.Term, Index: &index, Data: []byte(request)}}))
-	must(t, log.Close())
+	require.NoError(t, log.Save(state, []*raftpb.Entry{{Type: raftpb.EntryNormal.Enum(), Term: state.Term, Index: &index, Data: []byte(request)}}))
+	require.NoError(t, log.Close())
 	_, err = Start(t.Context(), EmbeddedConfig{DataDir: dir})
 	wantError(t, err, "data directory %s was written by etcd before 3.6, whose write-ahead log etcd %s cannot read: take a snapshot with the old version, and restore it with \"etcdutl snapshot restore\"",
 		dir, version.Version)

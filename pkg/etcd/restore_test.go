@@ -19,6 +19,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestSnapshotAndRestore(t *testing.T) {
@@ -26,17 +27,17 @@ func TestSnapshotAndRestore(t *testing.T) {
 	e := start(t)
 	for n := range 100 {
 		_, err := e.client.Put(t.Context(), fmt.Sprintf("/key/%02d", n), strings.Repeat("v", 1000))
-		must(t, err)
+		require.NoError(t, err)
 	}
 	file := filepath.Join(t.TempDir(), "snapshot")
 	snapshot := &bytes.Buffer{}
-	must(t, e.Snapshot(t.Context(), snapshot))
-	must(t, os.WriteFile(file, snapshot.Bytes(), datadir.FileMode))
+	require.NoError(t, e.Snapshot(t.Context(), snapshot))
+	require.NoError(t, os.WriteFile(file, snapshot.Bytes(), datadir.FileMode))
 	before, err := e.Status(t.Context())
-	must(t, err)
+	require.NoError(t, err)
 
 	dir := newDir(t)
-	must(t, Restore(t.Context(), dir, file))
+	require.NoError(t, Restore(t.Context(), dir, file))
 	restored := start(t, inDir(dir))
 	got, err := restored.client.Get(t.Context(), "/key/", clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil || got.Count != 100 || got.Header.Revision != before.Revision {
@@ -54,7 +55,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	wantError(t, Restore(t.Context(), dir, file), "data directory %s already contains data: move %s/member away first", dir, dir)
 
 	broken := newDir(t)
-	must(t, os.WriteFile(file, snapshot.Bytes()[:snapshot.Len()-100], datadir.FileMode))
+	require.NoError(t, os.WriteFile(file, snapshot.Bytes()[:snapshot.Len()-100], datadir.FileMode))
 	if err := Restore(t.Context(), broken, file); err == nil || !strings.HasPrefix(err.Error(), "restoring "+broken+" from snapshot "+file+": ") {
 		t.Errorf("restoring half a snapshot: %v", err)
 	}
@@ -63,7 +64,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	}
 	damaged := bytes.Clone(snapshot.Bytes())
 	damaged[len(damaged)/2] ^= 1
-	must(t, os.WriteFile(file, damaged, datadir.FileMode))
+	require.NoError(t, os.WriteFile(file, damaged, datadir.FileMode))
 	if err := Restore(t.Context(), broken, file); err == nil || !strings.Contains(err.Error(), "sha256") {
 		t.Errorf("restoring a damaged snapshot: %v", err)
 	}
@@ -79,14 +80,14 @@ func TestRenumber(t *testing.T) {
 	put := func(e *Embedded, key string) int64 {
 		t.Helper()
 		done, err := e.client.Put(t.Context(), key, "value")
-		must(t, err)
+		require.NoError(t, err)
 		return done.Header.Revision
 	}
 	seen := put(e, "/kept")
 	closeBackend(t, e)
 	before := time.Now().UnixMicro()
 	revision, err := Renumber(t.Context(), dir)
-	must(t, err)
+	require.NoError(t, err)
 	if after := time.Now().UnixMicro(); revision < before || revision > after {
 		t.Errorf("got revision %d, want one between %d and %d", revision, before, after)
 	}
@@ -107,9 +108,9 @@ func TestRenumber(t *testing.T) {
 	}
 
 	// A kill between two steps loses nothing.
-	must(t, os.WriteFile(etcddatadir.ToBackendFileName(dir)+".tmp.1", nil, 0o600))
-	must(t, os.Rename(etcddatadir.ToMemberDir(dir), filepath.Join(dir, "member.former")))
-	must(t, os.Mkdir(datadir.StagingDir(dir), 0o700))
+	require.NoError(t, os.WriteFile(etcddatadir.ToBackendFileName(dir)+".tmp.1", nil, 0o600))
+	require.NoError(t, os.Rename(etcddatadir.ToMemberDir(dir), filepath.Join(dir, "member.former")))
+	require.NoError(t, os.Mkdir(datadir.StagingDir(dir), 0o700))
 	e = start(t, inDir(dir))
 	if got, err := e.client.Get(t.Context(), "/new"); err != nil || got.Count != 1 {
 		t.Errorf("the data after a kill: %v, %v", got, err)
@@ -131,8 +132,8 @@ func shortContext(t *testing.T) context.Context {
 func saveSnapshot(t *testing.T, e *Embedded) string {
 	t.Helper()
 	file, err := os.Create(filepath.Join(t.TempDir(), "snapshot.db"))
-	must(t, err)
-	must(t, errors.Join(e.Snapshot(t.Context(), file), file.Close()))
+	require.NoError(t, err)
+	require.NoError(t, errors.Join(e.Snapshot(t.Context(), file), file.Close()))
 	return file.Name()
 }
 
@@ -141,18 +142,18 @@ func TestRevisionsNeverRepeat(t *testing.T) {
 	t.Parallel()
 	e := start(t)
 	last, err := e.client.Put(t.Context(), "/key", "value")
-	must(t, err)
+	require.NoError(t, err)
 	backups := []string{saveSnapshot(t, e)}
 	closeBackend(t, e)
 	// The original backup twice, a backup of renumbered data twice, then the original again.
 	for step, backup := range []int{0, 0, 1, 1, 0} {
 		dir, seen := newDir(t), last.Header.Revision
-		must(t, Restore(t.Context(), dir, backups[backup]))
+		require.NoError(t, Restore(t.Context(), dir, backups[backup]))
 		revision, err := Renumber(t.Context(), dir)
-		must(t, err)
+		require.NoError(t, err)
 		e := start(t, inDir(dir))
 		last, err = e.client.Put(t.Context(), "/key", "value")
-		must(t, err)
+		require.NoError(t, err)
 		if got := last.Header.Revision; got <= seen || got != revision+1 {
 			t.Fatalf("restore %d: first revision %d, want %d and above %d", step, got, revision+1, seen)
 		}
@@ -170,10 +171,10 @@ func TestRenumberWithoutWrites(t *testing.T) {
 	var previous int64
 	for range 3 {
 		revision, err := Renumber(t.Context(), dir)
-		must(t, err)
+		require.NoError(t, err)
 		e := start(t, inDir(dir))
 		status, err := e.Status(t.Context())
-		must(t, err)
+		require.NoError(t, err)
 		if status.Revision != revision || revision <= previous {
 			t.Errorf("etcd is at revision %d, want %d and above %d", status.Revision, revision, previous)
 		}
@@ -188,7 +189,7 @@ func TestNextRevisionWithWrongClock(t *testing.T) {
 	_, err := nextRevision(klog.FromContext(ctx), 5, time.Unix(60, 0))
 	wantError(t, err, "the system clock reads 1970-01-01T00:01:00Z: set it first, because the new revision is derived from the time")
 	got, err := nextRevision(klog.FromContext(ctx), 3e15, time.UnixMicro(2e15))
-	must(t, err)
+	require.NoError(t, err)
 	if got != 5e15 || !strings.Contains(log.Errors(), "ahead of the system clock") {
 		t.Errorf("got revision %d and log %q, want 5e15 and a warning", got, log)
 	}

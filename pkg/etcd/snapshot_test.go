@@ -8,6 +8,8 @@ import (
 	"io"
 	"testing"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestStalledSnapshotDoesNotBlockWrites(t *testing.T) {
@@ -17,7 +19,7 @@ func TestStalledSnapshotDoesNotBlockWrites(t *testing.T) {
 	defer reader.Close()
 	go func() { _ = writer.CloseWithError(e.Snapshot(t.Context(), writer)) }()
 	_, err := reader.Read(make([]byte, 1))
-	must(t, err)
+	require.NoError(t, err)
 
 	defragmented := make(chan error, 1)
 	go func() { defragmented <- e.Defragment(t.Context()) }()
@@ -25,9 +27,9 @@ func TestStalledSnapshotDoesNotBlockWrites(t *testing.T) {
 	defer cancel()
 	for range 100 {
 		_, err := e.client.Put(ctx, "/key", "value")
-		must(t, err)
+		require.NoError(t, err)
 	}
 	_, err = io.Copy(io.Discard, reader)
-	must(t, err)
-	must(t, <-defragmented)
+	require.NoError(t, err)
+	require.NoError(t, <-defragmented)
 }

@@ -21,6 +21,8 @@ import (
 	cachermetrics "k8s.io/apiserver/pkg/storage/cacher/metrics"
 	"k8s.io/apiserver/pkg/storage/feature"
 	"k8s.io/component-base/metrics/testutil"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // createPods creates numbered pods and returns the last one.
@@ -30,7 +32,7 @@ func createPods(t testing.TB, s storage.Interface, count int) *example.Pod {
 	for n := range count {
 		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprintf("pod-%05d", n)}}
 		*out = example.Pod{}
-		must(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, out, 0))
+		require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, out, 0))
 	}
 	return out
 }
@@ -39,7 +41,7 @@ func list(t testing.TB, s storage.Interface, opts storage.ListOptions) *example.
 	t.Helper()
 	out := &example.PodList{}
 	opts.Recursive = true
-	must(t, s.GetList(t.Context(), podsPrefix, opts, out))
+	require.NoError(t, s.GetList(t.Context(), podsPrefix, opts, out))
 	return out
 }
 
@@ -75,7 +77,7 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 	createPods(t, s, 3)
 	for n := range 5 {
 		put, err := e.client.Put(t.Context(), "/other", fmt.Sprint(n))
-		must(t, err)
+		require.NoError(t, err)
 		begin := time.Now()
 		got := list(t, s, storage.ListOptions{Predicate: everything(0, "")})
 		if len(got.Items) != 3 {
@@ -103,7 +105,7 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 func consistentReads(t *testing.T, resource, success string) float64 {
 	t.Helper()
 	got, err := testutil.GetCounterMetricValue(cachermetrics.ConsistentReadTotal.WithLabelValues("", resource, success, "false"))
-	must(t, err)
+	require.NoError(t, err)
 	return got
 }
 
@@ -114,12 +116,12 @@ func TestWatchList(t *testing.T) {
 	s := decorated(t, e, "pods", true)
 	createPods(t, s, 3)
 	_, err := e.client.Put(t.Context(), "/other", "x")
-	must(t, err)
+	require.NoError(t, err)
 	begin := true
 	predicate := everything(0, "")
 	predicate.AllowWatchBookmarks = true
 	w, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{Predicate: predicate, SendInitialEvents: &begin, Recursive: true})
-	must(t, err)
+	require.NoError(t, err)
 	defer w.Stop()
 	var names []string
 	deadline := time.After(20 * time.Second)
@@ -143,7 +145,7 @@ func TestWatchList(t *testing.T) {
 		t.Errorf("initial events: %s", got)
 	}
 	createPod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "new"}}
-	must(t, s.Create(t.Context(), podsPrefix+"ns/new", createPod, &example.Pod{}, 0))
+	require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/new", createPod, &example.Pod{}, 0))
 	event := <-w.ResultChan()
 	if cached, ok := event.Object.(runtime.CacheableObject); ok {
 		event.Object = cached.GetObject()
@@ -159,7 +161,7 @@ func TestPaginatedLists(t *testing.T) {
 	e := start(t)
 	config := podConfig(t, false)
 	raw, destroy, err := storageFactory{e, nil}.newStorage(config, podsPrefix, newPod, newPodList)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(destroy)
 	const count = 1201
 	last := createPods(t, raw, count)
@@ -195,7 +197,7 @@ func TestKeysMatchKubeAPIServer(t *testing.T) {
 			e := start(t, func(c *EmbeddedConfig) { c.Prefix = tt.configured })
 			createPods(t, decorated(t, e, "pods", true), 1)
 			got, err := e.client.Get(t.Context(), tt.key)
-			must(t, err)
+			require.NoError(t, err)
 			if len(got.Kvs) != 1 || !strings.HasPrefix(string(got.Kvs[0].Value), "k8s\x00") {
 				t.Errorf("%s: %v", tt.key, got.Kvs)
 			}
@@ -231,7 +233,7 @@ func TestDestroyedTwice(t *testing.T) {
 	e := start(t)
 	keyFunc := func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) }
 	s, destroy, err := e.Decorator()(podConfig(t, false), podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
-	must(t, err)
+	require.NoError(t, err)
 	createPods(t, s, 1)
 	destroy()
 	destroy()
@@ -246,7 +248,7 @@ func TestStorageThatIsDestroyedAfterClose(t *testing.T) {
 	e := start(t)
 	keyFunc := func(obj runtime.Object) (string, error) { return storage.NamespaceKeyFunc(podsPrefix, obj) }
 	s, destroy, err := e.Decorator()(podConfig(t, false), podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
-	must(t, err)
+	require.NoError(t, err)
 	createPods(t, s, 1)
 	closeBackend(t, e)
 	if err := s.Get(t.Context(), podsPrefix+"ns/pod-00000", storage.GetOptions{}, &example.Pod{}); err == nil || !strings.Contains(err.Error(), "server stopped") {
@@ -275,9 +277,9 @@ func TestCompaction(t *testing.T) {
 	t.Parallel()
 	e := start(t, func(c *EmbeddedConfig) { c.CompactionInterval = 200 * time.Millisecond })
 	first, err := e.client.Put(t.Context(), "/key", "1")
-	must(t, err)
+	require.NoError(t, err)
 	_, err = e.client.Put(t.Context(), "/key", "2")
-	must(t, err)
+	require.NoError(t, err)
 	for deadline := time.Now().Add(20 * time.Second); e.compactor.CompactRevision() < first.Header.Revision+1; time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("compacted up to %d, want %d", e.compactor.CompactRevision(), first.Header.Revision+1)
@@ -307,7 +309,7 @@ func TestWatchProgressUnsupported(t *testing.T) {
 	t.Cleanup(func() { feature.DefaultFeatureSupportChecker = before })
 	ctx, log := captureLogs(t, 0)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t)})
-	must(t, err)
+	require.NoError(t, err)
 	closeBackend(t, e)
 	if want := "Consistent lists are read from etcd, not from the watch cache"; !strings.Contains(log.Errors(), want) {
 		t.Errorf("got\n%swant\n%s", log, want)

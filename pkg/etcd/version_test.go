@@ -11,6 +11,8 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // fakeMember is an empty etcd member that reports a version.
@@ -34,7 +36,7 @@ func TestExternalWarnsAboutOldMembers(t *testing.T) {
 	var config ExternalConfig
 	for version := range tooOld {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		must(t, err)
+		require.NoError(t, err)
 		member := grpc.NewServer()
 		pb.RegisterKVServer(member, fakeMember{version: version})
 		pb.RegisterMaintenanceServer(member, fakeMember{version: version})
@@ -44,7 +46,7 @@ func TestExternalWarnsAboutOldMembers(t *testing.T) {
 	}
 	ctx, log := captureLogs(t, 0)
 	x, err := Connect(ctx, config)
-	must(t, err)
+	require.NoError(t, err)
 	defer closeBackend(t, x)
 	x.waiting.Wait()
 	for version, want := range tooOld {

@@ -10,14 +10,16 @@ import (
 	"testing"
 	"testing/iotest"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestIssueServing(t *testing.T) {
 	t.Parallel()
 	ca, err := NewCA(Terms{Name: "some-ca", NotBefore: start, NotAfter: start.Add(time.Hour)})
-	must(t, err)
+	require.NoError(t, err)
 	serving, err := ca.IssueServing(Terms{Name: "server", Names: []string{"a.example", "*.b.example", "192.0.2.7", "2001:db8::7"}, NotBefore: start, NotAfter: start.Add(2 * time.Hour)})
-	must(t, err)
+	require.NoError(t, err)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca.CertPEM)
 	for _, name := range []string{"a.example", "x.b.example", "192.0.2.7", "2001:db8::7"} {
@@ -36,7 +38,7 @@ func TestIssueServing(t *testing.T) {
 func TestIssueServingErrors(t *testing.T) {
 	t.Parallel()
 	ca, err := NewCA(Terms{Name: "some-ca", NotBefore: start, NotAfter: start.Add(time.Hour)})
-	must(t, err)
+	require.NoError(t, err)
 	for want, terms := range map[string]Terms{
 		`issuing a certificate for "": a common name is required`: {},
 		`issuing a certificate for "x": serial number: no luck`:   {Name: "x", Random: iotest.ErrReader(errors.New("no luck"))},

@@ -12,17 +12,19 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestIssueClient(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	bundle, err := Ensure(Config{Dir: dir})
-	must(t, err)
+	require.NoError(t, err)
 	ca, err := LoadCA(dir)
-	must(t, err)
+	require.NoError(t, err)
 	client, err := ca.IssueClient("ada", []string{"devs", "ops"}, time.Hour)
-	must(t, err)
+	require.NoError(t, err)
 	roots := x509.NewCertPool()
 	roots.AddCert(bundle.CA.Certificate)
 	if _, err := client.Certificate.Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}); err != nil {
@@ -36,7 +38,7 @@ func TestIssueClient(t *testing.T) {
 		t.Errorf("it is valid for %s", left)
 	}
 	long, err := ca.IssueClient("ada", nil, 100*365*24*time.Hour)
-	must(t, err)
+	require.NoError(t, err)
 	if !long.Certificate.NotAfter.Equal(ca.Certificate.NotAfter) {
 		t.Errorf("it ends at %s, the CA at %s", long.Certificate.NotAfter, ca.Certificate.NotAfter)
 	}
@@ -67,8 +69,8 @@ func TestLoadCAErrors(t *testing.T) {
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "pki")
 			_, err := Ensure(Config{Dir: dir})
-			must(t, err)
-			must(t, tt.change(dir))
+			require.NoError(t, err)
+			require.NoError(t, tt.change(dir))
 			want := strings.ReplaceAll(tt.want, "DIR", dir)
 			if _, err := LoadCA(dir); err == nil || !strings.HasPrefix(err.Error(), want) {
 				t.Errorf("error:\n%v\nwant one that begins with:\n%s", err, want)
@@ -82,11 +84,11 @@ func TestLoadCAClosesTheKey(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "pki")
 	_, err := Ensure(Config{Dir: dir})
-	must(t, err)
+	require.NoError(t, err)
 	key := filepath.Join(dir, "ca.key")
-	must(t, errors.Join(os.Chmod(dir, 0o755), os.Chmod(key, 0o644))) //nolint:gosec // that is the test
+	require.NoError(t, errors.Join(os.Chmod(dir, 0o755), os.Chmod(key, 0o644))) //nolint:gosec // that is the test
 	_, err = LoadCA(dir)
-	must(t, err)
+	require.NoError(t, err)
 	for path, want := range map[string]os.FileMode{dir: 0o700, key: 0o600} {
 		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != want {
 			t.Errorf("%s: %v %v, want mode %o", path, info.Mode(), err, want)

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	testclock "k8s.io/utils/clock/testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestEnsureAuthority(t *testing.T) {
@@ -57,7 +59,7 @@ func TestEnsureAuthority(t *testing.T) {
 		t.Errorf("after its end: %v, %v", again.Certificate, err)
 	}
 	// Without its certificate the key gets another.
-	must(t, os.Remove(filepath.Join(config.Dir, "ca.crt")))
+	require.NoError(t, os.Remove(filepath.Join(config.Dir, "ca.crt")))
 	if again, err := EnsureAuthority(t.Context(), config); err != nil || string(again.KeyPEM) != string(ca.KeyPEM) || !again.Certificate.NotAfter.After(ca.Certificate.NotAfter) {
 		t.Errorf("after a renewal: %v, %v", again.Certificate, err)
 	}
@@ -76,13 +78,13 @@ func TestEnsureAuthorityErrors(t *testing.T) {
 		}, "creating DIR/ca.crt: no entropy"},
 		"a certificate that is no CA's": {func(t *testing.T, config *AuthorityConfig) {
 			ca, err := NewCA(Terms{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
-			must(t, err)
+			require.NoError(t, err)
 			leaf, err := ca.IssueServing(Terms{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
-			must(t, err)
-			must(t, errors.Join(os.WriteFile(filepath.Join(config.Dir, "ca.crt"), leaf.CertPEM, 0o600), os.WriteFile(filepath.Join(config.Dir, "ca.key"), leaf.KeyPEM, 0o600)))
+			require.NoError(t, err)
+			require.NoError(t, errors.Join(os.WriteFile(filepath.Join(config.Dir, "ca.crt"), leaf.CertPEM, 0o600), os.WriteFile(filepath.Join(config.Dir, "ca.key"), leaf.KeyPEM, 0o600)))
 		}, "DIR/ca.crt is not a CA certificate: restore the file, or "},
 		"a certificate without its key": {func(t *testing.T, config *AuthorityConfig) {
-			must(t, os.WriteFile(filepath.Join(config.Dir, "ca.crt"), []byte("x"), 0o600))
+			require.NoError(t, os.WriteFile(filepath.Join(config.Dir, "ca.crt"), []byte("x"), 0o600))
 		}, "DIR/ca.crt is invalid: "},
 	} {
 		t.Run(name, func(t *testing.T) {

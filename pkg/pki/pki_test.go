@@ -38,6 +38,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/klog/v2"
 	testclock "k8s.io/utils/clock/testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -61,18 +63,11 @@ func newFixture(t *testing.T) *fixture {
 func (f *fixture) ensure(t *testing.T) *Bundle {
 	t.Helper()
 	bundle, err := ensure(t.Context(), f.config, f.env)
-	must(t, err)
+	require.NoError(t, err)
 	return bundle
 }
 
 func (f *fixture) path(name string) string { return filepath.Join(f.config.Dir, name) }
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestEnsureMakesEverything(t *testing.T) {
 	t.Parallel()
@@ -138,19 +133,19 @@ func TestEnsureMakesEverything(t *testing.T) {
 		} {
 			content, err := os.ReadFile(f.path(file))
 			info, statErr := os.Stat(f.path(file))
-			must(t, errors.Join(err, statErr))
+			require.NoError(t, errors.Join(err, statErr))
 			if want.path != f.path(file) || !bytes.Equal(content, want.content) || info.Mode() != want.mode {
 				t.Errorf("%s: path %s, mode %s, content\n%s", file, want.path, info.Mode(), content)
 			}
 		}
 	}
 	info, err := os.Stat(f.config.Dir)
-	must(t, err)
+	require.NoError(t, err)
 	if info.Mode().Perm() != 0o700 {
 		t.Errorf("directory: %s", info.Mode())
 	}
 	entries, err := os.ReadDir(f.config.Dir)
-	must(t, err)
+	require.NoError(t, err)
 	if len(entries) != 7 {
 		t.Errorf("files: %v", entries)
 	}
@@ -246,15 +241,15 @@ func TestEnsureRenews(t *testing.T) {
 		"a name that is there already":         {func(_ *testing.T, f *fixture) { f.config.Names = []string{"localhost"} }, nil},
 		"another address":                      {func(_ *testing.T, f *fixture) { f.config.IPs = []net.IP{net.IPv4(10, 0, 0, 1)} }, []string{"serving.crt"}},
 		"the unspecified address":              {func(_ *testing.T, f *fixture) { f.config.IPs = []net.IP{net.IPv4zero} }, nil},
-		"the serving certificate is gone":      {func(t *testing.T, f *fixture) { must(t, os.Remove(f.path("serving.crt"))) }, []string{"serving.crt"}},
+		"the serving certificate is gone":      {func(t *testing.T, f *fixture) { require.NoError(t, os.Remove(f.path("serving.crt"))) }, []string{"serving.crt"}},
 		"the serving certificate and key":      {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.crt", "serving.key") }, []string{"serving.crt", "serving.key"}},
 		"the administrator's are gone":         {func(t *testing.T, f *fixture) { removeAll(t, f, "admin.crt", "admin.key") }, []string{"admin.crt", "admin.key"}},
 		"the CA is gone":                       {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "ca.key") }, []string{"ca.crt", "ca.key", "serving.crt", "serving.key", "admin.crt", "admin.key"}},
 		"the CA's certificate is openssl's":    {opensslCA, []string{"ca.crt", "serving.crt", "admin.crt"}},
-		"a key is open to others":              {func(t *testing.T, f *fixture) { must(t, os.Chmod(f.path("admin.key"), 0o644)) }, nil},
+		"a key is open to others":              {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.path("admin.key"), 0o644)) }, nil},
 		"the administrator is another":         {otherAdmin, []string{"admin.crt"}},
-		"what is left of a write that was cut": {func(t *testing.T, f *fixture) { must(t, os.WriteFile(f.path(".tmp-1"), nil, 0o600)) }, nil},
-		"the directory is open to others":      {func(t *testing.T, f *fixture) { must(t, os.Chmod(f.config.Dir, 0o755)) }, nil},
+		"what is left of a write that was cut": {func(t *testing.T, f *fixture) { require.NoError(t, os.WriteFile(f.path(".tmp-1"), nil, 0o600)) }, nil},
+		"the directory is open to others":      {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.config.Dir, 0o755)) }, nil},
 		"the key is in PKCS #8 form":           {pkcs8Key, []string{"serving.key"}},
 		"an RSA key is there alone":            {rsaKey, []string{"admin.crt", "admin.key"}},
 	} {
@@ -301,34 +296,34 @@ func opensslCA(t *testing.T, f *fixture) {
 func removeAll(t *testing.T, f *fixture, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		must(t, os.Remove(f.path(name)))
+		require.NoError(t, os.Remove(f.path(name)))
 	}
 }
 
 // otherAdmin puts a certificate for somebody else in the administrator's place.
 func otherAdmin(t *testing.T, f *fixture) {
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
-	must(t, err)
+	require.NoError(t, err)
 	ca, err := store.load("ca")
-	must(t, err)
+	require.NoError(t, err)
 	admin, err := store.load("admin")
-	must(t, err)
+	require.NoError(t, err)
 	_, err = store.issue("admin", admin, &ca, &x509.Certificate{
 		Subject: pkix.Name{CommonName: "somebody"}, NotBefore: start.Add(-time.Minute), NotAfter: start.Add(time.Hour * 5000),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	})
-	must(t, errors.Join(err, store.close()))
+	require.NoError(t, errors.Join(err, store.close()))
 }
 
 // pkcs8Key writes the serving key in the form that openssl genpkey writes.
 func pkcs8Key(t *testing.T, f *fixture) {
 	content, err := os.ReadFile(f.path("serving.key"))
-	must(t, err)
+	require.NoError(t, err)
 	key, err := DecodeKey(content)
-	must(t, err)
+	require.NoError(t, err)
 	der, err := x509.MarshalPKCS8PrivateKey(key)
-	must(t, err)
-	must(t, os.WriteFile(f.path("serving.key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(f.path("serving.key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
 }
 
 // TestEnsureNearTheCAsEnd: a certificate does not outlive the CA.
@@ -370,7 +365,7 @@ func TestEnsureAfterAKill(t *testing.T) {
 			f.env.rename = rename
 			bundle := f.ensure(t)
 			for _, pair := range []KeyPair{bundle.Serving, bundle.Admin} {
-				must(t, pair.Certificate.CheckSignatureFrom(bundle.CA.Certificate))
+				require.NoError(t, pair.Certificate.CheckSignatureFrom(bundle.CA.Certificate))
 			}
 		})
 	}
@@ -384,13 +379,13 @@ func cmpEmpty() cmp.Option {
 func TestEnsureErrors(t *testing.T) {
 	t.Parallel()
 	replace := func(name, content string) func(*testing.T, *fixture) {
-		return func(t *testing.T, f *fixture) { must(t, os.WriteFile(f.path(name), []byte(content), 0o600)) }
+		return func(t *testing.T, f *fixture) { require.NoError(t, os.WriteFile(f.path(name), []byte(content), 0o600)) }
 	}
 	swap := func(name, other string) func(*testing.T, *fixture) {
 		return func(t *testing.T, f *fixture) {
 			content, err := os.ReadFile(f.path(other))
-			must(t, err)
-			must(t, os.WriteFile(f.path(name), content, 0o600))
+			require.NoError(t, err)
+			require.NoError(t, os.WriteFile(f.path(name), content, 0o600))
 		}
 	}
 	const remedy = ": restore the file, or remove %s.crt and %s.key to regenerate them"
@@ -411,15 +406,18 @@ func TestEnsureErrors(t *testing.T) {
 		"the CA is no CA":                      {func(t *testing.T, f *fixture) { swap("ca.crt", "admin.crt")(t, f); swap("ca.key", "admin.key")(t, f) }, "DIR/ca.crt is not a CA certificate: " + newCA},
 		"the CA has expired":                   {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(11 * 365 * 24 * time.Hour)) }, "DIR/ca.crt expired at 2035-12-31T03:04:05Z: " + newCA},
 		"the clock is far behind":              {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(-time.Hour)) }, "DIR/ca.crt is not valid before 2026-01-02T02:59:05Z, but the current time is 2026-01-02T02:04:05Z: check the system clock"},
-		"the CA's certificate is a directory":  {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt"); must(t, os.Mkdir(f.path("ca.crt"), 0o700)) }, "DIR/ca.crt is not a regular file: replace it with the file itself"},
+		"the CA's certificate is a directory": {func(t *testing.T, f *fixture) {
+			removeAll(t, f, "ca.crt")
+			require.NoError(t, os.Mkdir(f.path("ca.crt"), 0o700))
+		}, "DIR/ca.crt is not a regular file: replace it with the file itself"},
 		"the CA's key is a link": {func(t *testing.T, f *fixture) {
 			elsewhere := filepath.Join(t.TempDir(), "ca.key")
-			must(t, os.Rename(f.path("ca.key"), elsewhere))
-			must(t, os.Symlink(elsewhere, f.path("ca.key")))
+			require.NoError(t, os.Rename(f.path("ca.key"), elsewhere))
+			require.NoError(t, os.Symlink(elsewhere, f.path("ca.key")))
 		}, "DIR/ca.key is not a regular file: replace it with the file itself"},
 		"the serving key is a directory": {func(t *testing.T, f *fixture) {
 			removeAll(t, f, "serving.key")
-			must(t, os.Mkdir(f.path("serving.key"), 0o700))
+			require.NoError(t, os.Mkdir(f.path("serving.key"), 0o700))
 		}, "DIR/serving.key cannot be read: is a directory"},
 		"the serving key is missing":                 {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.key") }, made("DIR/serving.key is missing, but DIR/serving.crt exists", "serving")},
 		"the serving key is another's":               {swap("serving.key", "admin.key"), made("DIR/serving.crt and DIR/serving.key do not match", "serving")},
@@ -430,10 +428,13 @@ func TestEnsureErrors(t *testing.T) {
 		"the serving key is there twice":             {twice("serving.key"), made(`DIR/serving.key is invalid: line 6: unused PEM block "EC PRIVATE KEY": expected a single private key`, "serving")},
 		"the serving certificate is somebody else's": {foreign("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
 		"the administrator's is somebody else's":     {foreign("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
-		"the lock is a directory":                    {func(t *testing.T, f *fixture) { removeAll(t, f, "LOCK"); must(t, os.Mkdir(f.path("LOCK"), 0o700)) }, "directory DIR cannot be written: LOCK: is a directory"},
+		"the lock is a directory": {func(t *testing.T, f *fixture) {
+			removeAll(t, f, "LOCK")
+			require.NoError(t, os.Mkdir(f.path("LOCK"), 0o700))
+		}, "directory DIR cannot be written: LOCK: is a directory"},
 		"the directory is a file": {func(t *testing.T, f *fixture) {
-			must(t, os.RemoveAll(f.config.Dir))
-			must(t, os.WriteFile(f.config.Dir, nil, 0o600))
+			require.NoError(t, os.RemoveAll(f.config.Dir))
+			require.NoError(t, os.WriteFile(f.config.Dir, nil, 0o600))
 		}, "directory DIR cannot be created: not a directory"},
 		"the directory is below a file": {func(t *testing.T, f *fixture) { f.config.Dir = filepath.Join(f.path("ca.crt"), "pki") }, "directory DIR cannot be created: not a directory"},
 		"the configuration, everything at once": {func(_ *testing.T, f *fixture) {
@@ -475,16 +476,16 @@ func snapshot(t *testing.T, dir string) map[string]string {
 func half(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
 		info, err := os.Stat(f.path(name))
-		must(t, err)
-		must(t, os.Truncate(f.path(name), info.Size()/2))
+		require.NoError(t, err)
+		require.NoError(t, os.Truncate(f.path(name), info.Size()/2))
 	}
 }
 
 func twice(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
 		content, err := os.ReadFile(f.path(name))
-		must(t, err)
-		must(t, os.WriteFile(f.path(name), append(content, content...), 0o600))
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(f.path(name), append(content, content...), 0o600))
 	}
 }
 
@@ -492,24 +493,24 @@ func twice(name string) func(*testing.T, *fixture) {
 func foreign(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
 		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-		must(t, err)
+		require.NoError(t, err)
 		template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "somebody"}, NotBefore: start, NotAfter: start.Add(time.Hour)}
 		der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-		must(t, err)
+		require.NoError(t, err)
 		keyPEM, err := encodeKey(key)
-		must(t, err)
-		must(t, errors.Join(os.WriteFile(f.path(name+".crt"), encodeCertificate(der), 0o600), os.WriteFile(f.path(name+".key"), keyPEM, 0o600)))
+		require.NoError(t, err)
+		require.NoError(t, errors.Join(os.WriteFile(f.path(name+".crt"), encodeCertificate(der), 0o600), os.WriteFile(f.path(name+".key"), keyPEM, 0o600)))
 	}
 }
 
 // rsaKey leaves the administrator an RSA key and no certificate.
 func rsaKey(t *testing.T, f *fixture) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	must(t, err)
+	require.NoError(t, err)
 	der, err := x509.MarshalPKCS8PrivateKey(key)
-	must(t, err)
+	require.NoError(t, err)
 	removeAll(t, f, "admin.crt")
-	must(t, os.WriteFile(f.path("admin.key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
+	require.NoError(t, os.WriteFile(f.path("admin.key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
 }
 
 // TestEnsureRefusesAnotherUsers gives files away, which takes root.
@@ -528,7 +529,7 @@ func TestEnsureRefusesAnotherUsers(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
 			f.ensure(t)
-			must(t, os.Chown(f.path(name), nobody, nobody))
+			require.NoError(t, os.Chown(f.path(name), nobody, nobody))
 			before := snapshot(t, f.config.Dir)
 			_, err := ensure(t.Context(), f.config, f.env)
 			want := strings.ReplaceAll(what, "DIR", f.config.Dir) +
@@ -542,7 +543,7 @@ func TestEnsureRefusesAnotherUsers(t *testing.T) {
 			if diff := cmp.Diff(before, snapshot(t, f.config.Dir)); diff != "" {
 				t.Errorf("files were changed: %s", diff)
 			}
-			must(t, os.Chown(f.path(name), os.Geteuid(), os.Getegid()))
+			require.NoError(t, os.Chown(f.path(name), os.Geteuid(), os.Getegid()))
 			f.ensure(t)
 		})
 	}
@@ -555,10 +556,10 @@ func TestEnsureRefusesAnotherUsersLink(t *testing.T) {
 		t.Skip("not applicable: changing file ownership requires root")
 	}
 	f, victim := newFixture(t), t.TempDir()
-	must(t, os.Chmod(victim, 0o755))
-	must(t, os.MkdirAll(filepath.Dir(f.config.Dir), 0o700))
-	must(t, os.Symlink(victim, f.config.Dir))
-	must(t, os.Lchown(f.config.Dir, 65534, 65534))
+	require.NoError(t, os.Chmod(victim, 0o755))
+	require.NoError(t, os.MkdirAll(filepath.Dir(f.config.Dir), 0o700))
+	require.NoError(t, os.Symlink(victim, f.config.Dir))
+	require.NoError(t, os.Lchown(f.config.Dir, 65534, 65534))
 	_, err := ensure(t.Context(), f.config, f.env)
 	if want := "the link " + f.config.Dir + " belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner"; err == nil || err.Error() != want {
 		t.Errorf("error:\n%v\nwant:\n%s", err, want)
@@ -571,11 +572,11 @@ func TestEnsureRefusesAnotherUsersLink(t *testing.T) {
 func TestDecodeKey(t *testing.T) {
 	t.Parallel()
 	_, signer, err := ed25519.GenerateKey(rand.Reader)
-	must(t, err)
+	require.NoError(t, err)
 	signerDER, err := x509.MarshalPKCS8PrivateKey(signer)
-	must(t, err)
+	require.NoError(t, err)
 	exchange, err := ecdhKey(t)
-	must(t, err)
+	require.NoError(t, err)
 	for name, tt := range map[string]struct {
 		block pem.Block
 		want  string // of the error; "" is none
@@ -605,7 +606,7 @@ func TestDecodeKey(t *testing.T) {
 func ecdhKey(t *testing.T) ([]byte, error) {
 	t.Helper()
 	key, err := ecdh.X25519().GenerateKey(rand.Reader)
-	must(t, err)
+	require.NoError(t, err)
 	return x509.MarshalPKCS8PrivateKey(key)
 }
 
@@ -731,9 +732,9 @@ func TestWriteKubeconfig(t *testing.T) {
 	f := newFixture(t)
 	f.config.Clock = nil
 	bundle, err := Ensure(f.config)
-	must(t, err)
+	require.NoError(t, err)
 	serving, err := tls.X509KeyPair(bundle.Serving.CertPEM, bundle.Serving.KeyPEM)
-	must(t, err)
+	require.NoError(t, err)
 	clients := x509.NewCertPool()
 	clients.AddCert(bundle.CA.Certificate)
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -745,12 +746,12 @@ func TestWriteKubeconfig(t *testing.T) {
 	defer server.Close()
 
 	path := filepath.Join(t.TempDir(), "admin.kubeconfig")
-	must(t, os.WriteFile(path, []byte("old"), 0o644)) //nolint:gosec // what others can read is replaced
+	require.NoError(t, os.WriteFile(path, []byte("old"), 0o644)) //nolint:gosec // what others can read is replaced
 	// What a killed process has left of its own holds the key; what else is there is somebody else's.
 	left, other := filepath.Join(filepath.Dir(path), ".tmp-admin.kubeconfig-1"), filepath.Join(filepath.Dir(path), ".tmp-1")
-	must(t, os.WriteFile(left, nil, 0o600))
-	must(t, os.WriteFile(other, nil, 0o600))
-	must(t, bundle.WriteKubeconfig(path, server.URL))
+	require.NoError(t, os.WriteFile(left, nil, 0o600))
+	require.NoError(t, os.WriteFile(other, nil, 0o600))
+	require.NoError(t, bundle.WriteKubeconfig(path, server.URL))
 	if _, err := os.Stat(left); err == nil {
 		t.Error("what a killed process has left is still there")
 	}
@@ -758,32 +759,32 @@ func TestWriteKubeconfig(t *testing.T) {
 		t.Errorf("somebody else's file is gone: %v", err)
 	}
 	info, err := os.Stat(path)
-	must(t, err)
+	require.NoError(t, err)
 	if info.Mode().Perm() != 0o600 {
 		t.Errorf("mode %s", info.Mode())
 	}
 	// A disk that is full is no reason to fail when nothing is to be written.
-	must(t, bundle.WriteKubeconfig(path, server.URL))
+	require.NoError(t, bundle.WriteKubeconfig(path, server.URL))
 	if again, err := os.Stat(path); err != nil || !os.SameFile(info, again) {
 		t.Errorf("the same content was written once more: %v", err)
 	}
 	// A real client goes through with it.
 	config, err := clientcmd.BuildConfigFromFlags("", path)
-	must(t, err)
+	require.NoError(t, err)
 	transport, err := tlsTransport(config.CAData, config.CertData, config.KeyData)
-	must(t, err)
+	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, config.Host, nil)
-	must(t, err)
+	require.NoError(t, err)
 	response, err := (&http.Client{Transport: transport}).Do(request)
-	must(t, err)
+	require.NoError(t, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
-	must(t, err)
+	require.NoError(t, err)
 	if got, want := string(body), "kubernetes-admin[system:masters]"; got != want {
 		t.Errorf("the server saw %s, want %s", got, want)
 	}
 	raw, err := clientcmd.LoadFromFile(path)
-	must(t, err)
+	require.NoError(t, err)
 	if !strings.HasPrefix(raw.CurrentContext, "pinnace-127-0-0-1-") || raw.Clusters["pinnace"] == nil || raw.AuthInfos["kubernetes-admin"] == nil || raw.Contexts["pinnace"] == nil {
 		t.Errorf("kubeconfig: %+v", raw)
 	}
@@ -821,7 +822,7 @@ func TestEnsureWaitsForAnother(t *testing.T) {
 	f := newFixture(t)
 	f.ensure(t)
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
-	must(t, err)
+	require.NoError(t, err)
 	begun := time.Now()
 	time.AfterFunc(100*time.Millisecond, func() { _ = store.close() })
 	f.ensure(t)
@@ -834,7 +835,7 @@ func TestEnsureWaitsNotForEver(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
-	must(t, err)
+	require.NoError(t, err)
 	defer func() { _ = store.close() }()
 
 	var told []string
@@ -861,12 +862,12 @@ func TestEnsureTellsOfOpenKeys(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.ensure(t)
-	must(t, errors.Join(os.Chmod(f.path("ca.key"), 0o640), os.Chmod(f.path("admin.key"), 0o604))) //nolint:gosec // that is the test
+	require.NoError(t, errors.Join(os.Chmod(f.path("ca.key"), 0o640), os.Chmod(f.path("admin.key"), 0o604))) //nolint:gosec // that is the test
 	var told []string
 	ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { told = append(told, args) }, funcr.Options{}))
 	for range 2 { // once
 		_, err := ensure(ctx, f.config, f.env)
-		must(t, err)
+		require.NoError(t, err)
 	}
 	want := `"files"=["` + f.path("ca.key") + `" "` + f.path("admin.key") + `"]`
 	if len(told) != 1 || !strings.Contains(told[0], want) {

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	clientrest "k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -71,9 +72,9 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 		return map[string]rest.Storage{"ships": wrappedShips{store, &watches}}, err
 	}
 	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), group)
-	must(t, err)
+	require.NoError(t, err)
 	s, err := New(t.Context(), c.Complete())
-	must(t, err)
+	require.NoError(t, err)
 	run(t, s)
 	ready(t, s)
 	const ships = "/apis/fleet.test/v1/namespaces/default/ships"
@@ -91,12 +92,12 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 	}
 
 	client, err := clientrest.HTTPClientFor(s.loopback)
-	must(t, err)
+	require.NoError(t, err)
 	for range 3 {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+ships+"?watch=1&labelSelector=!guest&resourceVersion=1000000", nil)
-		must(t, err)
+		require.NoError(t, err)
 		response, err := client.Do(request)
-		must(t, err)
+		require.NoError(t, err)
 		defer response.Body.Close()
 	}
 	if got := watches.Load(); got != 3 {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -176,7 +177,7 @@ func TestConfigDescribesWhatIsServed(t *testing.T) {
 	t.Parallel()
 	others := fleet()
 	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), others)
-	must(t, err)
+	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
 	if len(c.Groups) != len(registry.Groups())+1 || len(c.Groups) != len(c.Served) {
 		t.Fatalf("there are %d groups with %d names", len(c.Groups), len(c.Served))

@@ -18,6 +18,7 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -39,7 +40,7 @@ func TestOversizedLabelSelectorIsAudited(t *testing.T) {
 		client.loopback.BearerToken = token
 		send(t, client, testRequest{method: http.MethodDelete, path: path, code: code})
 	}
-	must(t, stop())
+	require.NoError(t, stop())
 
 	var audited []int32
 	for _, event := range auditEvents(t, logFile) {
@@ -57,10 +58,10 @@ func TestOversizedLabelSelectorIsAudited(t *testing.T) {
 func auditEvents(t *testing.T, path string) (events []auditv1.Event) {
 	t.Helper()
 	content, err := os.ReadFile(path)
-	must(t, err)
+	require.NoError(t, err)
 	for line := range bytes.Lines(content[:bytes.LastIndexByte(content, '\n')+1]) {
 		var event auditv1.Event
-		must(t, json.Unmarshal(line, &event))
+		require.NoError(t, json.Unmarshal(line, &event))
 		events = append(events, event)
 	}
 	return events

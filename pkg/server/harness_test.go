@@ -131,13 +131,6 @@ func file(t *testing.T, content string) string {
 	return path
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // backendOptions creates all storage on a backend that a test has substituted.
 type backendOptions struct {
 	generic.RESTOptionsGetter

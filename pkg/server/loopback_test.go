@@ -19,6 +19,8 @@ import (
 	"k8s.io/apiserver/pkg/audit/policy"
 	"k8s.io/apiserver/plugin/pkg/audit/fake"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // exchange is what a client and the audit log see of a request.
@@ -50,18 +52,18 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 	roundTrip := func(config *rest.Config, wantConnection bool, method, path, body string) exchange {
 		t.Helper()
 		client, err := rest.HTTPClientFor(config)
-		must(t, err)
+		require.NoError(t, err)
 		connected := false
 		ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{GetConn: func(string) { connected = true }})
 		r, err := http.NewRequestWithContext(ctx, method, config.Host+path, strings.NewReader(body))
-		must(t, err)
+		require.NoError(t, err)
 		r.Header.Set("Content-Type", "application/json")
 		r.Header.Set("User-Agent", "test")
 		response, err := client.Do(r)
-		must(t, err)
+		require.NoError(t, err)
 		defer response.Body.Close()
 		content, err := io.ReadAll(response.Body)
-		must(t, err)
+		require.NoError(t, err)
 		if connected != wantConnection {
 			t.Errorf("%s %s used a connection: %t, want %t", method, path, connected, wantConnection)
 		}
@@ -100,7 +102,7 @@ func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 	c := newConfig(t, completed(t, t.TempDir(), nil))
 	s, _ := newServerOf(t, c, nil)
 	inner, err := rest.HTTPClientFor(c.controllerClientConfig())
-	must(t, err)
+	require.NoError(t, err)
 	entered := make(chan struct{})
 	s.Generic.Handler.NonGoRestfulMux.HandleFunc("/outer", func(w http.ResponseWriter, r *http.Request) {
 		close(entered)
@@ -113,11 +115,11 @@ func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 	stop := run(t, s)
 	ready(t, s)
 	outer, err := rest.HTTPClientFor(c.loopbackConfig())
-	must(t, err)
+	require.NoError(t, err)
 	status := make(chan int)
 	go func() { status <- post(t.Context(), t, outer, s.loopback.Host+"/outer", "") }()
 	<-entered
-	must(t, stop())
+	require.NoError(t, stop())
 	if got := <-status; got != http.StatusCreated {
 		t.Errorf("got status %d, want %d", got, http.StatusCreated)
 	}

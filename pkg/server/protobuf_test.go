@@ -12,6 +12,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // testRequest is a request and its expected status code.
@@ -24,16 +26,16 @@ type testRequest struct {
 func send(t *testing.T, s *Server, r testRequest) string {
 	t.Helper()
 	client, err := rest.HTTPClientFor(s.loopback)
-	must(t, err)
+	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), r.method, s.loopback.Host+r.path, strings.NewReader(r.body))
-	must(t, err)
+	require.NoError(t, err)
 	request.Header.Set("Accept", r.accept)
 	request.Header.Set("Content-Type", runtime.ContentTypeJSON)
 	response, err := client.Do(request)
-	must(t, err)
+	require.NoError(t, err)
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
-	must(t, err)
+	require.NoError(t, err)
 	if response.StatusCode != r.code {
 		t.Fatalf("%s %s returned %d, want %d: %s", r.method, r.path, response.StatusCode, r.code, body)
 	}
@@ -52,9 +54,9 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 		namespace = "/api/v1/namespaces/harbour"
 	)
 	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), fleet())
-	must(t, err)
+	require.NoError(t, err)
 	s, err := New(t.Context(), c.Complete())
-	must(t, err)
+	require.NoError(t, err)
 	run(t, s)
 	ready(t, s)
 	send(t, s, testRequest{"POST", "/api/v1/namespaces", "", `{"metadata":{"name":"harbour"}}`, http.StatusCreated})

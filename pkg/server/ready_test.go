@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	rbacvalidation "k8s.io/component-helpers/auth/rbac/validation"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
@@ -23,7 +24,7 @@ func TestReadyImpliesBootstrapRoles(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))
 	roles, bindings := c.Informers.Rbac().V1().ClusterRoles(), c.Informers.Rbac().V1().ClusterRoleBindings()
-	must(t, roles.Informer().SetTransform(func(object any) (any, error) {
+	require.NoError(t, roles.Informer().SetTransform(func(object any) (any, error) {
 		time.Sleep(100 * time.Millisecond)
 		return object, nil
 	}))
@@ -40,7 +41,7 @@ func TestReadyImpliesBootstrapRoles(t *testing.T) {
 	ready(t, s)
 
 	policy, err := rbac.NewPolicy()
-	must(t, err)
+	require.NoError(t, err)
 	for _, role := range policy.ClusterRoles {
 		if _, err := roles.Lister().Get(role.Name); err != nil {
 			t.Error(err)
@@ -54,7 +55,7 @@ func TestReadyImpliesBootstrapRoles(t *testing.T) {
 	}
 	// This rule reaches admin through view and edit.
 	admin, err := roles.Lister().Get("admin")
-	must(t, err)
+	require.NoError(t, err)
 	read := rbacv1.PolicyRule{APIGroups: []string{"apps"}, Resources: []string{"daemonsets"}, Verbs: []string{"list"}}
 	if covered, _ := rbacvalidation.Covers(admin.Rules, []rbacv1.PolicyRule{read}); !covered {
 		t.Error("the admin role is not aggregated yet")

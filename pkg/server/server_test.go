@@ -29,6 +29,7 @@ import (
 	restclient "k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -336,12 +337,12 @@ func TestKeysOfResources(t *testing.T) {
 	navy := fleet() // with the same Go types
 	navy.Name = "navy.example.com"
 	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), fleet(), navy)
-	must(t, err)
+	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
 	for _, group := range c.Groups {
 		for _, r := range group.Resources {
 			options, err := c.Generic.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: group.Name, Resource: r.Plural}, r.New())
-			must(t, err)
+			require.NoError(t, err)
 			want := r.Plural
 			if r.Plural == "ships" || group.Name == "pki.pinnace.dev" {
 				want = group.Name + "/" + r.Plural

@@ -16,6 +16,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // These tests send the same requests to a server with and without the mechanisms that bypass k8s.io/apiserver (ADR 0018).
@@ -146,15 +148,15 @@ func readFrames(t *testing.T, response testResponse, mediaType string, count int
 	for range count {
 		if mediaType != runtime.ContentTypeProtobuf {
 			line, err := body.ReadString('\n')
-			must(t, err)
+			require.NoError(t, err)
 			frames = append(frames, line)
 			continue
 		}
 		var size uint32
-		must(t, binary.Read(body, binary.BigEndian, &size))
+		require.NoError(t, binary.Read(body, binary.BigEndian, &size))
 		frame := make([]byte, size)
 		_, err := io.ReadFull(body, frame)
-		must(t, err)
+		require.NoError(t, err)
 		frames = append(frames, string(frame))
 	}
 	return frames

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
@@ -23,11 +24,11 @@ import (
 func TestOrderOfGroups(t *testing.T) {
 	t.Parallel()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
-	must(t, err)
+	require.NoError(t, err)
 	text, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(dir)), "api", "discovery", "apis.json"))
-	must(t, err)
+	require.NoError(t, err)
 	var upstream metav1.APIGroupList
-	must(t, json.Unmarshal(text, &upstream))
+	require.NoError(t, json.Unmarshal(text, &upstream))
 	want := []string{}
 	for _, group := range upstream.Groups {
 		want = append(want, group.Name)
@@ -45,12 +46,5 @@ func TestOrderOfGroups(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("groups (-kube-apiserver +served):\n%s", diff)
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

@@ -40,6 +40,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -66,10 +67,10 @@ func newServerPair(t *testing.T) *serverPair {
 	t.Helper()
 	pair, served := &serverPair{}, native()
 	s, err := scheme.New(served, scheme.Options{})
-	must(t, err)
+	require.NoError(t, err)
 	backend, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: t.TempDir()})
-	must(t, err)
-	t.Cleanup(func() { must(t, backend.Close(context.WithoutCancel(t.Context()))) })
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, backend.Close(context.WithoutCancel(t.Context()))) })
 
 	config := genericapiserver.NewConfig(s.Codecs)
 	config.ExternalAddress, config.LoopbackClientConfig = "localhost:443", &clientrest.Config{}
@@ -81,22 +82,22 @@ func newServerPair(t *testing.T) *serverPair {
 	counted := storage.Wrap(backend.Decorator(), func(inner apistorage.Interface) apistorage.Interface {
 		return watchCounter{inner, &pair.storageWatches}
 	})
-	must(t, storage.Config{
+	require.NoError(t, storage.Config{
 		Etcd: *options, Scheme: s, Served: served, Backend: backend, Cached: storage.WithSharedWatches(patch.WithCostLimit(counted)),
 	}.ApplyTo(config))
 	server, err := config.Complete(nil).New("test", genericapiserver.NewEmptyDelegate())
-	must(t, err)
+	require.NoError(t, err)
 
 	apps := slices.IndexFunc(served, func(group scheme.Served) bool { return group.As == appsv1.SchemeGroupVersion })
 	api := API{Served: served[apps], ServedAsStored: true}
 	api.Storage, err = registry.Groups()[apps].Storage(registry.Deps{
 		Scheme: s.Scheme, GroupVersion: api.As, Clock: clock.RealClock{}, RESTOptions: config.RESTOptionsGetter,
 	})
-	must(t, err)
+	require.NoError(t, err)
 	for _, resource := range api.Storage {
 		t.Cleanup(resource.Destroy)
 	}
-	must(t, wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+	require.NoError(t, wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
 		return api.Storage["daemonsets"].(rest.StorageWithReadiness).ReadinessCheck() == nil, nil
 	}))
 	serve := func(handler http.Handler) *httptest.Server {
@@ -107,14 +108,14 @@ func newServerPair(t *testing.T) *serverPair {
 	}
 
 	routes := watchhandler.NewRoutes()
-	must(t, Install(server, Config{Generic: config, Scheme: s, Watches: routes}, []API{api}))
+	require.NoError(t, Install(server, Config{Generic: config, Scheme: s, Watches: routes}, []API{api}))
 	pair.optimized = serve(watchhandler.WithRoutes(server.Handler.Director, routes))
 
 	group := installer{server: server, config: config, scheme: s}.groupVersion(api, api.As, applyconfigurations.NewTypeConverter(s.Scheme))
 	group.Serializer, group.UnsafeConvertor = s.Requests, s.UnsafeConvertor
 	container := restful.NewContainer()
 	_, _, err = group.InstallREST(container)
-	must(t, err)
+	require.NoError(t, err)
 	pair.upstream = serve(container)
 	return pair
 }
@@ -127,7 +128,7 @@ func (s *serverPair) apply(t *testing.T, name, image string) string {
 		contentType: string(types.ApplyYAMLPatchType), body: daemonSet(name, image),
 	}.open(t, s.upstream)
 	var object metav1.PartialObjectMetadata
-	must(t, json.NewDecoder(response.body).Decode(&object))
+	require.NoError(t, json.NewDecoder(response.body).Decode(&object))
 	return object.ResourceVersion
 }
 
@@ -145,11 +146,11 @@ type testResponse struct {
 func (r testRequest) open(t *testing.T, server *httptest.Server) testResponse {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), r.method, server.URL+r.path, strings.NewReader(r.body))
-	must(t, err)
+	require.NoError(t, err)
 	request.Header.Set("Accept", r.accept)
 	request.Header.Set("Content-Type", r.contentType)
 	response, err := server.Client().Do(request)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = response.Body.Close() })
 	if response.StatusCode != r.code && (r.code != 0 || response.StatusCode >= http.StatusMultipleChoices) {
 		body, _ := io.ReadAll(response.Body)
@@ -165,6 +166,6 @@ func (r testRequest) send(t *testing.T, server *httptest.Server) string {
 	t.Helper()
 	response := r.open(t, server)
 	body, err := io.ReadAll(response.body)
-	must(t, err)
+	require.NoError(t, err)
 	return response.header + string(body)
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -33,7 +34,7 @@ func TestVersionsWithDifferentKinds(t *testing.T) {
 	}
 	served := scheme.Native([]resource.Group{group})
 	s, err := scheme.New(served, scheme.Options{})
-	must(t, err)
+	require.NoError(t, err)
 	api := API{Served: served[0], Storage: map[string]rest.Storage{
 		"daemonsets": nil, "daemonsets/status": nil, "controllerrevisions": nil, "controllerrevisions/status": nil,
 	}}

@@ -18,33 +18,28 @@ import (
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	"go.etcd.io/etcd/server/v3/storage/schema"
-)
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
 
 // newDatabase returns a directory with a database that has one revision, and "outdated" in its free pages.
 func newDatabase(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	must(t, os.MkdirAll(etcddatadir.ToSnapDir(dir), 0o700))
+	require.NoError(t, os.MkdirAll(etcddatadir.ToSnapDir(dir), 0o700))
 	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), 0o600, nil)
-	must(t, err)
+	require.NoError(t, err)
 	for _, value := range []string{strings.Repeat("outdated", 1<<17), ""} {
-		must(t, db.Update(func(tx *bbolt.Tx) error {
+		require.NoError(t, db.Update(func(tx *bbolt.Tx) error {
 			meta, err := tx.CreateBucketIfNotExists(schema.Meta.Name())
-			must(t, err)
-			must(t, meta.Put([]byte("filler"), []byte(value)))
+			require.NoError(t, err)
+			require.NoError(t, meta.Put([]byte("filler"), []byte(value)))
 			keys, err := tx.CreateBucketIfNotExists(schema.Key.Name())
-			must(t, err)
+			require.NoError(t, err)
 			return keys.Put(mvcc.RevToBytes(mvcc.Revision{Main: 1}, mvcc.NewRevBytes()), nil)
 		}))
 	}
-	must(t, db.Close())
+	require.NoError(t, db.Close())
 	return dir
 }
 
@@ -53,7 +48,7 @@ func TestScrubberKeepsOnlyCurrentValues(t *testing.T) {
 	for _, count := range []int{1, 200} { // an inline bucket; branch and overflow pages
 		dir, want := newDatabase(t), map[string]string{}
 		writer, err := NewWriter(dir)
-		must(t, err)
+		require.NoError(t, err)
 		for n := range count {
 			kept, deleted := fmt.Sprint("/kept/", n), fmt.Sprint("/deleted/", n)
 			want[kept] = strings.Repeat("current", 5*n+1)
@@ -62,20 +57,20 @@ func TestScrubberKeepsOnlyCurrentValues(t *testing.T) {
 			writer.Put(kept, []byte(want[kept]), nil)
 			writer.Put(deleted, nil, nil)
 		}
-		must(t, writer.Close())
+		require.NoError(t, writer.Close())
 
 		var snapshot, scrubbed bytes.Buffer
 		path := etcddatadir.ToBackendFileName(dir)
-		must(t, view(path, func(tx *bbolt.Tx) error {
+		require.NoError(t, view(path, func(tx *bbolt.Tx) error {
 			_, err := tx.WriteTo(&snapshot)
 			return err
 		}))
 		snapshot.Write(make([]byte, sha256.Size))
 		scrubber, err := NewScrubber(&scrubbed, dir, int64(snapshot.Len()))
-		must(t, err)
+		require.NoError(t, err)
 		_, err = io.CopyBuffer(scrubber, struct{ io.Reader }{&snapshot}, make([]byte, 1001)) // splits pages and values
-		must(t, err)
-		must(t, scrubber.Close())
+		require.NoError(t, err)
+		require.NoError(t, scrubber.Close())
 
 		db := scrubbed.Next(scrubbed.Len() - sha256.Size)
 		if sum := sha256.Sum256(db); !bytes.Equal(sum[:], scrubbed.Bytes()) {
@@ -84,9 +79,9 @@ func TestScrubberKeepsOnlyCurrentValues(t *testing.T) {
 		if bytes.Contains(db, []byte("outdated")) {
 			t.Errorf("%d keys: the snapshot has an outdated value", count)
 		}
-		must(t, os.WriteFile(path, db, 0o600))
+		require.NoError(t, os.WriteFile(path, db, 0o600))
 		got := map[string]string{}
-		must(t, Read(dir, func(key string) bool { return key != "" }, func(kv *mvccpb.KeyValue) { got[string(kv.Key)] = string(kv.Value) }))
+		require.NoError(t, Read(dir, func(key string) bool { return key != "" }, func(kv *mvccpb.KeyValue) { got[string(kv.Key)] = string(kv.Value) }))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%d keys (-want +got):\n%s", count, diff)
 		}
@@ -98,10 +93,10 @@ func TestReadReportsDamage(t *testing.T) {
 	dir := newDatabase(t)
 	path := etcddatadir.ToBackendFileName(dir)
 	db, err := os.ReadFile(path)
-	must(t, err)
+	require.NoError(t, err)
 	metaPages := db[:2*os.Getpagesize()]
 	for name, content := range map[string][]byte{"empty": nil, "truncated": metaPages, "zeroed": append(bytes.Clone(metaPages), make([]byte, len(db))...)} {
-		must(t, os.WriteFile(path, content, 0o600))
+		require.NoError(t, os.WriteFile(path, content, 0o600))
 		if err := Read(dir, func(string) bool { return true }, func(*mvccpb.KeyValue) {}); err == nil {
 			t.Errorf("%s: no error", name)
 		}

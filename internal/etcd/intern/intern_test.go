@@ -25,6 +25,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/randfill"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func newCSR(n int) *certificatesv1.CertificateSigningRequest {
@@ -183,8 +185,8 @@ func TestKeysDoNotCollide(t *testing.T) {
 
 func TestSharingChangesNothing(t *testing.T) {
 	scheme := runtime.NewScheme()
-	must(t, appsv1.AddToScheme(scheme))
-	must(t, certificatesv1.AddToScheme(scheme))
+	require.NoError(t, appsv1.AddToScheme(scheme))
+	require.NoError(t, certificatesv1.AddToScheme(scheme))
 	var p Pool
 	for seed := range int64(300) {
 		for _, object := range []runtime.Object{&appsv1.DaemonSet{}, &certificatesv1.CertificateSigningRequest{}} {
@@ -231,9 +233,9 @@ func TestVerifyDetectsMutation(t *testing.T) {
 		var p Pool
 		object := newCSR(1)
 		p.intern(object)
-		must(t, p.Verify())
+		require.NoError(t, p.Verify())
 		object.Spec.Username = "another" // replaces the field, not the shared value
-		must(t, p.Verify())
+		require.NoError(t, p.Verify())
 		if change(object); p.Verify() == nil {
 			t.Errorf("%s: the modification was not detected", name)
 		}
@@ -249,12 +251,5 @@ func BenchmarkIntern(b *testing.B) {
 				p.intern(object)
 			}
 		})
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

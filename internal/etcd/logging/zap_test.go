@@ -18,6 +18,8 @@ import (
 	"go.uber.org/zap"
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/textlogger"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestZapLinesBecomeKlogLines(t *testing.T) {
@@ -105,7 +107,7 @@ func TestFatalAfterStartup(t *testing.T) {
 	var code int
 	hook := NewFatalHook(klog.FromContext(ctx), "/dir", func(c int) { code = c })
 	logger := NewZapLogger(klog.FromContext(ctx), hook)
-	must(t, hook.MarkStarted())
+	require.NoError(t, hook.MarkStarted())
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -129,7 +131,7 @@ func TestConcurrentFatalsExitOnce(t *testing.T) {
 	var exits atomic.Int32
 	hook := NewFatalHook(klog.FromContext(ctx), "/dir", func(int) { exits.Add(1) })
 	logger := NewZapLogger(klog.FromContext(ctx), hook)
-	must(t, hook.MarkStarted())
+	require.NoError(t, hook.MarkStarted())
 	var group sync.WaitGroup
 	for range 8 {
 		group.Go(func() { logger.Fatal("failed to save") })
@@ -145,11 +147,4 @@ func captureLogs(t *testing.T, verbosity int) (context.Context, *bytes.Buffer) {
 	t.Helper()
 	buffer := &bytes.Buffer{}
 	return klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(buffer), textlogger.Verbosity(verbosity)))), buffer
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

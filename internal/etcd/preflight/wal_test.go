@@ -21,14 +21,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 const (
 	firstSegment = "0000000000000000-0000000000000000.wal"
@@ -40,12 +34,12 @@ func writeWAL(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	log, err := wal.Create(nil, etcddatadir.ToWALDir(dir), nil)
-	must(t, err)
+	require.NoError(t, err)
 	term := uint64(1)
 	for index := uint64(1); index <= walEntries; index++ {
-		must(t, log.Save(&raftpb.HardState{Term: &term, Commit: &index}, []*raftpb.Entry{{Term: &term, Index: &index}}))
+		require.NoError(t, log.Save(&raftpb.HardState{Term: &term, Commit: &index}, []*raftpb.Entry{{Term: &term, Index: &index}}))
 	}
-	must(t, log.Close())
+	require.NoError(t, log.Close())
 	return dir
 }
 
@@ -53,7 +47,7 @@ func TestReadWAL(t *testing.T) {
 	t.Parallel()
 	dir := writeWAL(t)
 	state, err := readWAL(dir, []string{firstSegment}, false)
-	must(t, err)
+	require.NoError(t, err)
 	want := &walState{last: walEntries, committed: walEntries, snapshots: []uint64{0}}
 	if diff := cmp.Diff(want, state, cmp.AllowUnexported(walState{}, walDamage{})); diff != "" {
 		t.Error(diff)
@@ -69,15 +63,15 @@ func TestWALTruncatedInLengthField(t *testing.T) {
 	dir := writeWAL(t)
 	segment := filepath.Join(etcddatadir.ToWALDir(dir), firstSegment)
 	file, err := os.Open(segment)
-	must(t, err)
+	require.NoError(t, err)
 	defer file.Close()
 	var lastStart, end int64
 	for decoder := wal.NewDecoder(fileutil.NewFileReader(file)); decoder.Decode(&walpb.Record{}) == nil; {
 		lastStart, end = end, decoder.LastOffset()
 	}
-	must(t, os.Truncate(segment, lastStart+3))
+	require.NoError(t, os.Truncate(segment, lastStart+3))
 	state, err := readWAL(dir, []string{filepath.Base(segment)}, false)
-	must(t, err)
+	require.NoError(t, err)
 	if state.damage == nil || !state.damage.torn || !errors.Is(state.damage.err, io.ErrUnexpectedEOF) {
 		t.Errorf("damage: %+v", state.damage)
 	}
@@ -88,15 +82,15 @@ func TestNonZeroFrom(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
 	content := make([]byte, 200<<10)
 	content[150<<10] = 1
-	must(t, os.WriteFile(path, content, datadir.FileMode))
+	require.NoError(t, os.WriteFile(path, content, datadir.FileMode))
 	file, err := os.Open(path)
-	must(t, err)
+	require.NoError(t, err)
 	for offset, want := range map[int64]int64{0: 150 << 10, 150 << 10: 150 << 10, 150<<10 + 1: -1, 300 << 10: -1} {
 		if got, err := nonZeroFrom(file, offset); got != want || err != nil {
 			t.Errorf("from %d: %d %v, want %d", offset, got, err, want)
 		}
 	}
-	must(t, file.Close())
+	require.NoError(t, file.Close())
 	if _, err := nonZeroFrom(file, 0); err == nil {
 		t.Error("no error of a closed file")
 	}
@@ -109,12 +103,12 @@ func TestCommitOfFrame(t *testing.T) {
 	t.Parallel()
 	record := func(kind int64, crc uint32, data []byte) []byte {
 		content, err := proto.Marshal(&walpb.Record{Type: &kind, Crc: &crc, Data: data})
-		must(t, err)
+		require.NoError(t, err)
 		return append(binary.LittleEndian.AppendUint64(nil, uint64(len(content))), content...)
 	}
 	term, vote, commit := uint64(2), uint64(3), uint64(4711)
 	state, err := proto.Marshal(&raftpb.HardState{Term: &term, Vote: &vote, Commit: &commit})
-	must(t, err)
+	require.NoError(t, err)
 	for name, tt := range map[string]struct {
 		data []byte
 		want uint64

@@ -21,6 +21,8 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // raceFixture is a collector without workers, whose watches deliver only the events that the test passes to observe.
@@ -66,15 +68,15 @@ func (f *raceFixture) store(kind, name, finalizer string, owners ...string) *met
 	for i := range m.OwnerReferences {
 		m.OwnerReferences[i].Kind, m.OwnerReferences[i].BlockOwnerDeletion = "Owner", new(true)
 	}
-	must(f.t, ignoreNotFound(f.client.Tracker().Delete(resourceOf(kind), m.Namespace, name)))
-	must(f.t, f.client.Tracker().Create(resourceOf(kind), m, m.Namespace))
+	require.NoError(f.t, ignoreNotFound(f.client.Tracker().Delete(resourceOf(kind), m.Namespace, name)))
+	require.NoError(f.t, f.client.Tracker().Create(resourceOf(kind), m, m.Namespace))
 	return m
 }
 
 func (f *raceFixture) stored(kind, name string) *metav1.PartialObjectMetadata {
 	f.t.Helper()
 	m, err := f.client.Tracker().Get(resourceOf(kind), "here", name)
-	must(f.t, err)
+	require.NoError(f.t, err)
 	return m.(*metav1.PartialObjectMetadata)
 }
 
@@ -88,7 +90,7 @@ func (f *raceFixture) observe(m *metav1.PartialObjectMetadata) {
 func (f *raceFixture) sync(uid types.UID) {
 	f.t.Helper()
 	if err := f.attend(f.t.Context(), f.graph.get(uid)); !apierrors.IsConflict(err) {
-		must(f.t, err)
+		require.NoError(f.t, err)
 	}
 }
 
@@ -109,19 +111,12 @@ func (f *raceFixture) beforeDelete(race func(attempt int)) (accepted *metav1.Del
 	return accepted
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // The dependent's watch catches up while the collector lists another kind.
 func TestOrphanWhileWatchCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newRaceFixture(t)
 		dependent := f.store("Dependent", "dependent", "", "owner")
-		must(t, f.sources[0].Add(f.store("Owner", "owner", metav1.FinalizerOrphanDependents)))
+		require.NoError(t, f.sources[0].Add(f.store("Owner", "owner", metav1.FinalizerOrphanDependents)))
 		f.client.PrependReactor("list", "owners", func(clienttesting.Action) (bool, runtime.Object, error) {
 			f.observe(dependent)
 			f.observe(f.store("Dependent", "unrelated", ""))
@@ -132,8 +127,8 @@ func TestOrphanWhileWatchCatchesUp(t *testing.T) {
 			t.Errorf("the owner still has finalizers %v", got)
 		}
 		f.observe(dependent)
-		must(t, f.client.Tracker().Delete(resourceOf("Owner"), "here", "owner"))
-		must(t, f.sources[0].Delete(thing("owner", "")))
+		require.NoError(t, f.client.Tracker().Delete(resourceOf("Owner"), "here", "owner"))
+		require.NoError(t, f.sources[0].Delete(thing("owner", "")))
 		f.sync("dependent")
 		if got := f.stored("Dependent", "dependent").OwnerReferences; len(got) != 0 {
 			t.Errorf("the orphan still has owners %v", got)
@@ -150,7 +145,7 @@ func TestForegroundWaitsForUnobservedDependent(t *testing.T) {
 		if len(f.stored("Owner", "owner").Finalizers) == 0 {
 			t.Fatal("the owner was released before its blocking dependent was gone")
 		}
-		must(t, f.client.Tracker().Delete(resourceOf("Dependent"), "here", "dependent"))
+		require.NoError(t, f.client.Tracker().Delete(resourceOf("Dependent"), "here", "dependent"))
 		f.sync("owner")
 		if got := f.stored("Owner", "owner").Finalizers; len(got) != 0 {
 			t.Errorf("the owner still has finalizers %v", got)
@@ -200,7 +195,7 @@ func TestOrphanFinalizerAddedDuringDelete(t *testing.T) {
 		accepted := f.beforeDelete(func(int) {
 			m := f.store("Dependent", "dependent", "", "missing")
 			m.Finalizers = []string{metav1.FinalizerOrphanDependents}
-			must(t, f.client.Tracker().Update(resourceOf(m.Kind), m, m.Namespace))
+			require.NoError(t, f.client.Tracker().Update(resourceOf(m.Kind), m, m.Namespace))
 		})
 		f.sync("dependent")
 		if got := ptr.Deref(accepted.PropagationPolicy, ""); got != metav1.DeletePropagationOrphan {

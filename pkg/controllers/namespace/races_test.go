@@ -21,19 +21,13 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
 )
 
 type roundTripperFunc func(*http.Request) (*http.Response, error)
 
 func (f roundTripperFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // interceptedController returns a controller that sends one request at a time, and calls before ahead of each.
 func interceptedController(config *rest.Config, before func(*http.Request)) *namespace.Controller {
@@ -96,7 +90,7 @@ func TestRecreatedNamespaceIsUntouched(t *testing.T) {
 	client := kubernetes.NewForConfigOrDie(config)
 	for step := 1; ; step++ {
 		old, err := client.CoreV1().Namespaces().Get(t.Context(), deleted(t, config), metav1.GetOptions{})
-		must(t, err)
+		require.NoError(t, err)
 		requests, interrupted := 0, ""
 		err = interceptedController(config, func(r *http.Request) {
 			if requests++; requests == step {
@@ -107,7 +101,7 @@ func TestRecreatedNamespaceIsUntouched(t *testing.T) {
 			}
 		}).Sync(t.Context(), old)
 		if !apierrors.IsConflict(err) {
-			must(t, err)
+			require.NoError(t, err)
 		}
 		current, err := client.CoreV1().Namespaces().Get(t.Context(), old.Name, metav1.GetOptions{})
 		if interrupted == "" {
@@ -116,12 +110,12 @@ func TestRecreatedNamespaceIsUntouched(t *testing.T) {
 			}
 			return
 		}
-		must(t, err)
+		require.NoError(t, err)
 		if len(current.Spec.Finalizers) != 1 || len(current.Status.Conditions) != 0 {
 			t.Errorf("recreated before %s: the new namespace was modified: %v", interrupted, current)
 		}
 		list, err := client.AppsV1().DaemonSets(old.Name).List(t.Context(), metav1.ListOptions{})
-		must(t, err)
+		require.NoError(t, err)
 		if len(list.Items) != 3 {
 			t.Errorf("recreated before %s: %d of 3 DaemonSets are left", interrupted, len(list.Items))
 		}
@@ -133,9 +127,9 @@ func TestConstantlyUpdatedObjectDoesNotBlockDeletion(t *testing.T) {
 	config := start(t)
 	client := kubernetes.NewForConfigOrDie(config)
 	old, err := client.CoreV1().Namespaces().Get(t.Context(), deleted(t, config), metav1.GetOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	updates := 0
-	must(t, interceptedController(config, func(*http.Request) {
+	require.NoError(t, interceptedController(config, func(*http.Request) {
 		updates++
 		patch := fmt.Appendf(nil, `{"metadata": {"labels": {"update": "%d"}}}`, updates)
 		_, err := client.AppsV1().DaemonSets(old.Name).Patch(t.Context(), "a", types.MergePatchType, patch, metav1.PatchOptions{})

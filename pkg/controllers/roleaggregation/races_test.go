@@ -14,50 +14,44 @@ import (
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestStaleCacheOverwritesNothing(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: 2 * time.Minute}
 	config, err := server.Start(ctx)
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Stop(context.WithoutCancel(ctx))) })
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(ctx))) })
 	client := kubernetes.NewForConfigOrDie(config)
 	roles := client.RbacV1().ClusterRoles()
 
 	// The informer is never started, so its cache misses every later change.
 	informer := informers.NewSharedInformerFactory(client, 0).Rbac().V1().ClusterRoles()
-	must(t, informer.Informer().GetStore().Add(role("source", "x", "secrets")))
+	require.NoError(t, informer.Informer().GetStore().Add(role("source", "x", "secrets")))
 	for _, name := range []string{"unchanged", "deleted", "recreated", "updated"} {
 		created, err := roles.Create(ctx, gathering(role(name, ""), "x"), metav1.CreateOptions{})
-		must(t, err)
-		must(t, informer.Informer().GetStore().Add(created))
+		require.NoError(t, err)
+		require.NoError(t, informer.Informer().GetStore().Add(created))
 	}
-	must(t, roles.Delete(ctx, "deleted", metav1.DeleteOptions{}))
-	must(t, roles.Delete(ctx, "recreated", metav1.DeleteOptions{}))
+	require.NoError(t, roles.Delete(ctx, "deleted", metav1.DeleteOptions{}))
+	require.NoError(t, roles.Delete(ctx, "recreated", metav1.DeleteOptions{}))
 	_, err = roles.Create(ctx, role("recreated", "", "events"), metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	_, err = roles.Update(ctx, role("updated", "", "events"), metav1.UpdateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 
-	must(t, roleaggregation.New(roles, informer).Sync(ctx))
+	require.NoError(t, roleaggregation.New(roles, informer).Sync(ctx))
 
 	if _, err := roles.Get(ctx, "deleted", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 		t.Errorf("deleted: got %v, want NotFound", err)
 	}
 	for name, resource := range map[string]string{"unchanged": "secrets", "recreated": "events", "updated": "events"} {
 		got, err := roles.Get(ctx, name, metav1.GetOptions{})
-		must(t, err)
+		require.NoError(t, err)
 		if diff := cmp.Diff(role(name, "", resource).Rules, got.Rules); diff != "" {
 			t.Errorf("%s: rules (-want +got):\n%s", name, diff)
 		}

@@ -26,6 +26,7 @@ import (
 	testclock "k8s.io/utils/clock/testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki/expiry"
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
@@ -45,8 +46,8 @@ func TestOnKubeAPIServer(t *testing.T) {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)
 	}
 	cluster := &kube.Cluster{Assets: assets}
-	must(t, cluster.Start(t.Context()))
-	t.Cleanup(func() { must(t, cluster.Stop(context.WithoutCancel(t.Context()))) })
+	require.NoError(t, cluster.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, cluster.Stop(context.WithoutCancel(t.Context()))) })
 	for name, test := range map[string]func(*testing.T, *installation){
 		"aggregator":  testThroughAggregator,
 		"away":        testAway,
@@ -66,13 +67,6 @@ func TestOnKubeAPIServer(t *testing.T) {
 			t.Parallel()
 			test(t, install(t, cluster, strings.ReplaceAll(name, " ", "-")))
 		})
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 
@@ -105,22 +99,22 @@ func install(t *testing.T, cluster *kube.Cluster, name string) *installation {
 	i := &installation{user: "pinnace-" + name, clock: testclock.NewFakeClock(time.Now()), wrong: NewClusterClock(testclock.NewFakeClock(time.Now().AddDate(0, 5, 0)))}
 	var err error
 	i.adminConfig, err = cluster.User("admin", "system:masters")
-	must(t, err)
+	require.NoError(t, err)
 	i.admin, err = kubernetes.NewForConfig(i.adminConfig)
-	must(t, err)
+	require.NoError(t, err)
 	_, err = i.admin.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	everything, err := dynamic.NewForConfig(i.adminConfig)
-	must(t, err)
+	require.NoError(t, err)
 
 	user, err := cluster.User(i.user)
-	must(t, err)
+	require.NoError(t, err)
 	user.Wrap(func(next http.RoundTripper) http.RoundTripper { return road{next: next, closed: &i.away} })
 	user.Wrap(i.wrong.Wrap)
 	typed, err := kubernetes.NewForConfig(user)
-	must(t, err)
+	require.NoError(t, err)
 	untyped, err := dynamic.NewForConfig(user)
-	must(t, err)
+	require.NoError(t, err)
 	i.config = Config{
 		Secrets: typed.CoreV1(), Dynamic: untyped, Namespace: name, Name: "pinnace-serving", ServingNames: []string{"pinnace." + name + ".svc"},
 		Service: "pinnace", APIServices: []string{"v1." + name + ".pinnace.example"}, Clock: i.clock,
@@ -150,12 +144,12 @@ func (i *installation) allowSecret(t *testing.T) {
 		APIGroups: []string{""}, Resources: []string{"secrets"}, ResourceNames: []string{i.config.Name}, Verbs: []string{"get", "create", "update", "patch", "watch"},
 	}}}
 	_, err := i.admin.RbacV1().Roles(i.config.Namespace).Create(t.Context(), role, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	_, err = i.admin.RbacV1().RoleBindings(i.config.Namespace).Create(t.Context(), &rbacv1.RoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: "pinnace"}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "pinnace"},
 		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: i.user}},
 	}, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	eventually(t, "the user may get the Secret", func() bool {
 		_, err := i.config.Secrets.Secrets(i.config.Namespace).Get(t.Context(), i.config.Name, metav1.GetOptions{})
 		return apierrors.IsNotFound(err)
@@ -168,12 +162,12 @@ func (i *installation) allowAPIServices(t *testing.T) {
 		APIGroups: []string{"apiregistration.k8s.io"}, Resources: []string{"apiservices"}, ResourceNames: i.config.APIServices, Verbs: []string{"get", "patch", "watch"},
 	}}}
 	_, err := i.admin.RbacV1().ClusterRoles().Create(t.Context(), role, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	_, err = i.admin.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: i.user}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: i.user},
 		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: i.user}},
 	}, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	eventually(t, "the user may get the APIService", func() bool {
 		_, err := (&Controller{config: i.config}).apiServices().Get(t.Context(), i.config.APIServices[0], metav1.GetOptions{})
 		return err == nil || apierrors.IsNotFound(err)
@@ -190,7 +184,7 @@ func (i *installation) register(t *testing.T, port int) {
 			"service": map[string]any{"namespace": i.config.Namespace, "name": "pinnace", "port": int64(port)},
 		},
 	}}, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 }
 
 // testWrongClock starts a replica whose machine is ahead by months. It changes nothing, and so the others don't either.
@@ -213,39 +207,39 @@ func testWrongClock(t *testing.T, i *installation) {
 func (i *installation) caBundle(t *testing.T) string {
 	t.Helper()
 	object, err := i.apiServices.Get(t.Context(), i.config.APIServices[0], metav1.GetOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	encoded, _, err := unstructured.NestedString(object.Object, "spec", "caBundle")
-	must(t, err)
+	require.NoError(t, err)
 	bundle, err := base64.StdEncoding.DecodeString(encoded)
-	must(t, err)
+	require.NoError(t, err)
 	return string(bundle)
 }
 
 func (i *installation) secret(t *testing.T) *corev1.Secret {
 	t.Helper()
 	secret, err := i.admin.CoreV1().Secrets(i.config.Namespace).Get(t.Context(), i.config.Name, metav1.GetOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	return secret
 }
 
 func (i *installation) stored(t *testing.T) rotation.State {
 	t.Helper()
 	state, err := rotation.Load(i.secret(t).Data)
-	must(t, err)
+	require.NoError(t, err)
 	return state
 }
 
 func (i *installation) deleteSecret(t *testing.T) {
 	t.Helper()
-	must(t, i.admin.CoreV1().Secrets(i.config.Namespace).Delete(t.Context(), i.config.Name, metav1.DeleteOptions{}))
+	require.NoError(t, i.admin.CoreV1().Secrets(i.config.Namespace).Delete(t.Context(), i.config.Name, metav1.DeleteOptions{}))
 }
 
 // start is New with a metric of its own.
 func (i *installation) start(t *testing.T) *Controller {
 	t.Helper()
 	c, err := newController(i.config, expiry.New())
-	must(t, err)
-	must(t, c.start(t.Context()))
+	require.NoError(t, err)
+	require.NoError(t, c.start(t.Context()))
 	return c
 }
 
@@ -254,13 +248,13 @@ func serve(t *testing.T, c *Controller, listener net.Listener, handler http.Hand
 	t.Helper()
 	info := &genericapiserver.SecureServingInfo{Listener: listener, Cert: c, DisableHTTP2: true}
 	stopped, _, err := info.Serve(handler, patience, t.Context().Done())
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { <-stopped })
 }
 
 func listen(t *testing.T) net.Listener {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	must(t, err)
+	require.NoError(t, err)
 	return listener
 }

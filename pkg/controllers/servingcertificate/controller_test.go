@@ -23,6 +23,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki/expiry"
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
@@ -83,7 +84,7 @@ func testTwoSecrets(t *testing.T, i *installation) {
 	for range 3 {
 		bundle = i.caBundle(t)
 		for _, replica := range replicas {
-			must(t, replica.round(t.Context()))
+			require.NoError(t, replica.round(t.Context()))
 		}
 	}
 	if after := i.caBundle(t); after != bundle {
@@ -107,7 +108,7 @@ func testEdited(t *testing.T, i *installation) {
 	edited := i.secret(t)
 	edited.Data["tls.crt"] = []byte("rubbish")
 	_, err := i.admin.CoreV1().Secrets(edited.Namespace).Update(t.Context(), edited, metav1.UpdateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	const want = "the Secret edited/pinnace-serving: tls.crt is invalid: "
 	if err := replica.round(t.Context()); err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("error: %v, want %s", err, want)
@@ -121,7 +122,7 @@ func testEdited(t *testing.T, i *installation) {
 
 	// One that is deleted comes back, with a next CA.
 	i.deleteSecret(t)
-	must(t, replica.round(t.Context()))
+	require.NoError(t, replica.round(t.Context()))
 	after := i.stored(t)
 	if !after.CA.Certificate.Equal(before.CA.Certificate) || !bytes.Equal(after.Serving.CertPEM, shown) || after.NextCA.Certificate == nil {
 		t.Errorf("after the deletion it is\n%s\nit was\n%s", after.Bundle(), before.Bundle())
@@ -131,7 +132,7 @@ func testEdited(t *testing.T, i *installation) {
 	edited = i.secret(t)
 	edited.Immutable = ptr.To(true)
 	_, err = i.admin.CoreV1().Secrets(edited.Namespace).Update(t.Context(), edited, metav1.UpdateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	i.clock.Step(61 * day)
 	if got, _ := i.start(t).CurrentCertKeyContent(); !bytes.Equal(got, shown) {
 		t.Error("a new replica shows another certificate than what is in the Secret")
@@ -170,9 +171,9 @@ func testOvertaken(t *testing.T, i *installation) {
 		happened := false
 		slow.secrets = &overtaken{untouched, func() {
 			happened = true
-			must(t, fast.round(t.Context()))
+			require.NoError(t, fast.round(t.Context()))
 		}}
-		must(t, slow.round(t.Context()))
+		require.NoError(t, slow.round(t.Context()))
 		shown, _ := slow.CurrentCertKeyContent()
 		if want, _ := fast.CurrentCertKeyContent(); !happened || !bytes.Equal(shown, want) || !bytes.Equal(i.secret(t).Data["tls.crt"], want) {
 			t.Errorf("%s: the slow one shows\n%s\nthe fast one\n%s", name, shown, want)
@@ -181,7 +182,7 @@ func testOvertaken(t *testing.T, i *installation) {
 	// Deleted in between: it is written again.
 	i.clock.Step(61 * day)
 	slow.secrets = &overtaken{untouched, func() { i.deleteSecret(t) }}
-	must(t, slow.round(t.Context()))
+	require.NoError(t, slow.round(t.Context()))
 	if shown, _ := slow.CurrentCertKeyContent(); !bytes.Equal(i.secret(t).Data["tls.crt"], shown) {
 		t.Error("what is shown is not in the Secret")
 	}
@@ -221,8 +222,8 @@ func testAPIServiceLater(t *testing.T, i *installation) {
 	var log journal
 	ctx, cancel := context.WithCancel(log.context(t.Context()))
 	c, err := newController(i.config, expiry.New())
-	must(t, err)
-	must(t, c.start(ctx))
+	require.NoError(t, err)
+	require.NoError(t, c.start(ctx))
 	var running sync.WaitGroup
 	running.Go(func() { c.Run(ctx) })
 	defer running.Wait()
@@ -255,7 +256,7 @@ func testWatched(t *testing.T, i *installation) {
 	defer cancel()
 
 	_, err := i.apiServices.Patch(t.Context(), i.config.APIServices[0], types.MergePatchType, []byte(`{"spec":{"caBundle":null}}`), metav1.PatchOptions{})
-	must(t, err)
+	require.NoError(t, err)
 	eventually(t, "the APIService has its caBundle again", func() bool { return i.caBundle(t) == string(i.stored(t).Bundle()) })
 	i.deleteSecret(t)
 	eventually(t, "the Secret is there again, and the next CA published", func() bool {
@@ -264,7 +265,7 @@ func testWatched(t *testing.T, i *installation) {
 			return false
 		}
 		state, err := rotation.Load(secret.Data)
-		must(t, err)
+		require.NoError(t, err)
 		return state.NextCA.Certificate != nil && i.caBundle(t) == string(state.Bundle())
 	})
 }
@@ -278,8 +279,8 @@ func testElsewhere(t *testing.T, i *installation) {
 	config := i.config
 	config.Service = "other"
 	other, err := newController(config, expiry.New())
-	must(t, err)
-	must(t, other.start(log.context(t.Context())))
+	require.NoError(t, err)
+	require.NoError(t, other.start(log.context(t.Context())))
 	if got := i.caBundle(t); got != "" {
 		t.Errorf("its caBundle is written: %s", got)
 	}
@@ -303,16 +304,16 @@ func testPermissions(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	var log journal
 	c, err := newController(i.config, expiry.New())
-	must(t, err)
+	require.NoError(t, err)
 	for range 2 {
-		must(t, c.start(log.context(t.Context())))
+		require.NoError(t, c.start(log.context(t.Context())))
 	}
 	if n := log.count("grant get and patch on the APIService", "v1.permissions.pinnace.example"); n != 1 {
 		t.Errorf("it says %d times what to grant: %q", n, log.lines)
 	}
 	i.allowAPIServices(t)
 	eventually(t, "the APIService has its caBundle", func() bool {
-		must(t, c.round(t.Context()))
+		require.NoError(t, c.round(t.Context()))
 		return i.caBundle(t) == string(i.stored(t).Bundle())
 	})
 }
@@ -328,7 +329,7 @@ func testOptional(t *testing.T, i *installation) {
 	i.allowAPIServices(t)
 	i.register(t, 443)
 	eventually(t, "the APIService has its caBundle", func() bool {
-		must(t, replica.round(t.Context()))
+		require.NoError(t, replica.round(t.Context()))
 		return i.caBundle(t) == string(i.stored(t).Bundle())
 	})
 }
@@ -347,13 +348,13 @@ func testAway(t *testing.T, i *installation) {
 	// It comes back while a replica waits for it.
 	var log journal
 	c, err := newController(i.config, expiry.New())
-	must(t, err)
+	require.NoError(t, err)
 	var starting sync.WaitGroup
 	starting.Go(func() { err = c.start(log.context(t.Context())) })
 	eventually(t, "it says what it waits for", func() bool { return log.count("away/pinnace-serving", "the road is closed") == 1 })
 	i.away.Store(false)
 	starting.Wait()
-	must(t, err)
+	require.NoError(t, err)
 
 	// It goes away while the certificate has to be renewed.
 	shown, _ := c.CurrentCertKeyContent()
@@ -366,7 +367,7 @@ func testAway(t *testing.T, i *installation) {
 		t.Error("it shows another certificate, which is in no Secret")
 	}
 	i.away.Store(false)
-	must(t, c.round(t.Context()))
+	require.NoError(t, c.round(t.Context()))
 	if got, _ := c.CurrentCertKeyContent(); bytes.Equal(got, shown) {
 		t.Error("the certificate was not renewed")
 	}
@@ -382,14 +383,14 @@ func TestExpiry(t *testing.T) {
 	var err error
 	for _, want := range []string{"ca 1830395045 serving 1775099045", "ca 1830395045 next-ca 1830398645 serving 1775099045", "ca 1830398645 serving 1775106245"} {
 		state, _, err = state.Next(rotation.Situation{Now: now, Names: []string{"a.example"}, Lost: state.NextCA.Certificate == nil})
-		must(t, err)
+		require.NoError(t, err)
 		if state.NextCA.Certificate != nil {
 			state.NextPublished = now
 		}
 		now = now.Add(time.Hour)
 		c.use(state)
 		families, err := registry.Gather()
-		must(t, err)
+		require.NoError(t, err)
 		var got []string
 		for _, family := range families {
 			if family.GetName() != "pinnace_serving_certificate_expiration_timestamp_seconds" {

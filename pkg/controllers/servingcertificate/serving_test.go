@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
 
@@ -98,7 +99,7 @@ func testYears(t *testing.T, i *installation) {
 		}
 		i.clock.Step(step)
 		for _, replica := range replicas {
-			must(t, replica.round(t.Context()))
+			require.NoError(t, replica.round(t.Context()))
 			authorities[string(replica.state.CA.CertPEM)] = true
 			if bundle := i.caBundle(t); bundle != current {
 				former, current = append(former, told{current, i.clock.Now().Add(50 * time.Minute)}), bundle
@@ -158,7 +159,7 @@ func testThroughAggregator(t *testing.T, i *installation) {
 	_, err := i.admin.CoreV1().Services(i.config.Namespace).Create(t.Context(), &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Name: "pinnace"}, Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "localhost"},
 	}, metav1.CreateOptions{})
-	must(t, err)
+	require.NoError(t, err)
 
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
@@ -173,7 +174,7 @@ func testThroughAggregator(t *testing.T, i *installation) {
 	former := provided(replicas[0])
 
 	client, err := rest.HTTPClientFor(i.adminConfig)
-	must(t, err)
+	require.NoError(t, err)
 	url := i.adminConfig.Host + "/apis/aggregator.pinnace.example/v1?test"
 	eventually(t, "kube-apiserver passes requests on", func() bool {
 		got, err := get(ctx, client, url)
@@ -199,7 +200,7 @@ func testThroughAggregator(t *testing.T, i *installation) {
 				return false // it is deleted still
 			}
 			state, err := rotation.Load(secret.Data)
-			must(t, err)
+			require.NoError(t, err)
 			return is(state)
 		})
 	}

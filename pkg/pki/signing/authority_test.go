@@ -27,6 +27,7 @@ import (
 	"k8s.io/klog/v2"
 	testclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -48,7 +49,7 @@ func openssl(t *testing.T, dir, args string) {
 
 func write(t testing.TB, dir, name string, content []byte) {
 	t.Helper()
-	must(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 }
 
 func certPEM(certificates ...*x509.Certificate) []byte {
@@ -76,7 +77,7 @@ func TestKeptAuthorities(t *testing.T) {
 					usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth, certificatesv1.UsageServerAuth},
 				}
 				chain, err := s.Find("example.com/robots").Sign(request.csr(t))
-				must(t, err)
+				require.NoError(t, err)
 				write(t, dir, "leaf.crt", chain)
 				openssl(t, dir, "verify -x509_strict -purpose sslclient -CAfile ca.crt leaf.crt")
 				openssl(t, dir, "verify -x509_strict -purpose sslserver -verify_hostname a.example -CAfile ca.crt leaf.crt")
@@ -111,7 +112,7 @@ func TestAuthorityOfFiles(t *testing.T) {
 				var content []byte
 				for _, name := range names {
 					certificate, err := os.ReadFile(filepath.Join(dir, name))
-					must(t, err)
+					require.NoError(t, err)
 					content = append(content, certificate...)
 				}
 				write(t, dir, "chain.crt", content)
@@ -119,9 +120,9 @@ func TestAuthorityOfFiles(t *testing.T) {
 authorities: [{name: corporate, certificateFile: DIR/chain.crt, keyFile: DIR/issuing.key}]
 signers: [{signerName: example.com/robots, authority: corporate}]`, "DIR", dir), signing.Options{})
 				issued, err := s.Find("example.com/robots").Sign(request{}.csr(t))
-				must(t, err)
+				require.NoError(t, err)
 				certificates, err := parse(issued)
-				must(t, err)
+				require.NoError(t, err)
 				if len(certificates) != 3 || certificates[1].Subject.CommonName != "issuing" || certificates[2].Subject.CommonName != "middle" {
 					t.Errorf("%d certificates were issued, want the one asked for, and those between it and the root:\n%s", len(certificates), issued)
 				}
@@ -144,7 +145,7 @@ func TestIntermediateIsAppended(t *testing.T) {
 authorities: [{name: corporate, certificateFile: DIR/ca.crt, keyFile: DIR/ca.key}]
 signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: corporate}]`, "DIR", dir), signing.Options{})
 	certificates, err := sign(s, request{signerName: apiServerClient}.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 	if len(certificates) != 2 || !certificates[1].Equal(issuing.Certificate) {
 		t.Errorf("%d certificates were issued, want two", len(certificates))
 	}
@@ -163,16 +164,16 @@ func makeCA(t testing.TB, parent *pki.KeyPair, key string, change func(*x509.Cer
 		parent = &pki.KeyPair{Certificate: template, Key: signer}
 	}
 	raw, err := x509.CreateCertificate(rand.Reader, template, parent.Certificate, signer.Public(), parent.Key)
-	must(t, err)
+	require.NoError(t, err)
 	certificate, err := x509.ParseCertificate(raw)
-	must(t, err)
+	require.NoError(t, err)
 	return pki.KeyPair{Certificate: certificate, Key: signer, CertPEM: certPEM(certificate), KeyPEM: keyPEM(t, signer)}
 }
 
 func keyPEM(t testing.TB, key crypto.Signer) []byte {
 	t.Helper()
 	raw, err := x509.MarshalPKCS8PrivateKey(key)
-	must(t, err)
+	require.NoError(t, err)
 	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: raw})
 }
 
@@ -228,7 +229,7 @@ func TestAuthorityFileErrors(t *testing.T) {
 func directoryConstraint(t *testing.T) pkix.Extension {
 	t.Helper()
 	content, err := asn1.Marshal(pkix.Name{Organization: []string{"a"}}.ToRDNSequence())
-	must(t, err)
+	require.NoError(t, err)
 	// The name is a directoryName, in a subtree, in those that are permitted, in the constraints.
 	for _, tag := range []byte{0xa4, 0x30, 0xa0, 0x30} {
 		content = append([]byte{tag, byte(len(content))}, content...)
@@ -251,7 +252,7 @@ func TestKeptAuthorityStays(t *testing.T) {
 	}
 	for name, want := range map[string]os.FileMode{"": 0o700, "devices": 0o700, "devices/ca.key": 0o600, "devices/ca.crt": 0o644} {
 		info, err := os.Stat(filepath.Join(dir, name))
-		must(t, err)
+		require.NoError(t, err)
 		if info.Mode().Perm() != want {
 			t.Errorf("%s has mode %o, want %o", name, info.Mode().Perm(), want)
 		}
@@ -267,9 +268,9 @@ func TestKeptAuthorityStays(t *testing.T) {
 	}
 
 	// Without its certificate the key gets a new one: what the former has signed is still believed.
-	must(t, os.Remove(filepath.Join(dir, "devices", "ca.crt")))
+	require.NoError(t, os.Remove(filepath.Join(dir, "devices", "ca.crt")))
 	issued, err := sign(newSigners(t, config, signing.Options{Dir: dir}), request{}.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 	if err := issued[0].CheckSignatureFrom(first[0].Certificate); err != nil {
 		t.Errorf("the renewed CA has another key: %v", err)
 	}
@@ -292,12 +293,12 @@ func TestKeptAuthorityErrors(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			folder := filepath.Join(dir, "devices")
-			must(t, os.Mkdir(folder, 0o700))
+			require.NoError(t, os.Mkdir(folder, 0o700))
 			options := signing.Options{Dir: dir, Own: ownCA(t)}
 			if tt.change == nil {
 				options.Dir = ""
 			} else {
-				must(t, tt.change(folder))
+				require.NoError(t, tt.change(folder))
 			}
 			config := signers.Default()
 			config.Authorities = []signers.Authority{{Name: "devices"}}
@@ -349,7 +350,7 @@ func TestExpiringAuthority(t *testing.T) {
 			config := signers.Default()
 			config.Signers = []signers.Signer{{SignerName: "example.com/*", Authority: signers.OwnAuthority, MinDuration: &signers.Duration{Duration: month}}}
 			s, err := signing.New(ctx, config, signing.Options{Own: own, Clock: testclock.NewFakePassiveClock(tt.now)})
-			must(t, err)
+			require.NoError(t, err)
 			if all := strings.Join(logged, "\n"); !strings.Contains(all, tt.log) || (tt.log == "") != (all == "") {
 				t.Errorf("the log has:\n%s\nwant: %s", all, tt.log)
 			}

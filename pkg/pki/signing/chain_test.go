@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -62,11 +63,11 @@ func TestChainFileLayouts(t *testing.T) {
 				}
 				return
 			}
-			must(t, err)
+			require.NoError(t, err)
 			expiry := rootCA.Certificate.NotAfter
 			for signer := range s.All() {
 				chain, err := sign(s, request{signerName: signer.Name()}.csr(t))
-				must(t, err)
+				require.NoError(t, err)
 				if len(chain) != 2 || !chain[1].Equal(issuingCA.Certificate) || !chain[0].NotAfter.Equal(expiry) {
 					t.Errorf("%s issued %d certificates until %s, want 2 until the root expires at %s", signer.Name(), len(chain), chain[0].NotAfter, expiry)
 				}
@@ -83,7 +84,7 @@ func TestChainOfTheServerCA(t *testing.T) {
 	root, own := twoLevelCA(t, func(c *x509.Certificate) { c.NotAfter = time.Now().AddDate(0, 0, 20) })
 	own.Issuers = []*x509.Certificate{root.Certificate}
 	chain, err := sign(newSigners(t, asUpstream, signing.Options{Own: own}), request{signerName: apiServerClient}.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 	if got, want := chain[0].NotAfter, root.Certificate.NotAfter; !got.Equal(want) {
 		t.Errorf("the certificate expires at %s, want the root's expiry %s", got, want)
 	}
@@ -98,7 +99,7 @@ func TestIntermediatesThatClientsReject(t *testing.T) {
 	create := func(args, file string) string {
 		openssl(t, dir, args+" -out "+file)
 		content, err := os.ReadFile(filepath.Join(dir, file))
-		must(t, err)
+		require.NoError(t, err)
 		return string(content)
 	}
 	const selfSign, issue = "req -x509 -key root.key -subj /CN=root", "x509 -req -in ca.csr -CA root.crt -CAkey root.key -set_serial 2 -extfile ca.ext"
@@ -111,7 +112,7 @@ func TestIntermediatesThatClientsReject(t *testing.T) {
 		"ECDSA-SHA1":               create(issue+" -sha1", "sha1.crt"),
 	} {
 		s, err := loadChain(t, chain, string(keyPEM(t, keys["ECDSA P-521"]())))
-		must(t, err)
+		require.NoError(t, err)
 		_, err = sign(s, request{}.csr(t))
 		checkRefusal(t, err, refusal)
 	}
@@ -145,7 +146,7 @@ func TestConstraintsOfTheRoot(t *testing.T) {
 			t.Parallel()
 			root, issuing := twoLevelCA(t, tt.root)
 			s, err := loadChain(t, string(issuing.CertPEM)+string(root.CertPEM), string(issuing.KeyPEM))
-			must(t, err)
+			require.NoError(t, err)
 			_, err = sign(s, opensslCSR(t, tt.subject, tt.sans))
 			checkRefusal(t, err, tt.refusal)
 		})

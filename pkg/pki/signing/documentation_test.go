@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -23,7 +24,7 @@ import (
 func page(t *testing.T) (text string, examples []string) {
 	t.Helper()
 	content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", "signers.md"))
-	must(t, err)
+	require.NoError(t, err)
 	for _, match := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(content), -1) {
 		if !strings.HasPrefix(match[1], "volumes:") { // part of a pod
 			examples = append(examples, match[1])
@@ -65,7 +66,7 @@ func TestDocumentedFiles(t *testing.T) {
 	}
 
 	written, err := signers.Read([]byte(examples[1]))
-	must(t, err)
+	require.NoError(t, err)
 	if diff := cmp.Diff(signers.Standalone(), written, cmpopts.IgnoreUnexported(signers.Duration{})); diff != "" {
 		t.Errorf("without a file something else holds than the page says: %s", diff)
 	}

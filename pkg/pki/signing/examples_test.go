@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -46,7 +47,7 @@ func TestDocumentedServerPolicy(t *testing.T) {
 	valid := request{signerName: "example.com/device", dnsNames: []string{"a.devices.example.com"}, usages: usageList("server auth"), seconds: 1e9}
 	valid.subject.CommonName = valid.dnsNames[0]
 	chain, err := sign(s, valid.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 	if lifetime := chain[0].NotAfter.Sub(chain[0].NotBefore); lifetime != 30*24*time.Hour {
 		t.Errorf("the lifetime is %s, want 30 days", lifetime)
 	}
@@ -70,7 +71,7 @@ func TestDocumentedApproval(t *testing.T) {
 		r.subject.CommonName = "kiosk7"
 		change(&r)
 		approved, err := signer.Approvals()[0].Matches(r.csr(t))
-		must(t, err)
+		require.NoError(t, err)
 		if approved != (name == "valid") {
 			t.Errorf("%s: approved is %t", name, approved)
 		}

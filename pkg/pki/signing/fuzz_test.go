@@ -17,6 +17,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -47,7 +48,7 @@ func checkSigned(t *testing.T, s *signing.Signers, csr *certificatesv1.Certifica
 		return
 	}
 	signed, err := parse(content)
-	must(t, err)
+	require.NoError(t, err)
 	ca := s.Authorities()[0].Certificate
 	if len(signed) != 1 || signed[0].IsCA || signed[0].NotAfter.After(ca.NotAfter) || !signed[0].BasicConstraintsValid {
 		t.Errorf("%d certificates: %+v", len(signed), signed[0])
@@ -72,7 +73,7 @@ func FuzzSign(f *testing.F) {
 	}
 	for _, file := range files {
 		content, err := os.ReadFile(file)
-		must(f, err)
+		require.NoError(f, err)
 		f.Add(content, "client auth", int32(0))
 	}
 	s := forFuzzing(f)
@@ -91,9 +92,9 @@ func FuzzSign(f *testing.F) {
 // FuzzSignedRequest signs what it makes up, which gets further than FuzzSign.
 func FuzzSignedRequest(f *testing.F) {
 	subject, err := asn1.Marshal(pkix.Name{CommonName: "a", Organization: []string{"b"}}.ToRDNSequence())
-	must(f, err)
+	require.NoError(f, err)
 	names, err := asn1.Marshal([]asn1.RawValue{{Class: 2, Tag: 2, Bytes: []byte("a.example")}, {Class: 2, Tag: 7, Bytes: []byte{1, 2, 3, 4}}, {Class: 2, Tag: 6, Bytes: []byte("a:b")}})
-	must(f, err)
+	require.NoError(f, err)
 	f.Add(subject, names, 17, names, true)
 	f.Add(subject, names, 19, basicConstraints(f, true).Value, true)
 	f.Add(subject, names, 30, []byte{48, 0}, false)

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -50,14 +51,14 @@ func TestPodCertificateProfile(t *testing.T) {
 	root, issuing := twoLevelCA(t, func(*x509.Certificate) {})
 	signer := newPodSigner(t, fileAuthority(t, "pods", issuing, root.Certificate), "", signing.Options{})
 	issued, err := signer.Issue(podRequest(t))
-	must(t, err)
+	require.NoError(t, err)
 	chain, err := parse(issued.Chain)
-	must(t, err)
+	require.NoError(t, err)
 	if len(chain) != 2 || !chain[1].Equal(issuing.Certificate) || string(signer.TrustBundle()) != string(root.CertPEM) {
 		t.Fatalf("want the intermediate in the chain and the root in the bundle, got:\n%s\n%s", issued.Chain, signer.TrustBundle())
 	}
 	leaf := chain[0]
-	must(t, leaf.CheckSignatureFrom(issuing.Certificate))
+	require.NoError(t, leaf.CheckSignatureFrom(issuing.Certificate))
 	type profile struct {
 		Subject, URIs string
 		IsCA          bool
@@ -93,7 +94,7 @@ func TestPodCertificateLifetime(t *testing.T) {
 			request := podRequest(t)
 			request.Spec.MaxExpirationSeconds = &test.seconds
 			got, err := newPodSigner(t, fileAuthority(t, "pods", ca), test.fields, options).Issue(request)
-			must(t, err)
+			require.NoError(t, err)
 			want := []time.Time{start, start.Add(test.want / 2), start.Add(test.want)}
 			if diff := cmp.Diff(want, []time.Time{got.NotBefore, got.BeginRefreshAt, got.NotAfter}); diff != "" {
 				t.Errorf("times (-want +got):\n%s", diff)
@@ -171,7 +172,7 @@ func TestPodIdentitiesHaveOneIssuer(t *testing.T) {
 		{"- {signerName: example.com/other, authority: other, trustDomain: example.com}", ""},
 	} {
 		config, err := signers.Read([]byte(header + test.other))
-		must(t, err)
+		require.NoError(t, err)
 		_, err = signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
 		if (err == nil) != (test.wantErr == "") || !strings.Contains(fmt.Sprint(err), test.wantErr) {
 			t.Errorf("%s: got %v, want the error %q", test.other, err, test.wantErr)

@@ -15,6 +15,7 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -45,7 +46,7 @@ func opensslCSR(t *testing.T, subject, sans string) *certificatesv1.CertificateS
 	csr := request{}.csr(t)
 	var err error
 	csr.Spec.Request, err = os.ReadFile(filepath.Join(dir, "csr"))
-	must(t, err)
+	require.NoError(t, err)
 	return csr
 }
 
@@ -53,7 +54,7 @@ func opensslCSR(t *testing.T, subject, sans string) *certificatesv1.CertificateS
 func checkRefusal(t *testing.T, err error, want string) bool {
 	t.Helper()
 	if want == "" {
-		must(t, err)
+		require.NoError(t, err)
 	} else if refusal, ok := errors.AsType[*signing.Refusal](err); !ok || !strings.Contains(refusal.Message, want) {
 		t.Errorf("got error %v, want a refusal with %q", err, want)
 	}
@@ -112,7 +113,7 @@ func TestNames(t *testing.T) {
 				return
 			}
 			want, err := x509.ParseCertificateRequest(der(t, opensslCSR(t, cmp.Or(tt.wantSubject, tt.subject), cmp.Or(tt.wantSANs, tt.sans)).Spec.Request))
-			must(t, err)
+			require.NoError(t, err)
 			if !slices.Equal(chain[0].RawSubject, want.RawSubject) {
 				t.Errorf("subject is %q, want %q", chain[0].RawSubject, want.RawSubject)
 			}
@@ -172,7 +173,7 @@ func TestOmittedExpirationDoesNotPassAnUpperBound(t *testing.T) {
 		policy := "[{name: a, expression: spec.expirationSeconds " + comparison + "}]"
 		signer := customSigner(t, "maxDuration: 2h, rules: "+policy+", approval: "+policy).Find("example.com/robots")
 		approved, err := signer.Approvals()[0].Matches(request{}.csr(t))
-		must(t, err)
+		require.NoError(t, err)
 		if _, err := signer.Sign(request{}.csr(t)); approved != want || (err == nil) != want {
 			t.Errorf("%s: approved is %t and signing returned %v, want %t", comparison, approved, err, want)
 		}
@@ -184,5 +185,5 @@ func TestRulesSeeCopiedExtensions(t *testing.T) {
 	var r request
 	r.extensions = append(r.extensions, extension(false, 1, 2, 3), extension(false, 1, 2, 4))
 	_, err := sign(customSigner(t, `extensions: [1.2.3], rules: [{name: a, expression: "csr.extensionValues == {'1.2.3': '0500'}"}]`), r.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 }

@@ -25,17 +25,11 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // keys are made once: those for RSA take their time.
 var keys = map[string]func() crypto.Signer{
@@ -98,11 +92,11 @@ func (r request) csr(t testing.TB) *certificatesv1.CertificateSigningRequest {
 	}
 	for _, text := range r.uris {
 		uri, err := url.Parse(text)
-		must(t, err)
+		require.NoError(t, err)
 		template.URIs = append(template.URIs, uri)
 	}
 	der, err := x509.CreateCertificateRequest(rand.Reader, template, keys[r.key]())
-	must(t, err)
+	require.NoError(t, err)
 	csr := &certificatesv1.CertificateSigningRequest{
 		ObjectMeta: metav1.ObjectMeta{Name: "x"},
 		Spec: certificatesv1.CertificateSigningRequestSpec{
@@ -122,7 +116,7 @@ func basicConstraints(t testing.TB, isCA bool) pkix.Extension {
 	value, err := asn1.Marshal(struct {
 		IsCA bool `asn1:"optional"`
 	}{isCA})
-	must(t, err)
+	require.NoError(t, err)
 	return pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 19}, Critical: true, Value: value}
 }
 
@@ -130,7 +124,7 @@ func basicConstraints(t testing.TB, isCA bool) pkix.Extension {
 func ownCA(t testing.TB) pki.KeyPair {
 	t.Helper()
 	ca, err := pki.NewCA(pki.Terms{Name: "pinnace-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(10 * 365 * 24 * time.Hour)})
-	must(t, err)
+	require.NoError(t, err)
 	return ca
 }
 
@@ -138,7 +132,7 @@ func ownCA(t testing.TB) pki.KeyPair {
 func newSigners(t testing.TB, text string, o signing.Options) *signing.Signers {
 	t.Helper()
 	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n" + text))
-	must(t, err)
+	require.NoError(t, err)
 	if o.Own.Certificate == nil {
 		o.Own = ownCA(t)
 	}
@@ -146,7 +140,7 @@ func newSigners(t testing.TB, text string, o signing.Options) *signing.Signers {
 		o.Dir = filepath.Join(t.TempDir(), "authorities")
 	}
 	s, err := signing.New(t.Context(), config, o)
-	must(t, err)
+	require.NoError(t, err)
 	return s
 }
 

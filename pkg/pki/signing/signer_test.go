@@ -18,6 +18,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	testclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -110,7 +111,7 @@ func TestBelievedAuthority(t *testing.T) {
 	masters := request{signerName: "example.com/a", subject: pkix.Name{Organization: []string{"system:masters"}}}
 	ca := request{signerName: "example.com/a", extensions: []pkix.Extension{basicConstraints(t, true)}, usages: []certificatesv1.KeyUsage{certificatesv1.UsageCertSign}}
 	_, err := sign(s, masters.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 
 	believed = []*x509.Certificate{s.Authorities()[0].Certificate}
 	for want, r := range map[string]request{
@@ -124,7 +125,7 @@ func TestBelievedAuthority(t *testing.T) {
 	}
 	masters.signerName = "example.com/b"
 	_, err = sign(s, masters.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 }
 
 // A CA whose file doesn't lead to a root may be below one by which the server knows its clients: they can show what is between.
@@ -182,7 +183,7 @@ signers:
 		signerName: "example.com/ca", extensions: []pkix.Extension{basicConstraints(t, true)}, subject: pkix.Name{CommonName: "below"},
 		usages: []certificatesv1.KeyUsage{certificatesv1.UsageCertSign},
 	}.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 	if c := certificates[0]; !c.IsCA || !c.MaxPathLenZero || c.MaxPathLen != 0 || c.KeyUsage != x509.KeyUsageCertSign || len(c.SubjectKeyId) == 0 {
 		t.Errorf("the CA has CA:%t, path length %d, usage %b, key identifier %x", c.IsCA, c.MaxPathLen, c.KeyUsage, c.SubjectKeyId)
 	}
@@ -197,13 +198,13 @@ signers:
 	openssl(t, dir, "verify -x509_strict -CAfile root.crt -untrusted ca.crt leaf.crt")
 
 	certificates, err = sign(s, request{signerName: "example.com/ca", extensions: []pkix.Extension{basicConstraints(t, false)}}.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 	if certificates[0].IsCA {
 		t.Error("a request with CA:FALSE got the certificate of a CA")
 	}
 
 	certificates, err = sign(s, request{signerName: "example.com/windows", extensions: []pkix.Extension{extension(false, 1, 2, 3), extension(false, 1, 2, 4)}}.csr(t))
-	must(t, err)
+	require.NoError(t, err)
 	got := map[string]bool{}
 	for _, e := range certificates[0].Extensions {
 		got[e.Id.String()] = e.Critical
@@ -236,7 +237,7 @@ signers:
 		{"example.com/b", 1e9, 24*time.Hour - 5*time.Minute},
 	} {
 		certificates, err := sign(s, request{signerName: tt.signerName, seconds: tt.seconds}.csr(t))
-		must(t, err)
+		require.NoError(t, err)
 		c := certificates[0]
 		if got := c.NotAfter.Sub(now); got != tt.want || !c.NotBefore.Equal(now.Add(-5*time.Minute)) {
 			t.Errorf("%s for %d seconds: from %s for %s, want %s", tt.signerName, tt.seconds, c.NotBefore.Sub(now), got, tt.want)
@@ -281,7 +282,7 @@ retention: {pending: 48h, unissued: 5h}
 func TestDefault(t *testing.T) {
 	t.Parallel()
 	s, err := signing.New(t.Context(), signers.Default(), signing.Options{Own: ownCA(t)})
-	must(t, err)
+	require.NoError(t, err)
 	for _, signerName := range []string{apiServerClient, kubeletClient, kubeletServing} {
 		if signer := s.Find(signerName); signer == nil || signer.Authority() != "pinnace" || len(signer.Approvals()) != 0 {
 			t.Errorf("%s: %+v", signerName, signer)
@@ -394,7 +395,7 @@ signers:
 - signerName: kubernetes.io/kubelet-serving
   authority: pinnace
 `))
-	must(t, err)
+	require.NoError(t, err)
 	_, err = signing.New(t.Context(), config, signing.Options{})
 	got := strings.Split(strings.Trim(fmt.Sprint(err), "[]"), ", signers")
 	want := []string{

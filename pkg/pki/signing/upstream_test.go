@@ -32,6 +32,7 @@ import (
 	"k8s.io/kubernetes/pkg/controller/certificates/authority"
 	"k8s.io/kubernetes/pkg/controller/certificates/signer"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -147,7 +148,7 @@ func allUsages() []certificatesv1.KeyUsage {
 func endingCA(t *testing.T, left time.Duration) pki.KeyPair {
 	t.Helper()
 	ca, err := pki.NewCA(pki.Terms{Name: "ending-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(left)})
-	must(t, err)
+	require.NoError(t, err)
 	return ca
 }
 
@@ -189,7 +190,7 @@ func files(t *testing.T, ca pki.KeyPair) (certFile, keyFile string) {
 	t.Helper()
 	dir := t.TempDir()
 	certFile, keyFile = filepath.Join(dir, "ca.crt"), filepath.Join(dir, "ca.key")
-	must(t, errors.Join(os.WriteFile(certFile, ca.CertPEM, 0o600), os.WriteFile(keyFile, ca.KeyPEM, 0o600)))
+	require.NoError(t, errors.Join(os.WriteFile(certFile, ca.CertPEM, 0o600), os.WriteFile(keyFile, ca.KeyPEM, 0o600)))
 	return certFile, keyFile
 }
 
@@ -216,7 +217,7 @@ func signUpstream(t *testing.T, ca pki.KeyPair, csrs map[string]*certificatesv1.
 	}()
 	for _, signerName := range []string{apiServerClient, kubeletClient, kubeletServing, legacyUnknown} {
 		controller, err := signer.NewCSRSigningController(ctx, "signer", signerName, clients, factory.Certificates().V1().CertificateSigningRequests(), certFile, keyFile, year)
-		must(t, err)
+		require.NoError(t, err)
 		running.Go(func() { controller.Run(ctx, 1) })
 	}
 	factory.Start(ctx.Done())

@@ -35,6 +35,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -44,21 +45,21 @@ import (
 func startUpstream(t *testing.T, setup func(*genericapiserver.GenericAPIServer)) *rest.Config {
 	t.Helper()
 	o, err := options.NewStandalone()
-	must(t, err)
+	require.NoError(t, err)
 	o.DataDir, o.SecureServing.BindPort, o.ServerRun.ShutdownWatchTerminationGracePeriod = t.TempDir(), 0, 0
 	completed, err := o.Complete()
-	must(t, err)
+	require.NoError(t, err)
 	config, err := server.NewConfig(t.Context(), completed)
-	must(t, err)
+	require.NoError(t, err)
 	s, err := server.New(t.Context(), config.Complete())
-	must(t, err)
+	require.NoError(t, err)
 	setup(s.Generic)
 	done := make(chan error, 1)
 	go func() { done <- s.Run(t.Context()) }()
-	t.Cleanup(func() { must(t, <-done) })
+	t.Cleanup(func() { require.NoError(t, <-done) })
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	must(t, s.WaitReady(ctx))
+	require.NoError(t, s.WaitReady(ctx))
 	return s.Generic.LoopbackClientConfig
 }
 
@@ -69,20 +70,13 @@ func start(t *testing.T, chance float64, proxies dynamiccertificates.CAContentPr
 	loopback := startUpstream(t, func(generic *genericapiserver.GenericAPIServer) {
 		var err error
 		s, err = goaway.New(t.Context(), generic, goaway.Config{Chance: chance, FrontProxyCA: proxies})
-		must(t, err)
+		require.NoError(t, err)
 		s.SetMinAge(time.Second)
 		go s.Serve(func(err error) { t.Error(err) })
 	})
 	client, err := rest.HTTPClientFor(loopback)
-	must(t, err)
+	require.NoError(t, err)
 	return s, client, loopback
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 const (
@@ -164,14 +158,14 @@ func TestMatchesUpstream(t *testing.T) {
 func dumpResponse(t *testing.T, config *rest.Config, path string) string {
 	t.Helper()
 	client, err := rest.HTTPClientFor(config)
-	must(t, err)
+	require.NoError(t, err)
 	response, err := client.Get(config.Host + path)
-	must(t, err)
+	require.NoError(t, err)
 	defer response.Body.Close()
 	response.Header.Del("Date")
 	response.Header.Del("Audit-Id")
 	dump, err := httputil.DumpResponse(response, true)
-	must(t, err)
+	require.NoError(t, err)
 	return string(dump)
 }
 

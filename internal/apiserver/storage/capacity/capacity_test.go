@@ -24,16 +24,10 @@ import (
 	"k8s.io/apiserver/pkg/storage/cacher"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestPriority(t *testing.T) {
 	t.Parallel()
@@ -123,23 +117,23 @@ func TestTrimHistory(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	backend, err := etcd.Start(ctx, etcd.EmbeddedConfig{DataDir: t.TempDir()})
-	must(t, err)
-	defer func() { must(t, backend.Close(ctx)) }()
+	require.NoError(t, err)
+	defer func() { require.NoError(t, backend.Close(ctx)) }()
 	scheme := runtime.NewScheme()
-	must(t, corev1.AddToScheme(scheme))
+	require.NoError(t, corev1.AddToScheme(scheme))
 	codecs := serializer.NewCodecFactory(scheme)
 	codec := codecs.CodecForVersions(codecs.LegacyCodec(corev1.SchemeGroupVersion), codecs.UniversalDeserializer(), corev1.SchemeGroupVersion, corev1.SchemeGroupVersion)
 	key := func(obj runtime.Object) (string, error) { return storage.NoNamespaceKeyFunc("/secrets/", obj) }
 	s, destroy, err := backend.Decorator()(storagebackend.NewDefaultConfig("", codec).ForResource(corev1.Resource("secrets")), "/secrets", key,
 		func() runtime.Object { return &corev1.Secret{} }, func() runtime.Object { return &corev1.SecretList{} }, storage.DefaultClusterScopedAttr, nil, nil)
-	must(t, err)
+	require.NoError(t, err)
 	defer destroy()
 	h, err := historyOf(s.(*cacher.CacheDelegator))
-	must(t, err)
+	require.NoError(t, err)
 
 	from := func(version string) watch.Event {
 		w, err := s.Watch(ctx, "/secrets", storage.ListOptions{ResourceVersion: version, Recursive: true, Predicate: storage.Everything})
-		must(t, err)
+		require.NoError(t, err)
 		defer w.Stop()
 		return <-w.ResultChan()
 	}
@@ -150,7 +144,7 @@ func TestTrimHistory(t *testing.T) {
 	for round := range 2 { // the buffer has 100 slots, so it grows and shrinks
 		for n := range 105 {
 			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%d-%d", round, n)}, Data: map[string][]byte{"a": make([]byte, 20_000)}}
-			must(t, s.Create(ctx, "/secrets/"+secret.Name, secret, secret, 0))
+			require.NoError(t, s.Create(ctx, "/secrets/"+secret.Name, secret, secret, 0))
 			versions = append(versions, secret.ResourceVersion)
 		}
 		last := len(versions) - 1

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -26,7 +27,7 @@ func TestRevokedServingCertificateGetsANewKey(t *testing.T) {
 	t.Parallel()
 	m := newTestManager(t, func(*Config) {})
 	before := m.Bundle()
-	must(t, m.replaceRevoked(t.Context(), oneRevocation{before.Serving.Certificate}))
+	require.NoError(t, m.replaceRevoked(t.Context(), oneRevocation{before.Serving.Certificate}))
 	if after := m.Bundle(); bytes.Equal(after.Serving.KeyPEM, before.Serving.KeyPEM) || !bytes.Equal(after.Admin.KeyPEM, before.Admin.KeyPEM) {
 		t.Error("want a new serving key, and the same admin key")
 	}

@@ -14,6 +14,8 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func newTestManager(t *testing.T, change func(*Config)) *Manager {
@@ -83,18 +85,18 @@ func TestKubeconfigWriteIsRetried(t *testing.T) {
 	t.Parallel()
 	m := newTestManager(t, func(*Config) {})
 	dir := filepath.Join(t.TempDir(), "home")
-	must(t, os.Mkdir(dir, 0o700))
+	require.NoError(t, os.Mkdir(dir, 0o700))
 	path := filepath.Join(dir, "admin.kubeconfig")
-	must(t, m.WriteKubeconfig(path, "https://127.0.0.1:7443"))
-	must(t, os.Rename(dir, dir+".moved"))
+	require.NoError(t, m.WriteKubeconfig(path, "https://127.0.0.1:7443"))
+	require.NoError(t, os.Rename(dir, dir+".moved"))
 	m.config.Clock = clocktesting.NewFakePassiveClock(time.Now().Add(300 * 24 * time.Hour))
 	if err := m.renew(t.Context()); err == nil {
 		t.Fatal("expected an error for a missing directory")
 	}
-	must(t, os.Rename(dir+".moved", dir))
-	must(t, m.renew(t.Context()))
+	require.NoError(t, os.Rename(dir+".moved", dir))
+	require.NoError(t, m.renew(t.Context()))
 	config, err := clientcmd.BuildConfigFromFlags("", path)
-	must(t, err)
+	require.NoError(t, err)
 	if !bytes.Equal(config.CertData, m.bundle.Admin.CertPEM) {
 		t.Error("the kubeconfig does not hold the renewed certificate")
 	}
@@ -120,10 +122,10 @@ func TestKubeconfigTrustsUserCertificate(t *testing.T) {
 		}
 	}
 	// Simulate a reload of the user's certificate.
-	must(t, os.WriteFile(other.bundle.ServingCertFile, m.bundle.Serving.CertPEM, 0o600))
-	must(t, m.renew(t.Context()))
+	require.NoError(t, os.WriteFile(other.bundle.ServingCertFile, m.bundle.Serving.CertPEM, 0o600))
+	require.NoError(t, m.renew(t.Context()))
 	config, err = clientcmd.BuildConfigFromFlags("", path)
-	must(t, err)
+	require.NoError(t, err)
 	if !bytes.Contains(config.CAData, bytes.TrimSpace(m.bundle.Serving.CertPEM)) {
 		t.Error("the kubeconfig does not trust the user's next certificate")
 	}
@@ -132,12 +134,5 @@ func TestKubeconfigTrustsUserCertificate(t *testing.T) {
 	}
 	if err := m.WriteKubeconfig(path, "https://127.0.0.1:7443"); err == nil {
 		t.Error("expected an error for a missing certificate")
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

@@ -15,13 +15,14 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 func copyOf(t *testing.T, m *Manager) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "pki")
-	must(t, os.CopyFS(dir, os.DirFS(m.config.Dir)))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(m.config.Dir)))
 	return dir
 }
 
@@ -33,27 +34,27 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 			return New(t.Context(), Config{Dir: dir, Etcd: kv, BindAddress: []byte{127, 0, 0, 1}})
 		}
 		leader, err := start(filepath.Join(t.TempDir(), "pki"))
-		must(t, err)
+		require.NoError(t, err)
 		web := open(t, leader.rings)
 		follower, err := start(copyOf(t, leader))
-		must(t, err)
+		require.NoError(t, err)
 		leaked, leakedDir, snapshot := leader.Bundle(), copyOf(t, leader), maps.Clone(kv.values)
 
 		next, err := leader.Ring().Replaced(signers.OwnAuthority, time.Now())
-		must(t, err)
+		require.NoError(t, err)
 		if crash {
-			must(t, leader.rings.update(t.Context(), signers.OwnAuthority, next))
+			require.NoError(t, leader.rings.update(t.Context(), signers.OwnAuthority, next))
 			leader, err = start(leader.config.Dir)
 		} else {
 			err = leader.Authorities().Update(t.Context(), signers.OwnAuthority, next)
 		}
-		must(t, err)
+		require.NoError(t, err)
 		nextWeb, err := web.Replaced("web", time.Now())
-		must(t, err)
-		must(t, leader.rings.update(t.Context(), "web", nextWeb))
+		require.NoError(t, err)
+		require.NoError(t, leader.rings.update(t.Context(), "web", nextWeb))
 
 		wantSameRing(t, nextWeb, open(t, follower.rings))
-		must(t, follower.syncOwn(t.Context()))
+		require.NoError(t, follower.syncOwn(t.Context()))
 		for _, m := range []*Manager{leader, follower} {
 			wantSameRing(t, next, m.Ring())
 			if bytes.Equal(m.Bundle().Admin.KeyPEM, leaked.Admin.KeyPEM) || bytes.Equal(m.Bundle().Serving.KeyPEM, leaked.Serving.KeyPEM) {
@@ -64,10 +65,10 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 			t.Errorf("starting from the leaked copy: got %v, want it to lack the new keys", err)
 		}
 		old, _, err := keyring.Dir(leakedDir).Load(t.Context())
-		must(t, err)
+		require.NoError(t, err)
 		for _, name := range []string{signers.OwnAuthority, "web"} {
 			stored, _, err := leader.rings.shared.readEnvelope(t.Context(), name)
-			must(t, err)
+			require.NoError(t, err)
 			if _, err := (sharingKey{secret: old.SharingKey}).open(stored.Ring, name); err == nil {
 				t.Errorf("the leaked sharing key decrypts CA %s", name)
 			}
@@ -76,15 +77,15 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 		// After a restore of etcd, the copy can start, but is not sent the new keys.
 		kv.values = snapshot
 		stale, err := start(leakedDir)
-		must(t, err)
-		must(t, leader.syncOwn(t.Context()))
-		must(t, follower.syncOwn(t.Context()))
+		require.NoError(t, err)
+		require.NoError(t, leader.syncOwn(t.Context()))
+		require.NoError(t, follower.syncOwn(t.Context()))
 		wantSameRing(t, next, follower.Ring())
 		confirmed := stale.KeysConfirmedAt()
 		if err := stale.syncOwn(t.Context()); !errors.Is(err, errKeyMissed) || stale.KeysConfirmedAt().After(confirmed) {
 			t.Errorf("got %v, want the keys of the leaked copy to stay unconfirmed", err)
 		}
 		_, err = start(copyOf(t, leader))
-		must(t, err)
+		require.NoError(t, err)
 	}
 }

@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package require provides the assertions and waits that all tests share. Each one stops the test when it fails.
+package require
+
+import (
+	"errors"
+	"testing"
+	"time"
+)
+
+// Timeout bounds each wait. It is long because only a failing test reaches it, and CI machines can be slow.
+const Timeout = 2 * time.Minute
+
+// NoError stops the test if err is not nil.
+func NoError(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Eventually calls check until it returns nil, and stops the test with the last error after Timeout.
+func Eventually(t testing.TB, check func() error) {
+	t.Helper()
+	for deadline := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
+		err := check()
+		if err == nil {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatal(err)
+			return
+		}
+	}
+}
+
+// Poll is like Eventually for a check that describes its problem as a string, such as a diff, or returns "".
+func Poll(t testing.TB, check func() string) {
+	t.Helper()
+	Eventually(t, func() error {
+		if problem := check(); problem != "" {
+			return errors.New(problem)
+		}
+		return nil
+	})
+}
+
+// Until is like Eventually for a condition. what completes the message "timed out waiting for".
+func Until(t testing.TB, what string, done func() bool) {
+	t.Helper()
+	Poll(t, func() string {
+		if done() {
+			return ""
+		}
+		return "timed out waiting for " + what
+	})
+}
