@@ -1,0 +1,122 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package certgen generates private keys and root certificates, encodes private keys, and defines the type that holds
+// a CA. No other product code does these things; a test enforces that.
+package certgen
+
+import (
+	"crypto"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"fmt"
+	"io"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+)
+
+// The profile of a generated root. keyring.Ring.IsGenerated recognizes stored CAs by these values, so changing one
+// stops the rotation of existing CAs.
+const (
+	RootLifetime = 10 * 365 * 24 * time.Hour
+	RootKeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature
+	// Backdate is subtracted from notBefore to allow for clock skew.
+	Backdate = 5 * time.Minute
+)
+
+// CA is the certificate chain and private key of a certificate authority.
+type CA struct {
+	// Chain is the CA's certificate, followed by its issuers.
+	Chain  []*x509.Certificate
+	Signer crypto.Signer
+}
+
+// Certificate returns the CA's own certificate.
+func (ca CA) Certificate() *x509.Certificate { return ca.Chain[0] }
+
+// Root returns the certificate that clients must trust.
+func (ca CA) Root() *x509.Certificate { return ca.Chain[len(ca.Chain)-1] }
+
+// ID identifies the CA's key.
+func (ca CA) ID() string { return certid.Key(ca.Certificate()) }
+
+// NotAfter returns the earliest expiry in the chain.
+func (ca CA) NotAfter() time.Time {
+	return slices.MinFunc(ca.Chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
+}
+
+// PrivateKeyPEM returns the private key in PKCS #8 form.
+func (ca CA) PrivateKeyPEM() ([]byte, error) { return EncodeKey(ca.Signer, PKCS8) }
+
+// Sign signs template exactly as it is given.
+func (ca CA) Sign(template *x509.Certificate, public crypto.PublicKey) (*x509.Certificate, error) {
+	der, err := x509.CreateCertificate(rand.Reader, template, ca.Certificate(), public, ca.Signer)
+	if err != nil {
+		return nil, err
+	}
+	return x509.ParseCertificate(der)
+}
+
+// Issue adds a serial number, a subject key identifier and basic constraints to template, limits its notAfter to that
+// of the CA's certificate, and signs it. random is the source of the serial number; nil means crypto/rand.
+func (ca CA) Issue(template *x509.Certificate, public crypto.PublicKey, random io.Reader) (_ *x509.Certificate, err error) {
+	if template.SerialNumber, err = SerialNumber(random); err != nil {
+		return nil, err
+	}
+	if template.SubjectKeyId, err = certid.SubjectKeyID(public); err != nil {
+		return nil, err
+	}
+	if limit := ca.Certificate().NotAfter; limit.Before(template.NotAfter) {
+		template.NotAfter = limit
+	}
+	template.BasicConstraintsValid = true
+	return ca.Sign(template, public)
+}
+
+// RootConfig describes a self-signed CA.
+type RootConfig struct {
+	CommonName          string
+	NotBefore, NotAfter time.Time
+	// MaxPathLen is the number of intermediate CAs allowed below the root. -1 means no limit.
+	MaxPathLen int
+	// Random is the source of the serial number. nil means crypto/rand.
+	Random io.Reader
+}
+
+// DefaultRoot describes a root that is valid for RootLifetime from now.
+func DefaultRoot(commonName string, now time.Time, maxPathLen int) RootConfig {
+	return RootConfig{CommonName: commonName, NotBefore: now.Add(-Backdate), NotAfter: now.Add(RootLifetime), MaxPathLen: maxPathLen}
+}
+
+// NewRoot returns a self-signed CA for key.
+func NewRoot(config RootConfig, key crypto.Signer) (CA, error) {
+	template := &x509.Certificate{
+		Subject:   pkix.Name{CommonName: config.CommonName},
+		NotBefore: config.NotBefore, NotAfter: config.NotAfter,
+		KeyUsage: RootKeyUsage,
+		IsCA:     true, MaxPathLen: config.MaxPathLen, MaxPathLenZero: config.MaxPathLen == 0,
+	}
+	certificate, err := CA{Chain: []*x509.Certificate{template}, Signer: key}.Issue(template, key.Public(), config.Random)
+	if err != nil {
+		return CA{}, err
+	}
+	return CA{Chain: []*x509.Certificate{certificate}, Signer: key}, nil
+}
+
+// SerialNumber returns a random positive number of up to 128 bits (RFC 5280, 4.1.2.2 allows 160). If random is nil, it
+// uses crypto/rand.
+func SerialNumber(random io.Reader) (*big.Int, error) {
+	if random == nil {
+		random = rand.Reader
+	}
+	limit := new(big.Int).Lsh(big.NewInt(1), 128)
+	n, err := rand.Int(random, limit.Sub(limit, big.NewInt(1)))
+	if err != nil {
+		return nil, fmt.Errorf("serial number: %w", err)
+	}
+	return n.Add(n, big.NewInt(1)), nil
+}
