@@ -1,10 +1,13 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kubegroups lists the API groups that are built into kube-apiserver.
+// Package kubegroups lists the API groups that are built into kube-apiserver, and renames groups for --api-group-suffix.
 package kubegroups
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Named returns all groups except the core group, in discovery order.
 func Named() []string {
@@ -18,3 +21,17 @@ func Named() []string {
 
 // Contains reports whether kube-apiserver has a group with this name.
 func Contains(group string) bool { return group == "" || slices.Contains(Named(), group) }
+
+// Renameable reports whether --api-group-suffix applies to a group. It applies to Kubernetes groups and to Pinnace's PKI group,
+// but not to out-of-tree groups.
+func Renameable(group string) bool { return Contains(group) || group == "pki.pinnace.dev" }
+
+// WithSuffix returns the name under which a group is served with --api-group-suffix. For example, the suffix example.com turns
+// certificates.k8s.io into certificates.example.com. The name is unchanged if suffix is empty or the group is not [Renameable].
+func WithSuffix(group, suffix string) string {
+	if suffix == "" || !Renameable(group) {
+		return group
+	}
+	first, _, _ := strings.Cut(group, ".")
+	return first + "." + suffix
+}
