@@ -4,7 +4,6 @@
 package controllermanager
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -24,9 +23,6 @@ import (
 )
 
 const (
-	// leaseName is the default Lease, that of the CSR controllers.
-	leaseName = "pinnace-certificates"
-
 	// Failover after a crash takes at most 13 s: candidates poll every one to two retry periods and wait for
 	// leaseDuration. A leader that cannot renew the Lease stops 6 s after its last renewal.
 	leaseDuration = 8 * time.Second
@@ -45,9 +41,8 @@ type LeaderElectionConfig struct {
 	// ClientConfig connects to the server that stores the Lease. It must not use GracefulTransport: a renewal that
 	// outlives its deadline would keep a former leader running.
 	ClientConfig *rest.Config
-	Namespace    string
-	// Name is the name of the Lease. It defaults to that of the CSR controllers.
-	Name string
+	// Namespace and Name identify the Lease.
+	Namespace, Name string
 	// CAFingerprint, if set, is compared with the leader's, to detect misconfigured replicas. It must be a valid label value.
 	CAFingerprint string
 	// StorageChecks make a leader step down while they fail. They are needed if the Lease is not in that storage.
@@ -74,7 +69,7 @@ func newCandidate(c LeaderElectionConfig, lead func(context.Context)) (*candidat
 		return nil, err
 	}
 	return &candidate{
-		leases: leases, namespace: c.Namespace, name: cmp.Or(c.Name, leaseName), caFingerprint: c.CAFingerprint, storageChecks: c.StorageChecks, lead: lead,
+		leases: leases, namespace: c.Namespace, name: c.Name, caFingerprint: c.CAFingerprint, storageChecks: c.StorageChecks, lead: lead,
 	}, nil
 }
 

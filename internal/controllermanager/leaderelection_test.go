@@ -20,6 +20,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
+const leaseName = "pinnace-certificates"
+
 // flakyLeases is a Lease client whose requests can be made to hang.
 type flakyLeases struct {
 	coordinationclient.LeaseInterface

@@ -7,11 +7,9 @@ package controllermanager
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/informers"
@@ -19,11 +17,10 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
+	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
 	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // Config configures a Manager.
@@ -34,16 +31,9 @@ type Config struct {
 	Informers informers.SharedInformerFactory
 	// Enabled reports whether the named controller should run.
 	Enabled func(name string) bool
-	// Authorizer, if set, returns the server's authorizer, which the approver then asks instead of sending SubjectAccessReviews.
-	Authorizer func() authorizer.Authorizer
 
-	// SignersFile is the path of a SignersConfiguration, or empty for the built-in one.
-	SignersFile string
-	Signing     signing.Options
-	// CAs and Authorities are required if a CSR controller is enabled.
-	CAs         LocalCAs
-	Authorities AuthoritiesConfig
-
+	// CSR, if set, is the set of certificate controllers.
+	CSR *pkicontrollers.Controllers
 	// LeaderElection, if set, runs the CSR controllers on one replica at a time. The others run on every replica.
 	LeaderElection *LeaderElectionConfig
 	// WaitForWrites, if set, blocks until all in-flight writes have completed. Only a single replica can provide it.
@@ -63,7 +53,7 @@ type Manager struct {
 }
 
 // New creates the enabled controllers and registers their informers.
-func New(ctx context.Context, c Config) (*Manager, error) {
+func New(c Config) (*Manager, error) {
 	m := &Manager{started: make(chan struct{})}
 	for _, controller := range []struct {
 		name  string
@@ -87,25 +77,37 @@ func New(ctx context.Context, c Config) (*Manager, error) {
 		}
 		m.controllers = append(m.controllers, controller.build(client, metadataClient))
 	}
-	if slices.ContainsFunc(csrControllerNames(), c.Enabled) {
-		config := c.csrConfig()
-		csr, err := newCSRControllers(ctx, config)
-		if err == nil && c.Enabled(certificatesigning.Name) {
-			err = c.addLocalAuthorities(csr, config)
-		}
-		if err != nil {
-			return nil, err
-		}
-		m.controllers, m.leaseReleased = append(m.controllers, csr.Run), csr.leaseReleased
+	if c.CSR == nil {
+		return m, nil
 	}
-	return m, nil
+	return m, m.addCSR(c.LeaderElection, c.CSR)
+}
+
+// NewForCSRs returns a Manager that runs only the certificate controllers.
+func NewForCSRs(election *LeaderElectionConfig, csr *pkicontrollers.Controllers) (*Manager, error) {
+	m := &Manager{started: make(chan struct{})}
+	return m, m.addCSR(election, csr)
+}
+
+func (m *Manager) addCSR(election *LeaderElectionConfig, csr *pkicontrollers.Controllers) error {
+	elect, err := m.leaderElected(election, csr.Lead)
+	m.controllers = append(m.controllers, func(ctx context.Context) { csr.Run(ctx, elect) })
+	return err
 }
 
 // NewLeaderElected returns a Manager that calls run once per leadership term, or just once if election is nil.
 // run must return when its context is done.
 func NewLeaderElected(election *LeaderElectionConfig, run func(context.Context)) (*Manager, error) {
+	m := &Manager{started: make(chan struct{})}
+	elect, err := m.leaderElected(election, run)
+	m.controllers = []runFunc{elect}
+	return m, err
+}
+
+// leaderElected wraps run in the Manager's only leader election. It returns run itself if election is nil.
+func (m *Manager) leaderElected(election *LeaderElectionConfig, run runFunc) (runFunc, error) {
 	if election == nil {
-		return &Manager{started: make(chan struct{}), controllers: []runFunc{run}}, nil
+		return run, nil
 	}
 	candidate, err := newCandidate(*election, func(ctx context.Context) {
 		run(ctx)
@@ -114,12 +116,11 @@ func NewLeaderElected(election *LeaderElectionConfig, run func(context.Context))
 	if err != nil {
 		return nil, err
 	}
-	released := make(chan struct{})
-	campaign := func(ctx context.Context) {
-		defer close(released)
+	m.leaseReleased = make(chan struct{})
+	return func(ctx context.Context) {
+		defer close(m.leaseReleased)
 		candidate.Run(ctx)
-	}
-	return &Manager{started: make(chan struct{}), controllers: []runFunc{campaign}, leaseReleased: released}, nil
+	}, nil
 }
 
 // clientConfigFor gives each controller its own user agent, which identifies it in the audit log.

@@ -12,13 +12,15 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/klog/v2"
 )
 
 func TestLeaderWithoutStorageStepsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ctx, _ := capturingLogs(t)
+		ctx := klog.NewContext(t.Context(), logr.Discard())
 		leases := fake.NewSimpleClientset().CoordinationV1()
 		var cutOff [2]atomic.Bool
 		var terms [2]atomic.Int32

@@ -32,6 +32,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
+	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
@@ -210,12 +211,14 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 	}
 	const name = "certificates"
 	native := certificatesv1.SchemeGroupVersion
-	config := controllermanager.AggregatedConfig{
+	config := pkicontrollers.AggregatedConfig{
 		Host:        m.coreClientConfig(),
 		CSRClient:   func(userAgent string) (rest.Interface, error) { return m.servedRESTClient(native, userAgent) },
 		SignersFile: m.options.SignersConfigFile,
-		Authorities: m.authoritiesConfig(),
-		Signing:     signing.Options{Clock: m.Clock, Compromised: m.compromisedKeys()},
+		Signing:     signing.Options{Clock: m.Clock},
+	}
+	if s := m.certificates; s != nil {
+		config.Authorities, config.Signing.Compromised = s.Authorities(), s.Compromised
 	}
 	config.Namespace, config.Service = m.options.Cluster.ServiceName()
 	if config.GroupVersion, err = m.servedAs(native); err != nil {
@@ -224,14 +227,23 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 	if config.Signing.Believed, err = auth.TrustedCAs(ctx, m.Generic.SecureServing.ClientCA); err != nil {
 		return fmt.Errorf("--signers-config: %w", err)
 	}
-	if config.LeaderElection, err = m.leaderElection(name); err != nil {
+	csr, err := pkicontrollers.NewAggregated(ctx, config)
+	if err != nil {
 		return err
 	}
-	manager, err := controllermanager.NewAggregated(ctx, config)
+	manager, err := controllermanager.NewForCSRs(m.leaderElection(name), csr)
 	if err != nil {
 		return err
 	}
 	return m.addManager(name, manager)
+}
+
+// leaderElection uses a Lease in the cluster, named after the server's Service.
+func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
+	namespace, service := m.options.Cluster.ServiceName()
+	return &controllermanager.LeaderElectionConfig{
+		ClientConfig: m.cluster, Namespace: namespace, Name: service + "-" + name, StorageChecks: m.backend.HealthChecks(),
+	}
 }
 
 // applyProjection runs the renamed DaemonSets of the given namespaces in the host cluster. It wraps admission and

@@ -51,8 +51,10 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 				return err
 			}
 		}
-		if err := c.extendCertificateEndpoints(storage); err != nil {
-			return err
+		if c.certificates != nil {
+			if err := c.certificates.ExtendEndpoints(storage, c.Generic); err != nil {
+				return err
+			}
 		}
 		if served.As.Group != served.Name {
 			endpoints.HideShortNames(storage)

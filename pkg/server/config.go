@@ -40,8 +40,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/loopback"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/configfiles"
+	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
+	"github.com/pinnace-io/pinnace/internal/pki/services"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -76,17 +78,18 @@ type Config struct {
 	Clock clock.PassiveClock
 
 	options   options.CompletedOptions
+	mode      mode
 	watches   watchhandler.Routes
 	writes    filters.InFlightWrites
 	inProcess loopback.Router
 	capacity  *capacity.Guard
 	// certificates is nil if the server does not serve CSRs.
-	certificates *certificateServices
+	certificates *services.Services
 	components
 	resources
 }
 
-// mode is the part of NewConfig that differs between standalone and aggregated mode, in the order of the calls.
+// mode is the part of NewConfig that differs between standalone and aggregated mode. The methods are in call order.
 type mode interface {
 	// selectGroups sets Config.Groups and Config.Served.
 	selectGroups(ctx context.Context, available []registry.Group) error
@@ -96,6 +99,8 @@ type mode interface {
 	coreClientConfig() *rest.Config
 	// configure sets up authentication, authorization and the mode's components. client uses coreClientConfig.
 	configure(ctx context.Context, client kubernetes.Interface) error
+	// leaderElection locates the Lease of the named controllers. It returns nil if there can be no other replica.
+	leaderElection(name string) *controllermanager.LeaderElectionConfig
 }
 
 // components is what a mode adds to the server. Every field is optional.
@@ -145,11 +150,10 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, others ...regist
 	if err := podtemplate.AllowPrivileged(o.AllowPrivileged); err != nil {
 		return nil, err
 	}
-	mode, err := newMode(c)
-	if err != nil {
+	if c.mode, err = newMode(c); err != nil {
 		return nil, err
 	}
-	if err := mode.selectGroups(ctx, append(o.Extension().AllGroups(), others...)); err != nil {
+	if err := c.mode.selectGroups(ctx, append(o.Extension().AllGroups(), others...)); err != nil {
 		return nil, err
 	}
 	cbor := utilfeature.DefaultFeatureGate.Enabled(features.CBORServingAndStorage)
@@ -166,7 +170,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, others ...regist
 	if err := c.openEtcd(ctx); err != nil {
 		return nil, err
 	}
-	servingCert, err := mode.prepareCertificates(ctx)
+	servingCert, err := c.mode.prepareCertificates(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -177,7 +181,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, others ...regist
 	if c.Generic, err = c.newGenericConfig(ctx, servingCert); err != nil {
 		return nil, err
 	}
-	if err := c.applyComponents(ctx, mode); err != nil {
+	if err := c.applyComponents(ctx); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -219,9 +223,9 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 }
 
 // applyComponents adds the mode's components, admission, flow control, tracing, audit and storage to c.Generic.
-func (c *Config) applyComponents(ctx context.Context, mode mode) error {
+func (c *Config) applyComponents(ctx context.Context) error {
 	o, config := c.options, c.Generic
-	clientConfig := mode.coreClientConfig()
+	clientConfig := c.mode.coreClientConfig()
 	client, err := kubernetes.NewForConfig(clientConfig)
 	if err != nil {
 		return err
@@ -235,7 +239,7 @@ func (c *Config) applyComponents(ctx context.Context, mode mode) error {
 	if err := c.applyCertificateServices(ctx); err != nil {
 		return err
 	}
-	if err := mode.configure(ctx, client); err != nil {
+	if err := c.mode.configure(ctx, client); err != nil {
 		return err
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)

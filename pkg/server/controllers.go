@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
@@ -22,35 +21,11 @@ import (
 //
 // Each name has its own Lease, so that during a rollout a replica that lacks the controller cannot block it.
 func (c *Config) addLeaderElected(name string, run func(context.Context)) error {
-	election, err := c.leaderElection(name)
-	if err != nil {
-		return err
-	}
-	manager, err := controllermanager.NewLeaderElected(election, run)
+	manager, err := controllermanager.NewLeaderElected(c.mode.leaderElection(name), run)
 	if err != nil {
 		return err
 	}
 	return c.addManager(name, manager)
-}
-
-// leaderElection locates the Lease for name. It returns nil if there can be no other replica.
-func (c *Config) leaderElection(name string) (*controllermanager.LeaderElectionConfig, error) {
-	if cluster := c.options.Cluster; cluster != nil {
-		host, err := loadKubeconfig(cluster.Kubeconfig)
-		if err != nil {
-			return nil, err
-		}
-		namespace, service := cluster.ServiceName()
-		return &controllermanager.LeaderElectionConfig{
-			ClientConfig: host, Namespace: namespace, Name: service + "-" + name, StorageChecks: c.backend.HealthChecks(),
-		}, nil
-	}
-	if c.options.Embedded() {
-		return nil, nil
-	}
-	return &controllermanager.LeaderElectionConfig{
-		ClientConfig: c.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name,
-	}, nil
 }
 
 // addManager ties a manager to the server's startup and shutdown.

@@ -27,7 +27,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	handler = c.capacity.Filter(handler, config.Serializer)
-	handler = c.withRevocationCheck(handler, config)
+	if c.certificates != nil {
+		handler = c.certificates.Filter(handler, config)
+	}
 	handler = flowcontrol.WithStalledListAbort(handler, config.FlowControl, serving.CloseConnection)
 	handler = flowcontrol.WithWatchSeatTimeout(handler)
 	handler = serving.WithConnectionLimit(handler, config.Serializer)

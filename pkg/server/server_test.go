@@ -29,6 +29,7 @@ import (
 	restclient "k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/pki/services"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -218,7 +219,7 @@ func TestCountIssuedHidesNothing(t *testing.T) {
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
-	if err := (&Config{certificates: &certificateServices{}}).extendCertificateEndpoints(storage); err != nil {
+	if err := new(services.Services).ExtendEndpoints(storage, nil); err != nil {
 		t.Fatal(err)
 	}
 	counting := reflect.TypeOf(storage[status])

@@ -29,7 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/gctuner"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 	"github.com/pinnace-io/pinnace/pkg/authz"
@@ -167,21 +167,10 @@ func (m standaloneMode) applyAuthentication(ctx context.Context) error {
 	config.Authentication.APIAudiences = o.APIAudiences
 	config.Authentication.RequestHeaderConfig = frontProxy
 	m.tasks = append(m.tasks, m.authenticator.Run)
-	m.applyRevocation(extraCA)
-	return nil
-}
-
-// applyRevocation rejects revoked client certificates, and replaces the administrator's if it is revoked.
-func (m standaloneMode) applyRevocation(extraCA dynamiccertificates.CAContentProvider) {
-	s := m.certificates
-	if s == nil {
-		return
+	if m.certificates != nil {
+		m.tasks = append(m.tasks, m.certificates.Enforce(config, m.pki, extraCA))
 	}
-	s.catalog.Own, s.clientCA, s.enforcer = m.pki.Ring, extraCA, revocation.NewEnforcer(s.revocations, m.Generic.SecureServing.ClientCA)
-	m.Generic.Authentication.Authenticator = s.enforcer.Authenticator(m.Generic.Authentication.Authenticator)
-	s.enforcer.KeysConfirmedAt = m.pki.KeysConfirmedAt
-	m.Generic.AddReadyzChecks(s.enforcer.ReadyCheck())
-	m.tasks = append(m.tasks, func(ctx context.Context) { m.pki.ReplaceRevokedAdmin(ctx, s.revocations) })
+	return nil
 }
 
 // applyAuthorization allows system:masters everything, and authorizes other users with RBAC and optional webhooks.
@@ -223,36 +212,51 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 	return nil
 }
 
-// addControllers runs the controllers that --controllers selects.
-func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) error {
-	config := controllermanager.Config{
+// leaderElection uses a Lease in this server's kube-system namespace. Embedded etcd allows only one replica.
+func (m standaloneMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
+	if m.options.Embedded() {
+		return nil
+	}
+	return &controllermanager.LeaderElectionConfig{ClientConfig: m.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name}
+}
+
+// newCSRControllers returns nil if --controllers selects none of them.
+func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.Controllers, error) {
+	config := pkicontrollers.StandaloneConfig{
 		ClientConfig: m.coreClientConfig(),
 		Informers:    m.Informers,
 		Enabled:      m.options.RunsController,
 		Authorizer:   func() authorizer.Authorizer { return m.Generic.Authorization.Authorizer }, // may be replaced until Complete
+		Replicated:   !m.options.Embedded(),
 		SignersFile:  m.options.SignersConfigFile,
 		CAs:          m.pki.Authorities(),
-		Authorities:  m.authoritiesConfig(),
-		Signing: signing.Options{
-			Dir:         filepath.Join(m.options.DataDir, signerCADir),
-			Believed:    m.trustedCAs,
-			Clock:       m.Clock,
-			Compromised: m.compromisedKeys(),
-		},
+		Signing:      signing.Options{Dir: filepath.Join(m.options.DataDir, signerCADir), Believed: m.trustedCAs, Clock: m.Clock},
 	}
-	if m.options.Embedded() { // there can be no other replica
+	if s := m.certificates; s != nil {
+		config.Authorities, config.Signing.Compromised = s.Authorities(), s.Compromised
+	}
+	return pkicontrollers.NewStandalone(ctx, config)
+}
+
+// addControllers runs the controllers that --controllers selects.
+func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) error {
+	csr, err := m.newCSRControllers(ctx)
+	if err != nil {
+		return fmt.Errorf("configuring controllers: %w", err)
+	}
+	config := controllermanager.Config{
+		ClientConfig: m.coreClientConfig(), Informers: m.Informers, Enabled: m.options.RunsController,
+		CSR: csr, LeaderElection: m.leaderElection("certificates"),
+	}
+	if election := config.LeaderElection; election == nil {
 		config.WaitForWrites = m.writes.Wait
 	} else {
-		config.LeaderElection = &controllermanager.LeaderElectionConfig{
-			ClientConfig:  m.loopbackConfig(),
-			Namespace:     metav1.NamespaceSystem,
-			CAFingerprint: m.pki.Ring().Origin,
-		}
-		if m.certificates != nil { // a replica that has missed the replacement of a key must not sign with it
-			config.LeaderElection.StorageChecks = []healthz.HealthChecker{m.certificates.enforcer.ReadyCheck()}
+		election.CAFingerprint = m.pki.Ring().Origin
+		if m.certificates != nil { // a replica that missed a key replacement must not sign with the old key
+			election.StorageChecks = []healthz.HealthChecker{m.certificates.ReadyCheck()}
 		}
 	}
-	manager, err := controllermanager.New(ctx, config)
+	manager, err := controllermanager.New(config)
 	if err != nil {
 		return fmt.Errorf("configuring controllers: %w", err)
 	}
@@ -260,10 +264,7 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 		return nil
 	}
 	if m.certificates != nil && m.options.RunsController(certificatesigning.Name) {
-		datadir.WarnIfCAsUnused(klog.FromContext(ctx), m.options.DataDir, func(authority string) bool {
-			_, loaded := m.certificates.catalog.Get(authority)
-			return loaded
-		})
+		datadir.WarnIfCAsUnused(klog.FromContext(ctx), m.options.DataDir, m.certificates.HasCA)
 	}
 	m.postStartHooks = append(m.postStartHooks, postStartHook{"start-controllers", manager.PostStartHook})
 	m.preShutdownHooks = append(m.preShutdownHooks, preShutdownHook{"release-leader-lease", manager.PreShutdownHook})

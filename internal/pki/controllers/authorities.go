@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package controllermanager
+package controllers
 
 import (
 	"context"
@@ -58,7 +58,7 @@ type AuthoritiesConfig struct {
 }
 
 // addAuthorities publishes and rotates the CAs on the replica that signs. controller has the mode's own fields.
-func (c *csrControllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
+func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err
 	}
@@ -73,13 +73,4 @@ func (c *csrControllers) addAuthorities(config AuthoritiesConfig, csrClient func
 	}
 	c.controllers = append(c.controllers, func(ctx context.Context, _ record.EventBroadcaster) { controller.Run(ctx) })
 	return nil
-}
-
-// addLocalAuthorities is addAuthorities for standalone mode.
-func (c Config) addLocalAuthorities(csr *csrControllers, config csrConfig) error {
-	controller := cacontroller.Controller{AdminExpiry: c.CAs.AdminExpiry, Stored: c.CAs.Stored, Propagation: singleReplicaPropagation}
-	if c.LeaderElection != nil {
-		controller.Propagation, controller.OwnStaleness = replicaPropagation, keyring.MaxStaleness
-	}
-	return csr.addAuthorities(c.Authorities, config.csrClient, controller)
 }

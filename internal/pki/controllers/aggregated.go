@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package controllermanager
+package controllers
 
 import (
 	"context"
@@ -35,15 +35,14 @@ type AggregatedConfig struct {
 	GroupVersion schema.GroupVersion
 	CSRClient    func(userAgent string) (rest.Interface, error)
 
-	SignersFile    string
-	Signing        signing.Options
-	Authorities    AuthoritiesConfig
-	LeaderElection *LeaderElectionConfig
+	SignersFile string
+	Signing     signing.Options
+	Authorities AuthoritiesConfig
 }
 
-// NewAggregated creates the CSR controllers and the pod certificate controller, which share a Lease in the host.
+// NewAggregated creates the CSR controllers and the pod certificate controller.
 // It creates the Secrets of generated CAs that do not exist yet.
-func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
+func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error) {
 	host := rest.CopyConfig(c.Host)
 	host.QPS = -1 // the number of workers and the Event limits bound the load
 	secretsClient, err := corev1client.NewForConfig(host)
@@ -65,7 +64,7 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
 	}
 	csr, err := newCSRControllers(ctx, csrConfig{
 		signers: signers, informer: informer, groupVersion: c.GroupVersion, csrClient: c.CSRClient,
-		core: host, enabled: func(string) bool { return true }, election: c.LeaderElection,
+		core: host, enabled: func(string) bool { return true },
 	})
 	if err != nil {
 		return nil, err
@@ -76,7 +75,8 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Manager, error) {
 		return nil, err
 	}
 	csr.controllers = append(csr.controllers, func(ctx context.Context, _ record.EventBroadcaster) { pods.Run(ctx) })
-	return &Manager{started: make(chan struct{}), controllers: []runFunc{informer.RunWithContext, csr.Run}, leaseReleased: csr.leaseReleased}, nil
+	csr.ownsInformer = true
+	return csr, nil
 }
 
 // isTakeover reports whether kube-controller-manager sees the same CSRs.

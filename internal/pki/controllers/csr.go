@@ -1,7 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package controllermanager
+// Package controllers assembles the controllers that issue certificates: the CSR approver, signer and cleaner, the CA
+// controller and the pod certificate signer. It also loads and reloads the signer configuration that they share.
+package controllers
 
 import (
 	"context"
@@ -12,9 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
-	clientscheme "k8s.io/client-go/kubernetes/scheme"
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -23,8 +23,6 @@ import (
 	"k8s.io/client-go/tools/record"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
-	"github.com/pinnace-io/pinnace/internal/renamedclient"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -35,17 +33,15 @@ func csrControllerNames() []string {
 	return []string{certificateapproval.Name, certificatesigning.Name, certificatecleaning.Name}
 }
 
-// csrControllers approve, sign and clean up CSRs. They share an informer, the signers and a leader election.
-type csrControllers struct {
+// Controllers is the set of enabled controllers. They share a CSR informer, the signers and a leader election.
+type Controllers struct {
 	signers  *signerLoader
 	informer cache.SharedIndexInformer
-	events   corev1client.EventsGetter
+	// ownsInformer is true if no informer factory starts the informer.
+	ownsInformer bool
+	events       corev1client.EventsGetter
 	// controllers create and run one controller each. They are called once per leadership term.
 	controllers []func(context.Context, record.EventBroadcaster)
-
-	// candidate and leaseReleased are nil without leader election.
-	candidate     *candidate
-	leaseReleased chan struct{}
 }
 
 // csrConfig is what the CSR controllers need in either mode.
@@ -61,22 +57,11 @@ type csrConfig struct {
 	// authorizer, if set, answers SubjectAccessReviews in place of core.
 	authorizer func() authorizer.Authorizer
 	enabled    func(controller string) bool
-	election   *LeaderElectionConfig
 }
 
-func (c Config) csrConfig() csrConfig {
-	native := certificatesv1.SchemeGroupVersion
-	return csrConfig{
-		signers: &signerLoader{
-			file: c.SignersFile, options: c.Signing, validateMode: validateStandalone, store: c.CAs, pollPeriod: caPollPeriod, catalog: c.Authorities.Catalog,
-		},
-		informer:     c.Informers.Certificates().V1().CertificateSigningRequests().Informer(),
-		groupVersion: native,
-		csrClient: func(controller string) (rest.Interface, error) {
-			return renamedclient.New(clientConfigFor(c.ClientConfig, controller), clientscheme.Codecs, native, native)
-		},
-		core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled, election: c.LeaderElection,
-	}
+// clientConfigFor gives each controller its own user agent, which identifies it in the audit log.
+func clientConfigFor(base *rest.Config, name string) *rest.Config {
+	return rest.AddUserAgent(rest.CopyConfig(base), name)
 }
 
 func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccessReviewInterface, error) {
@@ -92,15 +77,8 @@ func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccess
 	return client.SubjectAccessReviews(), nil
 }
 
-func validateStandalone(config *apissigners.Configuration) field.ErrorList {
-	if len(config.PodSigners) > 0 {
-		return field.ErrorList{field.Forbidden(field.NewPath("podSigners"), `a standalone server has no pods; use "pinnace aggregated"`)}
-	}
-	return nil
-}
-
-func newCSRControllers(ctx context.Context, config csrConfig) (_ *csrControllers, err error) {
-	c := &csrControllers{informer: config.informer, signers: config.signers}
+func newCSRControllers(ctx context.Context, config csrConfig) (_ *Controllers, err error) {
+	c := &Controllers{informer: config.informer, signers: config.signers}
 	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.WithoutManagers)); err != nil {
 		return nil, err
 	}
@@ -118,16 +96,10 @@ func newCSRControllers(ctx context.Context, config csrConfig) (_ *csrControllers
 			return nil, err
 		}
 	}
-	if config.election != nil {
-		if c.candidate, err = newCandidate(*config.election, c.lead); err != nil {
-			return nil, err
-		}
-		c.leaseReleased = make(chan struct{})
-	}
 	return c, nil
 }
 
-func (c *csrControllers) add(name string, config csrConfig) error {
+func (c *Controllers) add(name string, config csrConfig) error {
 	csrClient, err := config.csrClient(name)
 	if err != nil {
 		return err
@@ -161,22 +133,21 @@ func (c *csrControllers) add(name string, config csrConfig) error {
 	return nil
 }
 
-// Run runs the controllers whenever this replica is the leader, until ctx is done.
-func (c *csrControllers) Run(ctx context.Context) {
+// Run reloads the signers and exports their metrics on this replica until ctx is done. Meanwhile it calls elect, which
+// must call Lead whenever this replica is the leader and return when its context is done.
+func (c *Controllers) Run(ctx context.Context, elect func(context.Context)) {
 	defer certificaterequests.Shown().Show(c.informer, c.signers.current.Load)()
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { c.signers.Run(ctx) })
-	if c.candidate == nil {
-		c.lead(ctx)
-		return
+	if c.ownsInformer {
+		wg.Go(func() { c.informer.RunWithContext(ctx) })
 	}
-	defer close(c.leaseReleased)
-	c.candidate.Run(ctx)
+	wg.Go(func() { c.signers.Run(ctx) })
+	elect(ctx)
 }
 
-// lead runs the controllers for one leadership term.
-func (c *csrControllers) lead(ctx context.Context) {
+// Lead runs the controllers for one leadership term, until ctx is done.
+func (c *Controllers) Lead(ctx context.Context) {
 	// The broadcaster outlives ctx, because controllers record Events until they return.
 	events := record.NewBroadcaster(record.WithContext(context.WithoutCancel(ctx)))
 	defer events.Shutdown()

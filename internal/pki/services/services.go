@@ -1,0 +1,153 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package services assembles the components that back the pki.pinnace.dev API on every replica: certificate records,
+// revocations and CRLs. Package controllers has the components that run only on the leader.
+package services
+
+import (
+	"context"
+	"crypto"
+	"net"
+	"net/http"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/registry/rest"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/apiserver/pkg/server/healthz"
+	restclient "k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
+	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/revocation"
+	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
+	revocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
+)
+
+// Config configures Services. All fields are required.
+type Config struct {
+	// Group is the name under which pki.pinnace.dev is served, and CSRGroup the name of certificates.k8s.io.
+	Group, CSRGroup string
+	// ClientConfig returns a new loopback client config.
+	ClientConfig func() *restclient.Config
+	Etcd         revocation.Etcd
+	// EmbeddedEtcd is true if no other process writes to Etcd.
+	EmbeddedEtcd bool
+	// Retention is how long records and revocations are kept after their certificate expires.
+	Retention time.Duration
+	Clock     clock.PassiveClock
+}
+
+// Services holds the state that the endpoints, the signers and authentication share.
+type Services struct {
+	config      Config
+	catalog     *cacontroller.Catalog
+	records     certrecords.Client
+	revocations *revocation.Mirror
+	crls        *revocation.CRLs
+	cleaner     certrecords.Cleaner
+	// Enforce sets enforcer and clientCA in standalone mode. In aggregated mode, kube-apiserver authenticates clients.
+	enforcer *revocation.Enforcer
+	clientCA dynamiccertificates.CAContentProvider
+}
+
+// New creates the services. They need ExtendEndpoints, PostStartHook and RunCleaner to take full effect.
+func New(c Config) (*Services, error) {
+	s := &Services{config: c, catalog: &cacontroller.Catalog{}, revocations: revocation.NewMirror(c.EmbeddedEtcd)}
+	client, err := s.client("certificate-records")
+	if err != nil {
+		return nil, err
+	}
+	s.records = certrecords.Client{API: client.IssuedCertificates()}
+	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: c.Clock}
+	s.cleaner = certrecords.Cleaner{
+		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Retention: c.Retention, Clock: c.Clock,
+	}
+	return s, nil
+}
+
+func (s *Services) client(userAgent string) (pkiclient.Interface, error) {
+	return pkiclient.New(restclient.AddUserAgent(s.config.ClientConfig(), userAgent), s.config.Group)
+}
+
+// Authorities returns the configuration with which the signers publish their CAs.
+func (s *Services) Authorities() pkicontrollers.AuthoritiesConfig {
+	return pkicontrollers.AuthoritiesConfig{Catalog: s.catalog, Client: s.client}
+}
+
+// HasCA reports whether the named CA is loaded.
+func (s *Services) HasCA(name string) bool {
+	_, loaded := s.catalog.Get(name)
+	return loaded
+}
+
+// Compromised reports whether a key was revoked for keyCompromise, in which case the signers must refuse it.
+func (s *Services) Compromised(key crypto.PublicKey) bool { return s.revocations.Compromised(key) }
+
+// Enforce makes a standalone server reject revoked client certificates. Call it after authentication is configured.
+// extraCA is the CA from --client-ca-file, or nil. The returned task replaces the admin certificate if it is revoked.
+func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager, extraCA dynamiccertificates.CAContentProvider) (task func(context.Context)) {
+	s.catalog.Own, s.clientCA = ca.Ring, extraCA
+	s.enforcer = revocation.NewEnforcer(s.revocations, config.SecureServing.ClientCA)
+	s.enforcer.KeysConfirmedAt = ca.KeysConfirmedAt
+	config.Authentication.Authenticator = s.enforcer.Authenticator(config.Authentication.Authenticator)
+	config.AddReadyzChecks(s.ReadyCheck())
+	return func(ctx context.Context) { ca.ReplaceRevokedAdmin(ctx, s.revocations) }
+}
+
+// ReadyCheck fails while this replica may have missed a revocation or the retirement of a CA key. It requires Enforce.
+func (s *Services) ReadyCheck() healthz.HealthChecker { return s.enforcer.ReadyCheck() }
+
+// Filter wraps handler in the revocation check if Enforce was called.
+func (s *Services) Filter(handler http.Handler, config *genericapiserver.Config) http.Handler {
+	if s.enforcer == nil {
+		return handler
+	}
+	return s.enforcer.Filter(handler, config.Serializer, config.LongRunningFunc)
+}
+
+// ExtendEndpoints adds recording, revocation and CRLs to the generated endpoints of a group, if it has any of them. These
+// features need I/O, which strategies must not do.
+func (s *Services) ExtendEndpoints(storage map[string]rest.Storage, config *genericapiserver.Config) error {
+	const status, revocations = "certificatesigningrequests/status", "certificaterevocations"
+	c := s.config
+	if endpoint, ok := storage[status].(certificatesigningrequest.StatusEndpoint); ok {
+		storage[status] = certificatesigningrequest.CountIssued(certrecords.WithRecording(endpoint, s.records, s.revocations.CheckKey))
+	}
+	if endpoint, ok := storage[revocations].(*revocationstorage.REST); ok {
+		options, err := config.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: c.Group, Resource: revocations}, endpoint.New())
+		if err != nil {
+			return err
+		}
+		s.revocations.Open(c.Etcd, options)
+		storage[revocations] = revocation.Config{
+			Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Mirror: s.revocations,
+			ClientCA: s.clientCA, Authorizer: config.Authorization.Authorizer, Clock: c.Clock,
+		}.Endpoint(endpoint)
+		storage["certificateauthorities/crl"] = s.crls.Subresource(c.Group)
+	}
+	return nil
+}
+
+// PostStartHook starts to mirror and enforce revocations, and waits until they are loaded. A hook's context lasts until
+// requests have drained, so revocations keep taking effect during shutdown.
+func (s *Services) PostStartHook(ctx genericapiserver.PostStartHookContext) error {
+	go s.revocations.Run(ctx)
+	if s.enforcer != nil {
+		go s.enforcer.Run(ctx)
+	}
+	s.revocations.WaitLoaded(ctx)
+	return nil
+}
+
+// RunCleaner deletes expired records and revocations until ctx is done.
+func (s *Services) RunCleaner(ctx context.Context) { s.cleaner.Run(ctx) }
+
+// ServeCRLs serves the CRLs over plain HTTP until ctx is done.
+func (s *Services) ServeCRLs(ctx context.Context, listener net.Listener) { s.crls.Serve(ctx, listener) }
