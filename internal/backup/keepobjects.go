@@ -18,31 +18,26 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 )
 
 // The resources that a restore keeps.
 const (
-	revocations  = "certificaterevocations"
-	records      = "issuedcertificates"
-	authorities  = "certificateauthorities"
+	revocations  = etcdkeys.Revocations
+	records      = etcdkeys.Records
+	authorities  = etcdkeys.Authorities
 	trustBundles = "clustertrustbundles"
 )
 
 // encryptedValue matches the provider and the name of the key in a value that is encrypted at rest.
 var encryptedValue = regexp.MustCompile(`^k8s:enc:[a-z]+:v\d+:[^:]*`)
 
-// resourceOf returns the resource of an etcd key under any prefix and group suffix, or "" unless it is kept.
+// resourceOf returns the resource of an etcd key, or "" if a restore does not keep that resource.
 func resourceOf(key string) string {
-	parent := path.Dir(key)
-	switch resource := path.Base(parent); resource {
-	case revocations, records, authorities:
-		if strings.HasPrefix(path.Base(path.Dir(parent)), "pki.") {
-			return resource
-		}
-	case trustBundles:
-		return resource
+	if path.Base(path.Dir(key)) == trustBundles {
+		return trustBundles
 	}
-	return ""
+	return etcdkeys.Resource(key)
 }
 
 // publishes reports whether an object publishes the keys of a CA for which the replaced data is at least as new. Only

@@ -83,7 +83,7 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 		}
 		as := group.GroupVersion()
 		if o.GroupSuffix != "" {
-			as.Group = withGroupSuffix(as.Group, o.GroupSuffix)
+			as.Group = kubegroups.WithSuffix(as.Group, o.GroupSuffix)
 		} else if local, err := servedByCluster(ctx, client, as); err != nil {
 			return fmt.Errorf("querying %s for the APIService of %s: %w", m.cluster.Host, as, err)
 		} else if local {
@@ -105,9 +105,7 @@ func (m aggregatedMode) selectPKIGroup(group registry.Group) {
 		return
 	}
 	as := group.GroupVersion()
-	if suffix := m.options.Cluster.GroupSuffix; suffix != "" {
-		as.Group = "pki." + suffix
-	}
+	as.Group = kubegroups.WithSuffix(as.Group, m.options.Cluster.GroupSuffix)
 	m.Groups, m.Served = append(m.Groups, group), append(m.Served, scheme.Served{Group: group.Group, As: as})
 }
 
@@ -294,16 +292,6 @@ func loadKubeconfig(path string) (*rest.Config, error) {
 		return nil, fmt.Errorf("--kubeconfig: %w", err)
 	}
 	return config, nil
-}
-
-// withGroupSuffix renames a Kubernetes group, such as certificates.k8s.io to certificates.pinnace.dev. Out-of-tree
-// groups keep their names.
-func withGroupSuffix(group, suffix string) string {
-	if !kubegroups.Contains(group) {
-		return group
-	}
-	first, _, _ := strings.Cut(group, ".")
-	return first + "." + suffix
 }
 
 // checkCRDConflict fails if the cluster serves a version of an out-of-tree group, which --api-group-suffix does not rename.

@@ -355,15 +355,6 @@ func TestKeysOfResources(t *testing.T) {
 	}
 }
 
-func TestWithGroupSuffix(t *testing.T) {
-	t.Parallel()
-	for group, want := range map[string]string{"certificates.k8s.io": "certificates.pinnace.dev", "apps": "apps.pinnace.dev", "fleet.example.com": "fleet.example.com"} {
-		if got := withGroupSuffix(group, "pinnace.dev"); got != want {
-			t.Errorf("%s becomes %s, want %s", group, got, want)
-		}
-	}
-}
-
 // An unknown resource is an error, and does not fall back to the default storage.
 func TestRESTOptionsOfTheBackend(t *testing.T) {
 	t.Parallel()

@@ -54,29 +54,54 @@ func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.Is
 		}
 		return []pkiv1alpha1.IssuedCertificate{*record}, nil
 	}
-	var found []pkiv1alpha1.IssuedCertificate
-	for record, err := range c.Scan(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial)) {
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, *record)
-	}
-	return found, nil
+	return c.search(ctx, fields.OneTermEqualSelector("spec.serialNumber", serial), 0, func(*pkiv1alpha1.IssuedCertificate) bool { return true })
 }
 
-// FindFingerprint returns the record whose certificate has a SHA-1 or SHA-256 fingerprint, formatted like a serial number,
-// or nil.
+// FindFingerprint returns the record of the certificate with the given SHA-1 or SHA-256 fingerprint, or nil. The
+// fingerprint must be formatted like a serial number.
 func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1alpha1.IssuedCertificate, error) {
 	matches := func(sum []byte) bool { return certid.Serial(new(big.Int).SetBytes(sum)) == fingerprint }
-	for record, err := range c.Scan(ctx, fields.Everything()) {
+	found, err := c.search(ctx, fields.Everything(), 1, func(record *pkiv1alpha1.IssuedCertificate) bool {
+		short, long := sha1.Sum(record.Spec.Certificate), sha256.Sum256(record.Spec.Certificate)
+		return matches(short[:]) || matches(long[:])
+	})
+	if len(found) == 0 {
+		return nil, err
+	}
+	return &found[0], nil
+}
+
+// FindSameKey returns the other recorded certificates that have the same public key as certificate and are unexpired at now.
+func (c Client) FindSameKey(ctx context.Context, certificate *x509.Certificate, now time.Time) (others []*x509.Certificate, _ error) {
+	key := certificate.RawSubjectPublicKeyInfo
+	// Searching the bytes first saves parsing every certificate.
+	candidates, err := c.search(ctx, fields.Everything(), 0, func(record *pkiv1alpha1.IssuedCertificate) bool {
+		return !now.After(record.Spec.NotAfter.Time) && bytes.Contains(record.Spec.Certificate, key)
+	})
+	for _, record := range candidates {
+		other, err := x509.ParseCertificate(record.Spec.Certificate)
+		if err == nil && bytes.Equal(other.RawSubjectPublicKeyInfo, key) && !bytes.Equal(other.RawTBSCertificate, certificate.RawTBSCertificate) {
+			others = append(others, other)
+		}
+	}
+	return others, err
+}
+
+// search scans for records that satisfy selector and match. It stops after limit results, unless limit is 0.
+func (c Client) search(
+	ctx context.Context, selector fields.Selector, limit int, match func(*pkiv1alpha1.IssuedCertificate) bool,
+) (found []pkiv1alpha1.IssuedCertificate, _ error) {
+	for record, err := range c.Scan(ctx, selector) {
 		if err != nil {
 			return nil, err
 		}
-		if short, long := sha1.Sum(record.Spec.Certificate), sha256.Sum256(record.Spec.Certificate); matches(short[:]) || matches(long[:]) {
-			return record, nil
+		if match(record) {
+			if found = append(found, *record); len(found) == limit {
+				break
+			}
 		}
 	}
-	return nil, nil
+	return found, nil
 }
 
 // LastExpiry returns when the last unrevoked certificate of a CA key expires, or the zero time if there is none.

@@ -4,14 +4,12 @@
 package revocation
 
 import (
-	"bytes"
 	"context"
 	"crypto/x509"
 	"fmt"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/warning"
 
@@ -29,7 +27,7 @@ func (c *creation) revokeKey(ctx context.Context, first target) error {
 		warning.AddWarning(ctx, "", "the key of this serial number is unknown, so its other certificates stay valid; revoke the certificate file instead")
 		return nil
 	}
-	others, err := c.config.otherCertificates(ctx, first.chain[0])
+	others, err := c.config.Records.FindSameKey(ctx, first.chain[0], c.config.Clock.Now())
 	if err != nil {
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("certificate %s is revoked, but other certificates of its key may be valid; repeat the request: %v",
 			first.status.SerialNumber, err))
@@ -61,25 +59,6 @@ func (c *creation) revokeKey(ctx context.Context, first target) error {
 				first.status.SerialNumber, strings.Join(forbidden, ", ")))
 	}
 	return nil
-}
-
-// otherCertificates returns the recorded, unexpired certificates that have the same key as a certificate.
-func (c Config) otherCertificates(ctx context.Context, of *x509.Certificate) (others []*x509.Certificate, _ error) {
-	now := c.Clock.Now()
-	for record, err := range c.Records.Scan(ctx, fields.Everything()) {
-		if err != nil {
-			return nil, err
-		}
-		// Searching the bytes first saves parsing every certificate.
-		if now.After(record.Spec.NotAfter.Time) || !bytes.Contains(record.Spec.Certificate, of.RawSubjectPublicKeyInfo) {
-			continue
-		}
-		other, err := x509.ParseCertificate(record.Spec.Certificate)
-		if err == nil && bytes.Equal(other.RawSubjectPublicKeyInfo, of.RawSubjectPublicKeyInfo) && !bytes.Equal(other.RawTBSCertificate, of.RawTBSCertificate) {
-			others = append(others, other)
-		}
-	}
-	return others, nil
 }
 
 // CheckKey returns an error if a certificate's key is compromised, or if this replica cannot rule that out.

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"strings"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -19,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
@@ -43,7 +43,7 @@ type store struct {
 func newStore(client Etcd, options generic.RESTOptions) store {
 	config := options.StorageConfig
 	s := store{
-		Etcd: client, prefix: path.Join("/", cmp.Or(config.Prefix, etcd.DefaultPrefix), options.ResourcePrefix) + "/",
+		Etcd: client, prefix: etcdkeys.Prefix(cmp.Or(config.Prefix, etcd.DefaultPrefix), options.ResourcePrefix),
 		codec: config.Codec, transformer: config.Transformer,
 	}
 	if s.transformer == nil {
