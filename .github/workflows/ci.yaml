@@ -46,6 +46,7 @@ jobs:
         go-version: "1.26"
         cache-dependency-path: "**/go.sum"
     - run: make test-extended
+    - run: make verify-darwin
 
   e2e:
     runs-on: ubuntu-24.04
