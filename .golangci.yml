@@ -9,7 +9,7 @@ formatters:
     - gofmt
   settings:
     gci:
-      # Standard library, others, ours.
+      # Standard library, dependencies, this module.
       sections:
         - standard
         - default
@@ -88,24 +88,24 @@ linters:
         - name: package-comments
 
     staticcheck:
-      checks: ["all", "-ST1000", "-ST1003", "-ST1020", "-ST1021", "-ST1022", "-QF1008"]  # revive looks at comments; SetDefaults_X is a convention of defaulter-gen
+      checks: ["all", "-ST1000", "-ST1003", "-ST1020", "-ST1021", "-ST1022", "-QF1008"]  # revive checks comments; SetDefaults_X is a convention of defaulter-gen
 
   exclusions:
     generated: strict
     presets:
-      - std-error-handling  # what Close, Print and their like return: nobody could do anything about it
+      - std-error-handling  # errors from Close, Print and similar calls are not actionable
     rules:
-      # A table of cases is long and reads well; the same check over several subjects is a function.
+      # Tables of test cases are long.
       - path: _test\.go$
         linters: [funlen]
-      # Flags of tests, and what all tests of a package share, have no other place.
+      # Test flags and fixtures that a package shares must be global.
       - path: _test\.go$
         linters: [gochecknoglobals]
-      # Tests send what old clients send.
+      # Tests cover deprecated APIs.
       - path: _test\.go$
         text: SA1019
         linters: [staticcheck]
-      # Programs, as opposed to packages, begin a context; so does TestMain.
+      # main and TestMain create the root context.
       - path: (^cmd/.*main\.go|main_test\.go)$
         linters: [forbidigo]
 

@@ -9,7 +9,7 @@ ARG GO_IMAGE=golang:1.26
 FROM --platform=$BUILDPLATFORM ${GO_IMAGE} AS build
 WORKDIR /src
 
-# Modules first: they change less often than the code.
+# Modules change less often than the code, so they get their own layer.
 COPY go.mod go.sum ./
 RUN --mount=type=cache,target=/go/pkg/mod go mod download
 
@@ -22,7 +22,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
 # The scratch image has no mkdir.
 RUN mkdir -p /out/data /out/tmp && chmod 0700 /out/data && chmod 1777 /out/tmp
 
-# Nothing but the binary: no shell, no package to keep patched.
+# The image has no shell and no packages to patch.
 FROM scratch
 # For webhooks and other servers whose certificates come from public CAs.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/

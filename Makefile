@@ -8,8 +8,8 @@ SHELL := /usr/bin/env bash
 # Data directory and additional server flags for "make run".
 DATA_DIR ?= ./.pinnace
 RUN_FLAGS ?=
-# Packages and go test flags for "make test".
-PACKAGES ?= ./...
+# Packages for "make test", which then includes their slow tests, and flags for go test.
+PACKAGES ?=
 TEST_FLAGS ?=
 # Set to true to fail when a test is skipped for a missing prerequisite.
 FAIL_ON_SKIP ?= false
@@ -29,9 +29,12 @@ FUZZ_EACH ?= 30s
 FUZZ_IN ?= cmd pkg internal
 # Stripping symbols makes the binary a third smaller and does not affect stack traces.
 LDFLAGS ?= -s -w
-# gRPC tracing uses templates, which stop the linker from dropping unused methods: another third of the binary.
-TAGS ?= grpcnotrace
+# Build tags for "make build". With none, it shares compiled packages with the tests. Releases and benchmarks use grpcnotrace:
+# gRPC tracing uses templates, which stop the linker from dropping unused methods, another third of the binary.
+TAGS ?=
 IMAGE ?= pinnace:dev
+# Where "make publish-image" and "make publish-chart" push, such as registry.example.com/team.
+REGISTRY ?=
 # Platforms for "make dist": empty for the host, "all", or a list such as "linux/arm64 darwin/arm64".
 PLATFORMS ?=
 # Set VERSION or REVISION to override what hack/version.sh derives from git.
@@ -61,6 +64,16 @@ image: ## Build the container image (IMAGE)
 dist: ## Write release archives and checksums to dist/; PLATFORMS=all cross-compiles
 	hack/dist.sh $(PLATFORMS)
 
+.PHONY: chart
+chart: ## Write the Helm chart to dist/, with the image in REGISTRY as its default
+	REGISTRY=$(REGISTRY) hack/release.sh chart
+
+.PHONY: publish-image publish-chart
+publish-image: ## Build the image for amd64 and arm64, and push it to REGISTRY
+	REGISTRY=$(REGISTRY) hack/release.sh publish-image
+publish-chart: chart ## Push the Helm chart to REGISTRY
+	REGISTRY=$(REGISTRY) hack/release.sh publish-chart
+
 .PHONY: clean
 clean: ## Remove build output and the data in ./.pinnace
 	rm -rf bin dist .pinnace
@@ -68,8 +81,12 @@ clean: ## Remove build output and the data in ./.pinnace
 ##@ Tests
 
 .PHONY: test
-test: ## Run the tests and list any that were skipped; TEST_FLAGS=-race detects races
-	@go run ./hack/testrunner --packages='$(PACKAGES)' --modules=hack/bench --fail-on-skip=$(FAIL_ON_SKIP) -- $(TEST_FLAGS)
+test: ## Run the quick tests of every package and the README's commands, or all tests of PACKAGES
+	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh '$(or $(PACKAGES),$(if $(filter true,$(FAIL_ON_SKIP)),all,quick))' $(TEST_FLAGS)
+
+.PHONY: test-all
+test-all: ## Run all tests and the coverage gate, and list skipped tests; TEST_FLAGS=-race detects races
+	@FAIL_ON_SKIP=$(FAIL_ON_SKIP) hack/test.sh all $(TEST_FLAGS)
 
 .PHONY: test-extended
 test-extended: ## Run the installation test, conformance and fuzzing, each of which needs a build of its own
@@ -123,12 +140,13 @@ robustness: build kube-binaries ## Check consistency and trust under crashes, pa
 	go -C test/robustness test -vet=off -count=1 -v -parallel=6 -timeout=50m . $(TEST_FLAGS)
 
 .PHONY: cover
-cover: ## Report coverage of pkg/registry and pkg/apis; fail below 90%
-	hack/cover.sh
+cover: ## Report unit test coverage of the registries, API types and PKI; fail below the minimum
+	@hack/test.sh cover $(TEST_FLAGS)
 
 ##@ Benchmarks (run on an idle machine)
 
 .PHONY: bench-tool
+bench-tool: TAGS = grpcnotrace
 bench-tool: build
 	go -C hack/bench build -o ../../bin/bench .
 
@@ -179,7 +197,7 @@ bench-growth: bench-tool kube-binaries ## Measure scaling with objects and watch
 ##@ Checks and generators
 
 .PHONY: verify
-verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-examples verify-compat verify-vet verify-lint ## Run all checks except verify-allocs
+verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-examples verify-compat verify-vet verify-lint ## Run the checks below, except verify-allocs, verify-darwin and verify-vulnerabilities
 
 .PHONY: update
 update: update-codegen update-examples update-boilerplate update-mod update-fmt update-cli-reference ## Regenerate code and docs, add license headers, tidy modules and format
@@ -227,6 +245,13 @@ update-lint: ## Apply golangci-lint's automatic fixes
 .PHONY: verify-vet
 verify-vet: ## Run go vet on all modules
 	hack/verify-vet.sh
+
+# Not part of "verify": one recompiles all dependencies, and the other needs the network.
+.PHONY: verify-darwin verify-vulnerabilities
+verify-darwin: ## Compile all code and tests for macOS
+	hack/verify-darwin.sh
+verify-vulnerabilities: ## Check the binaries' reachable code against the Go vulnerability database (VULN_DB)
+	go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 $(if $(VULN_DB),-db=$(VULN_DB)) ./cmd/...
 
 .PHONY: verify-compat update-compat
 verify-compat: ## Check the Go API, flags and stored data against the last release

@@ -2,32 +2,36 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Prints the coverage of the hand-written code of pkg/registry and pkg/apis by package, and fails where the whole is
-# under the minimum. A test counts for what it reaches in these two trees, in whichever package it is.
+# Prints the coverage of hand-written code by package, from the profile that hack/test.sh writes, and fails if a tree is
+# below its minimum. A statement counts as covered if the unit tests of any of these trees reach it.
 
 source "$(dirname "$0")/lib.sh"
 
-minimum=${MINIMUM:-90}
-profile=bin/cover.out
-mkdir -p bin
-run go test -coverprofile="$profile" -coverpkg=./pkg/registry/...,./pkg/apis/... ./pkg/registry/... ./pkg/apis/... >&2
+minimums="pkg/apis,pkg/registry=${MINIMUM:-90} internal/pki/ca=75 internal/pki/cli/enrollment=75 internal/pki/records=75 internal/pki/revocation=75"
 
-# A line of the profile is "file:from,to statements count"; every test binary repeats all of them.
-awk -v minimum="$minimum" '
+# A line of the profile is "file:from,to statements count". Every test binary repeats all of them.
+awk -v minimums="$minimums" -v module="$(go list -m)/" '
   NR == 1 || $1 ~ /\/zz_generated\.[^\/]*:/ { next }
   { statements[$1] = $2; if ($3 > 0) covered[$1] = 1 }
   END {
     for (block in statements) {
-      package = block
+      package = substr(block, length(module) + 1)
       sub(/\/[^\/]*$/, "", package)
-      all[package] += statements[block]; total += statements[block]
-      if (block in covered) { hit[package] += statements[block]; totalHit += statements[block] }
+      all[package] += statements[block]
+      if (block in covered) hit[package] += statements[block]
     }
-    if (total == 0) { print "the coverage profile is empty" > "/dev/stderr"; exit 1 }
     for (package in all) printf "%6.1f %%  %5d  %s\n", 100 * hit[package] / all[package], all[package], package | "sort -k4"
     close("sort -k4")
-    share = 100 * totalHit / total
-    printf "%6.1f %%  %5d  %s\n", share, total, "hand-written statements in pkg/registry and pkg/apis"
-    if (share < minimum) { printf "coverage is below %s %%\n", minimum > "/dev/stderr"; exit 1 }
+    count = split(minimums, gates, " ")
+    for (i = 1; i <= count; i++) {
+      split(gates[i], gate, "=")
+      trees = gate[1]; gsub(/,/, "|", trees)
+      total = reached = 0
+      for (package in all) if (package ~ "^(" trees ")(/|$)") { total += all[package]; reached += hit[package] }
+      share = total ? 100 * reached / total : 0
+      printf "%s: %.1f %% of %d statements in %s (minimum %d %%)\n", share < gate[2] ? "FAIL" : "ok", share, total, gate[1], gate[2]
+      if (share < gate[2]) failed = 1
+    }
+    exit failed
   }
-' "$profile"
+' "$1"

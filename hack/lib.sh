@@ -2,28 +2,28 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# What the scripts of this folder share. It's sourced, and leaves the shell in the root of the module.
+# Functions for the scripts in this directory. Sourcing this file changes to the repository root.
 
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-# run shows a command in a form that can be pasted, and runs it.
+# run prints a command with shell quoting, and runs it.
 run() {
   printf '%% %s\n' "$(printf '%q ' "$@")" >&2
   "$@"
 }
 
-# stale ends a verify script: it says what is wrong, and which command fixes it.
+# stale prints a problem and the command that fixes it, and exits.
 stale() {
   printf '\n%s\nTo fix: %s\n' "$1" "$2" >&2
   exit 1
 }
 
-# changes_nothing ends a verify script if the update script of a name would write something. It works on a copy of the module: a check changes nothing.
+# changes_nothing exits if the named update script would change a file. It runs the script on a copy of the repository.
 changes_nothing() {
   local temporary
   temporary=$(mktemp -d)
-  # shellcheck disable=SC2064 # the variable is gone by then
+  # shellcheck disable=SC2064 # the local variable must be expanded now
   trap "rm -rf '$temporary'" EXIT
   mkdir "$temporary/before"
   tar --exclude=./.git --exclude=./bin --exclude=./dist --exclude=./.pinnace -cf - . | tar -xf - -C "$temporary/before"
@@ -34,8 +34,8 @@ changes_nothing() {
   fi
 }
 
-# find_files prints those of the module's files whose names match a pattern of find, each followed by a zero byte. Left
-# out is what isn't written here: build output, data, and test data.
+# find_files prints the files that match a find expression, separated by NUL bytes. It omits build output, data
+# directories and testdata.
 find_files() {
   find . \( -path ./.git -o -path ./bin -o -path ./dist -o -path ./.pinnace -o -name testdata \) -prune -o -type f \( "$@" \) -print0
 }
@@ -53,15 +53,16 @@ code_modules() {
   modules | grep -vx hack/tools
 }
 
-# golangci_lint runs the linter pinned in hack/tools/go.mod on every module. The first call builds it, which takes minutes.
+# tool prints the path of a program pinned in hack/tools/go.mod. The first call builds it, which can take minutes.
+tool() {
+  go -C hack/tools tool -n "$1"
+}
+
+# golangci_lint runs the linter on every module.
 golangci_lint() {
-  local version binary module flags status=0
-  version=$(go -C hack/tools list -m -f '{{.Version}}' github.com/golangci/golangci-lint/v2)
-  binary=$PWD/bin/tools/golangci-lint-$version-$(go env GOVERSION)
-  if [[ ! -x $binary ]]; then
-    echo "building golangci-lint $version (first run only)" >&2
-    go -C hack/tools build -o "$binary" github.com/golangci/golangci-lint/v2/cmd/golangci-lint || return
-  fi
+  local binary module flags status=0
+  echo "preparing golangci-lint (several minutes the first time)" >&2
+  binary=$(tool golangci-lint) || return
   for module in $(code_modules); do
     flags=("--config=$PWD/.golangci.yml")
     # The type-aware linters would analyze most of Kubernetes for the one file in hack/kube. verify-vet.sh covers it.

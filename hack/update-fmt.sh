@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Formats Go code with gofmt, and its imports in three groups: standard library, others, ours.
+# Formats Go code with gofmt, and groups its imports: standard library, dependencies, this module.
 
 source "$(dirname "$0")/lib.sh"
 

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Fails if a Go file doesn't begin with the header and an empty line, or if a script or build file names no licence.
+# Fails if a Go file, script or build file lacks the license header.
 
 source "$(dirname "$0")/lib.sh"
 
@@ -10,7 +10,7 @@ header=hack/boilerplate/boilerplate.go.txt
 lines=$(wc -l <"$header")
 bad=0
 while IFS= read -r -d '' file; do
-  # The examples show what an author gets, and registry-gen adds no header to an author's files.
+  # The examples must match the output of registry-gen init, which has no license header.
   [[ $file == ./examples/* ]] && grep -q '^// Code generated .* DO NOT EDIT\.$' "$file" && continue
   if ! cmp -s <(cat "$header" && echo) <(head -n "$((lines + 1))" "$file"); then
     echo "missing header: $file" >&2

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Fails if generated code isn't what its generators write.
+# Fails if generated code is out of date.
 
 source "$(dirname "$0")/lib.sh"
 

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Fails if the generated code of the examples isn't what the generators write.
+# Fails if the generated code of the examples is out of date.
 
 source "$(dirname "$0")/lib.sh"
 

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Fails if Go code isn't formatted as "make update-fmt" does it.
+# Fails if "make update-fmt" would change a file.
 
 source "$(dirname "$0")/lib.sh"
 

@@ -2,17 +2,16 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Builds kube-apiserver, kube-controller-manager, kubelet, kubectl and etcd at the versions in go.mod beside this file, into
-# bin/kube (or the directory in the first argument): the layout that KUBEBUILDER_ASSETS names. Where that variable is set
-# nothing is built, and the binaries there have to be of the same version of Kubernetes: others give other answers. A binary
-# that is up to date is built again in seconds, from Go's cache. ONLY=kubectl builds a single binary.
+# Builds kube-apiserver, kube-controller-manager, kubelet, kubectl and etcd at the versions in hack/kube/go.mod, into bin/kube
+# or the directory in the first argument. ONLY=kubectl builds a single binary. If KUBEBUILDER_ASSETS is set, it only checks
+# that the binaries there have the same Kubernetes version, because the tests compare exact responses.
 
 set -euo pipefail
 cd "$(dirname "$0")"
-# Not by "go list -m", which may have to download modules.
+# "go list -m" could download modules.
 kubernetes=$(awk '$1 == "k8s.io/kubernetes" { print $2 }' go.mod)
 
-# check asks a binary for its version: the arguments are a name and what makes it tell.
+# check exits unless the named binary, run with the remaining arguments, prints the expected version.
 check() {
   local name=$1 version
   version=$("$KUBEBUILDER_ASSETS/$name" "${@:2}" | sed -nE '1s/.*(v[0-9]+\.[^ ]*).*/\1/p') || true
@@ -41,14 +40,13 @@ out=$(mkdir -p "${1:-../../bin/kube}" && cd "${1:-../../bin/kube}" && pwd)
 etcd=$(go list -m -f '{{.Version}}' go.etcd.io/etcd/server/v3)
 minor=${kubernetes#v1.}
 stamp=k8s.io/component-base/version
-# What a release of Kubernetes says of itself, as far as it can be known here. kube-apiserver derives its compatibility
-# version from it.
+# kube-apiserver derives its compatibility version from the stamped version.
 ldflags="-s -w -X $stamp.gitVersion=$kubernetes -X $stamp.gitMajor=1 -X $stamp.gitMinor=${minor%%.*} -X $stamp.gitTreeState=clean"
 
-# What a release is built with: without the last the linker keeps every method (hack/lib/golang.sh of Kubernetes).
+# The tags of a Kubernetes release build. Without grpcnotrace, the linker keeps every method.
 tags=selinux,notest,grpcnotrace
 
-# build shows the packages as they are compiled, as a count and the last name: "go build -v" prints one a line.
+# build compiles one binary, and reports progress every 100 packages.
 build() {
   local name=$1 package=$2 version=$3 started=$SECONDS
   [[ ${ONLY:-$name} == "$name" ]] || return 0

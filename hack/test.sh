@@ -1,0 +1,118 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: 2026 The Pinnace Authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Runs the tests with gotestsum. docs/development/testing.md describes the modes.
+#
+# Usage: hack/test.sh quick|all|cover|PACKAGES [go test flags]
+# FAIL_ON_SKIP=true fails the run if a test is skipped for a missing prerequisite.
+
+source "$(dirname "$0")/lib.sh"
+
+mode=$1
+shift
+results=$PWD/bin/test/results
+status=0
+
+# The coverage gate applies to these packages; see hack/cover.sh.
+covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/...)
+# With -race, "all" detects races in these packages. In the others, the tests are sequential or the server is a subprocess,
+# so the detector would only multiply their time.
+concurrent=(
+  ./test/integration/{aggregated,apimachinery,auth,certificates,csr,daemonset}
+  ./pkg/{server,etcd,controllers,envtest,authn,authz,follow,pki}/...
+  ./internal/{apiserver,aggregated,backup,configfiles,controllermanager,etcd,gctuner,pki}/...
+)
+# These tests send requests that exceed the server's timeout under the race detector.
+too_slow_for_race='^TestDaemonSetManagedFieldsTooLong$'
+
+# go_test runs go test with the arguments after the first, which names its results file.
+go_test() {
+  local name=$1 hide=none
+  shift
+  [[ $mode == quick ]] && hide=skipped
+  # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
+  "$gotestsum" --format=pkgname --format-hide-empty-pkg --format-icons=text --hide-summary="$hide" --jsonfile="$results/$name.json" -- \
+    -vet=off -timeout=30m -p="$((cpus > 4 ? cpus : 4))" -parallel="$((cpus > 8 ? cpus : 8))" "$@" || status=1
+}
+
+# except prints the packages that match the patterns before "--" and none of those after it, in order.
+except() {
+  local wanted=()
+  while [[ $1 != -- ]]; do wanted+=("$1") && shift; done
+  go list "${wanted[@]}" | grep -Fxv -f <(go list "${@:2}")
+}
+
+build_binary() {
+  [[ -z ${PINNACE_TEST_BINARY:-} ]] || return 0
+  # The path is fixed because it is part of the key of cached test results.
+  export PINNACE_TEST_BINARY=$PWD/bin/test/pinnace
+  echo "Building bin/test/pinnace (several minutes with an empty build cache)"
+  go build -ldflags='-s -w' -o "$PINNACE_TEST_BINARY" ./cmd/pinnace
+}
+
+test_covered() {
+  go_test cover -coverprofile=bin/cover.out -coverpkg="$(IFS=, && echo "${covered[*]}")" "${covered[@]}" "$@"
+  hack/cover.sh bin/cover.out || status=1
+}
+
+test_all() {
+  local flag plain=() race=false skip=$too_slow_for_race rest
+  for flag; do
+    if [[ $flag == -race ]]; then race=true; else plain+=("$flag"); fi
+    if [[ $flag == -skip=* ]]; then skip+="|${flag#*=}"; fi
+  done
+  set -- ${plain[@]+"${plain[@]}"}
+  test_covered "$@"
+  # Packages start in the order given. The slow ones go first, so that the others run while they wait.
+  rest=(./test/... ./internal/testing/parity ./... -- "${covered[@]}")
+  if $race; then
+    go_test race -race "${concurrent[@]}" "$@" -skip="$skip"
+    go_test slow -run="$too_slow_for_race" ./test/integration/daemonset "$@"
+    rest+=("${concurrent[@]}")
+  fi
+  # shellcheck disable=SC2046 # import paths have no spaces
+  go_test rest $(except "${rest[@]}") "$@"
+  (cd hack/bench && go_test bench ./... "$@" && exit "$status") || status=1
+}
+
+# unexpected_skips prints the skipped tests, except fuzz inputs and those whose message starts with "not applicable:".
+unexpected_skips() {
+  awk '
+    !match($0, /"Package":"[^"]*","Test":"([^"\\]|\\.)*"/) { next }
+    { test = substr($0, RSTART, RLENGTH) }
+    /: not applicable:/ { exempt[test] = 1 }
+    /"Action":"skip"/ && !(test in exempt) && test !~ /"Test":"Fuzz[^"]*\// { print "  " test }
+  ' "$results"/*.json
+}
+
+cpus=$(getconf _NPROCESSORS_ONLN)
+gotestsum=$(tool gotestsum)
+# The kubectl of "make kube-binaries" is the fallback for machines that have none.
+PATH=$PATH:$PWD/bin/kube
+rm -rf "$results" && mkdir -p "$results"
+
+case $mode in
+quick)
+  build_binary
+  go_test quick -short ./test/integration/docs ./cmd/... ./pkg/... ./internal/... ./hack/... "$@"
+  echo 'This was the quick run. "make kube-binaries test-all" adds the slow tests and the integration suites.'
+  exit "$status"
+  ;;
+all)
+  build_binary
+  test_all "$@"
+  ;;
+cover) test_covered "$@" ;;
+*)
+  # shellcheck disable=SC2086 # several patterns
+  go_test selected $mode "$@"
+  ;;
+esac
+
+skips=$(unexpected_skips)
+if [[ -n $skips ]]; then
+  printf '\nSkipped for a missing prerequisite (see docs/development/testing.md):\n%s\n' "$skips"
+  [[ ${FAIL_ON_SKIP:-false} == false ]] || status=1
+fi
+exit "$status"
