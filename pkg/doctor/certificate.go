@@ -21,47 +21,47 @@ import (
 	"k8s.io/client-go/util/cert"
 )
 
-// dialTimeout is how long the attempt to reach Pinnace without kube-apiserver may take: most often there is no way.
+// dialTimeout limits direct connections to Pinnace. It is short because the Service is usually unreachable from outside the cluster.
 const dialTimeout = 2 * time.Second
 
-// certificate looks whether kube-apiserver trusts what Pinnace shows it, and for how long.
-func certificate(ctx context.Context, v *visit) ([]Finding, error) {
-	services, err := v.ours(ctx)
+// certificate checks that kube-apiserver trusts Pinnace's serving certificate, and when the certificate expires.
+func certificate(ctx context.Context, v *inspection) ([]Finding, error) {
+	services, err := v.ownAPIServices(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var blind, bare []string
+	var insecure, withoutBundle []string
 	var bundled []apiService
 	for _, s := range services {
 		switch {
 		case s.Spec.InsecureSkipTLSVerify:
-			blind = append(blind, s.Name)
+			insecure = append(insecure, s.Name)
 		case len(s.Spec.CABundle) == 0:
-			bare = append(bare, s.Name)
+			withoutBundle = append(withoutBundle, s.Name)
 		default:
 			bundled = append(bundled, s)
 		}
 	}
 	var out []Finding
-	if len(blind) > 0 {
+	if len(insecure) > 0 {
 		out = append(out, Finding{
-			Status: Problem, Message: "insecureSkipTLSVerify is set in " + list(blind) + ", so kube-apiserver does not verify Pinnace's identity",
+			Status: Problem, Message: "insecureSkipTLSVerify is set in " + joinNames(insecure) + ", so kube-apiserver does not verify Pinnace's identity",
 			Remedy:  "turn it off; Pinnace then sets the caBundle",
-			Command: "kubectl patch apiservice " + strings.Join(blind, " ") + ` --type=merge --patch='{"spec":{"insecureSkipTLSVerify":false}}'`,
+			Command: "kubectl patch apiservice " + strings.Join(insecure, " ") + ` --type=merge --patch='{"spec":{"insecureSkipTLSVerify":false}}'`,
 		})
 	}
-	if len(bare) > 0 {
+	if len(withoutBundle) > 0 {
 		out = append(out, Finding{
-			Status: Problem, Message: "there is no caBundle in " + list(bare) + ", so kube-apiserver trusts only the system CAs",
-			Remedy: written,
+			Status: Problem, Message: "there is no caBundle in " + joinNames(withoutBundle) + ", so kube-apiserver trusts only the system CAs",
+			Remedy: caBundleRemedy,
 		})
 	}
 	if len(bundled) == 0 {
 		return out, nil
 	}
-	chain, from, err := v.shown(ctx, &bundled[0])
+	chain, from, err := v.servingChain(ctx, &bundled[0])
 	if apierrors.IsNotFound(err) {
-		return out, nil // there is no Service, and availability tells
+		return out, nil // the availability check reports the missing Service
 	}
 	if errors.Is(err, errDamaged) {
 		return append(out, Finding{
@@ -73,23 +73,22 @@ func certificate(ctx context.Context, v *visit) ([]Finding, error) {
 	if err != nil {
 		return out, err
 	}
-	return append(out, v.judge(chain, from, bundled)), nil
+	return append(out, v.verifyChain(chain, from, bundled)), nil
 }
 
 var errDamaged = errors.New("damaged")
 
-// written says who writes a caBundle.
-const written = "allow Pinnace to patch its APIServices; with --tls-cert-file, set the caBundle yourself"
+const caBundleRemedy = "allow Pinnace to patch its APIServices; with --tls-cert-file, set the caBundle yourself"
 
-// judge looks at a certificate as kube-apiserver does, by its clock.
-func (v *visit) judge(chain []*x509.Certificate, from string, services []apiService) Finding {
-	now := time.Now().Add(v.ahead)
+// verifyChain verifies a serving certificate as kube-apiserver does, using kube-apiserver's clock.
+func (v *inspection) verifyChain(chain []*x509.Certificate, from string, services []apiService) Finding {
+	now := time.Now().Add(v.clockOffset)
 	options := x509.VerifyOptions{DNSName: v.serverName(), Intermediates: x509.NewCertPool(), CurrentTime: now}
 	for _, c := range chain[1:] {
 		options.Intermediates.AddCert(c)
 	}
 	var verified []*x509.Certificate
-	var strange []string
+	var untrusted []string
 	var reason string
 	for _, s := range services {
 		options.Roots = x509.NewCertPool()
@@ -103,38 +102,38 @@ func (v *visit) judge(chain []*x509.Certificate, from string, services []apiServ
 		case errors.As(err, &names):
 			return Finding{
 				Status:  Problem,
-				Message: fmt.Sprintf("the serving certificate %s is for %s, but kube-apiserver expects %s", from, cmp.Or(some(names.Certificate.DNSNames), "no name"), names.Host),
+				Message: fmt.Sprintf("the serving certificate %s is for %s, but kube-apiserver expects %s", from, cmp.Or(summarizeNames(names.Certificate.DNSNames), "no name"), names.Host),
 				Remedy:  "start Pinnace with --service=" + v.Service.String() + ", or add the name to the certificate in --tls-cert-file",
 			}
 		case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 			return Finding{
 				Status:  Problem,
-				Message: fmt.Sprintf("the serving certificate %s is valid from %s to %s only", from, stamp(invalid.Cert.NotBefore), stamp(invalid.Cert.NotAfter)),
+				Message: fmt.Sprintf("the serving certificate %s is valid from %s to %s only", from, formatTime(invalid.Cert.NotBefore), formatTime(invalid.Cert.NotAfter)),
 				Remedy:  "check that Pinnace is running and that its clock is correct; it renews the certificate that it generates",
 			}
 		default:
-			strange, reason = append(strange, s.Name), plain(err.Error())
+			untrusted, reason = append(untrusted, s.Name), trimX509Hint(err.Error())
 		}
 	}
-	if len(strange) > 0 {
+	if len(untrusted) > 0 {
 		return Finding{
-			Status: Problem, Message: fmt.Sprintf("the CA that signed the serving certificate %s is not in the caBundle of %s (%s)", from, list(strange), reason),
-			Remedy: written,
+			Status: Problem, Message: fmt.Sprintf("the CA that signed the serving certificate %s is not in the caBundle of %s (%s)", from, joinNames(untrusted), reason),
+			Remedy: caBundleRemedy,
 		}
 	}
-	return v.life(verified, now)
+	return v.checkExpiry(verified, now)
 }
 
-// life looks how long certificates are valid.
-func (v *visit) life(verified []*x509.Certificate, now time.Time) Finding {
+// checkExpiry reports when the first of the certificates expires, and warns if its renewal is overdue.
+func (v *inspection) checkExpiry(verified []*x509.Certificate, now time.Time) Finding {
 	first := slices.MinFunc(verified, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 	left := first.NotAfter.Sub(now)
-	lasts := fmt.Sprintf("%d days", int(left.Hours()/24))
+	remaining := fmt.Sprintf("%d days", int(left.Hours()/24))
 	if left < 48*time.Hour {
-		lasts = left.Round(time.Minute).String()
+		remaining = left.Round(time.Minute).String()
 	}
-	out := Finding{Status: OK, Message: fmt.Sprintf("trusted for %s, expires in %s", v.serverName(), lasts)}
-	// Pinnace and cert-manager renew when a third is left.
+	out := Finding{Status: OK, Message: fmt.Sprintf("trusted for %s, expires in %s", v.serverName(), remaining)}
+	// Pinnace and cert-manager renew when a third of the lifetime is left.
 	if left < first.NotAfter.Sub(first.NotBefore)/4 {
 		out.Status, out.Message = Warning, out.Message+": it should have been renewed"
 		out.Remedy = "check Pinnace's log for renewal errors; with --tls-cert-file, check the tool that renews the files"
@@ -142,17 +141,17 @@ func (v *visit) life(verified []*x509.Certificate, now time.Time) Finding {
 	return out
 }
 
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// shown returns the certificate that Pinnace shows, with those that came with it, and where it was found: where the Service leads
-// out of the cluster that's the connection itself, else the Secret, and where there is none the connection again, for those who are
-// inside of the cluster. A damaged Secret is told of in any case: the next replica wouldn't start with it.
-func (v *visit) shown(ctx context.Context, s *apiService) (chain []*x509.Certificate, from string, err error) {
+// servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it prefers a TLS
+// handshake to the Secret. Otherwise it prefers the Secret, because a handshake works only from inside the cluster. A damaged Secret
+// is always an error, because a new replica could not start with it.
+func (v *inspection) servingChain(ctx context.Context, s *apiService) (chain []*x509.Certificate, from string, err error) {
 	service, err := v.service(ctx)
 	if err != nil {
 		return nil, "", err
 	}
-	kept, lacking, err := v.kept(ctx)
+	stored, absent, err := v.storedChain(ctx)
 	if err != nil {
 		return nil, "", err
 	}
@@ -160,24 +159,24 @@ func (v *visit) shown(ctx context.Context, s *apiService) (chain []*x509.Certifi
 	host := service.Spec.ClusterIP
 	if service.Spec.Type == corev1.ServiceTypeExternalName {
 		host = service.Spec.ExternalName
-	} else if kept != nil {
-		return kept, in, nil
+	} else if stored != nil {
+		return stored, in, nil
 	}
 	chain, from, err = v.handshake(ctx, host, s)
 	switch {
 	case err == nil:
 		return chain, from, nil
-	case kept != nil:
-		return kept, in, nil
+	case stored != nil:
+		return stored, in, nil
 	default:
-		return nil, "", fmt.Errorf("%w, and the Service is unreachable from here: %w", lacking, err)
+		return nil, "", fmt.Errorf("%w, and the Service is unreachable from here: %w", absent, err)
 	}
 }
 
-// kept returns the certificates in the Secret, or why there are none for Pinnace to show. Its error is errDamaged.
-func (v *visit) kept(ctx context.Context) (chain []*x509.Certificate, lacking, err error) {
-	// Who can't see the pods takes it that they have no certificate of their own.
-	if pods, _ := v.behind(ctx); provided(pods) {
+// storedChain returns the certificate chain in the serving Secret. If there is none to use, absent says why. err wraps errDamaged.
+func (v *inspection) storedChain(ctx context.Context) (chain []*x509.Certificate, absent, err error) {
+	// If the pods cannot be listed, assume that they do not set --tls-cert-file.
+	if pods, _ := v.pods(ctx); hasTLSCertFile(pods) {
 		return nil, errors.New("its certificate is from --tls-cert-file"), nil
 	}
 	secret, err := v.secret(ctx)
@@ -193,13 +192,13 @@ func (v *visit) kept(ctx context.Context) (chain []*x509.Certificate, lacking, e
 	return chain, nil, nil
 }
 
-// handshake connects as kube-apiserver does. A certificate that it would not trust is returned as well.
-func (v *visit) handshake(ctx context.Context, host string, s *apiService) ([]*x509.Certificate, string, error) {
+// handshake connects as kube-apiserver does and returns the server's certificate chain, even if it fails verification.
+func (v *inspection) handshake(ctx context.Context, host string, s *apiService) ([]*x509.Certificate, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(s.Spec.CABundle)
-	address := net.JoinHostPort(host, strconv.Itoa(int(s.Spec.Service.Port)))
+	address := net.JoinHostPort(host, strconv.Itoa(s.port()))
 	dialer := tls.Dialer{Config: &tls.Config{RootCAs: roots, ServerName: v.serverName(), MinVersion: tls.VersionTLS12}}
 	connection, err := dialer.DialContext(ctx, "tcp", address)
 	from := "at " + address
@@ -214,5 +213,5 @@ func (v *visit) handshake(ctx context.Context, host string, s *apiService) ([]*x
 	return connection.(*tls.Conn).ConnectionState().PeerCertificates, from, nil
 }
 
-// serverName is the one that kube-apiserver asks for.
-func (v *visit) serverName() string { return v.Service.Name + "." + v.Service.Namespace + ".svc" }
+// serverName is the TLS server name that kube-apiserver uses for the Service.
+func (v *inspection) serverName() string { return v.Service.Name + "." + v.Service.Namespace + ".svc" }

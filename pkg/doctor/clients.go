@@ -20,21 +20,21 @@ import (
 
 // Getter sends a GET request to kube-apiserver. It returns an error only if there was no response.
 type Getter interface {
-	Get(ctx context.Context, path string) (*Answer, error)
+	Get(ctx context.Context, path string) (*Response, error)
 }
 
-// Answer is an HTTP response with any status code.
-type Answer struct {
+// Response is an HTTP response with any status code.
+type Response struct {
 	Code int
 	Body []byte
-	// Date is the time at which it was given, in whole seconds, by the clock of the server that gave it; zero if it doesn't say.
+	// Date is the Date header, which has a resolution of one second. It is zero if the header is missing.
 	Date time.Time
-	// Asked and Answered are from our clock.
+	// Asked and Answered are the local times at which the request was sent and the response arrived.
 	Asked, Answered time.Time
 }
 
-// err returns what is wrong with an answer, as the typed clients do.
-func (a *Answer) err() error {
+// err converts a response other than 200 to a StatusError, as the typed clients do.
+func (a *Response) err() error {
 	if a.Code == http.StatusOK {
 		return nil
 	}
@@ -62,31 +62,31 @@ func NewClients(config *rest.Config) (Clients, error) {
 	if err != nil {
 		return Clients{}, err
 	}
-	return Clients{Kube: typed, Paths: paths{client: client, address: strings.TrimSuffix(address.String(), "/")}}, nil
+	return Clients{Kube: typed, Paths: httpGetter{client: client, address: strings.TrimSuffix(address.String(), "/")}}, nil
 }
 
-// paths asks over HTTP.
-type paths struct {
+// httpGetter implements Getter with an HTTP client.
+type httpGetter struct {
 	client  *http.Client
 	address string
 }
 
 // Get implements Getter.
-func (p paths) Get(ctx context.Context, path string) (*Answer, error) {
+func (p httpGetter) Get(ctx context.Context, path string) (*Response, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, p.address+path, nil)
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set("Accept", "application/json")
-	answer := &Answer{Asked: time.Now()}
+	result := &Response{Asked: time.Now()}
 	response, err := p.client.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
-	answer.Answered, answer.Code = time.Now(), response.StatusCode
-	// One that can't be read is as good as none.
-	answer.Date, _ = http.ParseTime(response.Header.Get("Date"))
-	answer.Body, err = io.ReadAll(response.Body)
-	return answer, err
+	result.Answered, result.Code = time.Now(), response.StatusCode
+	// An invalid Date header is treated as missing.
+	result.Date, _ = http.ParseTime(response.Header.Get("Date"))
+	result.Body, err = io.ReadAll(response.Body)
+	return result, err
 }

@@ -25,25 +25,24 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// patience is how long a test waits for what has to happen: the machine may be busy.
-const patience = 3 * time.Minute
+// waitTimeout is generous because the test machine may be busy.
+const waitTimeout = 3 * time.Minute
 
-// lab is a cluster for tests. It leaves certificates.k8s.io/v1 to others.
-type lab struct {
+// testCluster is a real kube-apiserver with certificates.k8s.io/v1 disabled, so that Pinnace can take it over.
+type testCluster struct {
 	cluster *kube.Cluster
-	config  *rest.Config // an administrator's
+	config  *rest.Config // authenticates as an administrator
 	client  kubernetes.Interface
 }
 
-// TestOnKubeAPIServer looks at installations behind a real kube-apiserver. Their order matters: the first ones expect the whole
-// report.
+// The order of the subtests matters: the first ones match the whole report, so they need a clean cluster.
 func TestOnKubeAPIServer(t *testing.T) {
 	t.Parallel()
 	if _, err := kube.Assets(); err != nil {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)
 	}
 	// Not kube.TakeoverArgs: testNative creates a pod that needs the PodCertificateRequest feature gate.
-	l := &lab{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
+	l := &testCluster{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
 	require.NoError(t, l.cluster.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, l.cluster.Stop(context.WithoutCancel(t.Context()))) })
 	var err error
@@ -54,17 +53,17 @@ func TestOnKubeAPIServer(t *testing.T) {
 	t.Run("not installed", l.testNone)
 	t.Run("renamed groups", l.testRenamed)
 	t.Run("native groups", l.testNative)
-	t.Run("etcd away", l.testStorage)
+	t.Run("etcd unavailable", l.testStorage)
 	t.Run("faults", l.testFaults)
 }
 
-// question is what is looked at, and as whom. The zero value is an administrator's look at the usual installation.
-type question struct {
+// target selects the installation to examine and the user. The zero value is the default installation and an administrator.
+type target struct {
 	as *rest.Config
 	doctor.Config
 }
 
-func (l *lab) examine(t *testing.T, q question) doctor.Report {
+func (l *testCluster) examine(t *testing.T, q target) doctor.Report {
 	t.Helper()
 	if q.as == nil {
 		q.as = l.config
@@ -75,33 +74,32 @@ func (l *lab) examine(t *testing.T, q question) doctor.Report {
 		q.Service = types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}
 	}
 	if q.Timeout == 0 {
-		q.Timeout = patience
+		q.Timeout = waitTimeout
 	}
 	q.ServingSecret = "pinnace-serving"
 	return doctor.Examine(t.Context(), clients, q.Config)
 }
 
-// expect looks until the report, one line for each finding, matches a pattern: kube-apiserver takes a moment to see what a test has
-// done. It returns that report.
-func (l *lab) expect(t *testing.T, q question, want string) doctor.Report {
+// expect polls until the report matches a pattern, and returns it. kube-apiserver takes a moment to observe changes.
+func (l *testCluster) expect(t *testing.T, q target, want string) (report doctor.Report) {
 	t.Helper()
 	pattern := regexp.MustCompile(want)
-	for deadline := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
-		report := l.examine(t, q)
-		var got strings.Builder
+	var got strings.Builder
+	require.Poll(t, func() string {
+		report = l.examine(t, q)
+		got.Reset()
 		report.Print(&got, 0)
-		if pattern.MatchString(got.String()) {
-			t.Log("\n" + got.String())
-			return report
+		if !pattern.MatchString(got.String()) {
+			return "the report is\n" + got.String() + "\nwant a match of\n" + want
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("still after %s: the report is\n%s\nwant a match of\n%s", patience, &got, want)
-		}
-	}
+		return ""
+	})
+	t.Log("\n" + got.String())
+	return report
 }
 
-// mend runs the commands that a report has for its problems.
-func (l *lab) mend(t *testing.T, report doctor.Report) {
+// applyRemedies runs the commands that a report suggests for its problems.
+func (l *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
 	t.Helper()
 	assets, err := kube.Assets()
 	require.NoError(t, err)
@@ -109,7 +107,7 @@ func (l *lab) mend(t *testing.T, report doctor.Report) {
 		if f.Status != doctor.Problem || f.Command == "" || strings.Contains(f.Command, " logs ") {
 			continue
 		}
-		command := exec.CommandContext(t.Context(), "sh", "-c", f.Command) //nolint:gosec // that's what users do
+		command := exec.CommandContext(t.Context(), "sh", "-c", f.Command) //nolint:gosec //nolint:gosec // runs the suggested command as a user would
 		command.Dir = "../.."
 		command.Env = append(os.Environ(), "KUBECONFIG="+l.cluster.Kubeconfig(), "KUBECACHEDIR="+t.TempDir(), "PATH="+assets+":"+os.Getenv("PATH"))
 		if out, err := command.CombinedOutput(); err != nil {
@@ -118,11 +116,11 @@ func (l *lab) mend(t *testing.T, report doctor.Report) {
 	}
 }
 
-// lines makes a pattern for a whole report.
+// lines returns a pattern that matches a whole report.
 func lines(of ...string) string { return `^` + strings.Join(of, `\n`) + `\n$` }
 
-func (l *lab) testNone(t *testing.T) {
-	l.expect(t, question{}, lines(
+func (l *testCluster) testNone(t *testing.T) {
+	l.expect(t, target{}, lines(
 		`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 		`ok       host          kube-apiserver is ready`,
 		`problem  registration  there is no APIService v1\.certificates\.k8s\.io, so no request reaches Pinnace → apply it .*`,
@@ -131,10 +129,10 @@ func (l *lab) testNone(t *testing.T) {
 	))
 }
 
-// start starts a server behind the cluster, whose Service selects pods as if there were some.
-func (l *lab) start(t *testing.T, args ...string) {
+// start starts an aggregated server and adds a pod selector to its Service.
+func (l *testCluster) start(t *testing.T, args ...string) {
 	t.Helper()
-	server := &envtest.Environment{Cluster: l.config, Args: args, StartTimeout: patience, StopTimeout: patience}
+	server := &envtest.Environment{Cluster: l.config, Args: args, StartTimeout: waitTimeout, StopTimeout: waitTimeout}
 	_, err := server.Start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(t.Context()))) })
@@ -144,7 +142,7 @@ func (l *lab) start(t *testing.T, args ...string) {
 }
 
 // addReadyPod makes the server appear to run in the cluster until the test ends.
-func (l *lab) addReadyPod(t *testing.T) {
+func (l *testCluster) addReadyPod(t *testing.T) {
 	t.Helper()
 	pods := l.client.CoreV1().Pods("pinnace-system")
 	pod, err := pods.Create(t.Context(), &corev1.Pod{
@@ -160,7 +158,7 @@ func (l *lab) addReadyPod(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func (l *lab) testRenamed(t *testing.T) {
+func (l *testCluster) testRenamed(t *testing.T) {
 	l.start(t)
 	healthy := func(permissions ...string) string {
 		return lines(append(append([]string{
@@ -179,10 +177,10 @@ func (l *lab) testRenamed(t *testing.T) {
 			`ok       kinds         no native API group is taken over`,
 		)...)
 	}
-	l.expect(t, question{}, healthy(`skipped  permissions   Service pinnace-system/pinnace selects no pods, .*`))
+	l.expect(t, target{}, healthy(`skipped  permissions   Service pinnace-system/pinnace selects no pods, .*`))
 	l.addReadyPod(t)
-	// envtest has the server ask as an administrator.
-	report := l.expect(t, question{}, healthy(
+	// envtest runs the server as an administrator, so it works although the service account has no permissions.
+	report := l.expect(t, target{}, healthy(
 		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it cannot delegate .* → .*: kubectl create clusterrolebinding .*`,
 		`problem  permissions   .* may not get, list, watch configmaps/extension-apiserver-authentication: it cannot read .* → .*: kubectl --namespace kube-system create rolebinding .*`,
 		`problem  permissions   .* may not list, watch namespaces, mutatingadmissionpolicies, mutatingadmissionpolicybindings and 6 more: .* → .*`,
@@ -193,10 +191,10 @@ func (l *lab) testRenamed(t *testing.T) {
 	if report.Problems != 5 || report.Warnings != 1 || report.Skipped != 0 {
 		t.Errorf("the report counts %d problems, %d warnings, %d skipped", report.Problems, report.Warnings, report.Skipped)
 	}
-	l.mend(t, report)
-	l.expect(t, question{}, healthy(`ok       permissions   service account pinnace-system:pinnace has the \d\d permissions that Pinnace needs`))
+	l.applyRemedies(t, report)
+	l.expect(t, target{}, healthy(`ok       permissions   service account pinnace-system:pinnace has the \d\d permissions that Pinnace needs`))
 
-	t.Run("by a user with the permissions of the help text", func(t *testing.T) {
+	t.Run("user with the permissions listed in the help text", func(t *testing.T) {
 		visitor, err := l.cluster.User("visitor")
 		require.NoError(t, err)
 		l.grant(t, "visitor",
@@ -207,12 +205,12 @@ func (l *lab) testRenamed(t *testing.T) {
 			rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, ResourceNames: []string{"extension-apiserver-authentication"}, Verbs: []string{"get"}},
 			rbacv1.PolicyRule{APIGroups: []string{"authorization.k8s.io"}, Resources: []string{"subjectaccessreviews"}, Verbs: []string{"create"}},
 		)
-		l.expect(t, question{as: visitor}, healthy(`ok       permissions   .*`))
+		l.expect(t, target{as: visitor}, healthy(`ok       permissions   .*`))
 	})
-	t.Run("by a user without permissions", func(t *testing.T) {
-		stranger, err := l.cluster.User("stranger")
+	t.Run("user without permissions", func(t *testing.T) {
+		unprivileged, err := l.cluster.User("stranger")
 		require.NoError(t, err)
-		l.expect(t, question{as: stranger}, lines(
+		l.expect(t, target{as: unprivileged}, lines(
 			`ok       cluster       kube-apiserver v1\.37\.2 is reachable`,
 			`ok       host          kube-apiserver is ready`,
 			`skipped  takeover      you cannot list resource "apiservices" .*`,
@@ -231,8 +229,7 @@ func (l *lab) testRenamed(t *testing.T) {
 	})
 }
 
-// grant gives a user permissions.
-func (l *lab) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
+func (l *testCluster) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
 	t.Helper()
 	_, err := l.client.RbacV1().ClusterRoles().Create(t.Context(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: user}, Rules: rules}, metav1.CreateOptions{})
 	require.NoError(t, err)
@@ -244,9 +241,9 @@ func (l *lab) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
 	require.NoError(t, err)
 }
 
-func (l *lab) testNative(t *testing.T) {
+func (l *testCluster) testNative(t *testing.T) {
 	l.start(t, "--api-group-suffix=")
-	l.expect(t, question{}, `\n`+strings.Join([]string{
+	l.expect(t, target{}, `\n`+strings.Join([]string{
 		`ok       registration  Service pinnace-system/pinnace is registered for v1\.certificates\.k8s\.io and v1alpha1\.pki\.pinnace\.dev`,
 		`ok       availability  .*`,
 		`(?s).*`,
@@ -261,6 +258,6 @@ func (l *lab) testNative(t *testing.T) {
 	}}
 	_, err := l.client.CoreV1().Pods("default").Create(t.Context(), pod, metav1.CreateOptions{})
 	require.NoError(t, err)
-	l.expect(t, question{}, `\nok       namespaces .*\n`+
+	l.expect(t, target{}, `\nok       namespaces .*\n`+
 		`warning  kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, so pods that use it in a projected volume cannot start: default/user → return the group .*\n$`)
 }

@@ -33,7 +33,7 @@ type Finding struct {
 	Check   string `json:"check"`
 	Status  Status `json:"status"`
 	Message string `json:"message"`
-	// Remedy says what to do, and Command does it, as far as a command can.
+	// Remedy says how to fix the problem. Command, if set, is a shell command that fixes it or helps to investigate.
 	Remedy  string `json:"remedy,omitempty"`
 	Command string `json:"command,omitempty"`
 }
@@ -42,7 +42,7 @@ type Finding struct {
 type Report struct {
 	// Service is the namespace/name of Pinnace's Service.
 	Service string `json:"service"`
-	// Problems, Warnings and Skipped are how many findings there are of each.
+	// Problems, Warnings and Skipped count the findings with each status.
 	Problems int       `json:"problems"`
 	Warnings int       `json:"warnings"`
 	Skipped  int       `json:"skipped"`
@@ -67,12 +67,11 @@ func newReport(service string, findings []Finding) Report {
 
 // Config identifies the installation to check.
 type Config struct {
-	// Service is the one by which kube-apiserver reaches Pinnace.
+	// Service is the Service through which kube-apiserver reaches Pinnace.
 	Service types.NamespacedName
-	// ServingSecret is the name of the Secret, in the namespace of the Service, that Pinnace keeps its certificate in.
+	// ServingSecret is the name of the Secret that holds the serving certificate, in the Service's namespace.
 	ServingSecret string
-	// GroupSuffix is that of the served groups, as Pinnace was given it. Empty means to go by the APIServices that lead to the
-	// Service.
+	// GroupSuffix is the server's --api-group-suffix. If empty, it is inferred from the APIServices that point to the Service.
 	GroupSuffix string
 	// Timeout is how long a check may take.
 	Timeout time.Duration
@@ -86,14 +85,14 @@ type Clients struct {
 	Paths Getter
 }
 
-// check is one line of a report; more when it finds several things wrong, and none where there is nothing to look at.
+// check produces the findings for one topic. It produces none if the topic does not apply.
 type check struct {
 	name string
-	// look returns what it has found, with an error for what it could not look at.
-	look func(ctx context.Context, v *visit) ([]Finding, error)
+	// run returns the findings, and an error if the check could not be completed.
+	run func(ctx context.Context, v *inspection) ([]Finding, error)
 }
 
-// checks are in the order in which one fault leads to the next.
+// checks returns all checks, ordered so that a cause is reported before its effects.
 func checks() []check {
 	return []check{
 		{"host", hostReadiness},
@@ -115,7 +114,7 @@ func checks() []check {
 
 // Examine runs all checks in order. If kube-apiserver is unreachable, the report has only that finding.
 func Examine(ctx context.Context, clients Clients, config Config) Report {
-	v := &visit{Clients: clients, Config: config}
+	v := &inspection{Clients: clients, Config: config}
 	out := check{"cluster", cluster}.do(ctx, v)
 	if out[0].Status == Problem {
 		return newReport(config.Service.String(), out)
@@ -126,10 +125,10 @@ func Examine(ctx context.Context, clients Clients, config Config) Report {
 	return newReport(config.Service.String(), out)
 }
 
-func (c check) do(ctx context.Context, v *visit) []Finding {
+func (c check) do(ctx context.Context, v *inspection) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, v.Timeout)
 	defer cancel()
-	out, err := c.look(ctx, v)
+	out, err := c.run(ctx, v)
 	switch {
 	case apierrors.IsForbidden(err):
 		message := err.Error()
@@ -149,10 +148,10 @@ func (c check) do(ctx context.Context, v *visit) []Finding {
 	return out
 }
 
-// cluster looks whether there is a kube-apiserver to ask.
-func cluster(ctx context.Context, v *visit) ([]Finding, error) {
+// cluster checks that the kubeconfig points to a reachable kube-apiserver.
+func cluster(ctx context.Context, v *inspection) ([]Finding, error) {
 	var version struct{ GitVersion string }
-	answer, err := v.read(ctx, "/version", &version)
+	response, err := v.read(ctx, "/version", &version)
 	if err != nil {
 		return []Finding{{Status: Problem, Message: "cannot reach kube-apiserver: " + err.Error(), Remedy: "check the kubeconfig and its current context"}}, nil
 	}
@@ -162,6 +161,6 @@ func cluster(ctx context.Context, v *visit) ([]Finding, error) {
 			Remedy: "point --kubeconfig or $KUBECONFIG at the host cluster; a standalone server reports its problems in its log",
 		}}, nil
 	}
-	v.ahead = answer.ahead().middle()
+	v.clockOffset = response.clockOffset().middle()
 	return []Finding{{Status: OK, Message: "kube-apiserver " + version.GitVersion + " is reachable"}}, nil
 }

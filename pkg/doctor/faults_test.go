@@ -27,56 +27,54 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// apiServices is where they are made.
-const apiServices = "/apis/apiregistration.k8s.io/v1/apiservices"
+const apiServicesPath = "/apis/apiregistration.k8s.io/v1/apiservices"
 
-// patient is an installation of its own, with something in Pinnace's place that can be as wrong as a test wants it. Fields are set
-// before it is installed.
-type patient struct {
-	name   string // of the namespace, and the suffix of the groups
+// fakeServer stands in for a Pinnace installation, so that tests can inject faults. Set its fields before calling install.
+type fakeServer struct {
+	name   string // the namespace, and the first label of the group suffix
 	server *httptest.Server
 	port   int
 	ca     pki.KeyPair
 
-	// terms are those of the certificate.
-	terms pki.Terms
-	// answer is asked first, and says whether it has answered.
-	answer func(w http.ResponseWriter, r *http.Request) bool
-	// spec changes an APIService.
+	// template describes the serving certificate.
+	template pki.Terms
+	// intercept runs before the default handler, and returns true if it wrote the response.
+	intercept func(w http.ResponseWriter, r *http.Request) bool
+	// spec modifies each APIService spec before it is created.
 	spec func(spec map[string]any)
 }
 
-func newPatient(t *testing.T, name string) *patient {
+func newFakeServer(t *testing.T, name string) *fakeServer {
 	t.Helper()
 	now := time.Now()
 	ca, err := pki.NewCA(pki.Terms{Name: "ca", NotBefore: now.AddDate(-1, 0, 0), NotAfter: now.AddDate(1, 0, 0)})
 	require.NoError(t, err)
-	return &patient{
+	return &fakeServer{
 		name: name, ca: ca,
-		terms:  pki.Terms{Name: "pinnace", Names: []string{"pinnace." + name + ".svc"}, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(0, 0, 90)},
-		answer: func(http.ResponseWriter, *http.Request) bool { return false },
-		spec:   func(map[string]any) {},
+		template:  pki.Terms{Name: "pinnace", Names: []string{"pinnace." + name + ".svc"}, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(0, 0, 90)},
+		intercept: func(http.ResponseWriter, *http.Request) bool { return false },
+		spec:      func(map[string]any) {},
 	}
 }
 
-func (p *patient) groups() []string {
+func (p *fakeServer) groups() []string {
 	return []string{"apps." + p.name + ".example", "certificates." + p.name + ".example"}
 }
 
-func (p *patient) question() question {
-	return question{Config: doctor.Config{Service: types.NamespacedName{Namespace: p.name, Name: "pinnace"}, GroupSuffix: p.name + ".example"}}
+func (p *fakeServer) target() target {
+	return target{Config: doctor.Config{Service: types.NamespacedName{Namespace: p.name, Name: "pinnace"}, GroupSuffix: p.name + ".example"}}
 }
 
-// serve answers as if it served the groups, with nothing in them.
-func (p *patient) serve(t *testing.T) {
+// serve starts an HTTPS server that returns an empty discovery document for every path.
+func (p *fakeServer) serve(t *testing.T) {
 	t.Helper()
-	pair, err := p.ca.IssueServing(p.terms)
+	pair, err := p.ca.IssueServing(p.template)
 	require.NoError(t, err)
 	certificate, err := tls.X509KeyPair(pair.CertPEM, pair.KeyPEM)
 	require.NoError(t, err)
 	p.server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		if !p.answer(w, r) {
+		if !p.intercept(w, r) {
 			_, _ = fmt.Fprintf(w, `{"kind":"APIResourceList","apiVersion":"v1","groupVersion":%q,"resources":[]}`, strings.TrimPrefix(r.URL.Path, "/apis/"))
 		}
 	}))
@@ -87,8 +85,8 @@ func (p *patient) serve(t *testing.T) {
 	p.port = p.server.Listener.Addr().(*net.TCPAddr).Port
 }
 
-// install registers the groups.
-func (l *lab) install(t *testing.T, p *patient) {
+// install starts the server and creates its Service and APIServices.
+func (l *testCluster) install(t *testing.T, p *fakeServer) {
 	t.Helper()
 	p.serve(t)
 	require.NoError(t, l.cluster.Route(t.Context(), p.name, "pinnace", p.port))
@@ -97,20 +95,20 @@ func (l *lab) install(t *testing.T, p *patient) {
 	}
 }
 
-// register makes an APIService, which the test removes at its end.
-func (l *lab) register(t *testing.T, p *patient, group, version string) {
+// register creates an APIService and deletes it when the test ends.
+func (l *testCluster) register(t *testing.T, p *fakeServer, group, version string) {
 	t.Helper()
 	spec := map[string]any{
 		"group": group, "version": version, "groupPriorityMinimum": 1000, "versionPriority": 15, "caBundle": p.ca.CertPEM,
 		"service": map[string]any{"namespace": p.name, "name": "pinnace", "port": p.port},
 	}
 	p.spec(spec)
-	l.post(t, apiServices, map[string]any{
+	l.post(t, apiServicesPath, map[string]any{
 		"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": map[string]any{"name": version + "." + group}, "spec": spec,
 	})
 	t.Cleanup(func() {
 		// The test may have removed it.
-		_ = l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, version+"."+group).Do(context.WithoutCancel(t.Context())).Error()
+		_ = l.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, version+"."+group).Do(context.WithoutCancel(t.Context())).Error()
 	})
 }
 
@@ -122,24 +120,23 @@ func status(code int, message string) func(http.ResponseWriter, *http.Request) b
 	}
 }
 
-// post makes an object.
-func (l *lab) post(t *testing.T, path string, object map[string]any) {
+func (l *testCluster) post(t *testing.T, path string, object map[string]any) {
 	t.Helper()
 	body, err := json.Marshal(object)
 	require.NoError(t, err)
 	require.NoError(t, l.client.Discovery().RESTClient().Post().AbsPath(path).Body(body).Do(t.Context()).Error())
 }
 
-// testFaults makes one thing wrong in each installation.
-func (l *lab) testFaults(t *testing.T) {
+// testFaults injects one fault into each installation.
+func (l *testCluster) testFaults(t *testing.T) {
 	for name, test := range map[string]struct {
-		// fault changes the installation before it's there, and later when it is.
-		fault func(t *testing.T, p *patient)
-		later func(t *testing.T, p *patient)
-		// want is found in the report, where NAME is that of the installation.
+		// fault runs before the installation is registered, and later runs once it is available.
+		fault func(t *testing.T, p *fakeServer)
+		later func(t *testing.T, p *fakeServer)
+		// want is a pattern for the report. NAME stands for the installation's name.
 		want string
-		// mended is found in it when the commands of the report have been run. Empty means that they are not.
-		mended string
+		// afterRemedy, if set, is a pattern for the report after its suggested commands have run.
+		afterRemedy string
 	}{
 		"old manifests": {
 			want: `\nok       registration  .*\nwarning  registration  there is no APIService v1alpha1\.pki\.NAME\.example, so clients cannot .* → .*/renamed\n` +
@@ -147,103 +144,103 @@ func (l *lab) testFaults(t *testing.T) {
 		},
 
 		"no service": {
-			later: func(t *testing.T, p *patient) {
+			later: func(t *testing.T, p *fakeServer) {
 				require.NoError(t, l.client.CoreV1().Services(p.name).Delete(t.Context(), "pinnace", metav1.DeleteOptions{}))
 			},
 			want: `\nproblem  availability  v1\.apps\.NAME\.example and v1\.certificates\.NAME\.example cannot be reached, which blocks namespace deletion: ` +
 				`there is no Service NAME/pinnace → restore the Service, or delete the APIServices: kubectl delete apiservice v1\.apps\.NAME\.example v1\.certificates\.NAME\.example\n`,
-			mended: `\nproblem  registration  there is no APIService v1\.apps\.NAME\.example and no v1\.certificates\.NAME\.example, so no request`,
+			afterRemedy: `\nproblem  registration  there is no APIService v1\.apps\.NAME\.example and no v1\.certificates\.NAME\.example, so no request`,
 		},
 		"nothing listens": {
-			later: func(_ *testing.T, p *patient) { p.server.Close() },
+			later: func(_ *testing.T, p *fakeServer) { p.server.Close() },
 			want: `\nproblem  availability  .*: the connection is refused \(dial tcp .*: connect: connection refused\) → check that the server is running: kubectl --namespace NAME get pods,events\n` +
 				`skipped  certificate   check failed: there is no certificate in Secret NAME/pinnace-serving, and the Service is unreachable from here: `,
 		},
 		"another server": {
-			fault: func(_ *testing.T, p *patient) { p.answer = status(http.StatusNotFound, "unknown") },
+			fault: func(_ *testing.T, p *fakeServer) { p.intercept = status(http.StatusNotFound, "unknown") },
 			want:  `\nproblem  availability  .*: the server does not serve this API group \(bad status 404\) → start it with .*: kubectl delete apiservice `,
 		},
 		"front proxy refused": {
-			fault: func(_ *testing.T, p *patient) { p.answer = status(http.StatusForbidden, "who are you") },
+			fault: func(_ *testing.T, p *fakeServer) { p.intercept = status(http.StatusForbidden, "who are you") },
 			want:  `\nproblem  availability  .*: the server does not trust kube-apiserver as its front proxy \(bad status 403\) → see the front-proxy check\n`,
 		},
 
 		"no bundle": {
-			fault: func(_ *testing.T, p *patient) { p.spec = func(spec map[string]any) { delete(spec, "caBundle") } },
+			fault: func(_ *testing.T, p *fakeServer) { p.spec = func(spec map[string]any) { delete(spec, "caBundle") } },
 			want: `\nproblem  availability  .*: kube-apiserver does not trust the certificate \(.*x509: .*\) → see the certificate check\n` +
 				`problem  certificate   there is no caBundle in v1\.apps\.NAME\.example and v1\.certificates\.NAME\.example, `,
 		},
-		"bundle of others": {
-			fault: func(t *testing.T, p *patient) {
-				p.spec = func(spec map[string]any) { spec["caBundle"] = newPatient(t, p.name).ca.CertPEM }
+		"wrong bundle": {
+			fault: func(t *testing.T, p *fakeServer) {
+				p.spec = func(spec map[string]any) { spec["caBundle"] = newFakeServer(t, p.name).ca.CertPEM }
 			},
 			want: `\nproblem  availability  .*\nproblem  certificate   the CA that signed the serving certificate at localhost:\d+ is not in the caBundle of v1\.apps\.NAME\.example and v1\..* \(x509: certificate signed by unknown authority\) → `,
 		},
-		"blind trust": {
-			fault: func(_ *testing.T, p *patient) {
+		"skip verify": {
+			fault: func(_ *testing.T, p *fakeServer) {
 				p.spec = func(spec map[string]any) { delete(spec, "caBundle"); spec["insecureSkipTLSVerify"] = true }
 			},
-			want:   `\nok       availability  .*\nskipped  readiness .*\nproblem  certificate   insecureSkipTLSVerify is set in v1\.apps\.NAME\.example and .* → .*: kubectl patch .*\n`,
-			mended: `\nproblem  certificate   there is no caBundle in v1\.apps\.NAME\.example and `,
+			want:        `\nok       availability  .*\nskipped  readiness .*\nproblem  certificate   insecureSkipTLSVerify is set in v1\.apps\.NAME\.example and .* → .*: kubectl patch .*\n`,
+			afterRemedy: `\nproblem  certificate   there is no caBundle in v1\.apps\.NAME\.example and `,
 		},
-		"name of others": {
-			fault: func(_ *testing.T, p *patient) { p.terms.Names = []string{"a.example", "b.example"} },
+		"wrong name": {
+			fault: func(_ *testing.T, p *fakeServer) { p.template.Names = []string{"a.example", "b.example"} },
 			want: `\nproblem  availability  .*: the certificate is for another name \(.*\) → .*\n` +
 				`problem  certificate   the serving certificate at localhost:\d+ is for a\.example and b\.example, but kube-apiserver expects pinnace\.NAME\.svc → start Pinnace with --service=NAME/pinnace, `,
 		},
 		"expired": {
-			fault: func(_ *testing.T, p *patient) {
-				p.terms.NotBefore, p.terms.NotAfter = time.Now().AddDate(0, 0, -90), time.Now().AddDate(0, 0, -1)
+			fault: func(_ *testing.T, p *fakeServer) {
+				p.template.NotBefore, p.template.NotAfter = time.Now().AddDate(0, 0, -90), time.Now().AddDate(0, 0, -1)
 			},
 			want: `\nproblem  availability  .*: the certificate has expired, or is not valid yet \(.*\) → .*\n` +
 				`problem  certificate   the serving certificate at localhost:\d+ is valid from \S+Z to \S+Z only → `,
 		},
-		"soon expired": {
-			fault: func(_ *testing.T, p *patient) {
-				p.terms.NotBefore, p.terms.NotAfter = time.Now().AddDate(0, 0, -80), time.Now().AddDate(0, 0, 10)
+		"expires soon": {
+			fault: func(_ *testing.T, p *fakeServer) {
+				p.template.NotBefore, p.template.NotAfter = time.Now().AddDate(0, 0, -80), time.Now().AddDate(0, 0, 10)
 			},
 			want: `\nwarning  certificate   trusted for pinnace\.NAME\.svc, expires in 9 days: it should have been renewed → `,
 		},
 
 		"etcd": {
-			fault: func(_ *testing.T, p *patient) {
+			fault: func(_ *testing.T, p *fakeServer) {
 				broken := status(http.StatusInternalServerError, "etcdserver: no leader")
-				p.answer = func(w http.ResponseWriter, r *http.Request) bool { return r.URL.Query().Has("limit") && broken(w, r) }
+				p.intercept = func(w http.ResponseWriter, r *http.Request) bool { return r.URL.Query().Has("limit") && broken(w, r) }
 			},
 			want: `\nproblem  storage       daemonsets cannot be listed: etcdserver: no leader → check Pinnace's log: kubectl --namespace NAME logs deployment/pinnace\n`,
 		},
 		"clock ahead": {
-			fault: func(_ *testing.T, p *patient) { p.answer = date(time.Hour) },
+			fault: func(_ *testing.T, p *fakeServer) { p.intercept = skewedDate(time.Hour) },
 			want:  `\nwarning  clock         the clock of Pinnace is at least 59m5\ds ahead of kube-apiserver's → `,
 		},
 		"clock behind": {
-			fault: func(_ *testing.T, p *patient) { p.answer = date(-time.Minute) },
+			fault: func(_ *testing.T, p *fakeServer) { p.intercept = skewedDate(-time.Minute) },
 			want:  `\nwarning  clock         the clock of Pinnace is at least \S+s behind kube-apiserver's → `,
 		},
 
 		"one group missing": {
-			later: func(t *testing.T, p *patient) {
-				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, "v1.apps."+p.name+".example").Do(t.Context()).Error())
+			later: func(t *testing.T, p *fakeServer) {
+				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, "v1.apps."+p.name+".example").Do(t.Context()).Error())
 			},
 			want: `\nok       registration  .* v1\.certificates\.NAME\.example\nwarning  registration  there is no APIService v1\.apps\.NAME\.example, so the group is not served → `,
 		},
-		"service of others": {
-			fault: func(_ *testing.T, p *patient) {
+		"wrong service": {
+			fault: func(_ *testing.T, p *fakeServer) {
 				p.spec = func(spec map[string]any) { spec["service"].(map[string]any)["name"] = "other" }
 			},
 			want: `\nproblem  registration  APIService v1\.apps\.NAME\.example points to Service NAME/other, not to NAME/pinnace → `,
 		},
-		"version of others": {
-			later: func(t *testing.T, p *patient) {
+		"foreign version": {
+			later: func(t *testing.T, p *fakeServer) {
 				p.spec = func(spec map[string]any) { spec["service"].(map[string]any)["name"] = "other" }
 				l.register(t, p, "apps."+p.name+".example", "v2")
 			},
 			want: `\nwarning  registration  apps\.NAME\.example/v2 is served by Service NAME/other: .* → `,
 		},
 		"custom resources": {
-			later: func(t *testing.T, p *patient) {
+			later: func(t *testing.T, p *fakeServer) {
 				group := "apps." + p.name + ".example"
-				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServices, "v1."+group).Do(t.Context()).Error())
+				require.NoError(t, l.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, "v1."+group).Do(t.Context()).Error())
 				l.post(t, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", map[string]any{
 					"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": map[string]any{"name": "things." + group},
 					"spec": map[string]any{
@@ -259,45 +256,45 @@ func (l *lab) testFaults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newPatient(t, strings.ReplaceAll(name, " ", "-"))
+			p := newFakeServer(t, strings.ReplaceAll(name, " ", "-"))
 			if test.fault != nil {
 				test.fault(t, p)
 			}
 			l.install(t, p)
 			if test.later != nil {
-				l.expect(t, p.question(), `\nok       availability  `)
+				l.expect(t, p.target(), `\nok       availability  `)
 				test.later(t, p)
 			}
-			report := l.expect(t, p.question(), strings.ReplaceAll(test.want, "NAME", p.name))
-			if test.mended != "" {
-				l.mend(t, report)
-				l.expect(t, p.question(), strings.ReplaceAll(test.mended, "NAME", p.name))
+			report := l.expect(t, p.target(), strings.ReplaceAll(test.want, "NAME", p.name))
+			if test.afterRemedy != "" {
+				l.applyRemedies(t, report)
+				l.expect(t, p.target(), strings.ReplaceAll(test.afterRemedy, "NAME", p.name))
 			}
 		})
 	}
 }
 
-// date has a server say that it's later than it is.
-func date(ahead time.Duration) func(http.ResponseWriter, *http.Request) bool {
+// skewedDate sets a Date header that is offset from the real time.
+func skewedDate(ahead time.Duration) func(http.ResponseWriter, *http.Request) bool {
 	return func(w http.ResponseWriter, _ *http.Request) bool {
 		w.Header().Set("Date", time.Now().Add(ahead).UTC().Format(http.TimeFormat))
 		return false
 	}
 }
 
-// An etcd that is away, as Pinnace itself has it.
-func (l *lab) testStorage(t *testing.T) {
+// testStorage stops the external etcd of a real server.
+func (l *testCluster) testStorage(t *testing.T) {
 	etcd := &kube.Cluster{EtcdOnly: true}
 	require.NoError(t, etcd.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, etcd.Stop(context.WithoutCancel(t.Context()))) })
 	server := &envtest.Environment{
 		Cluster: l.config, Args: []string{"--service=storage/pinnace", "--api-group-suffix=storage.example", "--etcd-servers=" + etcd.EtcdEndpoint()},
-		StartTimeout: patience, StopTimeout: patience,
+		StartTimeout: waitTimeout, StopTimeout: waitTimeout,
 	}
 	_, err := server.Start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(t.Context()))) })
-	q := question{Config: doctor.Config{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}}
+	q := target{Config: doctor.Config{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}}
 	l.expect(t, q, `\nok       storage `)
 	require.NoError(t, etcd.Stop(t.Context()))
 	l.expect(t, q, `\nproblem  storage       \w+ cannot be listed: .* → `)

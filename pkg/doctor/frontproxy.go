@@ -13,14 +13,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// The ConfigMap by which kube-apiserver tells extension servers whom to trust.
+// The ConfigMap in which kube-apiserver publishes its authentication configuration for extension API servers.
 const (
 	authenticationNamespace = metav1.NamespaceSystem
 	authenticationConfigMap = "extension-apiserver-authentication"
 )
 
-// frontProxy looks whether the cluster says whose word Pinnace may take for who a user is.
-func frontProxy(ctx context.Context, v *visit) ([]Finding, error) {
+// frontProxy checks that the cluster publishes a front-proxy CA and restricts the names that may assert a user's identity.
+func frontProxy(ctx context.Context, v *inspection) ([]Finding, error) {
 	config, err := v.Kube.CoreV1().ConfigMaps(authenticationNamespace).Get(ctx, authenticationConfigMap, metav1.GetOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return nil, err
@@ -36,14 +36,14 @@ func frontProxy(ctx context.Context, v *visit) ([]Finding, error) {
 		return nil, fmt.Errorf("requestheader-allowed-names in ConfigMap %s/%s: %w", authenticationNamespace, authenticationConfigMap, err)
 	}
 	if len(names) > 0 {
-		return []Finding{{Status: OK, Message: "Pinnace trusts " + list(names) + " as the front proxy"}}, nil
+		return []Finding{{Status: OK, Message: "Pinnace trusts " + joinNames(names) + " as the front proxy"}}, nil
 	}
 	out := Finding{
 		Status:  Problem,
 		Message: "the cluster does not restrict front-proxy names, so any certificate from the front-proxy CA could assert any identity: Pinnace does not start",
 		Remedy:  "start kube-apiserver with --requestheader-allowed-names, or Pinnace with --allow-any-proxy-name",
 	}
-	if services, err := v.ours(ctx); err == nil && len(working(services)) > 0 {
+	if services, err := v.ownAPIServices(ctx); err == nil && len(availableNames(services)) > 0 {
 		out.Status, out.Message = Warning, "the cluster does not restrict front-proxy names, so any certificate from the front-proxy CA can assert any identity"
 		out.Remedy = "start kube-apiserver with --requestheader-allowed-names, and Pinnace without --allow-any-proxy-name"
 	}

@@ -18,7 +18,7 @@ import (
 
 // hostReadiness checks that kube-apiserver is ready. An unready one serves requests, but publishes no endpoint for the
 // "kubernetes" Service, so pods cannot reach it.
-func hostReadiness(ctx context.Context, v *visit) ([]Finding, error) {
+func hostReadiness(ctx context.Context, v *inspection) ([]Finding, error) {
 	response, err := v.Paths.Get(ctx, "/readyz")
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func hostReadiness(ctx context.Context, v *visit) ([]Finding, error) {
 	}
 	failed := failedChecks(response.Body)
 	if len(failed) > 0 {
-		finding.Message += ": " + some(failed) + " failed"
+		finding.Message += ": " + summarizeNames(failed) + " failed"
 	}
 	if slices.Contains(failed, "informer-sync") {
 		// Only the path of a single check reveals the reason.
@@ -53,8 +53,8 @@ const useRenamedGroups = "return the group to kube-apiserver, and run Pinnace wi
 
 // takeover checks that the control plane can work without the native groups that Pinnace has taken over. It does not need
 // Pinnace to be available, because these faults keep Pinnace's pods from starting.
-func takeover(ctx context.Context, v *visit) ([]Finding, error) {
-	services, err := v.ours(ctx)
+func takeover(ctx context.Context, v *inspection) ([]Finding, error) {
+	services, err := v.ownAPIServices(ctx)
 	if err != nil {
 		return nil, err
 	}

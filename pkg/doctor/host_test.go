@@ -28,15 +28,15 @@ func findingOf(report, check string) string {
 
 func TestHostReadiness(t *testing.T) {
 	t.Parallel()
-	failure := func(body string) *doctor.Answer {
-		return &doctor.Answer{Code: http.StatusInternalServerError, Body: []byte(body)}
+	failure := func(body string) *doctor.Response {
+		return &doctor.Response{Code: http.StatusInternalServerError, Body: []byte(body)}
 	}
 	for name, test := range map[string]struct {
-		readyz *doctor.Answer
+		readyz *doctor.Response
 		want   string
 	}{
-		"ready":     {&doctor.Answer{Code: http.StatusOK}, "ok host kube-apiserver is ready"},
-		"forbidden": {&doctor.Answer{Code: http.StatusForbidden, Body: []byte("user cannot get it")}, "skipped host you cannot get it"},
+		"ready":     {&doctor.Response{Code: http.StatusOK}, "ok host kube-apiserver is ready"},
+		"forbidden": {&doctor.Response{Code: http.StatusForbidden, Body: []byte("user cannot get it")}, "skipped host you cannot get it"},
 		"etcd is down": {
 			failure("[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\nreadyz check failed\n"),
 			"problem host kube-apiserver is not ready: etcd and etcd-readiness failed → check its log and its readiness checks: kubectl get --raw '/readyz?verbose'",
@@ -49,7 +49,7 @@ func TestHostReadiness(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cluster := with(nil, map[string]any{
+			cluster := newFakeCluster(nil, map[string]any{
 				"/readyz":               test.readyz,
 				"/readyz/informer-sync": failure("internal server error: 1 informers not started yet: [*v1.PodCertificateRequest]"),
 			})
@@ -78,7 +78,7 @@ func TestTakeover(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cluster := with([]any{sent(test.group, "False", "MissingEndpoints", "")}, nil, &corev1.Pod{
+			cluster := newFakeCluster([]any{remoteAPIService(test.group, "False", "MissingEndpoints", "")}, nil, &corev1.Pod{
 				ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "manager", Labels: map[string]string{"component": "kube-controller-manager"}},
 				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Command: strings.Fields("kube-controller-manager " + test.flags)}}},
 			})

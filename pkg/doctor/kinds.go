@@ -16,8 +16,9 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// kinds looks for what the cluster lacks since Pinnace serves a native group: an APIService claims every kind of a version.
-func kinds(ctx context.Context, v *visit) ([]Finding, error) {
+// kinds checks for kinds that are no longer served because Pinnace took over a native group. An APIService routes every kind of its
+// group version.
+func kinds(ctx context.Context, v *inspection) ([]Finding, error) {
 	groups, err := v.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
@@ -27,11 +28,11 @@ func kinds(ctx context.Context, v *visit) ([]Finding, error) {
 		if !g.native() {
 			continue
 		}
-		lacking, err := v.lacking(ctx, g.as)
+		missing, err := v.missingKinds(ctx, g.as)
 		if err != nil {
 			return out, err
 		}
-		findings, err := v.missed(ctx, g.as, lacking)
+		findings, err := v.checkMissingKinds(ctx, g.as, missing)
 		out = append(out, findings...)
 		if err != nil {
 			return out, err
@@ -46,14 +47,14 @@ func kinds(ctx context.Context, v *visit) ([]Finding, error) {
 	return out, nil
 }
 
-// lacking returns the kinds of a native group that Kubernetes has and the cluster doesn't serve.
-func (v *visit) lacking(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
+// missingKinds returns the kinds that Kubernetes defines in a native group version but the cluster does not serve.
+func (v *inspection) missingKinds(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
 	served, err := v.served(ctx, gv)
 	if err != nil {
 		return nil, err
 	}
 	if gv.Group == certificatesv1beta1.GroupName {
-		// Where there is no v1 of it, kubelets take this one.
+		// Kubelets fall back to v1beta1 ClusterTrustBundles if v1 does not have the kind.
 		older, err := v.served(ctx, certificatesv1beta1.SchemeGroupVersion)
 		if err != nil && !apierrors.IsNotFound(err) {
 			return nil, err
@@ -73,10 +74,11 @@ func (v *visit) lacking(ctx context.Context, gv schema.GroupVersion) ([]string, 
 	return out, nil
 }
 
-// shadowedBundles reports a cluster that still serves v1beta1 trust bundles, which an earlier Pinnace without the kind needed.
-func (v *visit) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
+// shadowedBundles warns if ClusterTrustBundles are served in both v1 and v1beta1. Earlier Pinnace releases lacked the kind and needed
+// v1beta1.
+func (v *inspection) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
 	for _, version := range []schema.GroupVersion{certificatesv1beta1.SchemeGroupVersion, gv} {
-		// lacking has reported any error.
+		// missingKinds has already reported any error.
 		if served, _ := v.served(ctx, version); !slices.Contains(served, trustBundle) {
 			return nil
 		}
@@ -87,7 +89,7 @@ func (v *visit) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []F
 	}}
 }
 
-func (v *visit) served(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
+func (v *inspection) served(ctx context.Context, gv schema.GroupVersion) ([]string, error) {
 	var resources metav1.APIResourceList
 	if _, err := v.read(ctx, "/apis/"+gv.String(), &resources); err != nil {
 		return nil, err
@@ -99,45 +101,45 @@ func (v *visit) served(ctx context.Context, gv schema.GroupVersion) ([]string, e
 	return out, nil
 }
 
-// The kinds that pods use by their volumes.
+// The kinds that back projected volumes.
 const (
 	trustBundle    = "ClusterTrustBundle"
 	podCertificate = "PodCertificateRequest"
 )
 
-// missed says whether anybody needs the kinds that a group lacks.
-func (v *visit) missed(ctx context.Context, gv schema.GroupVersion, lacking []string) ([]Finding, error) {
-	if len(lacking) == 0 {
+// checkMissingKinds reports whether anything in the cluster depends on the missing kinds.
+func (v *inspection) checkMissingKinds(ctx context.Context, gv schema.GroupVersion, missing []string) ([]Finding, error) {
+	if len(missing) == 0 {
 		return []Finding{{Status: OK, Message: fmt.Sprintf("%s has all its kinds", gv)}}, nil
 	}
 	if gv.Group != certificatesv1beta1.GroupName {
-		return []Finding{{Status: Problem, Message: fmt.Sprintf("the cluster does not serve %s of %s", list(lacking), gv), Remedy: useRenamedGroups}}, nil
+		return []Finding{{Status: Problem, Message: fmt.Sprintf("the cluster does not serve %s of %s", joinNames(missing), gv), Remedy: useRenamedGroups}}, nil
 	}
 	used, err := v.volumes(ctx)
 	if err != nil {
-		return []Finding{{Status: Warning, Message: fmt.Sprintf("%s does not serve %s", gv, list(lacking)), Remedy: "make sure that no pod uses them in a projected volume"}}, err
+		return []Finding{{Status: Warning, Message: fmt.Sprintf("%s does not serve %s", gv, joinNames(missing)), Remedy: "make sure that no pod uses them in a projected volume"}}, err
 	}
 	remedies := map[string]string{
 		trustBundle:    "upgrade Pinnace, then restart the kubelets",
 		podCertificate: useRenamedGroups,
 	}
 	var out []Finding
-	for _, kind := range lacking {
+	for _, kind := range missing {
 		if pods := used[kind]; len(pods) > 0 {
 			out = append(out, Finding{
-				Status: Warning, Message: fmt.Sprintf("%s does not serve %s, so pods that use it in a projected volume cannot start: %s", gv, kind, some(pods)),
+				Status: Warning, Message: fmt.Sprintf("%s does not serve %s, so pods that use it in a projected volume cannot start: %s", gv, kind, summarizeNames(pods)),
 				Remedy: remedies[kind],
 			})
 		}
 	}
 	if len(out) == 0 {
-		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("%s does not serve %s, and no pod uses them", gv, list(lacking))})
+		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("%s does not serve %s, and no pod uses them", gv, joinNames(missing))})
 	}
 	return out, nil
 }
 
-// volumes returns the pods that have a volume of each kind.
-func (v *visit) volumes(ctx context.Context) (map[string][]string, error) {
+// volumes maps ClusterTrustBundle and PodCertificateRequest to the pods whose projected volumes need that kind.
+func (v *inspection) volumes(ctx context.Context) (map[string][]string, error) {
 	out := map[string][]string{}
 	options := metav1.ListOptions{Limit: 500}
 	for {
@@ -156,7 +158,7 @@ func (v *visit) volumes(ctx context.Context) (map[string][]string, error) {
 	}
 }
 
-// volumesOf returns the kinds that a pod has volumes of.
+// volumesOf returns the kinds that a pod's projected volumes need.
 func volumesOf(pod *corev1.Pod) []string {
 	var out []string
 	for _, volume := range pod.Spec.Volumes {

@@ -19,33 +19,34 @@ import (
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 )
 
-// duty is something that Pinnace does and needs permissions for.
-type duty struct {
-	needs []need
-	// without says what is the matter when one is missing, and status how bad that is. Default: Problem.
-	without string
-	status  Status
-	// minor ones are told when nothing else is missing.
+// requirement is a set of permissions that one feature of Pinnace needs.
+type requirement struct {
+	needs []permission
+	// impact describes what fails if a permission is missing. status is the severity, Problem by default.
+	impact string
+	status Status
+	// A minor requirement is reported only if no other permission is missing.
 	minor           bool
 	remedy, command string
 }
 
-// need is a permission for each verb.
-type need struct {
+// permission is a set of verbs on one resource.
+type permission struct {
 	group, resource, subresource string
 	namespace, name              string // empty for all
 	verbs                        []string
 }
 
-// The permissions that come with Pinnace.
+// The kubectl apply arguments for Pinnace's RBAC manifests.
 const (
-	permissionsOfAll      = "-k artifacts/aggregated/rbac"
-	permissionsOfRenamed  = "-f artifacts/components/renamed/rbac.yaml"
-	permissionsOfTakeover = "-f artifacts/components/takeover/rbac.yaml"
+	baseManifests     = "-k artifacts/aggregated/rbac"
+	renamedManifests  = "-f artifacts/components/renamed/rbac.yaml"
+	takeoverManifests = "-f artifacts/components/takeover/rbac.yaml"
 )
 
-// grant is a duty with the permissions that come with Pinnace, which are those of the service account pinnace-system/pinnace.
-func (d duty) grant(account string, files ...string) duty {
+// grantedBy sets the remedy to applying the given manifests. They bind only the service account pinnace-system/pinnace, so any other
+// account gets a description instead of a command.
+func (d requirement) grantedBy(account string, files ...string) requirement {
 	if account != "pinnace-system:pinnace" {
 		d.remedy = "grant it the permissions that the service account pinnace-system:pinnace gets from kubectl apply " + strings.Join(files, ", ")
 		return d
@@ -54,87 +55,87 @@ func (d duty) grant(account string, files ...string) duty {
 	return d
 }
 
-// duties returns what every Pinnace does, for a service account as kubectl writes it.
-func duties(account string) []duty {
+// baseRequirements returns the permissions that every installation needs. account has the form NAMESPACE:NAME.
+func baseRequirements(account string) []requirement {
 	watch := []string{"list", "watch"}
-	rules := []need{{resource: "namespaces", verbs: watch}}
+	rules := []permission{{resource: "namespaces", verbs: watch}}
 	for _, resource := range []string{
 		"mutatingadmissionpolicies", "mutatingadmissionpolicybindings", "mutatingwebhookconfigurations",
 		"validatingadmissionpolicies", "validatingadmissionpolicybindings", "validatingwebhookconfigurations",
 	} {
-		rules = append(rules, need{group: "admissionregistration.k8s.io", resource: resource, verbs: watch})
+		rules = append(rules, permission{group: "admissionregistration.k8s.io", resource: resource, verbs: watch})
 	}
 	const flowControl = "flowcontrol.apiserver.k8s.io"
 	for _, resource := range []string{"flowschemas", "prioritylevelconfigurations"} {
-		rules = append(rules, need{group: flowControl, resource: resource, verbs: watch})
+		rules = append(rules, permission{group: flowControl, resource: resource, verbs: watch})
 	}
-	return []duty{
+	return []requirement{
 		{
-			needs: []need{
+			needs: []permission{
 				{group: "authentication.k8s.io", resource: "tokenreviews", verbs: []string{"create"}},
 				{group: "authorization.k8s.io", resource: "subjectaccessreviews", verbs: []string{"create"}},
 			},
-			without: "it cannot delegate authentication and authorization, and refuses requests",
+			impact:  "it cannot delegate authentication and authorization, and refuses requests",
 			remedy:  "bind it to the role system:auth-delegator",
 			command: "kubectl create clusterrolebinding pinnace:auth-delegator --clusterrole=system:auth-delegator --serviceaccount=" + account,
 		},
 		{
-			needs: []need{{
+			needs: []permission{{
 				resource: "configmaps", namespace: authenticationNamespace, name: authenticationConfigMap, verbs: []string{"get", "list", "watch"},
 			}},
-			without: "it cannot read the cluster's authentication configuration, and does not start",
-			remedy:  "bind it to the role extension-apiserver-authentication-reader",
+			impact: "it cannot read the cluster's authentication configuration, and does not start",
+			remedy: "bind it to the role extension-apiserver-authentication-reader",
 			command: "kubectl --namespace kube-system create rolebinding pinnace:authentication-reader " +
 				"--role=extension-apiserver-authentication-reader --serviceaccount=" + account,
 		},
-		duty{
-			needs:   rules,
-			without: "it cannot read the admission and flow control configuration, and does not become ready",
-		}.grant(account, permissionsOfAll),
-		duty{
-			needs:   []need{{group: flowControl, resource: "flowschemas", subresource: "status", verbs: []string{"patch"}}},
-			without: "it cannot report a missing priority level in a FlowSchema's status", status: Warning,
-		}.grant(account, permissionsOfAll),
+		requirement{
+			needs:  rules,
+			impact: "it cannot read the admission and flow control configuration, and does not become ready",
+		}.grantedBy(account, baseManifests),
+		requirement{
+			needs:  []permission{{group: flowControl, resource: "flowschemas", subresource: "status", verbs: []string{"patch"}}},
+			impact: "it cannot report a missing priority level in a FlowSchema's status", status: Warning,
+		}.grantedBy(account, baseManifests),
 	}
 }
 
-// upkeep returns what Pinnace does with the APIServices of its groups, and with its Secret unless it's given a certificate.
-func (v *visit) upkeep(ctx context.Context, account string, given bool) ([]duty, error) {
+// servingRequirements returns the permissions that Pinnace needs on its APIServices and, without --tls-cert-file, on its Secret.
+func (v *inspection) servingRequirements(ctx context.Context, account string, hasCertFile bool) ([]requirement, error) {
 	groups, err := v.groups(ctx)
 	if err != nil {
 		return nil, err
 	}
-	apiService := func(name string, verbs ...string) need {
-		return need{group: "apiregistration.k8s.io", resource: "apiservices", name: name, verbs: verbs}
+	apiService := func(name string, verbs ...string) permission {
+		return permission{group: "apiregistration.k8s.io", resource: "apiservices", name: name, verbs: verbs}
 	}
-	native := duty{without: "it cannot detect which groups kube-apiserver serves, and does not start"}.grant(account, permissionsOfTakeover)
-	files := permissionsOfRenamed
+	native := requirement{impact: "it cannot detect which groups kube-apiserver serves, and does not start"}.grantedBy(account, takeoverManifests)
+	files := renamedManifests
 	for _, g := range groups {
 		if g.native() {
-			native.needs, files = append(native.needs, apiService(g.apiService(), "get")), permissionsOfTakeover
+			native.needs, files = append(native.needs, apiService(g.apiService(), "get")), takeoverManifests
 		}
 	}
-	if given {
-		return []duty{native}, nil
+	if hasCertFile {
+		return []requirement{native}, nil
 	}
-	secret := need{resource: "secrets", namespace: v.Service.Namespace, name: v.ServingSecret, verbs: []string{"get", "create", "update", "patch"}}
-	keep := duty{needs: []need{secret}, without: "it cannot store its serving certificate, and does not start"}.grant(account, permissionsOfAll)
-	publish := duty{without: "it cannot set the caBundle"}.grant(account, files)
+	secret := permission{resource: "secrets", namespace: v.Service.Namespace, name: v.ServingSecret, verbs: []string{"get", "create", "update", "patch"}}
+	keep := requirement{needs: []permission{secret}, impact: "it cannot store its serving certificate, and does not start"}.grantedBy(account, baseManifests)
+	publish := requirement{impact: "it cannot set the caBundle"}.grantedBy(account, files)
 	secret.verbs = []string{"watch"}
-	watch := duty{needs: []need{secret}, without: "it takes a minute to reconcile changes to them", status: Warning, minor: true}.grant(account, permissionsOfAll, files)
-	services, err := v.ours(ctx)
+	watch := requirement{needs: []permission{secret}, impact: "it takes a minute to reconcile changes to them", status: Warning, minor: true}.grantedBy(account, baseManifests, files)
+	services, err := v.ownAPIServices(ctx)
 	for _, s := range services {
 		publish.needs = append(publish.needs, apiService(s.Name, "get", "patch"))
 		watch.needs = append(watch.needs, apiService(s.Name, "watch"))
 	}
-	return []duty{native, keep, publish, watch}, err
+	return []requirement{native, keep, publish, watch}, err
 }
 
-// permissions asks whether the service account of Pinnace may do what Pinnace does.
-func permissions(ctx context.Context, v *visit) ([]Finding, error) {
-	pods, err := v.behind(ctx)
+// permissions checks that Pinnace's service account has the permissions that it needs.
+func permissions(ctx context.Context, v *inspection) ([]Finding, error) {
+	pods, err := v.pods(ctx)
 	if apierrors.IsNotFound(err) {
-		return nil, nil // without a Service there are no pods, and availability tells
+		return nil, nil // the availability check reports the missing Service
 	}
 	if errors.Is(err, errOutside) {
 		message := fmt.Sprintf("Service %s selects no pods, so Pinnace's service account is unknown", v.Service)
@@ -143,37 +144,37 @@ func permissions(ctx context.Context, v *visit) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	// While there are no pods, it's what the manifests say.
-	account, given := v.Service.Namespace+":"+v.Service.Name, false
+	// Without pods, assume that the service account is named after the Service, as in the manifests.
+	account, hasCertFile := v.Service.Namespace+":"+v.Service.Name, false
 	if len(pods) > 0 {
-		account, given = v.Service.Namespace+":"+pods[0].Spec.ServiceAccountName, provided(pods)
+		account, hasCertFile = v.Service.Namespace+":"+pods[0].Spec.ServiceAccountName, hasTLSCertFile(pods)
 	}
-	upkeep, unseen := v.upkeep(ctx, account, given)
+	serving, servingErr := v.servingRequirements(ctx, account, hasCertFile)
 	var out []Finding
-	asked := 0
-	for _, d := range slices.Concat(duties(account), v.leaderElection(account), upkeep) {
-		missing := refusals{}
+	checked := 0
+	for _, d := range slices.Concat(baseRequirements(account), v.leaderElection(account), serving) {
+		missing := missingPermissions{}
 		for _, n := range d.needs {
-			asked += len(n.verbs)
-			if err := v.ask(ctx, account, n, &missing); err != nil {
+			checked += len(n.verbs)
+			if err := v.reviewAccess(ctx, account, n, &missing); err != nil {
 				return out, err
 			}
 		}
 		if len(missing.objects) > 0 && (!d.minor || len(out) == 0) {
 			out = append(out, Finding{
-				Status: cmp.Or(d.status, Problem), Message: fmt.Sprintf("service account %s may not %s: %s", account, missing, d.without),
+				Status: cmp.Or(d.status, Problem), Message: fmt.Sprintf("service account %s may not %s: %s", account, missing, d.impact),
 				Remedy: d.remedy, Command: d.command,
 			})
 		}
 	}
 	if len(out) == 0 {
-		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("service account %s has the %d permissions that Pinnace needs", account, asked)})
+		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("service account %s has the %d permissions that Pinnace needs", account, checked)})
 	}
-	return out, unseen
+	return out, servingErr
 }
 
-// provided tells whether Pinnace is started with a certificate, and doesn't make its own.
-func provided(pods []corev1.Pod) bool {
+// hasTLSCertFile reports whether the pods set --tls-cert-file, in which case Pinnace does not generate a certificate.
+func hasTLSCertFile(pods []corev1.Pod) bool {
 	return len(pods) > 0 && slices.ContainsFunc(pods[0].Spec.Containers, func(c corev1.Container) bool {
 		return slices.ContainsFunc(slices.Concat(c.Command, c.Args), func(argument string) bool {
 			name, _, _ := strings.Cut(argument, "=")
@@ -182,13 +183,15 @@ func provided(pods []corev1.Pod) bool {
 	})
 }
 
-// refusals are permissions that a service account doesn't have.
-type refusals struct{ verbs, objects []string }
+// missingPermissions collects the verbs and objects that a service account was denied.
+type missingPermissions struct{ verbs, objects []string }
 
-func (r refusals) String() string { return strings.Join(r.verbs, ", ") + " " + some(r.objects) }
+func (r missingPermissions) String() string {
+	return strings.Join(r.verbs, ", ") + " " + summarizeNames(r.objects)
+}
 
-// ask asks kube-apiserver whether a service account has what is needed.
-func (v *visit) ask(ctx context.Context, account string, n need, missing *refusals) error {
+// reviewAccess sends a SubjectAccessReview for each verb, and adds the denied ones to missing.
+func (v *inspection) reviewAccess(ctx context.Context, account string, n permission, missing *missingPermissions) error {
 	namespace, name, _ := strings.Cut(account, ":")
 	object := path.Join(n.resource, n.subresource, n.name)
 	for _, verb := range n.verbs {
@@ -198,11 +201,11 @@ func (v *visit) ask(ctx context.Context, account string, n need, missing *refusa
 				Verb: verb, Group: n.group, Resource: n.resource, Subresource: n.subresource, Namespace: n.namespace, Name: n.name,
 			},
 		}}
-		answer, err := v.Kube.AuthorizationV1().SubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{})
+		response, err := v.Kube.AuthorizationV1().SubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{})
 		if err != nil {
 			return err
 		}
-		if answer.Status.Allowed {
+		if response.Status.Allowed {
 			continue
 		}
 		if !slices.Contains(missing.verbs, verb) {

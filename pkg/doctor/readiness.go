@@ -21,14 +21,14 @@ import (
 
 // readiness checks the server's /readyz, which kube-apiserver does not proxy. An APIService can be available while the
 // server is unready and refuses every write.
-func readiness(ctx context.Context, v *visit) ([]Finding, error) {
-	services, err := v.ours(ctx)
+func readiness(ctx context.Context, v *inspection) ([]Finding, error) {
+	services, err := v.ownAPIServices(ctx)
 	if err != nil || len(services) == 0 {
 		return nil, err
 	}
-	pods, err := v.behind(ctx)
+	pods, err := v.pods(ctx)
 	switch {
-	case errors.Is(err, errOutside) && services[0].works():
+	case errors.Is(err, errOutside) && services[0].isAvailable():
 		return v.externalReadiness(ctx, &services[0])
 	case errors.Is(err, errOutside), apierrors.IsNotFound(err):
 		return nil, nil // the availability check reports it
@@ -56,7 +56,7 @@ func podReadiness(pods []corev1.Pod) []Finding {
 	}
 	finding := Finding{Status: OK, Message: fmt.Sprintf("%d of %d pods are ready", len(pods)-len(unready), len(pods))}
 	if len(unready) > 0 {
-		finding.Status, finding.Remedy = Warning, "check the Events and the log of "+some(unready)
+		finding.Status, finding.Remedy = Warning, "check the Events and the log of "+summarizeNames(unready)
 		finding.Command = fmt.Sprintf("kubectl --namespace %s logs %s", pods[0].Namespace, unready[0])
 	}
 	if len(unready) == len(pods) {
@@ -66,7 +66,7 @@ func podReadiness(pods []corev1.Pod) []Finding {
 }
 
 // externalReadiness queries a server outside the cluster directly. It verifies the server and sends no credentials.
-func (v *visit) externalReadiness(ctx context.Context, s *apiService) ([]Finding, error) {
+func (v *inspection) externalReadiness(ctx context.Context, s *apiService) ([]Finding, error) {
 	service, err := v.service(ctx)
 	if err != nil {
 		return nil, err
@@ -76,8 +76,8 @@ func (v *visit) externalReadiness(ctx context.Context, s *apiService) ([]Finding
 	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(s.Spec.CABundle)
-	server := paths{
-		address: "https://" + net.JoinHostPort(service.Spec.ExternalName, strconv.Itoa(int(s.Spec.Service.Port))),
+	server := httpGetter{
+		address: "https://" + net.JoinHostPort(service.Spec.ExternalName, strconv.Itoa(s.port())),
 		client: &http.Client{
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 			Transport: &http.Transport{
@@ -98,7 +98,7 @@ func (v *visit) externalReadiness(ctx context.Context, s *apiService) ([]Finding
 	}
 	finding := Finding{Status: Problem, Message: "Pinnace is not ready", Remedy: "check its log"}
 	if failed := failedChecks(response.Body); len(failed) > 0 {
-		finding.Message += ": " + some(failed) + " failed"
+		finding.Message += ": " + summarizeNames(failed) + " failed"
 	}
 	return []Finding{finding}, nil
 }

@@ -16,7 +16,7 @@ import (
 func TestPodReadiness(t *testing.T) {
 	t.Parallel()
 	const remedy = " → check the Events and the log of pod-0: kubectl --namespace pinnace-system logs pod-0"
-	ready := sailor(time.Hour)
+	ready := serverPod(time.Hour)
 	for want, statuses := range map[string][]corev1.PodStatus{
 		"ok readiness 2 of 2 pods are ready":               {ready.Status, ready.Status},
 		"ok readiness 1 of 1 pods are ready":               {ready.Status, {Phase: corev1.PodFailed}},
@@ -29,7 +29,7 @@ func TestPodReadiness(t *testing.T) {
 			pod.Name, pod.Status = fmt.Sprint("pod-", i), status
 			objects = append(objects, pod)
 		}
-		report := with([]any{works("apps.pinnace.dev")}, nil, objects...).report(t)
+		report := newFakeCluster([]any{availableAPIService("apps.pinnace.dev")}, nil, objects...).report(t)
 		if diff := cmp.Diff(want, findingOf(report, "readiness")); diff != "" {
 			t.Errorf("finding (-want +got):\n%s", diff)
 		}

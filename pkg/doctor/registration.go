@@ -15,8 +15,8 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// registration looks whether each group has an APIService that leads to Pinnace, and whether others claim it.
-func registration(ctx context.Context, v *visit) ([]Finding, error) {
+// registration checks that each group has an APIService that points to Pinnace, and that no other server serves the group.
+func registration(ctx context.Context, v *inspection) ([]Finding, error) {
 	all, err := v.apiServices(ctx)
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func registration(ctx context.Context, v *visit) ([]Finding, error) {
 			withoutPKI = missingPKI(v, g, groups, all)
 		case i < 0:
 			missing = append(missing, name)
-		case v.leadsHere(&all[i]):
+		case v.pointsToService(&all[i]):
 			here = append(here, name)
 		case all[i].Spec.Service != nil:
 			out = append(out, Finding{
@@ -51,17 +51,17 @@ func registration(ctx context.Context, v *visit) ([]Finding, error) {
 			})
 		}
 		if g.as.Version == g.ServedVersions()[0].Name { // once per group
-			out = append(out, shared(v, g, all)...)
+			out = append(out, foreignVersions(v, g, all)...)
 			out = append(out, retired(v, g, all)...)
 		}
 	}
-	return slices.Concat(out, registered(v, here, missing, taken), withoutPKI, borrowed(v, all)), nil
+	return slices.Concat(out, summarizeRegistration(v, here, missing, taken), withoutPKI, autoManaged(v, all)), nil
 }
 
-// missingPKI reports that the group pki has no APIService although CSRs reach Pinnace, as after an upgrade of only the image.
-func missingPKI(v *visit, pki group, groups []group, all []apiService) []Finding {
+// missingPKI warns if Pinnace serves CSRs but the PKI group has no APIService. This happens if only the image is upgraded.
+func missingPKI(v *inspection, pki group, groups []group, all []apiService) []Finding {
 	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
-	if i < 0 || !slices.ContainsFunc(all, func(s apiService) bool { return s.Name == groups[i].apiService() && v.leadsHere(&s) }) {
+	if i < 0 || !slices.ContainsFunc(all, func(s apiService) bool { return s.Name == groups[i].apiService() && v.pointsToService(&s) }) {
 		return nil
 	}
 	component := "renamed"
@@ -75,13 +75,13 @@ func missingPKI(v *visit, pki group, groups []group, all []apiService) []Finding
 	}}
 }
 
-// borrowed looks for the label of the APIServices that kube-apiserver makes for what it serves itself. It stays on one that somebody
-// changes to lead to Pinnace, and kube-apiserver goes by it (k8s.io/kube-aggregator/pkg/controllers/autoregister).
-func borrowed(v *visit, all []apiService) []Finding {
+// autoManaged warns about APIServices that point to Pinnace but still have the label that kube-apiserver puts on its own.
+// kube-apiserver deletes or resets those (k8s.io/kube-aggregator/pkg/controllers/autoregister).
+func autoManaged(v *inspection, all []apiService) []Finding {
 	const label = "kube-aggregator.kubernetes.io/automanaged"
 	var names []string
 	for _, s := range all {
-		if v.leadsHere(&s) && (s.Labels[label] == "onstart" || s.Labels[label] == "true") {
+		if v.pointsToService(&s) && (s.Labels[label] == "onstart" || s.Labels[label] == "true") {
 			names = append(names, s.Name)
 		}
 	}
@@ -89,20 +89,20 @@ func borrowed(v *visit, all []apiService) []Finding {
 		return nil
 	}
 	return []Finding{{
-		Status: Warning, Message: fmt.Sprintf("kube-apiserver treats %s as its own, and deletes or rewrites it when it starts: it has the label %s", list(names), label),
+		Status: Warning, Message: fmt.Sprintf("kube-apiserver treats %s as its own, and deletes or rewrites it when it starts: it has the label %s", joinNames(names), label),
 		Remedy: "remove the label", Command: fmt.Sprintf("kubectl label apiservice %s %s-", strings.Join(names, " "), label),
 	}}
 }
 
-// registered sums up which groups lead to Pinnace, which have no APIService, and which kube-apiserver serves itself.
-func registered(v *visit, here, missing, taken []string) []Finding {
+// summarizeRegistration reports which groups point to Pinnace, which have no APIService, and which kube-apiserver serves itself.
+func summarizeRegistration(v *inspection, here, missing, taken []string) []Finding {
 	var out []Finding
 	switch {
 	case len(here) > 0:
-		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("Service %s is registered for %s", v.Service, list(here))})
+		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("Service %s is registered for %s", v.Service, joinNames(here))})
 	case len(missing) == 0 && len(taken) > 0:
 		out = append(out, Finding{
-			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService points to Service %s", list(taken), v.Service),
+			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService points to Service %s", joinNames(taken), v.Service),
 			Remedy:  "set --service if Pinnace uses another Service, or install it with renamed groups",
 			Command: "kubectl apply -k artifacts/overlays/renamed",
 		})
@@ -112,7 +112,7 @@ func registered(v *visit, here, missing, taken []string) []Finding {
 			Status: Problem, Message: fmt.Sprintf("there is no APIService %s, so no request reaches Pinnace", strings.Join(missing, " and no ")),
 			Remedy: "apply it from artifacts/components/*/apiservices.yaml; Pinnace adds the caBundle",
 		}
-		if len(here) > 0 { // it may be meant
+		if len(here) > 0 { // serving only some groups may be intentional
 			unserved := "group"
 			if _, group, _ := strings.Cut(missing[0], "."); slices.ContainsFunc(here, func(name string) bool { return strings.HasSuffix(name, "."+group) }) {
 				unserved = "version"
@@ -124,11 +124,11 @@ func registered(v *visit, here, missing, taken []string) []Finding {
 	return out
 }
 
-// shared looks for other versions of a group that lead elsewhere: clients see one group, and may prefer those.
-func shared(v *visit, g group, all []apiService) []Finding {
+// foreignVersions warns if another server serves other versions of a group. Clients see a single group and may prefer those versions.
+func foreignVersions(v *inspection, g group, all []apiService) []Finding {
 	var out []Finding
 	for _, s := range all {
-		if s.Spec.Group != g.as.Group || g.serves(s.Spec.Version) || v.leadsHere(&s) || s.Spec.Service == nil && g.native() {
+		if s.Spec.Group != g.as.Group || g.serves(s.Spec.Version) || v.pointsToService(&s) || s.Spec.Service == nil && g.native() {
 			continue
 		}
 		owner := "kube-apiserver itself"
@@ -144,10 +144,10 @@ func shared(v *visit, g group, all []apiService) []Finding {
 }
 
 // retired finds APIServices that remain for versions which an out-of-tree group no longer serves.
-func retired(v *visit, g group, all []apiService) []Finding {
+func retired(v *inspection, g group, all []apiService) []Finding {
 	var out []Finding
 	for _, s := range all {
-		if !kubegroups.Contains(g.Name) && s.Spec.Group == g.as.Group && v.leadsHere(&s) && !g.serves(s.Spec.Version) {
+		if !kubegroups.Contains(g.Name) && s.Spec.Group == g.as.Group && v.pointsToService(&s) && !g.serves(s.Spec.Version) {
 			out = append(out, Finding{
 				Status: Warning, Message: fmt.Sprintf("this release of Pinnace does not serve %s, but the version has an APIService", s.groupVersion()),
 				Remedy: "delete it before you run this release, or it blocks namespace deletion", Command: "kubectl delete apiservice " + s.Name,

@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// Print writes a line for each finding. Those that are longer than width are folded so that the columns stay; commands are not, so
-// that they can be copied. Zero means that every finding has one line, for programs that read it.
+// Print writes the findings in columns, wrapped at width. Commands are never split, so that they can be copied. If width is zero, each
+// finding takes exactly one line, which suits scripts.
 func (r Report) Print(out io.Writer, width int) {
 	column := 0
 	for _, f := range r.Findings {
@@ -21,11 +21,11 @@ func (r Report) Print(out io.Writer, width int) {
 		head := fmt.Sprintf("%-7s  %-*s  ", f.Status, column, f.Check)
 		lines := []string{f.Message}
 		if width > 0 {
-			lines = fold(strings.Fields(f.Message), width-len(head))
+			lines = wrap(strings.Fields(f.Message), width-len(head))
 		}
 		if remedy := f.remedy(); len(remedy) > 0 {
 			if width > 0 {
-				lines = append(lines, fold(remedy, width-len(head))...)
+				lines = append(lines, wrap(remedy, width-len(head))...)
 			} else {
 				lines[0] += " " + strings.Join(remedy, " ")
 			}
@@ -34,7 +34,7 @@ func (r Report) Print(out io.Writer, width int) {
 	}
 }
 
-// remedy returns what to do, in pieces that are not taken apart.
+// remedy splits the remedy into words for wrapping. The command is a single element.
 func (f Finding) remedy() []string {
 	if f.Remedy == "" {
 		return nil
@@ -47,16 +47,16 @@ func (f Finding) remedy() []string {
 	return out
 }
 
-// fold joins pieces to lines of a width, which is exceeded by a piece that is longer.
-func fold(pieces []string, width int) []string {
+// wrap joins words into lines of at most width characters. A longer word gets a line of its own.
+func wrap(words []string, width int) []string {
 	var out []string
-	for _, piece := range pieces {
+	for _, word := range words {
 		last := len(out) - 1
-		if last >= 0 && utf8.RuneCountInString(out[last])+1+utf8.RuneCountInString(piece) <= width {
-			out[last] += " " + piece
+		if last >= 0 && utf8.RuneCountInString(out[last])+1+utf8.RuneCountInString(word) <= width {
+			out[last] += " " + word
 			continue
 		}
-		out = append(out, piece)
+		out = append(out, word)
 	}
 	return out
 }

@@ -51,7 +51,7 @@ problem  oars   there are none
 	}
 }
 
-// The files that reports speak of are there.
+// Every manifest path that a remedy mentions must exist.
 func TestFiles(t *testing.T) {
 	t.Parallel()
 	sources, err := filepath.Glob("*.go")
@@ -63,11 +63,11 @@ func TestFiles(t *testing.T) {
 		for _, path := range regexp.MustCompile(`\bartifacts/[\w*/.-]*\w`).FindAllString(string(text), -1) {
 			named++
 			if found, err := filepath.Glob(filepath.Join("..", "..", path)); err != nil || len(found) == 0 {
-				t.Errorf("%s speaks of %s, which isn't there", source, path)
+				t.Errorf("%s mentions %s, which does not exist", source, path)
 			}
 		}
 	}
 	if named == 0 {
-		t.Error("no file was found that is spoken of")
+		t.Error("found no manifest paths in the source files")
 	}
 }

@@ -39,15 +39,15 @@ func (s *Server) rename(f *Finding) {
 }
 
 // leaderElection returns the permissions that a custom server's controllers need.
-func (v *visit) leaderElection(account string) []duty {
+func (v *inspection) leaderElection(account string) []requirement {
 	if v.Server == nil || !v.Server.HasControllers {
 		return nil
 	}
-	create := need{group: "coordination.k8s.io", resource: "leases", namespace: v.Service.Namespace, verbs: []string{"create"}}
+	create := permission{group: "coordination.k8s.io", resource: "leases", namespace: v.Service.Namespace, verbs: []string{"create"}}
 	renew := create
 	renew.name, renew.verbs = v.Service.Name+"-controllers", []string{"get", "update"}
-	return []duty{{
-		needs: []need{create, renew}, without: "it cannot elect a leader, so its controllers do not run",
+	return []requirement{{
+		needs: []permission{create, renew}, impact: "it cannot elect a leader, so its controllers do not run",
 		remedy: "bind " + account + " to a Role with these permissions",
 	}}
 }

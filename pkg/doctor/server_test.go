@@ -34,8 +34,8 @@ func TestCustomServer(t *testing.T) {
 			"kubectl delete apiservice v1.apps.example.com",
 		}},
 	} {
-		s := with([]any{works(name), own("apps"), own("certificates.k8s.io")}, map[string]any{"/apis/" + name + "/v1/ships?limit=1": struct{}{}},
-			service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}), sailor(time.Hour))
+		s := newFakeCluster([]any{availableAPIService(name), localAPIService("apps"), localAPIService("certificates.k8s.io")}, map[string]any{"/apis/" + name + "/v1/ships?limit=1": struct{}{}},
+			service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}), serverPod(time.Hour))
 		s.forbidden = "update leases"
 		s.server = &doctor.Server{Name: "fleet", HasControllers: true, Groups: append(registry.Groups(), registry.Group{Group: resource.Group{
 			Name: name, Version: "v2", Versions: test.versions,

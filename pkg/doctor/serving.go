@@ -14,16 +14,16 @@ import (
 )
 
 const (
-	// slow is how long discovery may take: every kubectl and many controllers wait for the slowest group.
-	slow = time.Second
-	// samples are asked for, and the fastest counts: what is always slow matters, not what was slow once.
-	samples = 3
-	// apart is how far two clocks may differ without harm.
-	apart = 5 * time.Second
+	// slowDiscovery is the latency above which discovery is reported. kubectl and many controllers wait for the slowest group.
+	slowDiscovery = time.Second
+	// discoverySamples is the number of requests per group. Only the fastest counts, so that one slow response causes no warning.
+	discoverySamples = 3
+	// maxClockSkew is the largest clock difference that is not reported.
+	maxClockSkew = 5 * time.Second
 )
 
-// discovery looks how long Pinnace takes to say what it serves.
-func discovery(ctx context.Context, v *visit) ([]Finding, error) {
+// discovery measures the latency of Pinnace's discovery endpoints.
+func discovery(ctx context.Context, v *inspection) ([]Finding, error) {
 	groups, err := v.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
@@ -31,31 +31,31 @@ func discovery(ctx context.Context, v *visit) ([]Finding, error) {
 	var slowest time.Duration
 	for _, g := range groups {
 		fastest := time.Duration(-1)
-		for range samples {
-			answer, err := v.Paths.Get(ctx, "/apis/"+g.as.String())
+		for range discoverySamples {
+			response, err := v.Paths.Get(ctx, "/apis/"+g.as.String())
 			if err == nil {
-				err = answer.err()
+				err = response.err()
 			}
 			if err != nil {
-				return silent(v, g.as.String(), err)
+				return requestFailed(v, g.as.String(), err)
 			}
-			if took := answer.Answered.Sub(answer.Asked); fastest < 0 || took < fastest {
+			if took := response.Answered.Sub(response.Asked); fastest < 0 || took < fastest {
 				fastest = took
 			}
 		}
 		slowest = max(slowest, fastest)
 	}
-	finding := Finding{Status: OK, Message: "Pinnace serves discovery within " + brief(slowest)}
-	if slowest > slow {
+	finding := Finding{Status: OK, Message: "Pinnace serves discovery within " + formatLatency(slowest)}
+	if slowest > slowDiscovery {
 		finding.Status = Warning
-		finding.Message = fmt.Sprintf("Pinnace takes %s to serve discovery, which delays kubectl and controllers", brief(slowest))
+		finding.Message = fmt.Sprintf("Pinnace takes %s to serve discovery, which delays kubectl and controllers", formatLatency(slowest))
 		finding.Remedy = "check the CPU limit of its pods, and the network between them and kube-apiserver"
 	}
 	return []Finding{finding}, nil
 }
 
-// silent is what there is to say of a path that Pinnace should have answered.
-func silent(v *visit, what string, err error) ([]Finding, error) {
+// requestFailed returns the finding for a failed request to Pinnace. A Forbidden error skips the check instead.
+func requestFailed(v *inspection, what string, err error) ([]Finding, error) {
 	if apierrors.IsForbidden(err) {
 		return nil, err
 	}
@@ -68,9 +68,9 @@ func silent(v *visit, what string, err error) ([]Finding, error) {
 	}}, nil
 }
 
-// storage looks whether Pinnace reaches its etcd: a list of one object is read from there, even where a cache has it. (Its health
-// checks are not behind an APIService.)
-func storage(ctx context.Context, v *visit) ([]Finding, error) {
+// storage checks that Pinnace can reach etcd. Pinnace's health checks are not reachable through an APIService, so this sends a list
+// with limit=1, which is read from etcd even if the watch cache has the object.
+func storage(ctx context.Context, v *inspection) ([]Finding, error) {
 	groups, err := v.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
@@ -81,32 +81,32 @@ func storage(ctx context.Context, v *visit) ([]Finding, error) {
 			if !slices.Contains(r.Verbs, "list") {
 				continue
 			}
-			answer, err := v.Paths.Get(ctx, fmt.Sprintf("/apis/%s/%s?limit=1", g.as, r.Plural))
+			response, err := v.Paths.Get(ctx, fmt.Sprintf("/apis/%s/%s?limit=1", g.as, r.Plural))
 			if err == nil {
-				err = answer.err()
+				err = response.err()
 			}
 			if apierrors.IsNotFound(err) && g.as.Version != g.Version {
 				continue // only the hub version must have every kind
 			}
 			if err != nil {
-				return silent(v, r.Plural+" cannot be listed", err)
+				return requestFailed(v, r.Plural+" cannot be listed", err)
 			}
-			slowest = max(slowest, answer.Answered.Sub(answer.Asked))
+			slowest = max(slowest, response.Answered.Sub(response.Asked))
 		}
 	}
-	return []Finding{{Status: OK, Message: "Pinnace reads from its etcd within " + brief(slowest)}}, nil
+	return []Finding{{Status: OK, Message: "Pinnace reads from its etcd within " + formatLatency(slowest)}}, nil
 }
 
-// brief rounds to what matters.
-func brief(d time.Duration) string {
+// formatLatency formats a duration in whole milliseconds or tenths of a second.
+func formatLatency(d time.Duration) string {
 	if d < time.Second {
 		return fmt.Sprintf("%d ms", max(1, d.Milliseconds()))
 	}
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// clocks compares that of Pinnace with kube-apiserver's: certificates, leases and the age of objects go by them.
-func clocks(ctx context.Context, v *visit) ([]Finding, error) {
+// clocks compares Pinnace's clock with kube-apiserver's. Certificates, Leases and object ages depend on them.
+func clocks(ctx context.Context, v *inspection) ([]Finding, error) {
 	groups, err := v.reachable(ctx)
 	if err != nil || len(groups) == 0 {
 		return nil, err
@@ -115,7 +115,7 @@ func clocks(ctx context.Context, v *visit) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	// kube-apiserver passes the Date of an answer on.
+	// kube-apiserver forwards Pinnace's Date header unchanged.
 	ours, err := v.Paths.Get(ctx, "/apis/"+groups[0].as.String())
 	if err != nil {
 		return nil, err
@@ -123,14 +123,14 @@ func clocks(ctx context.Context, v *visit) ([]Finding, error) {
 	if theirs.Date.IsZero() || ours.Date.IsZero() {
 		return nil, errors.New("the responses have no Date header")
 	}
-	a, b := ours.ahead(), theirs.ahead()
-	// What is certain of the difference.
+	a, b := ours.clockOffset(), theirs.clockOffset()
+	// The lower and upper bounds of the skew.
 	least, most := a.least-b.most, a.most-b.least
 	var differ string
 	switch {
-	case least > apart:
+	case least > maxClockSkew:
 		differ = fmt.Sprintf("%s ahead of", least.Round(time.Second))
-	case most < -apart:
+	case most < -maxClockSkew:
 		differ = fmt.Sprintf("%s behind", -most.Round(time.Second))
 	default:
 		return []Finding{{Status: OK, Message: "the clocks of Pinnace and kube-apiserver agree"}}, nil
@@ -141,14 +141,14 @@ func clocks(ctx context.Context, v *visit) ([]Finding, error) {
 	}}, nil
 }
 
-// span is a difference of which only the bounds are known.
+// span holds the lower and upper bounds of a clock offset.
 type span struct{ least, most time.Duration }
 
 func (s span) middle() time.Duration { return (s.least + s.most) / 2 }
 
-// ahead is how far the clock of the server is ahead of ours: it wrote its time, without the fraction of a second, some time between
-// the question and the answer.
-func (a *Answer) ahead() span {
+// clockOffset returns how far the server's clock is ahead of the local one. The result is a range, because the Date header is
+// truncated to seconds and was written at some point between the request and the response.
+func (a *Response) clockOffset() span {
 	if a.Date.IsZero() {
 		return span{}
 	}

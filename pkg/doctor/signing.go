@@ -22,7 +22,7 @@ const (
 )
 
 // signing reports approved CSRs that no signer serves. Without --signers-config, Pinnace records no Event for them.
-func signing(ctx context.Context, v *visit) ([]Finding, error) {
+func signing(ctx context.Context, v *inspection) ([]Finding, error) {
 	// Earlier checks report these errors.
 	groups, _ := v.reachable(ctx)
 	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
@@ -33,7 +33,7 @@ func signing(ctx context.Context, v *visit) ([]Finding, error) {
 	_, _ = v.read(ctx, fmt.Sprintf("/apis/%s/certificatesigningrequests?limit=%d", groups[i].as, csrSample), &csrs)
 	signers := sets.New[string]()
 	for _, csr := range csrs.Items {
-		if awaitsSigner(csr.Status, time.Now().Add(v.ahead-signingGrace)) {
+		if awaitsSigner(csr.Status, time.Now().Add(v.clockOffset-signingGrace)) {
 			signers.Insert(strconv.Quote(csr.Spec.SignerName))
 		}
 	}
@@ -45,7 +45,7 @@ func signing(ctx context.Context, v *visit) ([]Finding, error) {
 		remedy = "kube-controller-manager serves only the kubernetes.io signers"
 	}
 	return []Finding{{
-		Status: Warning, Message: "approved CSRs for " + some(sets.List(signers)) + " have no certificate",
+		Status: Warning, Message: "approved CSRs for " + summarizeNames(sets.List(signers)) + " have no certificate",
 		Remedy: remedy + ": add the signer to Pinnace's --signers-config, or run your own. If it is configured, check the CSR's Events and the signer's log",
 	}}, nil
 }

@@ -31,7 +31,7 @@ func TestUnsignedCSRs(t *testing.T) {
 	} {
 		list.Items = append(list.Items, *gen.CSR(name, append(options, gen.WithSigner("example.com/"+name))...))
 	}
-	report := with([]any{works("certificates.pinnace.dev")},
+	report := newFakeCluster([]any{availableAPIService("certificates.pinnace.dev")},
 		map[string]any{"/apis/certificates.pinnace.dev/v1/certificatesigningrequests?limit=500": list}).report(t)
 	if want := `approved CSRs for "example.com/waiting" have no certificate → kube-controller-manager ignores renamed groups`; !strings.Contains(report, want) {
 		t.Errorf("the report lacks %q:\n%s", want, report)

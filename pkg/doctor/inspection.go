@@ -1,0 +1,231 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/kubegroups"
+	"github.com/pinnace-io/pinnace/pkg/apis/resource"
+	"github.com/pinnace-io/pinnace/pkg/registry"
+)
+
+// inspection holds the state that checks share.
+type inspection struct {
+	Clients
+	Config
+	// clockOffset is how far kube-apiserver's clock, which decides certificate validity, is ahead of the local one.
+	clockOffset time.Duration
+	// all caches the cluster's APIServices.
+	all []apiService
+}
+
+// apiService adds helper methods to an APIService.
+type apiService struct{ apiregistrationv1.APIService }
+
+// port returns the Service port. The APIService must have a Service.
+func (s *apiService) port() int { return int(ptr.Deref(s.Spec.Service.Port, 443)) }
+
+func (s *apiService) groupVersion() schema.GroupVersion {
+	return schema.GroupVersion{Group: s.Spec.Group, Version: s.Spec.Version}
+}
+
+// destination returns the Service as NAMESPACE/NAME.
+func (s *apiService) destination() string {
+	return s.Spec.Service.Namespace + "/" + s.Spec.Service.Name
+}
+
+// available returns the Available condition.
+func (s *apiService) available() apiregistrationv1.APIServiceCondition {
+	for _, c := range s.Status.Conditions {
+		if c.Type == apiregistrationv1.Available {
+			return c
+		}
+	}
+	return apiregistrationv1.APIServiceCondition{Status: apiregistrationv1.ConditionUnknown, Message: "kube-apiserver has not checked it yet"}
+}
+
+func (s *apiService) isAvailable() bool {
+	return s.available().Status == apiregistrationv1.ConditionTrue
+}
+
+// read sends a GET request and decodes the JSON response.
+func (v *inspection) read(ctx context.Context, path string, into any) (*Response, error) {
+	response, err := v.Paths.Get(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	if err := response.err(); err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(response.Body, into); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return response, nil
+}
+
+// apiServices returns all APIServices of the cluster.
+func (v *inspection) apiServices(ctx context.Context) ([]apiService, error) {
+	if v.all != nil {
+		return v.all, nil
+	}
+	var list struct{ Items []apiService }
+	if _, err := v.read(ctx, "/apis/apiregistration.k8s.io/v1/apiservices", &list); err != nil {
+		return nil, err
+	}
+	v.all = list.Items
+	return v.all, nil
+}
+
+func (v *inspection) pointsToService(s *apiService) bool {
+	return s.Spec.Service != nil && s.destination() == v.Service.String()
+}
+
+// ownAPIServices returns the APIServices that point to Pinnace's Service.
+func (v *inspection) ownAPIServices(ctx context.Context) ([]apiService, error) {
+	all, err := v.apiServices(ctx)
+	return slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return !v.pointsToService(&s) }), err
+}
+
+// group is a group version that Pinnace serves. The field "as" is its name in this cluster.
+type group struct {
+	resource.Group
+	as schema.GroupVersion
+}
+
+// apiService returns the name of the group version's APIService.
+func (g group) apiService() string { return g.as.Version + "." + g.as.Group }
+
+// native reports whether the group has the name of a Kubernetes group.
+func (g group) native() bool { return kubegroups.Contains(g.as.Group) }
+
+func (g group) serves(version string) bool {
+	return slices.ContainsFunc(g.ServedVersions(), func(v resource.Version) bool { return v.Name == version })
+}
+
+// nameSetting returns the setting that a user changes to rename the group.
+func (g group) nameSetting() string {
+	if kubegroups.Renameable(g.Name) {
+		return "--api-group-suffix"
+	}
+	return "group name"
+}
+
+// groups returns the group versions that Pinnace can serve in aggregated mode.
+func (v *inspection) groups(ctx context.Context) ([]group, error) {
+	all, err := v.apiServices(ctx)
+	if err != nil {
+		return nil, err
+	}
+	suffix, available := v.GroupSuffix, v.Server.groups()
+	for _, s := range all {
+		// An out-of-tree group such as apps.example.com only looks renamed.
+		declared := slices.ContainsFunc(available, func(g registry.Group) bool { return g.Name == s.Spec.Group })
+		if suffix == "" && v.pointsToService(&s) && !declared {
+			suffix = suffixOf(s.groupVersion())
+		}
+	}
+	var out []group
+	for _, g := range available {
+		if g.StandaloneOnly {
+			continue
+		}
+		as := schema.GroupVersion{Group: kubegroups.WithSuffix(g.Name, suffix)}
+		for _, version := range g.ServedVersions() {
+			as.Version = version.Name
+			out = append(out, group{Group: g.Group, as: as})
+		}
+	}
+	return out, nil
+}
+
+// suffixOf infers --api-group-suffix from a renamed group. It returns "" for a native or unknown group.
+func suffixOf(gv schema.GroupVersion) string {
+	first, suffix, _ := strings.Cut(gv.Group, ".")
+	for _, g := range registry.Groups() {
+		if native, _, _ := strings.Cut(g.Name, "."); native == first && g.Name != gv.Group {
+			return suffix
+		}
+	}
+	return ""
+}
+
+// reachable returns the groups whose APIService points to Pinnace and is available.
+func (v *inspection) reachable(ctx context.Context) ([]group, error) {
+	groups, err := v.groups(ctx)
+	if err != nil {
+		return nil, err
+	}
+	services, err := v.ownAPIServices(ctx)
+	return slices.DeleteFunc(groups, func(g group) bool {
+		return !slices.ContainsFunc(services, func(s apiService) bool { return s.groupVersion() == g.as && s.isAvailable() })
+	}), err
+}
+
+func (v *inspection) service(ctx context.Context) (*corev1.Service, error) {
+	return v.Kube.CoreV1().Services(v.Service.Namespace).Get(ctx, v.Service.Name, metav1.GetOptions{})
+}
+
+// errOutside means that Pinnace runs outside the cluster.
+var errOutside = errors.New("the Service selects no pods")
+
+// pods returns the pods that the Service selects, ready or not. It returns errOutside if the Service is not backed by pods.
+func (v *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
+	service, err := v.service(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(service.Spec.Selector) == 0 {
+		return nil, errOutside
+	}
+	pods, err := v.Kube.CoreV1().Pods(v.Service.Namespace).List(ctx, metav1.ListOptions{LabelSelector: labels.SelectorFromSet(service.Spec.Selector).String()})
+	if err != nil {
+		return nil, err
+	}
+	// A Service that was patched to an external name keeps its selector.
+	if len(pods.Items) == 0 && service.Spec.Type == corev1.ServiceTypeExternalName {
+		return nil, errOutside
+	}
+	return pods.Items, nil
+}
+
+// secret returns the serving certificate's Secret, or an empty Secret if it does not exist.
+func (v *inspection) secret(ctx context.Context) (*corev1.Secret, error) {
+	secret, err := v.Kube.CoreV1().Secrets(v.Service.Namespace).Get(ctx, v.ServingSecret, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return &corev1.Secret{}, nil
+	}
+	return secret, err
+}
+
+// joinNames formats names as "a, b and c".
+func joinNames(names []string) string {
+	if len(names) < 2 {
+		return strings.Join(names, "")
+	}
+	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+}
+
+// summarizeNames formats names as "a, b, c and 2 more".
+func summarizeNames(names []string) string {
+	const most = 3
+	if len(names) <= most {
+		return joinNames(names)
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}
