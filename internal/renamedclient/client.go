@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// New returns a REST client with which the typed client for native reaches the same kinds in the group served. codecs
-// must know them under that name. The client has no rate limit.
+// New returns a REST client that lets the typed client for the native group reach the same kinds in the served group. codecs must have
+// the kinds registered under the served name. The client has no rate limit.
 func New(config *rest.Config, codecs serializer.CodecFactory, native, served schema.GroupVersion) (rest.Interface, error) {
 	if handler := config.WarningHandler; handler != nil {
 		config = rest.CopyConfig(config)

@@ -30,28 +30,28 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
 
-// cacheLife is how long a token of an issuer that was good stays good unseen, as in kube-apiserver.
-const cacheLife = 10 * time.Second
+// jwtCacheTTL is how long a successfully verified JWT is cached, as in kube-apiserver.
+const jwtCacheTTL = 10 * time.Second
 
-// Config says who is believed. The zero value believes nobody.
+// Config selects the authentication methods. The zero value authenticates no request.
 type Config struct {
-	// ClientCAs sign certificates of clients: the common name is the user, the organizations are its groups. Who has the key of one can
-	// be anybody. Whoever provides them sees to it that they follow their files.
+	// ClientCAs verify client certificates. The common name is the user name, and the organizations are the groups, so whoever holds a
+	// CA key can assume any identity. The caller is responsible for reloading the providers.
 	ClientCAs []dynamiccertificates.CAContentProvider
-	// FrontProxy says in headers who it sends a request for; nil for none. Without allowed names every certificate of its authority may,
-	// which is refused where that one also signs for clients.
+	// FrontProxy, if set, lets an authenticating proxy assert the user in request headers. If it has no allowed names, any certificate
+	// from its CA is accepted as the proxy, and New fails if that CA is also a client CA.
 	FrontProxy *authenticatorfactory.RequestHeaderConfig
-	// TokenFile is a file of bearer tokens in kube-apiserver's format, CSV with token, user, UID, and maybe a quoted list of groups; "" for
-	// none. Run reads it again when it changes.
+	// TokenFile is the path of an optional static token file in kube-apiserver's CSV format: token, user, UID and an optional quoted
+	// list of groups. Run reloads it when it changes.
 	TokenFile string
-	// ConfigurationFile has an AuthenticationConfiguration, with issuers of tokens and what anonymous requests may do; "" for none. Run
-	// reads it again when it changes.
+	// ConfigurationFile is the path of an optional AuthenticationConfiguration, which configures JWT issuers and anonymous access. Run
+	// reloads it when it changes.
 	ConfigurationFile string
-	// Anonymous lets requests without credentials pass as system:anonymous. What the configuration file says of them takes precedence.
+	// Anonymous authenticates requests without credentials as system:anonymous. The configuration file takes precedence.
 	Anonymous bool
-	// Audiences are the names of this server. A token that is only for others is refused.
+	// Audiences are this server's token audiences. A token that has none of them is rejected.
 	Audiences authenticator.Audiences
-	// ServerID tells the metrics of this server from those of others.
+	// ServerID identifies this server in metrics.
 	ServerID string
 }
 
@@ -59,74 +59,74 @@ type Config struct {
 type Authenticator struct {
 	authenticator.Request
 
-	followers []*follow.File
-	end       context.CancelFunc
+	watchers []*follow.File
+	cancel   context.CancelFunc
 }
 
-// New reads the files and builds the authenticator. Keys of issuers are fetched from then on, until Close: their tokens are refused
-// until that has worked, and nothing else waits for it. ctx gives its logger, not its end.
+// New reads the files and builds the authenticator. It fetches the keys of JWT issuers in the background until Close, and rejects an
+// issuer's tokens until it has the keys. ctx supplies the logger; its cancellation is ignored.
 //
-// A request without credentials is anonymous, or refused where anonymous ones aren't wanted. One with a foreign certificate or,
-// where there is no certificate, with an unknown token is refused in any case: clients renew their credentials when they are answered 401.
+// A request without credentials is anonymous if that is enabled, and is rejected otherwise. A request with an untrusted certificate,
+// or with no certificate and an unknown token, is always rejected, because clients refresh their credentials on a 401.
 func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 	if config.FrontProxy != nil && len(config.FrontProxy.AllowedClientNames.Value()) == 0 {
 		if err := checkFrontProxy(config); err != nil {
 			return nil, err
 		}
 	}
-	ctx, end := context.WithCancel(context.WithoutCancel(ctx))
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer func() {
 		if err != nil {
-			end()
+			cancel()
 		}
 	}()
-	a := &Authenticator{end: end}
-	var known []authenticator.Token
+	a := &Authenticator{cancel: cancel}
+	var authenticators []authenticator.Token
 	if config.TokenFile != "" {
-		tokens, follower, err := newTokenFile(ctx, config.TokenFile)
+		tokens, watcher, err := newTokenFile(ctx, config.TokenFile)
 		if err != nil {
 			return nil, err
 		}
-		// kube-apiserver keeps these in the cache as well. It would gain nothing, and let a token that was removed live on.
-		known = append(known, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
-		a.followers = append(a.followers, follower)
+		// Unlike kube-apiserver, do not cache static tokens. It would be no faster, and a removed token would stay valid.
+		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
+		a.watchers = append(a.watchers, watcher)
 	}
-	anonymously := apiserver.AnonymousAuthConfig{Enabled: config.Anonymous}
+	anonymousConfig := apiserver.AnonymousAuthConfig{Enabled: config.Anonymous}
 	if config.ConfigurationFile != "" {
 		issuers, configured, err := newIssuers(ctx, config)
 		if err != nil {
 			return nil, err
 		}
-		known = append(known, cache.New(issuers, true, cacheLife, 0))
+		authenticators = append(authenticators, cache.New(issuers, true, jwtCacheTTL, 0))
 		if configured != nil {
-			anonymously = *configured
+			anonymousConfig = *configured
 		}
-		a.followers = append(a.followers, issuers.follower)
+		a.watchers = append(a.watchers, issuers.watcher)
 	}
-	a.Request = config.requests(tokenunion.New(known...), anonymously)
+	a.Request = config.requestAuthenticator(tokenunion.New(authenticators...), anonymousConfig)
 	return a, nil
 }
 
-// requests joins all means, in order.
-func (c Config) requests(token authenticator.Token, anonymously apiserver.AnonymousAuthConfig) authenticator.Request {
-	var known []authenticator.Request
+// requestAuthenticator chains all configured authenticators in kube-apiserver's order.
+func (c Config) requestAuthenticator(token authenticator.Token, anonymousConfig apiserver.AnonymousAuthConfig) authenticator.Request {
+	var authenticators []authenticator.Request
 	if proxy := c.FrontProxy; proxy != nil {
-		known = append(known, authenticator.WrapAudienceAgnosticRequest(c.Audiences,
-			rememberProxies(spokenFor(proxy, proxy.CAContentProvider.VerifyOptions), proxy)))
+		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticRequest(c.Audiences,
+			cacheProxies(headerAuthenticator(proxy, proxy.CAContentProvider.VerifyOptions), proxy)))
 	}
 	for _, ca := range c.ClientCAs {
-		known = append(known, rememberUsers(requestx509.NewDynamic(ca.VerifyOptions, requestx509.CommonNameUserConversion), ca.VerifyOptions))
+		authenticators = append(authenticators, cacheUsers(requestx509.NewDynamic(ca.VerifyOptions, requestx509.CommonNameUserConversion), ca.VerifyOptions))
 	}
-	// They are there without a token to know, too: one that nobody knows is no anonymous request.
-	known = append(known, bearertoken.New(token), websocket.NewProtocolAuthenticator(token))
-	request := group.NewAuthenticatedGroupAdder(union.New(known...))
-	if anonymously.Enabled {
-		request = union.NewFailOnError(request, anonymous.NewAuthenticator(anonymously.Conditions))
+	// Add these even if no token source is configured, so that an unknown token is rejected instead of treated as anonymous.
+	authenticators = append(authenticators, bearertoken.New(token), websocket.NewProtocolAuthenticator(token))
+	request := group.NewAuthenticatedGroupAdder(union.New(authenticators...))
+	if anonymousConfig.Enabled {
+		request = union.NewFailOnError(request, anonymous.NewAuthenticator(anonymousConfig.Conditions))
 	}
 	return request
 }
 
-// checkFrontProxy refuses to take the word of every certificate of an authority that signs for clients as well.
+// checkFrontProxy fails if the front-proxy CA is also a client CA. Call it when there are no allowed names.
 func checkFrontProxy(config Config) error {
 	proxies, err := cert.ParseCertsPEM(config.FrontProxy.CAContentProvider.CurrentCABundleContent())
 	if err != nil {
@@ -142,7 +142,7 @@ func checkFrontProxy(config Config) error {
 	}
 	for _, proxy := range proxies {
 		for _, client := range clients {
-			// By its key: another certificate for that trusts the same signatures.
+			// Compare keys, because two CA certificates with the same key verify the same signatures.
 			if bytes.Equal(proxy.RawSubjectPublicKeyInfo, client.RawSubjectPublicKeyInfo) {
 				return errors.New("the front proxy CA is also a client CA, so any client could impersonate any user: " +
 					"set --requestheader-allowed-names, or use a separate CA for the proxy")
@@ -152,14 +152,14 @@ func checkFrontProxy(config Config) error {
 	return nil
 }
 
-// Run follows the files until ctx ends. What is in them holds when Run has ended.
+// Run reloads the files when they change, until ctx is canceled. The last loaded configuration stays in effect afterwards.
 func (a *Authenticator) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	for _, follower := range a.followers {
-		running.Go(func() { follower.Run(ctx) })
+	for _, watcher := range a.watchers {
+		running.Go(func() { watcher.Run(ctx) })
 	}
 }
 
-// Close ends the requests to issuers. No request must come afterwards.
-func (a *Authenticator) Close() { a.end() }
+// Close stops fetching keys from JWT issuers. The Authenticator must not be used afterwards.
+func (a *Authenticator) Close() { a.cancel() }

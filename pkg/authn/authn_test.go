@@ -26,16 +26,17 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
-// authority is a certificate authority for one test.
-type authority struct {
+// testCA is a CA for one test.
+type testCA struct {
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey
 }
 
-func newAuthority(t testing.TB) authority {
+func newTestCA(t testing.TB) testCA {
 	t.Helper()
 	key := newKey(t)
 	template := &x509.Certificate{
@@ -43,34 +44,28 @@ func newAuthority(t testing.TB) authority {
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
-	return authority{certificate: sign(t, template, template, key, key), key: key}
+	return testCA{certificate: sign(t, template, template, key, key), key: key}
 }
 
 func newKey(t testing.TB) *ecdsa.PrivateKey {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return key
 }
 
-// sign returns template as a certificate of key, signed by the parent's key.
+// sign issues a certificate for key from template, signed with parentKey.
 func sign(t testing.TB, template, parent *x509.Certificate, key, parentKey *ecdsa.PrivateKey) *x509.Certificate {
 	t.Helper()
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), parentKey)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	certificate, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return certificate
 }
 
-// intermediate returns an authority below this one.
-func (a authority) intermediate(t testing.TB, life time.Duration) authority {
+// intermediate returns an intermediate CA signed by this one.
+func (a testCA) intermediate(t testing.TB, life time.Duration) testCA {
 	t.Helper()
 	key := newKey(t)
 	template := &x509.Certificate{
@@ -78,11 +73,11 @@ func (a authority) intermediate(t testing.TB, life time.Duration) authority {
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
-	return authority{certificate: sign(t, template, a.certificate, key, a.key), key: key}
+	return testCA{certificate: sign(t, template, a.certificate, key, a.key), key: key}
 }
 
-// issue returns a client certificate for one hour; change changes it before it is signed.
-func (a authority) issue(t testing.TB, subject pkix.Name, change func(*x509.Certificate)) *x509.Certificate {
+// issue returns a client certificate that is valid for an hour. change, if set, modifies the template.
+func (a testCA) issue(t testing.TB, subject pkix.Name, change func(*x509.Certificate)) *x509.Certificate {
 	t.Helper()
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(2), Subject: subject,
@@ -95,31 +90,26 @@ func (a authority) issue(t testing.TB, subject pkix.Name, change func(*x509.Cert
 	return sign(t, template, a.certificate, newKey(t), a.key)
 }
 
-// provider is the authority as servers know it.
-func (a authority) provider(t testing.TB) dynamiccertificates.CAContentProvider {
+func (a testCA) provider(t testing.TB) dynamiccertificates.CAContentProvider {
 	t.Helper()
 	bundle := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.certificate.Raw})
 	provider, err := dynamiccertificates.NewStaticCAContent("client-ca", bundle)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return provider
 }
 
-// following is an authenticator that follows its files, and what it logs meanwhile.
-type following struct {
+// runningAuthenticator is an Authenticator that is watching its files, and its log output.
+type runningAuthenticator struct {
 	*authn.Authenticator
 	log chan string
 }
 
-// newAuthenticator is one that must be possible. It follows its files until the test ends.
-func newAuthenticator(t *testing.T, config authn.Config) following {
+// newAuthenticator returns an authenticator that watches its files until the test ends.
+func newAuthenticator(t *testing.T, config authn.Config) runningAuthenticator {
 	t.Helper()
 	a, err := authn.New(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := following{Authenticator: a, log: make(chan string, 100)}
+	require.NoError(t, err)
+	f := runningAuthenticator{Authenticator: a, log: make(chan string, 100)}
 	ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { f.log <- args }, funcr.Options{}))
 	var running sync.WaitGroup
 	running.Go(func() { a.Run(ctx) })
@@ -130,10 +120,10 @@ func newAuthenticator(t *testing.T, config authn.Config) following {
 	return f
 }
 
-// awaitLog waits for a line with text.
-func (f following) awaitLog(t *testing.T, text string) {
+// awaitLog waits for a log line that contains text.
+func (f runningAuthenticator) awaitLog(t *testing.T, text string) {
 	t.Helper()
-	for deadline := time.After(patience); ; {
+	for deadline := time.After(require.Timeout); ; {
 		select {
 		case line := <-f.log:
 			if strings.Contains(line, text) {
@@ -147,20 +137,20 @@ func (f following) awaitLog(t *testing.T, text string) {
 
 func TestClientCertificates(t *testing.T) {
 	t.Parallel()
-	ours, further, foreign := newAuthority(t), newAuthority(t), newAuthority(t)
-	a := newAuthenticator(t, authn.Config{ClientCAs: []dynamiccertificates.CAContentProvider{ours.provider(t), further.provider(t)}, Anonymous: true})
+	ours, second, foreign := newTestCA(t), newTestCA(t), newTestCA(t)
+	a := newAuthenticator(t, authn.Config{ClientCAs: []dynamiccertificates.CAContentProvider{ours.provider(t), second.provider(t)}, Anonymous: true})
 	admin := pkix.Name{CommonName: "kubernetes-admin", Organization: []string{"system:masters"}}
 	tests := map[string]struct {
 		certificate *x509.Certificate
 		header      http.Header
-		// name and groups are the user's; fails is part of the error, when the request is refused.
+		// name and groups are the expected user. fails, if set, is a substring of the expected error.
 		name   string
 		groups []string
 		fails  string
 	}{
-		"a certificate of our authority": {
+		"a certificate of the first CA": {
 			certificate: ours.issue(t, pkix.Name{CommonName: "bob", Organization: []string{"developers", "testers"}}, nil),
-			// A certificate holds the organizations as a set, the shortest first (X.690, 11.6).
+			// DER sorts the organizations as a set, so the shortest comes first (X.690, 11.6).
 			name: "bob", groups: []string{"testers", "developers", user.AllAuthenticated},
 		},
 		"an administrator's certificate": {
@@ -171,8 +161,8 @@ func TestClientCertificates(t *testing.T) {
 			certificate: ours.issue(t, pkix.Name{CommonName: "bob"}, nil),
 			name:        "bob", groups: []string{user.AllAuthenticated},
 		},
-		"a certificate of another authority that is trusted": {
-			certificate: further.issue(t, pkix.Name{CommonName: "bob"}, nil),
+		"a certificate of the second CA": {
+			certificate: second.issue(t, pkix.Name{CommonName: "bob"}, nil),
 			name:        "bob", groups: []string{user.AllAuthenticated},
 		},
 		"no certificate": {
@@ -182,7 +172,7 @@ func TestClientCertificates(t *testing.T) {
 			header: http.Header{"Authorization": {"Bearer sesame"}},
 			fails:  "invalid bearer token",
 		},
-		"a token beside a certificate says nothing": {
+		"a token is ignored if there is a certificate": {
 			certificate: ours.issue(t, pkix.Name{CommonName: "bob"}, nil),
 			header:      http.Header{"Authorization": {"Bearer sesame"}},
 			name:        "bob", groups: []string{user.AllAuthenticated},
@@ -194,19 +184,19 @@ func TestClientCertificates(t *testing.T) {
 			},
 			fails: "invalid bearer token",
 		},
-		"a password says nothing": {
+		"basic auth is ignored": {
 			header: http.Header{"Authorization": {"Basic YTpi"}},
 			name:   user.Anonymous, groups: []string{user.AllUnauthenticated},
 		},
-		"a token that is empty says nothing": {
+		"an empty token is ignored": {
 			header: http.Header{"Authorization": {"Bearer "}},
 			name:   user.Anonymous, groups: []string{user.AllUnauthenticated},
 		},
-		"a proxy's headers say nothing": {
+		"front-proxy headers are ignored": {
 			header: http.Header{"X-Remote-User": {"kubernetes-admin"}, "X-Remote-Group": {user.SystemPrivilegedGroup}},
 			name:   user.Anonymous, groups: []string{user.AllUnauthenticated},
 		},
-		"an administrator's certificate of a foreign authority": {
+		"an administrator's certificate of an untrusted CA": {
 			certificate: foreign.issue(t, admin, nil),
 			fails:       "certificate signed by unknown authority",
 		},
@@ -226,7 +216,7 @@ func TestClientCertificates(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			// The second time its certificate is known.
+			// The second request hits the certificate cache.
 			for range 2 {
 				request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "https://server/apis", nil)
 				request.TLS = &tls.ConnectionState{}
@@ -255,57 +245,58 @@ func TestClientCertificates(t *testing.T) {
 	}
 }
 
-// checkRefused checks that a request was refused for a reason, and not taken for an anonymous one.
+// checkRefused checks that a request was rejected for the given reason, rather than treated as anonymous.
 func checkRefused(t *testing.T, response *authenticator.Response, ok bool, err error, reason string) {
 	t.Helper()
 	if ok || response != nil {
-		t.Errorf("the request is one of %v", response)
+		t.Errorf("the request was authenticated as %v", response)
 	}
 	if err == nil || !strings.Contains(err.Error(), reason) {
 		t.Errorf("error is %v, want one with %q", err, reason)
 	}
 }
 
-// A certificate that was good is remembered. What it was good for may end.
-func TestKnownCertificates(t *testing.T) {
+// A cached certificate must be rejected once it would no longer pass verification.
+func TestCachedCertificatesAreRechecked(t *testing.T) {
 	t.Parallel()
-	ca, other := newAuthority(t), newAuthority(t)
-	below, ending := ca.intermediate(t, time.Hour), ca.intermediate(t, time.Minute)
+	ca, other := newTestCA(t), newTestCA(t)
+	intermediate, expiring := ca.intermediate(t, time.Hour), ca.intermediate(t, time.Minute)
 	bob := pkix.Name{CommonName: "bob"}
-	direct, indirect, short := ca.issue(t, bob, nil), below.issue(t, bob, nil), ca.issue(t, bob, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(time.Minute) })
+	direct, indirect, short := ca.issue(t, bob, nil), intermediate.issue(t, bob, nil), ca.issue(t, bob, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(time.Minute) })
 	tests := map[string]struct {
 		presented []*x509.Certificate
-		// change is what happens after the first request, which is always good; then is what the second one presents, the same when nil.
+		// The first request presents "presented" and must succeed. Then change runs, and the second request presents "then", or the
+		// same chain if that is nil.
 		change func(*rotatingProvider)
 		then   []*x509.Certificate
 		fails  string // no error when empty
 	}{
-		"nothing changes":                       {presented: []*x509.Certificate{direct}},
-		"nothing changes below an intermediate": {presented: []*x509.Certificate{indirect, below.certificate}},
+		"nothing changes":                      {presented: []*x509.Certificate{direct}},
+		"nothing changes with an intermediate": {presented: []*x509.Certificate{indirect, intermediate.certificate}},
 		"the intermediate isn't presented": {
-			presented: []*x509.Certificate{indirect, below.certificate}, then: []*x509.Certificate{indirect},
+			presented: []*x509.Certificate{indirect, intermediate.certificate}, then: []*x509.Certificate{indirect},
 			fails: "certificate signed by unknown authority",
 		},
-		"the authority is exchanged": {
+		"the CA is replaced": {
 			presented: []*x509.Certificate{direct}, change: func(p *rotatingProvider) { p.CAContentProvider = other.provider(t) },
 			fails: "certificate signed by unknown authority",
 		},
-		"the authority is exchanged, and the certificate too": {
+		"the CA and the certificate are replaced": {
 			presented: []*x509.Certificate{direct}, change: func(p *rotatingProvider) { p.CAContentProvider = other.provider(t) },
 			then: []*x509.Certificate{other.issue(t, bob, nil)},
 		},
-		"the authority is read again": {
+		"the CA is reloaded": {
 			presented: []*x509.Certificate{direct}, change: func(p *rotatingProvider) { p.CAContentProvider = ca.provider(t) },
 		},
 		"the certificate expires": {
 			presented: []*x509.Certificate{short}, change: func(p *rotatingProvider) { p.later = 2 * time.Minute },
 			fails: "certificate has expired or is not yet valid",
 		},
-		"what is above the certificate expires": {
-			presented: []*x509.Certificate{ending.issue(t, bob, nil), ending.certificate}, change: func(p *rotatingProvider) { p.later = 2 * time.Minute },
+		"the intermediate expires": {
+			presented: []*x509.Certificate{expiring.issue(t, bob, nil), expiring.certificate}, change: func(p *rotatingProvider) { p.later = 2 * time.Minute },
 			fails: "certificate has expired or is not yet valid",
 		},
-		"clients have to be servers": {
+		"the required key usage changes": {
 			presented: []*x509.Certificate{direct}, change: func(p *rotatingProvider) { p.usage = x509.ExtKeyUsageServerAuth },
 			fails: "certificate specifies an incompatible key usage",
 		},
@@ -337,11 +328,9 @@ func TestKnownCertificates(t *testing.T) {
 }
 
 func BenchmarkClientCertificate(b *testing.B) {
-	ca := newAuthority(b)
+	ca := newTestCA(b)
 	a, err := authn.New(b.Context(), authn.Config{ClientCAs: []dynamiccertificates.CAContentProvider{ca.provider(b)}})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	defer a.Close()
 	request := httptest.NewRequestWithContext(b.Context(), http.MethodGet, "https://server/apis", nil)
 	request.TLS = &tls.ConnectionState{PeerCertificates: []*x509.Certificate{ca.issue(b, pkix.Name{CommonName: "bob"}, nil)}}
@@ -353,10 +342,10 @@ func BenchmarkClientCertificate(b *testing.B) {
 	}
 }
 
-// rotatingProvider is an authority that changes while the server runs.
+// rotatingProvider is a CA provider that a test can modify between requests.
 type rotatingProvider struct {
 	dynamiccertificates.CAContentProvider
-	// later is what the time is ahead of the clock, and usage what clients have to be.
+	// later advances the verification time. usage is the required extended key usage.
 	later time.Duration
 	usage x509.ExtKeyUsage
 }

@@ -27,24 +27,25 @@ import (
 	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
-// TestRemember compares the answers of a memory with those of the library itself, for all that may meet in a request, each time twice and
-// once more when all certificates have been seen.
-func TestRemember(t *testing.T) {
+// The cache must give the same result as k8s.io/apiserver for every combination of certificate and headers. The first two rounds send
+// each request twice, and the third sends it once more with every certificate cached.
+func TestCertificateCacheMatchesUpstream(t *testing.T) {
 	t.Parallel()
-	users, proxies, foreign := newAuthority(t), newAuthority(t), newAuthority(t)
+	users, proxies, foreign := newTestCA(t), newTestCA(t), newTestCA(t)
 	expired := func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Minute) }
 	certificates := map[string]*x509.Certificate{
 		"none": nil, "a user's": users.issue(t, pkix.Name{CommonName: "bob", Organization: []string{"testers"}}, nil),
 		"a user's without a name": users.issue(t, pkix.Name{Organization: []string{user.SystemPrivilegedGroup}}, nil),
-		"a user's that's over":    users.issue(t, pkix.Name{CommonName: "bob"}, expired),
+		"a user's expired":        users.issue(t, pkix.Name{CommonName: "bob"}, expired),
 		"a user's called proxy":   users.issue(t, pkix.Name{CommonName: "proxy"}, nil),
 		"the proxy's":             proxies.issue(t, pkix.Name{CommonName: "proxy"}, nil),
-		"the proxy's that's over": proxies.issue(t, pkix.Name{CommonName: "proxy"}, expired),
+		"the proxy's expired":     proxies.issue(t, pkix.Name{CommonName: "proxy"}, expired),
 		"another proxy's":         proxies.issue(t, pkix.Name{CommonName: "other"}, nil),
-		"a foreign one":           foreign.issue(t, pkix.Name{CommonName: "proxy", Organization: []string{user.SystemPrivilegedGroup}}, nil),
+		"an untrusted":            foreign.issue(t, pkix.Name{CommonName: "proxy", Organization: []string{user.SystemPrivilegedGroup}}, nil),
 	}
 	headers := map[string]http.Header{
 		"nothing": {}, "a user": {"X-Remote-User": {"ann"}}, "a user and a group": {"X-Remote-User": {"ann"}, "X-Remote-Group": {"developers"}},
@@ -53,22 +54,22 @@ func TestRemember(t *testing.T) {
 	}
 	for name, config := range map[string]*authenticatorfactory.RequestHeaderConfig{
 		"no proxy": nil, "a proxy": frontProxy(proxies.provider(t), "proxy"), "any proxy": frontProxy(proxies.provider(t)),
-		"proxies and users of one authority": frontProxy(users.provider(t), "proxy"),
+		"proxies and users share a CA": frontProxy(users.provider(t), "proxy"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			library := delegating(t, users.provider(t), config)
-			if ali := answer(t, library, nil, headers["a token"]); !ali.OK || ali.Response.User.GetName() != "ali" {
-				t.Fatalf("a token is that of %+v", ali)
+			upstream := delegating(t, users.provider(t), config)
+			if ali := authenticate(t, upstream, nil, headers["a token"]); !ali.OK || ali.Response.User.GetName() != "ali" {
+				t.Fatalf("the token authenticates as %+v, want ali", ali)
 			}
-			memory := authn.Remember(library, users.provider(t).VerifyOptions, config)
+			cached := authn.WithCertificateCache(upstream, users.provider(t).VerifyOptions, config)
 			for round := range 3 {
 				for certificate, presented := range certificates {
 					for header, sent := range headers {
 						for range 2 - round/2 {
-							want, got := answer(t, library, presented, sent), answer(t, memory, presented, sent)
+							want, got := authenticate(t, upstream, presented, sent), authenticate(t, cached, presented, sent)
 							if diff := cmp.Diff(want, got); diff != "" {
-								t.Errorf("%s certificate and %s: the library's answer and ours (-want +got):\n%s", certificate, header, diff)
+								t.Errorf("%s certificate and %s: result (-upstream +cached):\n%s", certificate, header, diff)
 							}
 						}
 					}
@@ -78,18 +79,18 @@ func TestRemember(t *testing.T) {
 	}
 }
 
-// now is how an error tells the time.
+// now matches the timestamp in an x509 error.
 var now = regexp.MustCompile(`current time \S+`)
 
-// answered is all that an authenticator does with a request.
-type answered struct {
+// authResult is everything that an authenticator returns or modifies.
+type authResult struct {
 	Response *authenticator.Response
 	OK       bool
 	Err      string
 	Headers  http.Header
 }
 
-func answer(t *testing.T, a authenticator.Request, certificate *x509.Certificate, header http.Header) (out answered) {
+func authenticate(t *testing.T, a authenticator.Request, certificate *x509.Certificate, header http.Header) (out authResult) {
 	t.Helper()
 	r := request(t, "/apis", "")
 	if certificate != nil {
@@ -97,14 +98,14 @@ func answer(t *testing.T, a authenticator.Request, certificate *x509.Certificate
 	}
 	r.Header = header.Clone()
 	response, ok, err := a.AuthenticateRequest(r)
-	out = answered{Response: response, OK: ok, Headers: r.Header}
+	out = authResult{Response: response, OK: ok, Headers: r.Header}
 	if err != nil {
 		out.Err = now.ReplaceAllString(err.Error(), "now")
 	}
 	return out
 }
 
-// delegating is the library's authenticator for a server behind a cluster, which knows the token sesame.
+// delegating returns the upstream delegating authenticator, backed by a TokenReview server that accepts the token "sesame".
 func delegating(t *testing.T, users dynamiccertificates.CAContentProvider, proxies *authenticatorfactory.RequestHeaderConfig) authenticator.Request {
 	t.Helper()
 	cluster := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -122,50 +123,45 @@ func delegating(t *testing.T, users dynamiccertificates.CAContentProvider, proxi
 	}))
 	t.Cleanup(cluster.Close)
 	client, err := authenticationclient.NewForConfig(&rest.Config{Host: cluster.URL, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out, _, err := authenticatorfactory.DelegatingAuthenticatorConfig{
 		Anonymous: &apiserver.AnonymousAuthConfig{Enabled: true}, ClientCertificateCAContentProvider: users, RequestHeaderConfig: proxies,
-		TokenAccessReviewClient: client, TokenAccessReviewTimeout: patience, WebhookRetryBackoff: &wait.Backoff{Steps: 1}, CacheTTL: time.Minute,
+		TokenAccessReviewClient: client, TokenAccessReviewTimeout: require.Timeout, WebhookRetryBackoff: &wait.Backoff{Steps: 1}, CacheTTL: time.Minute,
 	}.New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
-// TestRememberAsksOnce counts how often the library is asked about the same certificates.
-func TestRememberAsksOnce(t *testing.T) {
+func TestCertificateCacheVerifiesOnce(t *testing.T) {
 	t.Parallel()
-	users, proxies := newAuthority(t), newAuthority(t)
+	users, proxies := newTestCA(t), newTestCA(t)
 	config := frontProxy(proxies.provider(t), "proxy")
-	library, asked := delegating(t, users.provider(t), config), 0
-	memory := authn.Remember(authenticator.RequestFunc(func(r *http.Request) (*authenticator.Response, bool, error) {
+	upstream, asked := delegating(t, users.provider(t), config), 0
+	cached := authn.WithCertificateCache(authenticator.RequestFunc(func(r *http.Request) (*authenticator.Response, bool, error) {
 		asked++
-		return library.AuthenticateRequest(r)
+		return upstream.AuthenticateRequest(r)
 	}), users.provider(t).VerifyOptions, config)
 	bob, proxy := users.issue(t, pkix.Name{CommonName: "bob"}, nil), proxies.issue(t, pkix.Name{CommonName: "proxy"}, nil)
 	for _, name := range []string{"ann", "eve", "ann"} {
-		// Each connection has its own.
+		// crypto/tls parses the certificate again for each connection.
 		bob, proxy := parsed(t, bob.Raw), parsed(t, proxy.Raw)
-		if got := answer(t, memory, bob, nil); !got.OK || got.Response.User.GetName() != "bob" {
+		if got := authenticate(t, cached, bob, nil); !got.OK || got.Response.User.GetName() != "bob" {
 			t.Errorf("bob is %+v", got)
 		}
-		if got := answer(t, memory, proxy, http.Header{"X-Remote-User": {name}}); !got.OK || got.Response.User.GetName() != name {
+		if got := authenticate(t, cached, proxy, http.Header{"X-Remote-User": {name}}); !got.OK || got.Response.User.GetName() != name {
 			t.Errorf("%s is %+v", name, got)
 		}
 	}
 	if asked != 2 {
-		t.Errorf("the library was asked %d times about 2 certificates", asked)
+		t.Errorf("the delegate was called %d times, want once for each of 2 certificates", asked)
 	}
 }
 
-// TestRememberHoldsLittle has a client send much beside its certificate, on connection after connection.
-func TestRememberHoldsLittle(t *testing.T) {
-	users := newAuthority(t)
-	library := requestx509.NewDynamic(users.provider(t).VerifyOptions, requestx509.CommonNameUserConversion)
-	memory := authn.Remember(library, users.provider(t).VerifyOptions, nil)
+// The cache must not retain the extra certificates that a client sends on each new connection.
+func TestCertificateCacheMemory(t *testing.T) {
+	users := newTestCA(t)
+	upstream := requestx509.NewDynamic(users.provider(t).VerifyOptions, requestx509.CommonNameUserConversion)
+	cached := authn.WithCertificateCache(upstream, users.provider(t).VerifyOptions, nil)
 	bob, other := users.issue(t, pkix.Name{CommonName: "bob"}, nil), users.issue(t, pkix.Name{CommonName: "other"}, nil)
 	held := func() uint64 {
 		var heap goruntime.MemStats
@@ -181,22 +177,20 @@ func TestRememberHoldsLittle(t *testing.T) {
 		for range certificates + i {
 			r.TLS.PeerCertificates = append(r.TLS.PeerCertificates, parsed(t, other.Raw))
 		}
-		if _, ok, err := memory.AuthenticateRequest(r); !ok {
+		if _, ok, err := cached.AuthenticateRequest(r); !ok {
 			t.Fatal(err)
 		}
 	}
-	// One certificate takes some 2 kB.
+	// A parsed certificate takes about 2 kB.
 	if grown := int64(held() - before); grown > connections*certificates*2000/10 {
 		t.Errorf("%d kB are held for one client", grown>>10)
 	}
-	goruntime.KeepAlive(memory)
+	goruntime.KeepAlive(cached)
 }
 
 func parsed(t *testing.T, der []byte) *x509.Certificate {
 	t.Helper()
 	certificate, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return certificate
 }

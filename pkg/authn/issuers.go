@@ -32,17 +32,17 @@ import (
 )
 
 const (
-	// reachTimeout is how long a new configuration waits for the keys of its issuers before it's put off.
-	reachTimeout = time.Minute
-	reachPeriod  = 100 * time.Millisecond
-	// retireAfter is how long requests may still be at issuers of a configuration that was replaced, forgetAfter how much longer they may
-	// write metrics of them.
-	retireAfter = time.Minute
-	forgetAfter = 30 * time.Second
+	// keyFetchTimeout is how long a reload waits for the issuers' keys before it is retried later.
+	keyFetchTimeout = time.Minute
+	keyPollInterval = 100 * time.Millisecond
+	// retireAfter is how long in-flight requests may keep using a replaced configuration. deleteMetricsAfter is how much longer they
+	// may record metrics for its issuers.
+	retireAfter        = time.Minute
+	deleteMetricsAfter = 30 * time.Second
 )
 
-// ReadConfigurationFile reads an AuthenticationConfiguration as kube-apiserver does: a field that isn't known is an error, defaults are
-// set, and expressions have to compile. The error is an Aggregate of k8s.io/apimachinery when fields are wrong.
+// ReadConfigurationFile reads an AuthenticationConfiguration as kube-apiserver does: it rejects unknown fields, applies defaults and
+// compiles the CEL expressions. Validation errors are returned as a k8s.io/apimachinery Aggregate.
 func ReadConfigurationFile(path string) (*apiserver.AuthenticationConfiguration, error) {
 	content, err := userfile.Read(path)
 	if err != nil {
@@ -84,25 +84,25 @@ func parseConfiguration(logger klog.Logger, content []byte) (*apiserver.Authenti
 	return configuration, validation.ValidateAuthenticationConfiguration(authenticationcel.NewDefaultCompiler(), configuration, nil).ToAggregate()
 }
 
-// issuers knows the tokens of the issuers in a configuration, of which another may take the place.
+// issuers authenticates JWTs with the current configuration, which reload replaces atomically.
 type issuers struct {
-	current  atomic.Pointer[generation]
-	follower *follow.File
-	// anonymous is what the first configuration says of requests without credentials. The others have to say the same.
+	current atomic.Pointer[generation]
+	watcher *follow.File
+	// anonymous is the anonymous setting of the initial configuration. A reload must not change it.
 	anonymous *apiserver.AnonymousAuthConfig
 	serverID  string
 	build     func(*apiserver.AuthenticationConfiguration) (*generation, error)
 }
 
-// generation are the issuers of one configuration.
+// generation holds the JWT authenticators of one version of the configuration.
 type generation struct {
 	authenticator.Token
 	urls   []string
 	checks []func() error
-	end    context.CancelFunc
+	cancel context.CancelFunc
 }
 
-// newIssuers reads the configuration file. It returns what that says about anonymous requests, nil for nothing.
+// newIssuers reads the configuration file. It also returns the file's anonymous setting, or nil if there is none.
 func newIssuers(ctx context.Context, config Config) (*issuers, *apiserver.AnonymousAuthConfig, error) {
 	content, err := userfile.Read(config.ConfigurationFile)
 	if err != nil {
@@ -120,25 +120,25 @@ func newIssuers(ctx context.Context, config Config) (*issuers, *apiserver.Anonym
 		return nil, nil, err
 	}
 	i.current.Store(first)
-	i.follower = &follow.File{Path: config.ConfigurationFile, Seen: content, Use: i.reload}
+	i.watcher = &follow.File{Path: config.ConfigurationFile, Seen: content, Use: i.reload}
 	metrics.RegisterMetrics()
 	metrics.RecordAuthenticationConfigLastConfigInfo(i.serverID, string(content))
 	return i, configuration.Anonymous, nil
 }
 
 func newGeneration(ctx context.Context, config Config, configuration *apiserver.AuthenticationConfiguration) (_ *generation, err error) {
-	ctx, end := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
 		if err != nil {
-			end()
+			cancel()
 		}
 	}()
-	g := &generation{end: end}
+	g := &generation{cancel: cancel}
 	var tokens []authenticator.Token
 	for _, issuer := range configuration.JWT {
 		options := oidc.Options{
 			JWTAuthenticator: issuer,
-			// Any will do that fits a key of the issuer.
+			// Accept any algorithm that matches one of the issuer's keys.
 			SupportedSigningAlgs: oidc.AllValidSigningAlgorithms(),
 			APIServerID:          config.ServerID,
 		}
@@ -155,7 +155,7 @@ func newGeneration(ctx context.Context, config Config, configuration *apiserver.
 		g.urls = append(g.urls, issuer.Issuer.URL)
 		g.checks = append(g.checks, token.HealthCheck)
 	}
-	// A token names its issuer: the others needn't look at one that is refused.
+	// A token names its issuer, so stop at the first authenticator that rejects it.
 	g.Token = authenticator.WrapAudienceAgnosticToken(config.Audiences, tokenunion.NewFailOnError(tokens...))
 	return g, nil
 }
@@ -165,7 +165,7 @@ func (i *issuers) AuthenticateToken(ctx context.Context, token string) (*authent
 	return i.current.Load().AuthenticateToken(ctx, token)
 }
 
-// reload replaces the configuration when the issuers of the new one can be reached.
+// reload switches to a new configuration once the keys of all its issuers have been fetched.
 func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 	defer func() {
 		if err != nil {
@@ -184,7 +184,7 @@ func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 		return err
 	}
 	if err := next.await(ctx); err != nil {
-		next.end()
+		next.cancel()
 		return fmt.Errorf("%w: an issuer is unreachable: %w", follow.ErrLater, err)
 	}
 	i.retire(i.current.Swap(next), next)
@@ -192,30 +192,30 @@ func (i *issuers) reload(ctx context.Context, content []byte) (err error) {
 	return nil
 }
 
-// await waits until the keys of all issuers are there.
+// await waits until the keys of all issuers have been fetched.
 func (g *generation) await(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
+	ctx, cancel := context.WithTimeout(ctx, keyFetchTimeout)
 	defer cancel()
-	var unreached error
-	err := wait.PollUntilContextCancel(ctx, reachPeriod, true, func(context.Context) (bool, error) {
+	var unhealthy error
+	err := wait.PollUntilContextCancel(ctx, keyPollInterval, true, func(context.Context) (bool, error) {
 		var errs []error
 		for _, check := range g.checks {
 			errs = append(errs, check())
 		}
-		unreached = errors.Join(errs...)
-		return unreached == nil, nil
+		unhealthy = errors.Join(errs...)
+		return unhealthy == nil, nil
 	})
-	if unreached != nil {
-		return unreached
+	if unhealthy != nil {
+		return unhealthy
 	}
 	return err
 }
 
-// retire ends a generation when the requests that came before the next one are over.
+// retire stops a replaced generation after in-flight requests have had time to finish.
 func (i *issuers) retire(old, next *generation) {
 	time.AfterFunc(retireAfter, func() {
-		old.end()
-		time.AfterFunc(forgetAfter, func() {
+		old.cancel()
+		time.AfterFunc(deleteMetricsAfter, func() {
 			for _, url := range old.urls {
 				if !slices.Contains(next.urls, url) {
 					oidc.DeleteJWKSFetchMetrics(url, i.serverID)

@@ -11,6 +11,7 @@ import (
 	"github.com/go-logr/logr/funcr"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
@@ -51,9 +52,7 @@ func TestTokenFileForms(t *testing.T) {
 			var log string
 			ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { log += args }, funcr.Options{}))
 			a, err := authn.New(ctx, authn.Config{TokenFile: path})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			defer a.Close()
 			if got := who(a, request(t, "/apis", test.token)); got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)

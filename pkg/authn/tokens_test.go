@@ -25,39 +25,19 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 
 	"github.com/pinnace-io/pinnace/internal/testing/issuer"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
-// patience is for machines that have much else to do.
-const patience = 2 * time.Minute
-
-// eventually waits until check returns "".
-func eventually(t *testing.T, check func() string) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
-		problem := check()
-		if problem == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(problem)
-		}
-	}
-}
-
-// write writes a file as a whole, as kubelet and careful people do.
+// write replaces a file atomically, as the kubelet does.
 func write(t *testing.T, path, content string) {
 	t.Helper()
 	next := path + ".next"
-	if err := os.WriteFile(next, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(next, path); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(next, []byte(content), 0o600))
+	require.NoError(t, os.Rename(next, path))
 }
 
-// request has a bearer token, if that isn't empty.
+// request returns a GET request, with a bearer token unless token is empty.
 func request(t *testing.T, path, token string) *http.Request {
 	t.Helper()
 	out := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "https://server"+path, nil)
@@ -68,7 +48,7 @@ func request(t *testing.T, path, token string) *http.Request {
 	return out
 }
 
-// who describes the user of a request, or why there is none.
+// who formats the authenticated user of a request, or the error.
 func who(a authenticator.Request, r *http.Request) string {
 	response, ok, err := a.AuthenticateRequest(r)
 	switch {
@@ -99,17 +79,17 @@ func TestTokenFile(t *testing.T) {
 	write(t, path, "sesame,ann,7,\"developers,testers\"\nopen,bob,8\n")
 	a := newAuthenticator(t, authn.Config{TokenFile: path, Anonymous: true, Audiences: authenticator.Audiences{"here"}})
 	for name, test := range map[string]struct{ token, want string }{
-		"a user in groups":       {"sesame", "ann uid=7 groups=developers,testers," + user.AllAuthenticated},
-		"a user in none":         {"open", "bob uid=8" + authenticated},
-		"a token that isn't one": {"closed", invalid},
-		"no token":               {"", user.Anonymous + " groups=" + user.AllUnauthenticated},
+		"a user in groups":      {"sesame", "ann uid=7 groups=developers,testers," + user.AllAuthenticated},
+		"a user without groups": {"open", "bob uid=8" + authenticated},
+		"an unknown token":      {"closed", invalid},
+		"no token":              {"", user.Anonymous + " groups=" + user.AllUnauthenticated},
 	} {
 		if got := who(a, request(t, "/apis", test.token)); got != test.want {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
 	}
 
-	// A TokenReview asks for audiences.
+	// A TokenReview can request specific audiences.
 	for audience, want := range map[string]string{"here": "bob uid=8" + authenticated, "elsewhere": invalid} {
 		ctx := authenticator.WithAudiences(t.Context(), authenticator.Audiences{audience})
 		if got := who(a, request(t, "/apis", "open").WithContext(ctx)); got != want {
@@ -118,7 +98,7 @@ func TestTokenFile(t *testing.T) {
 	}
 
 	write(t, path, "open,bob,8\nnew,carol,9\n")
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if got, want := who(a, request(t, "/apis", "new")), "carol uid=9"+authenticated; got != want {
 			return fmt.Sprintf("a new token: %s, want %s", got, want)
 		}
@@ -128,12 +108,10 @@ func TestTokenFile(t *testing.T) {
 		t.Errorf("a token that was removed: %s", got)
 	}
 
-	// In its place, and in pieces: the tokens that stay are known all the time.
+	// While the file is rewritten in place in several writes, unchanged tokens must keep working.
 	for round := range 5 {
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_TRUNC, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, piece := range []string{"open,bo", "b,8\n", fmt.Sprintf("round%d,carol,9\n", round)} {
 			if got, want := who(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {
 				t.Errorf("while the file is written: %s, want %s", got, want)
@@ -142,43 +120,41 @@ func TestTokenFile(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := file.Close(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, file.Close())
 	}
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if got := who(a, request(t, "/apis", "round4")); got != "carol uid=9"+authenticated {
 			return "the last token: " + got
 		}
 		return ""
 	})
 
-	// An empty file is meant, if it stays.
+	// A file that stays empty removes all tokens.
 	write(t, path, "")
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if got := who(a, request(t, "/apis", "open")); got != invalid {
 			return "a token of a file that was emptied: " + got
 		}
 		return ""
 	})
 	write(t, path, "open,bob,8\n")
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if got := who(a, request(t, "/apis", "open")); got != "bob uid=8"+authenticated {
 			return "a token that came back: " + got
 		}
 		return ""
 	})
 
-	// A mistake takes nothing away.
+	// An invalid file keeps the previous tokens.
 	write(t, path, "half a line\n")
 	a.awaitLog(t, "must have at least 3 columns")
 	if got, want := who(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {
-		t.Errorf("after a mistake in the file: %s, want %s", got, want)
+		t.Errorf("after an invalid file: %s, want %s", got, want)
 	}
-	write(t, path, "mended,dora,1")
-	eventually(t, func() string {
-		if got := who(a, request(t, "/apis", "mended")); got != "dora uid=1"+authenticated {
-			return "after the mistake was mended: " + got
+	write(t, path, "fixed,dora,1")
+	require.Poll(t, func() string {
+		if got := who(a, request(t, "/apis", "fixed")); got != "dora uid=1"+authenticated {
+			return "after the file was fixed: " + got
 		}
 		return ""
 	})
@@ -219,7 +195,7 @@ func TestConfigurationFile(t *testing.T) {
 	i, other := issuer.Start(t), issuer.Start(t)
 	path := filepath.Join(t.TempDir(), "authentication.yaml")
 	write(t, path, configuration(i, mappings))
-	// What the file says of anonymous requests takes precedence.
+	// The file enables anonymous requests, which overrides Config.Anonymous.
 	a := newAuthenticator(t, authn.Config{ConfigurationFile: path})
 
 	claims := func(changes map[string]any) map[string]any {
@@ -230,7 +206,7 @@ func TestConfigurationFile(t *testing.T) {
 		return out
 	}
 	const ann = "jwt:ann uid=7 groups=jwt:developers," + user.AllAuthenticated + " tenant=[blue]"
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if got := who(a, request(t, "/apis", i.Token(t, claims(nil)))); got != ann {
 			return fmt.Sprintf("a token: %s, want %s", got, ann)
 		}
@@ -238,14 +214,14 @@ func TestConfigurationFile(t *testing.T) {
 	})
 	for name, test := range map[string]struct {
 		path, token string
-		// want is how the answer begins.
+		// want is a prefix of the result.
 		want string
 	}{
-		"a token for somebody else":           {token: i.Token(t, claims(map[string]any{"aud": "other"})), want: "error: oidc: verify token: oidc: expected audience"},
+		"a token for another audience":        {token: i.Token(t, claims(map[string]any{"aud": "other"})), want: "error: oidc: verify token: oidc: expected audience"},
 		"a token that has expired":            {token: i.Token(t, claims(map[string]any{"exp": time.Now().Add(-time.Hour).Unix()})), want: "error: oidc: verify token: oidc: token is expired"},
 		"a token that an expression refuses":  {token: i.Token(t, claims(map[string]any{"hd": "example.org"})), want: "error: oidc: error evaluating claim validation expression: validation expression 'claims.?hd.orValue('') == 'example.com'' failed: only people of example.com"},
 		"a user that an expression refuses":   {token: i.Token(t, claims(map[string]any{"sub": "system:admin"})), want: "error: oidc: error evaluating user info validation rule: validation expression '!user.username.startsWith('jwt:system:')' failed: nobody is the system"},
-		"a token of an issuer that isn't one": {token: other.Token(t, claims(nil)), want: invalid},
+		"a token of an unknown issuer":        {token: other.Token(t, claims(nil)), want: invalid},
 		"a token that another key has signed": {token: other.Token(t, claims(map[string]any{"iss": i.URL})), want: "error: oidc: verify token: failed to verify signature"},
 		"no token on a path that is open":     {path: "/livez", want: user.Anonymous + " groups=" + user.AllUnauthenticated},
 		"no token on another path":            {path: "/version", want: "nobody"},
@@ -255,7 +231,7 @@ func TestConfigurationFile(t *testing.T) {
 		}
 	}
 
-	// What can't be used changes nothing.
+	// A rejected reload keeps the previous configuration.
 	for wrong, why := range map[string]string{
 		configuration(other, mappings+"unknown: field\n"):                      "unknown field",
 		configuration(other, strings.ReplaceAll(mappings, "/readyz", "/apis")): "anonymous: changing this field requires a restart",
@@ -266,12 +242,12 @@ func TestConfigurationFile(t *testing.T) {
 			t.Errorf("%s: a token: %s, want %s", why, got, ann)
 		}
 		if got := who(a, request(t, "/apis", other.Token(t, claims(nil)))); got != invalid {
-			t.Errorf("%s: a token of an issuer that was not taken over: %s", why, got)
+			t.Errorf("%s: a token of the issuer in the rejected file: %s", why, got)
 		}
 	}
 
 	write(t, path, configuration(other, mappings))
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if got := who(a, request(t, "/apis", other.Token(t, claims(nil)))); got != ann {
 			return fmt.Sprintf("a token of the next issuer: %s, want %s", got, ann)
 		}
@@ -285,7 +261,7 @@ func TestConfigurationFile(t *testing.T) {
 func TestNewFails(t *testing.T) {
 	t.Parallel()
 	i := issuer.Start(t)
-	ours := newAuthority(t)
+	ours := newTestCA(t)
 	for name, test := range map[string]struct {
 		tokens, configuration string
 		change                func(*authn.Config)
@@ -298,11 +274,11 @@ func TestNewFails(t *testing.T) {
 		"a field that isn't known":  {configuration: configuration(i, mappings+"unknown: field\n"), want: `unknown field "unknown"`},
 		"another kind":              {configuration: "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: []\n", want: "kind must be AuthenticationConfiguration, found EncryptionConfiguration"},
 		"an expression that is bad": {configuration: configuration(i, strings.ReplaceAll(mappings, "claims.sub", "claims.")), want: "jwt[0].claimMappings.username.expression: Invalid value"},
-		"a way that isn't there": {
+		"an unsupported egress selector": {
 			configuration: strings.Replace(configuration(i, mappings), "    audiences:", "    egressSelectorType: cluster\n    audiences:", 1),
 			want:          "issuer " + i.URL + ": oidc: egress lookup required",
 		},
-		"a proxy of the clients' authority, without a name": {change: func(c *authn.Config) {
+		"front-proxy CA is a client CA, with no allowed names": {change: func(c *authn.Config) {
 			c.ClientCAs = []dynamiccertificates.CAContentProvider{ours.provider(t)}
 			c.FrontProxy = frontProxy(ours.provider(t))
 		}, want: "the front proxy CA is also a client CA"},
@@ -328,7 +304,7 @@ func TestNewFails(t *testing.T) {
 	}
 }
 
-// frontProxy trusts a proxy of an authority.
+// frontProxy returns a front-proxy configuration with the usual headers.
 func frontProxy(ca dynamiccertificates.CAContentProvider, names ...string) *authenticatorfactory.RequestHeaderConfig {
 	return &authenticatorfactory.RequestHeaderConfig{
 		CAContentProvider: ca, AllowedClientNames: headerrequest.StaticStringSlice(names),
@@ -339,7 +315,7 @@ func frontProxy(ca dynamiccertificates.CAContentProvider, names ...string) *auth
 
 func TestFrontProxy(t *testing.T) {
 	t.Parallel()
-	clients, proxies := newAuthority(t), newAuthority(t)
+	clients, proxies := newTestCA(t), newTestCA(t)
 	config := authn.Config{ClientCAs: []dynamiccertificates.CAContentProvider{clients.provider(t)}, Anonymous: true}
 	config.FrontProxy = frontProxy(proxies.provider(t), "proxy")
 	named := newAuthenticator(t, config)
@@ -350,16 +326,16 @@ func TestFrontProxy(t *testing.T) {
 	for name, test := range map[string]struct {
 		authenticator authenticator.Request
 		certificate   *x509.Certificate
-		silent        bool
+		noHeaders     bool
 		want          string
 	}{
-		"the proxy":                                 {named, proxies.issue(t, pkix.Name{CommonName: "proxy"}, nil), false, ann},
-		"another certificate of its authority":      {named, proxies.issue(t, pkix.Name{CommonName: "mallory"}, nil), false, "error: [x509: subject with cn=mallory is not in the allowed list"},
-		"any certificate, where that was asked for": {open, proxies.issue(t, pkix.Name{CommonName: "whoever"}, nil), false, ann},
-		"a client with the proxy's name":            {named, clients.issue(t, pkix.Name{CommonName: "proxy"}, nil), false, "proxy" + authenticated},
-		"a client, where any proxy may speak":       {open, clients.issue(t, pkix.Name{CommonName: "bob"}, nil), false, "bob" + authenticated},
-		"nobody":                                    {named, nil, false, user.Anonymous + " groups=" + user.AllUnauthenticated},
-		"the proxy for itself":                      {named, proxies.issue(t, pkix.Name{CommonName: "proxy"}, nil), true, "error: verifying certificate"},
+		"the proxy":                           {named, proxies.issue(t, pkix.Name{CommonName: "proxy"}, nil), false, ann},
+		"another certificate of the proxy CA": {named, proxies.issue(t, pkix.Name{CommonName: "mallory"}, nil), false, "error: [x509: subject with cn=mallory is not in the allowed list"},
+		"any name, with no allowed names":     {open, proxies.issue(t, pkix.Name{CommonName: "whoever"}, nil), false, ann},
+		"a client with the proxy's name":      {named, clients.issue(t, pkix.Name{CommonName: "proxy"}, nil), false, "proxy" + authenticated},
+		"a client, with no allowed names":     {open, clients.issue(t, pkix.Name{CommonName: "bob"}, nil), false, "bob" + authenticated},
+		"no certificate":                      {named, nil, false, user.Anonymous + " groups=" + user.AllUnauthenticated},
+		"the proxy without headers":           {named, proxies.issue(t, pkix.Name{CommonName: "proxy"}, nil), true, "error: verifying certificate"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -367,7 +343,7 @@ func TestFrontProxy(t *testing.T) {
 			if test.certificate != nil {
 				r.TLS.PeerCertificates = []*x509.Certificate{test.certificate}
 			}
-			if !test.silent {
+			if !test.noHeaders {
 				r.Header["X-Remote-User"], r.Header["X-Remote-Uid"] = []string{"ann"}, []string{"7"}
 				r.Header["X-Remote-Group"] = []string{"developers", "testers"}
 				r.Header["X-Remote-Extra-Example.com%2ftenant"] = []string{"blue"}
@@ -379,20 +355,18 @@ func TestFrontProxy(t *testing.T) {
 	}
 }
 
-// A server that stops in the middle of something stops at once.
+// Run must return at once if its context is already canceled.
 func TestClose(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "tokens")
 	write(t, path, "a,b,c")
 	a, err := authn.New(t.Context(), authn.Config{TokenFile: path})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	a.Run(ctx)
 	a.Close()
 	if diff := cmp.Diff("b uid=c"+authenticated, who(a, request(t, "/", "a"))); diff != "" {
-		t.Errorf("after the end (-want +got):\n%s", diff)
+		t.Errorf("user after Close (-want +got):\n%s", diff)
 	}
 }

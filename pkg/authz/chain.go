@@ -30,30 +30,31 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
 
-// The types of authorizers that a configuration can name. Upstream's others are for nodes, or let everybody in.
+// The RBAC authorizer's type and name in a configuration. Only RBAC and Webhook are supported: the other upstream types are for nodes,
+// or allow everything.
 const (
 	typeRBAC = "RBAC"
 	nameRBAC = "rbac"
 )
 
-// Decider is an authorizer that also knows all that somebody may do.
+// Decider is an authorizer that can also list a user's permissions.
 type Decider interface {
 	authorizer.Authorizer
 	authorizer.RuleResolver
 }
 
-// Config is what a Chain is made of.
+// Config configures a Chain.
 type Config struct {
-	// RBAC decides by roles.
+	// RBAC is the RBAC authorizer.
 	RBAC Decider
-	// File has an AuthorizationConfiguration (apiserver.config.k8s.io/v1), which puts webhooks before or after RBAC. "" means RBAC
-	// alone.
+	// File is the path of an AuthorizationConfiguration (apiserver.config.k8s.io/v1), which can add webhooks before or after RBAC. If
+	// it is empty, only RBAC is used.
 	File string
-	// ServerID tells servers apart in metrics.
+	// ServerID identifies this server in metrics.
 	ServerID string
 }
 
-// Chain asks authorizers one after the other, first whether it is a member of system:masters who asks, until one decides.
+// Chain allows members of system:masters, and otherwise calls each authorizer in order until one allows or denies the request.
 type Chain struct {
 	config   Config
 	compiler cel.Compiler
@@ -68,7 +69,7 @@ type decider struct {
 	authorizer.RuleResolver
 }
 
-// New returns a chain. Run keeps it up to date with its file.
+// New returns a Chain. Call Run to reload the configuration file when it changes.
 func New(c Config) (*Chain, error) {
 	chain := &Chain{config: c, compiler: cel.NewDefaultCompiler()}
 	if c.File == "" {
@@ -85,7 +86,7 @@ func New(c Config) (*Chain, error) {
 	return chain, chain.use(configuration)
 }
 
-// CheckFile returns all that is wrong with an AuthorizationConfiguration.
+// CheckFile validates an AuthorizationConfiguration file.
 func CheckFile(path string) error {
 	content, err := userfile.Read(path)
 	if err != nil {
@@ -124,11 +125,11 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 	if hasRBAC {
 		return configuration, nil
 	}
-	// Without it the roles that let everybody read health and discovery would mean nothing.
+	// Without RBAC, the bootstrap roles that grant access to health checks and discovery would have no effect.
 	return nil, errors.New("authorizers: Required value: must include an authorizer of type RBAC")
 }
 
-// use makes the authorizers of a configuration, and has them decide from now on.
+// use builds the authorizers of a configuration and switches to them atomically.
 func (c *Chain) use(configuration *apiserver.AuthorizationConfiguration) error {
 	authorizers := []union.NamedAuthorizer{{
 		AuthorizerName: "kubernetes.io/system-privileged-group",
@@ -190,7 +191,8 @@ func (c *Chain) webhook(name string, w *apiserver.WebhookConfiguration) (Decider
 	return webhook.New(client, w.SubjectAccessReviewVersion, allowed, refused, *webhook.DefaultRetryBackoff(), onError, w.MatchConditions, name, metrics, c.compiler)
 }
 
-// Run takes over what changes in the file until ctx ends. A file that is wrong changes nothing.
+// Run reloads the configuration file when it changes, until ctx is canceled. An invalid file leaves the previous configuration in
+// effect.
 func (c *Chain) Run(ctx context.Context) {
 	if c.config.File == "" {
 		return

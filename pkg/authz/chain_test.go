@@ -13,18 +13,17 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
-// roles lets ada read and knows no rules.
+// roles is a fake RBAC authorizer that allows only "get" by ada.
 type roles struct {
 	authorizer.AuthorizerFunc
 	authorizer.RuleResolver
@@ -39,8 +38,8 @@ func newRoles() roles {
 	}}
 }
 
-// webhook is a server that refuses eve everything, allows bob lists with a field selector, and has no opinion otherwise. It returns a
-// kubeconfig that leads there.
+// webhook starts an authorization webhook and returns the path of its kubeconfig. It denies everything to eve, allows bob to list with
+// a field selector, and otherwise has no opinion.
 func webhook(t *testing.T) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -66,16 +65,12 @@ func webhook(t *testing.T) string {
 
 func write(t *testing.T, path, text string) {
 	t.Helper()
-	// In one step, as an editor or a mounted ConfigMap does it.
-	if err := os.WriteFile(path+".new", []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(path+".new", path); err != nil {
-		t.Fatal(err)
-	}
+	// Replace the file atomically, as an editor or a ConfigMap volume does.
+	require.NoError(t, os.WriteFile(path+".new", []byte(text), 0o600))
+	require.NoError(t, os.Rename(path+".new", path))
 }
 
-// configuration puts a webhook, which isn't asked about updates, before or after RBAC.
+// configuration puts a webhook before or after RBAC. Its match condition skips updates.
 func configuration(kubeconfig string, first bool) string {
 	const rbac = "- {type: RBAC, name: rbac}\n"
 	hook := "- type: Webhook\n  name: hook\n  webhook:\n" +
@@ -100,31 +95,27 @@ func ask(t *testing.T, chain *authz.Chain, name, verb string, groups ...string) 
 		asked.FieldSelectorRequirements = fields.OneTermEqualSelector("spec.signerName", "a.b/c").Requirements()
 	}
 	decision, reason, err := chain.Authorize(t.Context(), asked)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return decision, reason
 }
 
-func TestWebhooksStandBesideRoles(t *testing.T) {
+func TestWebhookWithRBAC(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "authorization.yaml")
 	write(t, path, configuration(webhook(t), true))
 	chain, err := authz.New(authz.Config{RBAC: newRoles(), File: path, ServerID: t.Name()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, c := range map[string]struct {
 		user, verb string
 		groups     []string
 		want       authorizer.Decision
 	}{
 		"roles decide where the webhook has no opinion": {user: "ada", verb: "get", want: authorizer.DecisionAllow},
-		"the webhook allows, and is told of selectors":  {user: "bob", verb: "list", want: authorizer.DecisionAllow},
-		"nobody allows":                         {user: "bob", verb: "get", want: authorizer.DecisionNoOpinion},
-		"the webhook refuses":                   {user: "eve", verb: "get", want: authorizer.DecisionDeny},
-		"the webhook isn't asked about updates": {user: "eve", verb: "update", want: authorizer.DecisionNoOpinion},
-		"nobody is asked about system:masters":  {user: "eve", verb: "get", groups: []string{user.SystemPrivilegedGroup}, want: authorizer.DecisionAllow},
+		"the webhook receives selectors and allows":     {user: "bob", verb: "list", want: authorizer.DecisionAllow},
+		"no authorizer allows":                          {user: "bob", verb: "get", want: authorizer.DecisionNoOpinion},
+		"the webhook refuses":                           {user: "eve", verb: "get", want: authorizer.DecisionDeny},
+		"the webhook isn't asked about updates":         {user: "eve", verb: "update", want: authorizer.DecisionNoOpinion},
+		"system:masters bypasses the webhook":           {user: "eve", verb: "get", groups: []string{user.SystemPrivilegedGroup}, want: authorizer.DecisionAllow},
 	} {
 		if got, reason := ask(t, chain, c.user, c.verb, c.groups...); got != c.want {
 			t.Errorf("%s: decision is %d, want %d: %s", name, got, c.want, reason)
@@ -132,15 +123,13 @@ func TestWebhooksStandBesideRoles(t *testing.T) {
 	}
 }
 
-func TestConfigurationIsReadAgain(t *testing.T) {
+func TestConfigurationReload(t *testing.T) {
 	t.Parallel()
 	kubeconfig := webhook(t)
 	path := filepath.Join(t.TempDir(), "authorization.yaml")
 	write(t, path, "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\nauthorizers: [{type: RBAC, name: rbac}]\n")
 	chain, err := authz.New(authz.Config{RBAC: newRoles(), File: path, ServerID: t.Name()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go func() {
@@ -150,18 +139,15 @@ func TestConfigurationIsReadAgain(t *testing.T) {
 	defer func() { stop(); <-ended }()
 	becomes := func(user, verb string, want authorizer.Decision) {
 		t.Helper()
-		err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, 2*time.Minute, true, func(context.Context) (bool, error) {
+		require.Until(t, fmt.Sprintf("decision %d for %s to %s", want, user, verb), func() bool {
 			got, _ := ask(t, chain, user, verb)
-			return got == want, nil
+			return got == want
 		})
-		if err != nil {
-			t.Errorf("%s may not %s as the file says: %v", user, verb, err)
-		}
 	}
 	becomes("eve", "get", authorizer.DecisionNoOpinion)
 	write(t, path, configuration(kubeconfig, false))
 	becomes("eve", "get", authorizer.DecisionDeny)
-	// What is wrong changes nothing, and what is right after it holds.
+	// An invalid file is ignored, and the next valid one is loaded.
 	write(t, path, "authorizers: []")
 	becomes("eve", "get", authorizer.DecisionDeny)
 	write(t, path, strings.Replace(configuration(kubeconfig, false), "!= 'update'", "== 'update'", 1))
@@ -172,13 +158,13 @@ func TestCheckFile(t *testing.T) {
 	t.Parallel()
 	const head = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\n"
 	for name, c := range map[string]struct{ text, want string }{
-		"one that is right":             {text: head + "authorizers: [{type: RBAC, name: rbac}]"},
-		"nothing":                       {want: "at least one authorization mode must be defined"},
-		"no authorizers":                {text: head, want: "at least one authorization mode must be defined"},
-		"without RBAC":                  {text: strings.Replace(configuration(webhook(t), true), "- {type: RBAC, name: rbac}\n", "", 1), want: "must include an authorizer of type RBAC"},
-		"a kubeconfig that isn't there": {text: configuration("/none", true), want: "no such file"},
-		"RBAC by another name":          {text: head + "authorizers: [{type: RBAC, name: x}]", want: "expected name rbac"},
-		"a webhook inside of a cluster": {
+		"valid":                {text: head + "authorizers: [{type: RBAC, name: rbac}]"},
+		"empty file":           {want: "at least one authorization mode must be defined"},
+		"no authorizers":       {text: head, want: "at least one authorization mode must be defined"},
+		"without RBAC":         {text: strings.Replace(configuration(webhook(t), true), "- {type: RBAC, name: rbac}\n", "", 1), want: "must include an authorizer of type RBAC"},
+		"missing kubeconfig":   {text: configuration("/none", true), want: "no such file"},
+		"RBAC by another name": {text: head + "authorizers: [{type: RBAC, name: x}]", want: "expected name rbac"},
+		"InClusterConfig before RBAC": {
 			text: strings.Replace(configuration("/none", true), "KubeConfigFile, kubeConfigFile: /none", "InClusterConfig", 1),
 			want: `authorizers[0].webhook.connectionInfo.type: Unsupported value: "InClusterConfig"`,
 		},
@@ -190,10 +176,10 @@ func TestCheckFile(t *testing.T) {
 			text: strings.Replace(configuration(webhook(t), true), `"request.resourceAttributes.verb != 'update'"`, "! has(request.resourceAttributes)", 1),
 			want: "quote it",
 		},
-		"second document":         {text: head + "authorizers: [{type: RBAC, name: rbac}]\n---\n" + head, want: "line 4: "},
-		"empty first document":    {text: "---\n---\n" + head + "authorizers: [{type: RBAC, name: rbac}]"},
-		"a type that isn't here":  {text: head + "authorizers: [{type: Node, name: node}]", want: `Unsupported value: "Node"`},
-		"a field that isn't here": {text: head + "authorizer: []", want: `unknown field "authorizer"`},
+		"second document":      {text: head + "authorizers: [{type: RBAC, name: rbac}]\n---\n" + head, want: "line 4: "},
+		"empty first document": {text: "---\n---\n" + head + "authorizers: [{type: RBAC, name: rbac}]"},
+		"unsupported type":     {text: head + "authorizers: [{type: Node, name: node}]", want: `Unsupported value: "Node"`},
+		"unknown field":        {text: head + "authorizer: []", want: `unknown field "authorizer"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

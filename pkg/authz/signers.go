@@ -19,17 +19,16 @@ const (
 	VerbSign    = "sign"
 )
 
-// Signer is whom requests are for.
+// Signer identifies a signer in an authorization check.
 type Signer struct {
-	// Group is that of the requests as clients know it: a permission for the cluster's own requests is none for those of a renamed group.
+	// Group is the API group in which CSRs are served. A permission in certificates.k8s.io does not apply to a renamed group.
 	Group string
-	// Name is in spec.signerName.
+	// Name is the value of spec.signerName.
 	Name string
 }
 
-// MayUseSigner tells whether a user may approve or sign (verb) requests for a signer: the permission is on the resource
-// "signers" of the group with the whole signer name, or its domain followed by "/*", as the name (KEP-1513). An
-// authorizer that fails permits nothing.
+// MayUseSigner reports whether a user may approve, attest or sign for a signer. The user needs the verb on the resource "signers",
+// with the signer's name or "DOMAIN/*" as the resource name (KEP-1513). An authorizer error counts as a denial.
 func MayUseSigner(ctx context.Context, a authorizer.UnconditionalAuthorizer, user user.Info, verb string, signer Signer) bool {
 	domain, _, _ := strings.Cut(signer.Name, "/")
 	for _, name := range []string{signer.Name, domain + "/*"} {

@@ -17,28 +17,28 @@ import (
 )
 
 const (
-	// period is how often a file is looked at that the system doesn't tell us of, such as one that was removed and is back. It may take somebody's
-	// permissions away.
+	// period is the polling interval for changes that produce no file system event, such as a file that is deleted and recreated. It
+	// is short because a change may revoke permissions.
 	period = 10 * time.Second
-	// settling is how long a file has to stay as it is before it is taken for complete, emptying how long it has to stay empty: that is more
-	// often the beginning of a new content than a wish.
-	settling = 100 * time.Millisecond
-	emptying = 10 * time.Second
+	// settleTime is how long new content must stay unchanged before it is loaded. An empty file must stay empty for emptySettleTime,
+	// because it is more often being rewritten than meant to be empty.
+	settleTime      = 100 * time.Millisecond
+	emptySettleTime = 10 * time.Second
 )
 
-// ErrLater marks a failure that time may mend: the same content is tried again.
+// ErrLater marks a temporary failure of File.Use. The same content is retried at the next check.
 var ErrLater = errors.New("will retry")
 
-// File is a file to keep up with.
+// File is a file to watch and reload.
 type File struct {
 	Path string
-	// Seen is the content that was used last, or found to be wrong. It is set before Run, which looks for another.
+	// Seen is the content that was last loaded or rejected. Set it to the initial content before calling Run.
 	Seen []byte
-	// Use takes new content. When it fails, what was there before holds.
+	// Use loads new content. If it fails, it must leave the previous configuration in effect.
 	Use func(ctx context.Context, content []byte) error
 }
 
-// Run looks at the file whenever it changes, until ctx ends. A pipe is never read again.
+// Run reloads the file whenever it changes, until ctx is canceled. A pipe is never read again.
 func (f *File) Run(ctx context.Context) {
 	if userfile.IsPipe(f.Path) {
 		<-ctx.Done()
@@ -46,7 +46,7 @@ func (f *File) Run(ctx context.Context) {
 	}
 	logger := klog.FromContext(ctx).WithValues("file", f.Path)
 	filesystem.WatchUntil(ctx, period, f.Path, func() {
-		switch changed, err := f.look(ctx); {
+		switch changed, err := f.reload(ctx); {
 		case ctx.Err() != nil:
 		case err != nil:
 			logger.Error(err, "Failed to reload file; keeping previous configuration")
@@ -58,8 +58,8 @@ func (f *File) Run(ctx context.Context) {
 	})
 }
 
-// look tells whether the file had new content, and what is wrong with it.
-func (f *File) look(ctx context.Context) (changed bool, err error) {
+// reload calls Use if the content has changed, and reports whether new content was loaded.
+func (f *File) reload(ctx context.Context) (changed bool, err error) {
 	content, err := f.read(ctx)
 	if err != nil || bytes.Equal(content, f.Seen) {
 		return false, err
@@ -71,28 +71,28 @@ func (f *File) look(ctx context.Context) (changed bool, err error) {
 	return err == nil, err
 }
 
-// read returns the content of the file. New content has to stay for a moment: a file that is written in its place is empty for a while,
-// and then half of what it will be.
+// read returns the file's content. It waits for new content to stop changing, because a file that is rewritten in place is briefly
+// empty and then partial.
 func (f *File) read(ctx context.Context) ([]byte, error) {
 	content, err := userfile.Read(f.Path)
-	for still := time.Duration(0); err == nil && !bytes.Equal(content, f.Seen) && !complete(content, still); still += settling {
+	for stable := time.Duration(0); err == nil && !bytes.Equal(content, f.Seen) && !complete(content, stable); stable += settleTime {
 		select {
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
-		case <-time.After(settling):
+		case <-time.After(settleTime):
 		}
 		before := content
 		if content, err = userfile.Read(f.Path); !bytes.Equal(content, before) {
-			still = -settling // it begins anew
+			stable = -settleTime // restart the wait
 		}
 	}
 	return content, err
 }
 
-// complete tells whether content that has been still for a time is all that will come.
-func complete(content []byte, still time.Duration) bool {
+// complete reports whether content has been unchanged for long enough to load.
+func complete(content []byte, stable time.Duration) bool {
 	if len(content) == 0 {
-		return still >= emptying
+		return stable >= emptySettleTime
 	}
-	return still >= settling
+	return stable >= settleTime
 }

@@ -14,27 +14,29 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// step is what somebody writes into the file after a while.
+// step writes content to the file after a delay.
 type step struct {
 	after   time.Duration
 	content string
 }
 
-func TestContentIsTakenWhenItIsComplete(t *testing.T) {
+func TestReloadWaitsForCompleteContent(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		first string
 		steps []step
 		want  []string
 	}{
-		"what was there before":                   {first: "old"},
-		"new content":                             {first: "new", want: []string{"new"}},
-		"one that is written in parts":            {first: "n", steps: []step{{settling / 2, "ne"}, {settling / 2, "new"}}, want: []string{"new"}},
-		"one that is emptied first":               {first: "", steps: []step{{emptying / 2, "new"}}, want: []string{"new"}},
-		"one that is emptied, and stays so":       {first: "", want: []string{""}},
-		"one that becomes what it was in the end": {first: "", steps: []step{{settling / 2, "old"}}},
+		"unchanged":                 {first: "old"},
+		"new content":               {first: "new", want: []string{"new"}},
+		"written in parts":          {first: "n", steps: []step{{settleTime / 2, "ne"}, {settleTime / 2, "new"}}, want: []string{"new"}},
+		"emptied first":             {first: "", steps: []step{{emptySettleTime / 2, "new"}}, want: []string{"new"}},
+		"stays empty":               {first: "", want: []string{""}},
+		"emptied and then restored": {first: "", steps: []step{{settleTime / 2, "old"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -48,7 +50,7 @@ func TestContentIsTakenWhenItIsComplete(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				go func() {
 					for _, s := range test.steps {
-						time.Sleep(s.after) // of the bubble's clock
+						time.Sleep(s.after) // uses synctest's fake clock
 						write(s.content)
 					}
 				}()
@@ -57,40 +59,38 @@ func TestContentIsTakenWhenItIsComplete(t *testing.T) {
 					got = append(got, string(content))
 					return nil
 				}}
-				for range 2 { // the second look finds nothing new
-					if _, err := file.look(t.Context()); err != nil {
+				for range 2 { // the second reload finds no change
+					if _, err := file.reload(t.Context()); err != nil {
 						t.Error(err)
 					}
 				}
 				if diff := cmp.Diff(test.want, got); diff != "" {
-					t.Errorf("taken (-want +got):\n%s", diff)
+					t.Errorf("loaded (-want +got):\n%s", diff)
 				}
 			})
 		})
 	}
 }
 
-func TestWhatFailsIsTriedAgainWhenTimeMayMendIt(t *testing.T) {
+func TestOnlyTemporaryErrorsAreRetried(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		err  error
 		want int
 	}{
-		"a mistake":          {err: errors.New("no YAML"), want: 1},
-		"one that may pass":  {err: fmt.Errorf("%w: nobody answers", ErrLater), want: 2},
-		"nothing goes wrong": {want: 1},
+		"permanent error": {err: errors.New("no YAML"), want: 1},
+		"temporary error": {err: fmt.Errorf("%w: nobody answers", ErrLater), want: 2},
+		"success":         {want: 1},
 	} {
 		path := filepath.Join(t.TempDir(), "file")
-		if err := os.WriteFile(path, []byte("new"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte("new"), 0o600))
 		tries := 0
 		file := File{Path: path, Use: func(context.Context, []byte) error {
 			tries++
 			return test.err
 		}}
 		for range 2 {
-			if changed, err := file.look(t.Context()); changed && err != nil {
+			if changed, err := file.reload(t.Context()); changed && err != nil {
 				t.Errorf("%s: changed, and %v", name, err)
 			}
 		}

@@ -14,11 +14,11 @@ import (
 	"strings"
 )
 
-// mapping is where a file is mapped.
+// mapping is the address range of a memory-mapped file.
 type mapping struct{ start, end uintptr }
 
-// unchanged finds where a file is mapped and can't be written, and all pages are those of the file. Where the loader has put addresses they
-// aren't. It reads what /proc/PID/smaps has; /proc/PID/maps doesn't tell of changes.
+// unchanged returns the read-only mappings of a file that have no modified pages, such as those that the loader has relocated. It
+// parses /proc/PID/smaps. It also accepts /proc/PID/maps, which does not show modifications.
 func unchanged(maps io.Reader, path string) ([]mapping, error) {
 	var found []mapping
 	current, changed := false, false
@@ -28,7 +28,7 @@ func unchanged(maps io.Reader, path string) ([]mapping, error) {
 		// "Anonymous:    0 kB" follow.
 		fields := strings.Fields(lines.Text())
 		if len(fields) > 1 && strings.HasSuffix(fields[0], ":") {
-			// Changed pages are in memory or swapped out.
+			// Modified pages are counted as Anonymous or Swap.
 			if current && !changed && (fields[0] == "Anonymous:" || fields[0] == "Swap:") && fields[1] != "0" {
 				found, changed = found[:len(found)-1], true
 			}

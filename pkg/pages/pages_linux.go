@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// LeaveProgram leaves pages of the program that runs. They stay in the kernel's cache of files while there is room, and are mapped again as they
-// are used.
+// LeaveProgram drops the executable's clean pages from the resident set. They stay in the page cache while memory allows, and are
+// mapped again on use.
 func LeaveProgram() error {
 	program, err := os.Readlink("/proc/self/exe")
 	if err != nil {
@@ -21,8 +21,8 @@ func LeaveProgram() error {
 	return leave("/proc/self/smaps", program)
 }
 
-// LeaveShared does the same with a file that is mapped to be shared, and read, by its absolute path. Nobody may end the mapping meanwhile:
-// something else could lie there then.
+// LeaveShared is like LeaveProgram for a read-only shared mapping of the file at an absolute path. The file must stay mapped during
+// the call, or other memory at the same address could be discarded.
 func LeaveShared(path string) error { return leave("/proc/self/maps", path) }
 
 func leave(maps, path string) error {
@@ -36,7 +36,7 @@ func leave(maps, path string) error {
 	}
 	var errs []error
 	for _, m := range found {
-		// Pages that were used lately would be among the last that the kernel takes for something else. Before Linux 5.4 they are.
+		// Let the kernel reclaim these pages first, even if they were used recently. MADV_COLD fails before Linux 5.4.
 		_ = advise(m, unix.MADV_COLD)
 		if err := advise(m, unix.MADV_DONTNEED); err != nil {
 			errs = append(errs, fmt.Errorf("leaving pages of %s: %w", path, err))

@@ -13,15 +13,15 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// resident is how many bytes of a file count as this process's memory.
+// resident returns how many bytes of a mapped file are in this process's resident set.
 func resident(t *testing.T, path string) (sum int) {
 	t.Helper()
 	smaps, err := os.ReadFile("/proc/self/smaps")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	lines, current := bufio.NewScanner(bytes.NewReader(smaps)), false
 	for lines.Scan() {
 		fields := strings.Fields(lines.Text())
@@ -29,9 +29,7 @@ func resident(t *testing.T, path string) (sum int) {
 			current = fields[len(fields)-1] == path
 		} else if current && fields[0] == "Rss:" {
 			kilobytes, err := strconv.Atoi(fields[1])
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			sum += kilobytes << 10
 		}
 	}
@@ -41,50 +39,38 @@ func resident(t *testing.T, path string) (sum int) {
 func TestLeaveShared(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "db")
 	content := bytes.Repeat([]byte("0123456789abcdef"), 1<<16)
-	if err := os.WriteFile(path, content, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, content, 0o600))
 	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = file.Close() }()
 	mapped, err := unix.Mmap(int(file.Fd()), 0, len(content), unix.PROT_READ, unix.MAP_SHARED)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = unix.Munmap(mapped) }()
 
 	read := func() {
 		t.Helper()
 		if !bytes.Equal(mapped, content) {
-			t.Error("the file reads otherwise than it was written")
+			t.Error("the file has different content than was written")
 		}
 		if got := resident(t, path); got != len(content) {
-			t.Errorf("%d bytes count as memory after all %d were read", got, len(content))
+			t.Errorf("%d bytes are resident after all %d were read", got, len(content))
 		}
 	}
 	read()
-	if err := LeaveShared(path); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, LeaveShared(path))
 	if got := resident(t, path); got != 0 {
-		t.Errorf("%d bytes still count as memory", got)
+		t.Errorf("%d bytes are still resident", got)
 	}
 	read()
 }
 
-// A test is a program, too, and goes on.
+// The test binary must keep running after its own pages are dropped.
 func TestLeaveProgram(t *testing.T) {
 	program, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	before := resident(t, program)
-	if err := LeaveProgram(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, LeaveProgram())
 	if after := resident(t, program); after >= before {
-		t.Errorf("%d bytes of the program count as memory, and were %d before", after, before)
+		t.Errorf("%d bytes of the program are resident, want fewer than %d", after, before)
 	}
 }

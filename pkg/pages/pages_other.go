@@ -5,8 +5,8 @@
 
 package pages
 
-// LeaveProgram does nothing but on Linux.
+// LeaveProgram has an effect only on Linux.
 func LeaveProgram() error { return nil }
 
-// LeaveShared does nothing but on Linux.
+// LeaveShared has an effect only on Linux.
 func LeaveShared(string) error { return nil }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestUnchanged(t *testing.T) {
@@ -43,16 +45,14 @@ Anonymous:             0 kB
 		maps, path string
 		want       []mapping
 	}{
-		"a program, but for what the loader has changed and what it may write": {smaps, "/usr/bin/our program", []mapping{{0x400000, 0x2d48000}, {0x2d48000, 0x5fa4000}}},
-		"a database":                       {smaps, "/data/db", []mapping{{0x7f0000000000, 0x7f0240000000}}},
-		"a database, by the shorter table": {maps.String(), "/data/db", []mapping{{0x7f0000000000, 0x7f0240000000}}},
-		"what isn't mapped":                {smaps, "/db", nil},
+		"skips modified and writable mappings":        {smaps, "/usr/bin/our program", []mapping{{0x400000, 0x2d48000}, {0x2d48000, 0x5fa4000}}},
+		"a database":                                  {smaps, "/data/db", []mapping{{0x7f0000000000, 0x7f0240000000}}},
+		"a database, in the format of /proc/PID/maps": {maps.String(), "/data/db", []mapping{{0x7f0000000000, 0x7f0240000000}}},
+		"an unmapped file":                            {smaps, "/db", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := unchanged(strings.NewReader(test.maps), test.path)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if diff := cmp.Diff(test.want, got, cmp.AllowUnexported(mapping{})); diff != "" {
 				t.Error(diff)
 			}

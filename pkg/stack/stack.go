@@ -7,13 +7,13 @@
 // affect behavior.
 package stack
 
-// ForRequest has the stack of the caller's goroutine grow to what a request needs, some 22 KiB. It's to be called while there is little on it.
+// ForRequest grows the calling goroutine's stack by about 22 KiB, enough for a request. Call it while the stack is shallow.
 func ForRequest() { large(false) }
 
-// ForObject does the same for what decodes an object, with 10 KiB.
+// ForObject is like ForRequest, with the 10 KiB needed to decode an object.
 func ForObject() { middle(false) }
 
-// A frame has room for all that the function may use, and what it doesn't use isn't cleared.
+// These functions reserve a large stack frame for a branch that never runs, so the stack grows but the memory is not zeroed.
 
 //go:noinline
 func large(use bool) {

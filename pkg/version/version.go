@@ -20,8 +20,7 @@ const (
 	kubernetesModule = "k8s.io/kubernetes"
 	etcdModule       = "go.etcd.io/etcd/server/v3"
 
-	// Into a test the linker writes no list of modules. A server in there is of the versions of our go.mod, which a
-	// test of this package holds these against.
+	// Test binaries have no module list in their build information, so these are the fallback. A test checks them against go.mod.
 	kubernetesVersion = "v1.37.2"
 	etcdVersion       = "v3.7.3"
 )
@@ -40,7 +39,7 @@ type Info struct {
 	Kubernetes string `json:"kubernetes"`
 	// Etcd is the version of the embedded etcd, such as "v3.7.3".
 	Etcd string `json:"etcd"`
-	// Go is the compiler, Platform the operating system and the architecture.
+	// Go is the compiler version. Platform is GOOS/GOARCH.
 	Go       string `json:"go"`
 	Platform string `json:"platform"`
 }
@@ -69,9 +68,9 @@ func from(build *debug.BuildInfo) Info {
 		case module:
 			info.Pinnace = strings.Trim(built(dep).Version, "()")
 		case kubernetesModule:
-			info.Kubernetes = number(dep, kubernetesVersion)
+			info.Kubernetes = releaseVersion(dep, kubernetesVersion)
 		case etcdModule:
-			info.Etcd = number(dep, etcdVersion)
+			info.Etcd = releaseVersion(dep, etcdVersion)
 		}
 	}
 	if info.Pinnace == "" {
@@ -88,7 +87,7 @@ func from(build *debug.BuildInfo) Info {
 	return info
 }
 
-// built returns the module that is in the binary under dep's name.
+// built returns dep's replacement if it has one, and otherwise dep.
 func built(dep *debug.Module) *debug.Module {
 	if dep.Replace != nil {
 		return dep.Replace
@@ -96,9 +95,9 @@ func built(dep *debug.Module) *debug.Module {
 	return dep
 }
 
-// number returns the version of a dependency, which is past its v0. A replacement that is a folder or an untagged commit has
-// no number: it stands for the version that is required and, where that is none either, for known.
-func number(dep *debug.Module, known string) string {
+// releaseVersion returns the version of a dependency whose major version is at least 1. If the replacement is a directory or an
+// untagged commit, it falls back to the required version, and then to known.
+func releaseVersion(dep *debug.Module, known string) string {
 	for _, version := range []string{built(dep).Version, dep.Version} {
 		if parsed, err := utilversion.ParseSemantic(version); err == nil && parsed.Major() > 0 {
 			return version
@@ -107,8 +106,7 @@ func number(dep *debug.Module, known string) string {
 	return known
 }
 
-// effective is an effective version that knows the Kubernetes version in this binary. The library knows its own only
-// where the linker was told it, and else the minor version.
+// effective reports the full Kubernetes version. k8s.io/component-base knows only the minor version unless it is set with -ldflags.
 type effective struct {
 	basecompatibility.EffectiveVersion
 	info Info
@@ -120,7 +118,7 @@ func Effective(version basecompatibility.EffectiveVersion) basecompatibility.Eff
 	return effective{EffectiveVersion: version, info: Get()}
 }
 
-// BinaryVersion returns the Kubernetes version in this binary, the library's notion of it where that is no version.
+// BinaryVersion returns the Kubernetes version in this binary, or the wrapped version if that cannot be parsed.
 func (e effective) BinaryVersion() *utilversion.Version {
 	parsed, err := utilversion.ParseSemantic(e.info.Kubernetes)
 	if err != nil {
@@ -129,7 +127,7 @@ func (e effective) BinaryVersion() *utilversion.Version {
 	return parsed
 }
 
-// Info returns what /version answers.
+// Info returns the response of /version.
 func (e effective) Info() *apimachineryversion.Info {
 	out := *e.EffectiveVersion.Info()
 	out.GitVersion = e.info.Kubernetes + "+pinnace-" + strings.ReplaceAll(e.info.Pinnace, "+", ".")

@@ -18,6 +18,8 @@ import (
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 	apimachineryversion "k8s.io/apimachinery/pkg/version"
 	basecompatibility "k8s.io/component-base/compatibility"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestFrom(t *testing.T) {
@@ -48,7 +50,7 @@ func TestFrom(t *testing.T) {
 		"a test, or a binary without build information": {
 			want: Info{Pinnace: "devel", Kubernetes: "v1.37.2", Etcd: "v3.7.3", Go: runtime.Version(), Platform: platform},
 		},
-		"a program of somebody else's, with Pinnace inside": {
+		"another program that imports Pinnace": {
 			build: debug.BuildInfo{
 				Main:     debug.Module{Path: "example.com/operator", Version: "v9.9.9"},
 				Deps:     []*debug.Module{{Path: "github.com/pinnace-io/pinnace", Version: "v0.3.1"}, {Path: "k8s.io/kubernetes", Version: "v1.37.9"}},
@@ -56,7 +58,7 @@ func TestFrom(t *testing.T) {
 			},
 			want: Info{Pinnace: "v0.3.1", Kubernetes: "v1.37.9", Etcd: "v3.7.3", Go: runtime.Version(), Platform: platform},
 		},
-		"a replaced module is what is in the binary": {
+		"a replaced module reports the replacement": {
 			build: debug.BuildInfo{
 				Main: debug.Module{Path: "github.com/pinnace-io/pinnace", Version: "v0.3.1"},
 				Deps: []*debug.Module{{Path: "k8s.io/kubernetes", Version: "v1.37.2", Replace: &debug.Module{Path: "k8s.io/kubernetes", Version: "v1.37.3-rc.0"}}},
@@ -106,7 +108,7 @@ func TestFrom(t *testing.T) {
 	}
 }
 
-// The names in JSON are what scripts read.
+// Scripts depend on the JSON field names.
 func TestInfoJSON(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -126,9 +128,7 @@ func TestInfoJSON(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got, err := json.Marshal(test.info)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if string(got) != test.want {
 				t.Errorf("got %s, want %s", got, test.want)
 			}
@@ -138,7 +138,7 @@ func TestInfoJSON(t *testing.T) {
 
 func TestGet(t *testing.T) {
 	t.Parallel()
-	// This is a test, so the linker has written no list.
+	// A test binary has no module list, so Get returns the fallback versions.
 	want := Info{Pinnace: "devel", Kubernetes: "v1.37.2", Etcd: "v3.7.3", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	if diff := cmp.Diff(want, Get(), cmpopts.IgnoreFields(Info{}, "Commit")); diff != "" {
 		t.Errorf("versions (-want +got):\n%s", diff)
@@ -154,13 +154,11 @@ func TestGetPrefersStampedVersion(t *testing.T) {
 	}
 }
 
-// What a test says of itself is what a program would.
-func TestVersionsAreThoseOfTheModule(t *testing.T) {
+// The fallback versions must match go.mod.
+func TestFallbackVersionsMatchGoMod(t *testing.T) {
 	t.Parallel()
 	file, err := os.ReadFile(filepath.Join("..", "..", "go.mod"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, version := range map[string]string{kubernetesModule: kubernetesVersion, etcdModule: etcdVersion} {
 		if !regexp.MustCompile(`(?m)^\s*(require )?` + regexp.QuoteMeta(name+" "+version) + `$`).Match(file) {
 			t.Errorf("go.mod does not require %s %s: change the constant of this package", name, version)
@@ -190,9 +188,9 @@ func TestEffective(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			library := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
-			before := *library.Info()
-			got := effective{EffectiveVersion: library, info: test.info}
+			upstream := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
+			before := *upstream.Info()
+			got := effective{EffectiveVersion: upstream, info: test.info}
 			want := apimachineryversion.Info{
 				Major: "1", Minor: "37", EmulationMajor: "1", EmulationMinor: "37", MinCompatibilityMajor: "1", MinCompatibilityMinor: "36",
 				GitVersion: test.want, GitCommit: test.commit,
@@ -207,8 +205,8 @@ func TestEffective(t *testing.T) {
 			if parsed, err := utilversion.ParseSemantic(got.Info().GitVersion); err != nil || parsed.String() != test.want[1:] {
 				t.Errorf("client-go reads %s as %v: %v", got.Info().GitVersion, parsed, err)
 			}
-			if diff := cmp.Diff(before, *library.Info()); diff != "" {
-				t.Errorf("the library's own description was changed (-before +after):\n%s", diff)
+			if diff := cmp.Diff(before, *upstream.Info()); diff != "" {
+				t.Errorf("the wrapped version's Info was changed (-before +after):\n%s", diff)
 			}
 		})
 	}
@@ -217,15 +215,15 @@ func TestEffective(t *testing.T) {
 func TestEffectiveBinaryVersion(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ kubernetes, want string }{
-		"the patch version too":             {kubernetes: "v1.37.2", want: "1.37.2"},
-		"a pre-release":                     {kubernetes: "v1.37.3-rc.0", want: "1.37.3-rc.0"},
-		"a module replaced by a folder":     {kubernetes: "", want: "1.37"},
-		"the linker's name of such a thing": {kubernetes: "(devel)", want: "1.37"},
+		"the patch version too":         {kubernetes: "v1.37.2", want: "1.37.2"},
+		"a pre-release":                 {kubernetes: "v1.37.3-rc.0", want: "1.37.3-rc.0"},
+		"a module replaced by a folder": {kubernetes: "", want: "1.37"},
+		"a development build":           {kubernetes: "(devel)", want: "1.37"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			library := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
-			got := effective{EffectiveVersion: library, info: Info{Kubernetes: test.kubernetes}}
+			upstream := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
+			got := effective{EffectiveVersion: upstream, info: Info{Kubernetes: test.kubernetes}}
 			if got.BinaryVersion().String() != test.want {
 				t.Errorf("got %s, want %s", got.BinaryVersion(), test.want)
 			}
@@ -236,13 +234,13 @@ func TestEffectiveBinaryVersion(t *testing.T) {
 	}
 }
 
-// Only the description changes: what features and storage versions depend on is the library's.
+// Effective must change only Info. Feature gates and storage versions depend on the wrapped version.
 func TestEffectiveKeepsTheVersion(t *testing.T) {
 	t.Parallel()
-	library := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
-	got := Effective(library)
-	if !got.EqualTo(library) || got.String() != library.String() {
-		t.Errorf("got %s, want %s", got, library)
+	upstream := basecompatibility.NewEffectiveVersionFromString("1.37", "1.34", "1.34")
+	got := Effective(upstream)
+	if !got.EqualTo(upstream) || got.String() != upstream.String() {
+		t.Errorf("got %s, want %s", got, upstream)
 	}
 	if info := got.Info(); !strings.Contains(info.GitVersion, "+pinnace-") {
 		t.Errorf("GitVersion is %s, want one with +pinnace-", info.GitVersion)

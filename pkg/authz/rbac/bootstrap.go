@@ -23,7 +23,7 @@ import (
 //go:embed bootstrap.yaml
 var bootstrap []byte
 
-// Policy are the roles that every server has, and who has them from the start.
+// Policy holds the bootstrap roles and their bindings.
 type Policy struct {
 	ClusterRoles        []rbacv1.ClusterRole        `json:"clusterRoles"`
 	ClusterRoleBindings []rbacv1.ClusterRoleBinding `json:"clusterRoleBindings"`
@@ -36,11 +36,11 @@ func NewPolicy() (*Policy, error) {
 		return nil, fmt.Errorf("bootstrap.yaml: %w", err)
 	}
 	for i := range policy.ClusterRoles {
-		mark(&policy.ClusterRoles[i].Labels, &policy.ClusterRoles[i].Annotations)
+		setBootstrapMetadata(&policy.ClusterRoles[i].Labels, &policy.ClusterRoles[i].Annotations)
 	}
 	for i := range policy.ClusterRoleBindings {
 		binding := &policy.ClusterRoleBindings[i]
-		mark(&binding.Labels, &binding.Annotations)
+		setBootstrapMetadata(&binding.Labels, &binding.Annotations)
 		binding.RoleRef = rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: binding.Name}
 		for j := range binding.Subjects {
 			binding.Subjects[j].APIGroup = rbacv1.GroupName
@@ -49,7 +49,7 @@ func NewPolicy() (*Policy, error) {
 	return policy, nil
 }
 
-func mark(labels, annotations *map[string]string) {
+func setBootstrapMetadata(labels, annotations *map[string]string) {
 	if *labels == nil {
 		*labels = map[string]string{}
 	}
@@ -57,14 +57,14 @@ func mark(labels, annotations *map[string]string) {
 	*annotations = map[string]string{rbacv1.AutoUpdateAnnotationKey: "true"}
 }
 
-// After a failure the next try comes soon, and then more and more rarely.
+// The initial and maximum delay of the exponential backoff in Reconcile.
 const firstRetry, lastRetry = 200 * time.Millisecond, 10 * time.Second
 
-// Reconcile makes what is missing of the policy and adds the rules and subjects that were taken away, but for objects whose annotation
-// rbac.authorization.kubernetes.io/autoupdate is "false". What was added to them stays. It tries until that has worked, or ctx ends.
+// Reconcile creates missing bootstrap roles and bindings, and restores removed rules and subjects. It keeps additions, and skips
+// objects annotated with rbac.authorization.kubernetes.io/autoupdate=false. It retries until it succeeds or ctx is canceled.
 func (p *Policy) Reconcile(ctx context.Context, client rbacclient.RbacV1Interface) {
 	delays := wait.Backoff{Duration: firstRetry, Factor: 2, Steps: 10, Cap: lastRetry}
-	// The error is the end of ctx.
+	// The only possible error is the cancellation of ctx.
 	_ = delays.DelayFunc().Until(ctx, true, false, func(ctx context.Context) (bool, error) {
 		err := p.reconcile(ctx, client)
 		if err != nil && ctx.Err() == nil {
@@ -74,7 +74,7 @@ func (p *Policy) Reconcile(ctx context.Context, client rbacclient.RbacV1Interfac
 	})
 }
 
-// reconcile does all at once: each object waits for the disk.
+// reconcile writes all objects concurrently, because each write waits for an fsync.
 func (p *Policy) reconcile(ctx context.Context, client rbacclient.RbacV1Interface) error {
 	errs := make(chan error, len(p.ClusterRoles)+len(p.ClusterRoleBindings))
 	for i := range p.ClusterRoles {
@@ -91,7 +91,7 @@ func (p *Policy) reconcile(ctx context.Context, client rbacclient.RbacV1Interfac
 }
 
 func reconcileRole(ctx context.Context, client rbacclient.RbacV1Interface, role *rbacv1.ClusterRole) error {
-	return again(func() error {
+	return retryOnConflict(func() error {
 		result, err := (&reconciliation.ReconcileRoleOptions{
 			Role:    reconciliation.ClusterRoleRuleOwner{ClusterRole: role},
 			Client:  reconciliation.ClusterRoleModifier{Client: client.ClusterRoles()},
@@ -105,7 +105,7 @@ func reconcileRole(ctx context.Context, client rbacclient.RbacV1Interface, role 
 }
 
 func reconcileBinding(ctx context.Context, client rbacclient.RbacV1Interface, binding *rbacv1.ClusterRoleBinding) error {
-	return again(func() error {
+	return retryOnConflict(func() error {
 		result, err := (&reconciliation.ReconcileRoleBindingOptions{
 			RoleBinding: reconciliation.ClusterRoleBindingAdapter{ClusterRoleBinding: binding},
 			Client:      reconciliation.ClusterRoleBindingClientAdapter{Client: client.ClusterRoleBindings()},
@@ -118,8 +118,8 @@ func reconcileBinding(ctx context.Context, client rbacclient.RbacV1Interface, bi
 	})
 }
 
-// again tries once more where another replica does the same.
-func again(try func() error) error {
+// retryOnConflict retries if another replica wrote the same object concurrently.
+func retryOnConflict(try func() error) error {
 	return retry.OnError(retry.DefaultBackoff, func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }, try)
 }
 

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The roles that a standalone server makes when it starts. Names and rules are those of kube-apiserver, as far as they are about what is
-# served here; those that begin with "pinnace:" are its own. Each binding gives the role of its own name.
+# The bootstrap roles of a standalone server. Names and rules match kube-apiserver's, limited to the resources that Pinnace serves.
+# Roles that start with "pinnace:" are Pinnace's own. Each binding refers to the role of the same name.
 
 clusterRoles:
 - metadata: {name: cluster-admin}
@@ -10,7 +10,7 @@ clusterRoles:
   - {apiGroups: ["*"], resources: ["*"], verbs: ["*"]}
   - {nonResourceURLs: ["*"], verbs: ["*"]}
 
-# What everyone may do.
+# Roles that are bound to all users.
 - metadata: {name: "system:public-info-viewer"}
   rules:
   - {nonResourceURLs: [/healthz, /livez, /readyz, /version, /version/], verbs: [get]}
@@ -27,7 +27,7 @@ clusterRoles:
   - {apiGroups: [pki.pinnace.dev], resources: [certificateauthorities], verbs: [get, list]}
   - {apiGroups: [pki.pinnace.dev], resources: [certificateauthorities/crl], verbs: [get]}
 
-# To be bound in a namespace, or everywhere. The three gather the rules of all roles with their label.
+# User-facing roles, to bind in a namespace or cluster-wide. admin, edit and view aggregate the roles that have their label.
 - metadata: {name: admin}
   aggregationRule: {clusterRoleSelectors: [{matchLabels: {rbac.authorization.k8s.io/aggregate-to-admin: "true"}}]}
 - metadata: {name: edit, labels: {rbac.authorization.k8s.io/aggregate-to-admin: "true"}}
@@ -53,7 +53,7 @@ clusterRoles:
   - {apiGroups: ["", events.k8s.io], resources: [events], verbs: [get, list, watch]}
   - {apiGroups: [apps], resources: [controllerrevisions, daemonsets, daemonsets/status], verbs: [get, list, watch]}
 
-# For programs.
+# Roles for other components.
 - metadata: {name: "system:auth-delegator"}
   rules:
   - {apiGroups: [authentication.k8s.io], resources: [tokenreviews], verbs: [create]}
@@ -63,7 +63,7 @@ clusterRoles:
   - nonResourceURLs: [/flagz, /healthz, /healthz/*, /livez, /livez/*, /metrics, /metrics/slis, /readyz, /readyz/*, /statusz]
     verbs: [get]
 
-# Certificates: who asks for them, who approves, who signs, who revokes. The first four are for any signer.
+# Roles for requesting, approving, signing and revoking certificates. The first four apply to every signer.
 - metadata: {name: "pinnace:certificate-requester"}
   rules:
   - {apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get, list, watch]}

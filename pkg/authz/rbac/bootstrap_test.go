@@ -19,16 +19,15 @@ import (
 	"k8s.io/component-helpers/auth/rbac/validation"
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
-// What a role of kube-apiserver allows, the role of that name allows here as well, as far as it's served; and nothing more.
-func TestPolicyIsUpstreams(t *testing.T) {
+// Each bootstrap role must match kube-apiserver's role of the same name, limited to the resources that Pinnace serves.
+func TestRolesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	policy, err := rbac.NewPolicy()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	theirs := map[string]rbacv1.ClusterRole{}
 	for _, role := range bootstrappolicy.ClusterRoles() {
 		theirs[role.Name] = role
@@ -47,7 +46,7 @@ func TestPolicyIsUpstreams(t *testing.T) {
 		if diff := cmp.Diff(want.Labels, role.Labels) + cmp.Diff(want.Annotations, role.Annotations) + cmp.Diff(want.AggregationRule, role.AggregationRule); diff != "" {
 			t.Errorf("%s (-kube-apiserver +ours):\n%s", role.Name, diff)
 		}
-		// The others are about kinds that aren't served, too.
+		// Upstream's versions of the skipped roles also cover resources that Pinnace does not serve.
 		if !strings.HasPrefix(role.Name, "system:aggregate-to-") && role.Name != "system:monitoring" {
 			if ok, missing := validation.Covers(role.Rules, want.Rules); !ok {
 				t.Errorf("%s allows less than kube-apiserver's: %v", role.Name, missing)
@@ -56,12 +55,10 @@ func TestPolicyIsUpstreams(t *testing.T) {
 	}
 }
 
-func TestBindingsAreUpstreams(t *testing.T) {
+func TestBindingsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	policy, err := rbac.NewPolicy()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	theirs := map[string]rbacv1.ClusterRoleBinding{}
 	for _, binding := range bootstrappolicy.ClusterRoleBindings() {
 		theirs[binding.Name] = binding
@@ -75,13 +72,13 @@ func TestBindingsAreUpstreams(t *testing.T) {
 			t.Errorf("%s (-kube-apiserver +ours):\n%s", binding.Name, diff)
 		}
 		if !roles[binding.RoleRef.Name] {
-			t.Errorf("%s gives a role that isn't there", binding.Name)
+			t.Errorf("%s refers to a missing role", binding.Name)
 		}
 		delete(theirs, binding.Name)
 	}
 	for name := range maps.Keys(theirs) {
 		if roles[name] {
-			t.Errorf("nobody has the role %s", name)
+			t.Errorf("the binding %s is missing", name)
 		}
 	}
 }
@@ -89,9 +86,7 @@ func TestBindingsAreUpstreams(t *testing.T) {
 func TestReconcileTriesAgain(t *testing.T) {
 	t.Parallel()
 	policy, err := rbac.NewPolicy()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	client := fake.NewClientset()
 	var tries atomic.Int64
 	client.PrependReactor("create", "clusterroles", func(clienttesting.Action) (bool, runtime.Object, error) {
@@ -99,9 +94,7 @@ func TestReconcileTriesAgain(t *testing.T) {
 	})
 	policy.Reconcile(t.Context(), client.RbacV1())
 	made, err := client.RbacV1().ClusterRoles().List(t.Context(), metav1.ListOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got, want := len(made.Items), len(policy.ClusterRoles); got != want {
 		t.Errorf("there are %d roles, want %d", got, want)
 	}

@@ -36,7 +36,7 @@ func Guard(endpoints map[string]rest.Storage, a authorizer.UnconditionalAuthoriz
 		}
 		stored[resource] = e
 	}
-	// The authorizer's informers may be late: a role that was just made would not be found.
+	// Read from storage, because the authorizer's informers may not have seen a newly created role yet.
 	reader := reader{stored}
 	g := &guard{authorizer: a, rules: validation.NewDefaultRuleResolver(reader, reader, reader, reader)}
 	for resource, e := range stored {
@@ -49,7 +49,8 @@ func Guard(endpoints map[string]rest.Storage, a authorizer.UnconditionalAuthoriz
 	return nil
 }
 
-// endpoint is what a guarded one still has to do. Its corrupt objects are deleted too: one role that can't be read makes the authorizer fail.
+// endpoint lists the storage interfaces that the wrapper must preserve. That includes deleting corrupt objects, because one unreadable
+// role breaks the authorizer.
 type endpoint interface {
 	rest.StandardStorage
 	rest.Scoper
@@ -59,11 +60,11 @@ type endpoint interface {
 	rest.CorruptObjectDeleterProvider
 }
 
-// guarded is an endpoint that checks what is written first.
+// guarded runs an escalation check before each create and update.
 type guarded struct {
 	endpoint
 	resource schema.GroupResource
-	// check returns an API error for what the user of the request may not write. There is no old object when one is created.
+	// check returns an API error if the authenticated user may not write obj. old is nil on create.
 	check func(ctx context.Context, resource schema.GroupResource, obj, old runtime.Object) error
 }
 
@@ -109,13 +110,13 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 		name, rules, aggregates = role.Name, role.Rules, isAggregate(role)
 	}
 	if before, ok := old.(*rbacv1.ClusterRole); ok && before != nil {
-		// Without its selectors a role keeps rules that would have been taken from it.
+		// Removing the selectors is also privileged: the role would keep rules that aggregation would otherwise remove.
 		aggregates = aggregates || isAggregate(before)
 	}
 	if err := g.confirm(ctx, rules); err != nil {
 		return apierrors.NewForbidden(resource, name, err)
 	}
-	if aggregates && validation.ConfirmNoEscalation(ctx, g.rules, everything()) != nil {
+	if aggregates && validation.ConfirmNoEscalation(ctx, g.rules, allPermissions()) != nil {
 		return apierrors.NewForbidden(resource, name, errors.New("must have cluster-admin privileges to use the aggregationRule"))
 	}
 	return nil
@@ -123,16 +124,16 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 
 // Limits on the cost of an escalation check.
 const (
-	// maxCompared is how many single permissions are compared with what a user has, which takes 100 MB.
+	// maxCompared limits the number of individual permissions that the rules expand to. Comparing this many takes 100 MB.
 	maxCompared = 200_000
-	// maxSteps is how many words of what he has are looked at for that, which takes some two seconds: who may write roles can first give himself
-	// as many rules as he likes that allow nothing new.
+	// maxSteps limits the number of permissions times the size of the user's own rules, to about two seconds of CPU. A user who may
+	// write roles can acquire any number of redundant rules.
 	maxSteps = 50_000_000
-	// maxText is how many bytes the names in them may have, each as often as it's in a single permission: what is missing is told to the user.
+	// maxText limits the total bytes of the names in the expanded permissions, because the error lists every missing permission.
 	maxText = 64 << 20
 )
 
-// confirm returns an error for rules that allow what the user of the request may not do.
+// confirm returns an error if the rules grant a permission that the authenticated user lacks, or are too expensive to check.
 func (g *guard) confirm(ctx context.Context, rules []rbacv1.PolicyRule) error {
 	left, text := maxCompared, maxText
 	for _, rule := range rules {
@@ -158,7 +159,7 @@ func (g *guard) confirm(ctx context.Context, rules []rbacv1.PolicyRule) error {
 	return validation.ConfirmNoEscalation(ctx, held, rules)
 }
 
-// resolved are the rules of the user of a request, who is not looked up again.
+// resolved holds the authenticated user's rules, so that they are resolved only once.
 type resolved struct {
 	validation.AuthorizationRuleResolver
 
@@ -179,7 +180,7 @@ func (r resolved) words() int {
 	return words
 }
 
-// longest returns how many bytes the names in one of a rule's single permissions may have.
+// longest returns the maximum total length of the names in one of the rule's individual permissions.
 func longest(rule rbacv1.PolicyRule) int {
 	sum := 0
 	for _, names := range [][]string{rule.APIGroups, rule.Resources, rule.Verbs, rule.ResourceNames, rule.NonResourceURLs} {
@@ -192,7 +193,7 @@ func longest(rule rbacv1.PolicyRule) int {
 	return sum
 }
 
-// product multiplies factors; what is more than limit may be any number that is more.
+// product multiplies factors. To avoid overflow, it returns limit+1 as soon as the result exceeds limit.
 func product(limit int, factors ...int) int {
 	if slices.Contains(factors, 0) {
 		return 0
@@ -210,8 +211,8 @@ func isAggregate(role *rbacv1.ClusterRole) bool {
 	return role.AggregationRule != nil && len(role.AggregationRule.ClusterRoleSelectors) > 0
 }
 
-// everything is what a role that gathers others may come to allow.
-func everything() []rbacv1.PolicyRule {
+// allPermissions returns the rules of cluster-admin. An aggregated role can grow to include any of them.
+func allPermissions() []rbacv1.PolicyRule {
 	all := []string{"*"}
 	return []rbacv1.PolicyRule{{Verbs: all, APIGroups: all, Resources: all}, {Verbs: all, NonResourceURLs: all}}
 }
@@ -223,7 +224,7 @@ func (g *guard) checkBinding(ctx context.Context, resource schema.GroupResource,
 	case *rbacv1.ClusterRoleBinding:
 		name, ref = binding.Name, binding.RoleRef
 	case *rbacv1.RoleBinding:
-		// The object's own is not filled in yet.
+		// The object's namespace is not set yet, so use the request's.
 		name, namespace, ref = binding.Name, request.NamespaceValue(ctx), binding.RoleRef
 	}
 	if rbacregistry.BindingAuthorized(ctx, rbacinternal.RoleRef(ref), namespace, g.authorizer) {

@@ -22,6 +22,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
@@ -33,7 +34,7 @@ func TestGuardNeedsAllEndpoints(t *testing.T) {
 	}
 }
 
-// endpoint is all that the guard asks of one.
+// endpoint lists the interfaces that Guard requires.
 type endpoint interface {
 	rest.StandardStorage
 	rest.Scoper
@@ -43,11 +44,11 @@ type endpoint interface {
 	rest.CorruptObjectDeleterProvider
 }
 
-// memory has objects by name. It takes every write that comes so far, and keeps none.
+// memory is a fake store that serves fixed objects. It accepts every write and stores nothing.
 type memory struct {
 	endpoint
 	objects map[string]runtime.Object
-	// empty is what an update finds where nothing is.
+	// empty is the old object for an update of a missing name.
 	empty, list runtime.Object
 }
 
@@ -93,7 +94,7 @@ func clusterRoleBinding(name, role, subject string) *rbacv1.ClusterRoleBinding {
 	}
 }
 
-// repeated has every word of a role's rule so often.
+// repeated repeats each verb, group and resource of the role's first rule count times.
 func repeated(role *rbacv1.ClusterRole, count int) *rbacv1.ClusterRole {
 	rule := &role.Rules[0]
 	for _, words := range []*[]string{&rule.Verbs, &rule.APIGroups, &rule.Resources} {
@@ -102,23 +103,23 @@ func repeated(role *rbacv1.ClusterRole, count int) *rbacv1.ClusterRole {
 	return role
 }
 
-// owned puts an object below another one, as the garbage collector changes it.
+// owned adds an owner reference, a field that the garbage collector is allowed to change.
 func owned[T metav1.Object](obj T) T {
 	obj.SetOwnerReferences([]metav1.OwnerReference{{Name: "owner"}})
 	return obj
 }
 
-// What the answers look like is compared with kube-apiserver: scenarios authorization/escalation/* of internal/testing/parity. Here is which way
-// leads past the check: none. Ann has the role "weak", Dan the same with a thousand times the words.
-func TestGuardStandsOnEveryWay(t *testing.T) {
+// No create or update may bypass the escalation check. The parity scenarios authorization/escalation/* compare the responses with
+// kube-apiserver's. Ann has the role "weak". Dan has the same permissions, with each entry repeated a thousand times.
+func TestGuardChecksEveryWrite(t *testing.T) {
 	t.Parallel()
-	gathering := clusterRole("gathering", "get")
-	gathering.AggregationRule = &rbacv1.AggregationRule{ClusterRoleSelectors: []metav1.LabelSelector{{}}}
+	aggregated := clusterRole("aggregated", "get")
+	aggregated.AggregationRule = &rbacv1.AggregationRule{ClusterRoleSelectors: []metav1.LabelSelector{{}}}
 	endpoints := map[string]rest.Storage{
 		"roles":        &memory{empty: &rbacv1.Role{}, list: &rbacv1.RoleList{}},
 		"rolebindings": &memory{empty: &rbacv1.RoleBinding{}, list: &rbacv1.RoleBindingList{}},
 		"clusterroles": &memory{empty: &rbacv1.ClusterRole{}, list: &rbacv1.ClusterRoleList{}, objects: map[string]runtime.Object{
-			"weak": clusterRole("weak", "get"), "long": repeated(clusterRole("long", "get"), 1000), "strong": clusterRole("strong", "get", "delete"), "gathering": gathering,
+			"weak": clusterRole("weak", "get"), "long": repeated(clusterRole("long", "get"), 1000), "strong": clusterRole("strong", "get", "delete"), "aggregated": aggregated,
 		}},
 		"clusterrolebindings": &memory{empty: &rbacv1.ClusterRoleBinding{}, list: &rbacv1.ClusterRoleBindingList{}, objects: map[string]runtime.Object{
 			"weak": clusterRoleBinding("weak", "weak", "ann"), "strong": clusterRoleBinding("strong", "strong", "bob"),
@@ -128,39 +129,37 @@ func TestGuardStandsOnEveryWay(t *testing.T) {
 	nothing := authorizer.AuthorizerFunc(func(context.Context, authorizer.Attributes) (authorizer.Decision, string, error) {
 		return authorizer.DecisionNoOpinion, "", nil
 	})
-	if err := rbac.Guard(endpoints, nothing); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, rbac.Guard(endpoints, nothing))
 	const roles, bindings = "clusterroles", "clusterrolebindings"
 	longName := repeated(clusterRole("new", "get"), 10)
 	longName.Rules[0].ResourceNames = []string{strings.Repeat("x", 100_000)}
 	for name, test := range map[string]struct {
 		resource string
 		obj      metav1.Object
-		// create is a POST, otherwise it is a PUT or a patch.
+		// create selects a POST instead of a PUT or PATCH.
 		create, allowed bool
-		// by is Ann if it's empty.
+		// by is the user, "ann" by default.
 		by string
 	}{
-		"a new role with what he has":             {resource: roles, obj: clusterRole("new", "get"), create: true, allowed: true},
-		"a new role with more":                    {resource: roles, obj: clusterRole("new", "delete"), create: true},
-		"a thousand times what he has":            {resource: roles, obj: repeated(clusterRole("new", "get"), 10), create: true, allowed: true},
-		"too many things to compare":              {resource: roles, obj: repeated(clusterRole("new", "get"), 100), create: true},
-		"many things by one who has many":         {resource: roles, obj: repeated(clusterRole("new", "get"), 10), create: true, allowed: true, by: "dan"},
-		"too many by one who has many":            {resource: roles, obj: repeated(clusterRole("new", "get"), 30), create: true, by: "dan"},
-		"more things than there are numbers":      {resource: roles, obj: repeated(clusterRole("new", "get"), 1<<20), create: true},
-		"a long name, a thousand times":           {resource: roles, obj: longName, create: true},
-		"an update that makes a role":             {resource: roles, obj: clusterRole("new", "get"), allowed: true},
-		"an update that makes one with more":      {resource: roles, obj: clusterRole("new", "delete")},
-		"an owner of a stronger role":             {resource: roles, obj: owned(clusterRole("strong", "get", "delete")), allowed: true},
-		"an owner, and more rules":                {resource: roles, obj: owned(clusterRole("weak", "get", "delete"))},
-		"a role that gathers no longer":           {resource: roles, obj: clusterRole("gathering", "get")},
-		"a new binding of what he has":            {resource: bindings, obj: clusterRoleBinding("new", "weak", "eve"), create: true, allowed: true},
-		"a new binding of more":                   {resource: bindings, obj: clusterRoleBinding("new", "strong", "eve"), create: true},
-		"an update that makes a binding of more":  {resource: bindings, obj: clusterRoleBinding("new", "strong", "eve")},
-		"an owner of a binding of more":           {resource: bindings, obj: owned(clusterRoleBinding("strong", "strong", "bob")), allowed: true},
-		"an owner, and another subject of it":     {resource: bindings, obj: owned(clusterRoleBinding("strong", "strong", "ann"))},
-		"another role in a binding that is there": {resource: bindings, obj: clusterRoleBinding("weak", "strong", "ann")},
+		"create a role with held permissions":         {resource: roles, obj: clusterRole("new", "get"), create: true, allowed: true},
+		"create an escalating role":                   {resource: roles, obj: clusterRole("new", "delete"), create: true},
+		"held permissions repeated 1,000 times":       {resource: roles, obj: repeated(clusterRole("new", "get"), 10), create: true, allowed: true},
+		"too many permissions to compare":             {resource: roles, obj: repeated(clusterRole("new", "get"), 100), create: true},
+		"large role by a user with large rules":       {resource: roles, obj: repeated(clusterRole("new", "get"), 10), create: true, allowed: true, by: "dan"},
+		"too large a role by a user with large rules": {resource: roles, obj: repeated(clusterRole("new", "get"), 30), create: true, by: "dan"},
+		"permission count would overflow":             {resource: roles, obj: repeated(clusterRole("new", "get"), 1<<20), create: true},
+		"a long name, a thousand times":               {resource: roles, obj: longName, create: true},
+		"create a role by update":                     {resource: roles, obj: clusterRole("new", "get"), allowed: true},
+		"create an escalating role by update":         {resource: roles, obj: clusterRole("new", "delete")},
+		"add an owner to a stronger role":             {resource: roles, obj: owned(clusterRole("strong", "get", "delete")), allowed: true},
+		"add an owner and escalating rules":           {resource: roles, obj: owned(clusterRole("weak", "get", "delete"))},
+		"remove the aggregation rule":                 {resource: roles, obj: clusterRole("aggregated", "get")},
+		"bind a held role":                            {resource: bindings, obj: clusterRoleBinding("new", "weak", "eve"), create: true, allowed: true},
+		"bind a stronger role":                        {resource: bindings, obj: clusterRoleBinding("new", "strong", "eve"), create: true},
+		"create an escalating binding by update":      {resource: bindings, obj: clusterRoleBinding("new", "strong", "eve")},
+		"add an owner to a stronger binding":          {resource: bindings, obj: owned(clusterRoleBinding("strong", "strong", "bob")), allowed: true},
+		"add an owner and change the subject":         {resource: bindings, obj: owned(clusterRoleBinding("strong", "strong", "ann"))},
+		"change the role of a binding":                {resource: bindings, obj: clusterRoleBinding("weak", "strong", "ann")},
 	} {
 		for _, groups := range [][]string{nil, {user.SystemPrivilegedGroup}} {
 			ctx := request.WithUser(t.Context(), &user.DefaultInfo{Name: cmp.Or(test.by, "ann"), Groups: groups})

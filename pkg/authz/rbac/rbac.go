@@ -14,8 +14,8 @@ import (
 // Authorizer implements authorizer.Authorizer and authorizer.RuleResolver.
 type Authorizer = rbac.RBACAuthorizer
 
-// New returns an authorizer that reads roles and bindings from informers, which the caller starts. Until they are synced it finds
-// fewer rules than there are, so that it refuses too much.
+// New returns an authorizer that reads roles and bindings from informers, which the caller must start. Until they have synced, it may
+// deny requests that the roles allow.
 func New(informers rbacinformers.Interface) *Authorizer {
 	return rbac.New(
 		&rbac.RoleGetter{Lister: informers.Roles().Lister()},

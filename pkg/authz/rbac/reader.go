@@ -12,7 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
-// reader reads roles and bindings from where they are stored, by the name of the resource.
+// reader reads roles and bindings directly from storage. The map is keyed by resource name.
 type reader struct {
 	stored map[string]endpoint
 }
