@@ -18,32 +18,31 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
-// Terms are what a certificate says.
-type Terms struct {
+// CertificateConfig describes a certificate to create.
+type CertificateConfig struct {
 	// Name is the common name of the subject. Required.
 	Name string
-	// Names are what a serving certificate is for: DNS names, which may begin with "*.", and IP addresses. A CA has none.
+	// Names are the DNS names, which may begin with "*.", and IP addresses of a serving certificate. NewCA ignores them.
 	Names []string
-	// NotBefore and NotAfter are when it is valid.
+	// NotBefore and NotAfter are the validity period.
 	NotBefore, NotAfter time.Time
-	// Random is the source of the serial number. Keys and signatures use the system's alone. Default: the system's.
+	// Random is the source of the serial number. It defaults to crypto/rand, which keys and signatures always use.
 	Random io.Reader
 }
 
-// NewCA makes a key and the certificate of a CA that signs no other CA. Nothing is written to files.
-func NewCA(terms Terms) (KeyPair, error) {
-	return terms.issue(nil, &x509.Certificate{
+// NewCA generates a key and a self-signed CA that cannot sign other CAs. It writes no files.
+func NewCA(config CertificateConfig) (KeyPair, error) {
+	return config.issue(nil, &x509.Certificate{
 		KeyUsage:       x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
 		IsCA:           true,
 		MaxPathLenZero: true,
 	})
 }
 
-// IssueServing makes a key and a serving certificate, which ends with the CA if the terms have it longer. Nothing is written
-// to files.
-func (ca KeyPair) IssueServing(terms Terms) (KeyPair, error) {
+// IssueServing generates a key and a serving certificate that expires no later than the CA. It writes no files.
+func (ca KeyPair) IssueServing(config CertificateConfig) (KeyPair, error) {
 	template := &x509.Certificate{KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
-	for _, name := range terms.Names {
+	for _, name := range config.Names {
 		if ip := net.ParseIP(name); ip != nil {
 			template.IPAddresses = append(template.IPAddresses, ip)
 			continue
@@ -53,14 +52,14 @@ func (ca KeyPair) IssueServing(terms Terms) (KeyPair, error) {
 		}
 		template.DNSNames = append(template.DNSNames, name)
 	}
-	if ca.Certificate.NotAfter.Before(terms.NotAfter) {
-		terms.NotAfter = ca.Certificate.NotAfter
+	if ca.Certificate.NotAfter.Before(config.NotAfter) {
+		config.NotAfter = ca.Certificate.NotAfter
 	}
-	return terms.issue(&ca, template)
+	return config.issue(&ca, template)
 }
 
 // issue completes a template. ca is nil for a certificate that signs itself.
-func (t Terms) issue(ca *KeyPair, template *x509.Certificate) (_ KeyPair, err error) {
+func (t CertificateConfig) issue(ca *KeyPair, template *x509.Certificate) (_ KeyPair, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("issuing a certificate for %q: %w", t.Name, err)

@@ -16,9 +16,9 @@ import (
 
 func TestIssueServing(t *testing.T) {
 	t.Parallel()
-	ca, err := NewCA(Terms{Name: "some-ca", NotBefore: start, NotAfter: start.Add(time.Hour)})
+	ca, err := NewCA(CertificateConfig{Name: "some-ca", NotBefore: start, NotAfter: start.Add(time.Hour)})
 	require.NoError(t, err)
-	serving, err := ca.IssueServing(Terms{Name: "server", Names: []string{"a.example", "*.b.example", "192.0.2.7", "2001:db8::7"}, NotBefore: start, NotAfter: start.Add(2 * time.Hour)})
+	serving, err := ca.IssueServing(CertificateConfig{Name: "server", Names: []string{"a.example", "*.b.example", "192.0.2.7", "2001:db8::7"}, NotBefore: start, NotAfter: start.Add(2 * time.Hour)})
 	require.NoError(t, err)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca.CertPEM)
@@ -28,7 +28,7 @@ func TestIssueServing(t *testing.T) {
 		}
 	}
 	if !serving.Certificate.NotAfter.Equal(ca.Certificate.NotAfter) {
-		t.Errorf("it ends at %s, the CA at %s", serving.Certificate.NotAfter, ca.Certificate.NotAfter)
+		t.Errorf("the certificate expires at %s, want the CA's expiry %s", serving.Certificate.NotAfter, ca.Certificate.NotAfter)
 	}
 	if _, err := tls.X509KeyPair(serving.CertPEM, serving.KeyPEM); err != nil {
 		t.Error(err)
@@ -37,20 +37,20 @@ func TestIssueServing(t *testing.T) {
 
 func TestIssueServingErrors(t *testing.T) {
 	t.Parallel()
-	ca, err := NewCA(Terms{Name: "some-ca", NotBefore: start, NotAfter: start.Add(time.Hour)})
+	ca, err := NewCA(CertificateConfig{Name: "some-ca", NotBefore: start, NotAfter: start.Add(time.Hour)})
 	require.NoError(t, err)
-	for want, terms := range map[string]Terms{
-		`issuing a certificate for "": a common name is required`: {},
-		`issuing a certificate for "x": serial number: no luck`:   {Name: "x", Random: iotest.ErrReader(errors.New("no luck"))},
+	for want, config := range map[string]CertificateConfig{
+		`issuing a certificate for "": a common name is required`:  {},
+		`issuing a certificate for "x": serial number: no entropy`: {Name: "x", Random: iotest.ErrReader(errors.New("no entropy"))},
 	} {
-		if _, err := ca.IssueServing(terms); err == nil || err.Error() != want {
+		if _, err := ca.IssueServing(config); err == nil || err.Error() != want {
 			t.Errorf("error: %v, want %s", err, want)
 		}
-		if _, err := NewCA(terms); err == nil || err.Error() != want {
+		if _, err := NewCA(config); err == nil || err.Error() != want {
 			t.Errorf("error: %v, want %s", err, want)
 		}
 	}
-	if _, err := ca.IssueServing(Terms{Name: "x", Names: []string{"_"}}); err == nil {
-		t.Error("a certificate for a name that is none")
+	if _, err := ca.IssueServing(CertificateConfig{Name: "x", Names: []string{"_"}}); err == nil {
+		t.Error("issued a certificate for an invalid DNS name")
 	}
 }

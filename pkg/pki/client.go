@@ -14,14 +14,14 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// LoadCA reads the CA that Ensure has made in a directory, under the same conditions: directory and files belong to this
-// process's user and are closed to others, and the CA is valid.
+// LoadCA reads the CA that Ensure created in dir, with the same checks: the directory and files must belong to the
+// current user, and the CA must be valid now. It removes other users' access to the directory and the key.
 func LoadCA(dir string) (KeyPair, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("directory %s: %w", dir, err)
 	}
-	if err := closeDir(dir); err != nil {
+	if err := restrictDir(dir); err != nil {
 		return KeyPair{}, err
 	}
 	// No lock is needed: during a rotation, ca.crt has the new certificate before ca.key changes.
@@ -35,8 +35,8 @@ func LoadCA(dir string) (KeyPair, error) {
 	return found.KeyPair, nil
 }
 
-// IssueClient makes a key and a client certificate for a user (the common name) in groups (the organizations), as
-// Kubernetes reads them, valid for life but not longer than the CA. Nothing is written to files.
+// IssueClient generates a key and a Kubernetes client certificate, with name as the common name and groups as the
+// organizations. The certificate expires after life, or with the CA if that is sooner. It writes no files.
 func (ca KeyPair) IssueClient(name string, groups []string, life time.Duration) (KeyPair, error) {
 	if name == "" {
 		return KeyPair{}, errors.New("a client certificate needs a name")

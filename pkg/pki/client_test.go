@@ -35,15 +35,15 @@ func TestIssueClient(t *testing.T) {
 		t.Errorf("the subject is %s", subject)
 	}
 	if left := time.Until(client.Certificate.NotAfter); left > time.Hour || left < 50*time.Minute {
-		t.Errorf("it is valid for %s", left)
+		t.Errorf("the certificate is valid for %s, want an hour", left)
 	}
 	long, err := ca.IssueClient("ada", nil, 100*365*24*time.Hour)
 	require.NoError(t, err)
 	if !long.Certificate.NotAfter.Equal(ca.Certificate.NotAfter) {
-		t.Errorf("it ends at %s, the CA at %s", long.Certificate.NotAfter, ca.Certificate.NotAfter)
+		t.Errorf("the certificate expires at %s, want the CA's expiry %s", long.Certificate.NotAfter, ca.Certificate.NotAfter)
 	}
 	if _, err := ca.IssueClient("", nil, time.Hour); err == nil {
-		t.Error("a certificate for nobody was made")
+		t.Error("issued a certificate with an empty name")
 	}
 }
 
@@ -58,10 +58,10 @@ func TestLoadCAErrors(t *testing.T) {
 		"no key":            {func(dir string) error { return os.Remove(filepath.Join(dir, "ca.key")) }, "DIR/ca.key is missing, but DIR/ca.crt exists: "},
 		"not a certificate": {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.crt"), []byte("x"), 0o600) }, "DIR/ca.crt is invalid: "},
 		"not a key":         {func(dir string) error { return os.WriteFile(filepath.Join(dir, "ca.key"), []byte("x"), 0o600) }, "DIR/ca.key is invalid: "},
-		"not its key": {func(dir string) error {
+		"mismatched key": {func(dir string) error {
 			return os.Rename(filepath.Join(dir, "admin.key"), filepath.Join(dir, "ca.key"))
 		}, "DIR/ca.crt and DIR/ca.key do not match: "},
-		"a key that is elsewhere": {func(dir string) error {
+		"key is a symlink": {func(dir string) error {
 			return errors.Join(os.Rename(filepath.Join(dir, "ca.key"), dir+".key"), os.Symlink(dir+".key", filepath.Join(dir, "ca.key")))
 		}, "DIR/ca.key is not a regular file: "},
 	} {
@@ -79,14 +79,14 @@ func TestLoadCAErrors(t *testing.T) {
 	}
 }
 
-// What a copy from elsewhere has opened is closed again before the key is used.
-func TestLoadCAClosesTheKey(t *testing.T) {
+// Copying the directory can loosen its permissions. LoadCA restricts them before it uses the key.
+func TestLoadCARestrictsPermissions(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "pki")
 	_, err := Ensure(Config{Dir: dir})
 	require.NoError(t, err)
 	key := filepath.Join(dir, "ca.key")
-	require.NoError(t, errors.Join(os.Chmod(dir, 0o755), os.Chmod(key, 0o644))) //nolint:gosec // that is the test
+	require.NoError(t, errors.Join(os.Chmod(dir, 0o755), os.Chmod(key, 0o644))) //nolint:gosec // the test needs loose permissions
 	_, err = LoadCA(dir)
 	require.NoError(t, err)
 	for path, want := range map[string]os.FileMode{dir: 0o700, key: 0o600} {

@@ -13,21 +13,22 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// AuthorityConfig says which CA EnsureAuthority keeps.
+// AuthorityConfig configures EnsureAuthority.
 type AuthorityConfig struct {
-	// Dir is the directory of ca.crt and ca.key, which nothing else uses. It is made with mode 0700, and tightened to it. Required.
+	// Dir holds ca.crt and ca.key, and must not be used for anything else. It is created with, or restricted to, mode
+	// 0700. Required.
 	Dir string
-	// Name is the common name of a CA that is made. Required.
+	// Name is the common name of a newly generated CA. Required.
 	Name string
-	// GenerateKey makes its key. Default: an ECDSA key on the curve P-256.
+	// GenerateKey generates the key of a new CA. The default is ECDSA P-256.
 	GenerateKey func() (crypto.Signer, error)
-	// Clock tells the time. Default: the real one.
+	// Clock defaults to the real clock.
 	Clock clock.PassiveClock
 }
 
-// EnsureAuthority returns the CA in a directory, and makes it if there is none: for 10 years, under the conditions of the package comment.
-// Unlike the server's own it may have expired, which is for the caller to notice, and it may sign CAs that sign no further ones. A
-// key without its certificate gets a new one, which is how to renew a CA that clients know.
+// EnsureAuthority loads the CA in a directory, or generates one that is valid for 10 years, by the rules in the package
+// comment. Unlike with Ensure, the CA allows one level of intermediate CAs, and the caller must check whether it has
+// expired. If only ca.key exists, it gets a new certificate; this renews a CA without changing its key.
 func EnsureAuthority(ctx context.Context, config AuthorityConfig) (_ KeyPair, err error) {
 	if config.Dir == "" || config.Name == "" {
 		return KeyPair{}, errors.New("a CA needs a directory and a name")
@@ -48,7 +49,7 @@ func EnsureAuthority(ctx context.Context, config AuthorityConfig) (_ KeyPair, er
 	if err != nil {
 		return KeyPair{}, err
 	}
-	store.tellExposed(ctx)
+	store.logExposedKeys(ctx)
 	if found.Certificate != nil {
 		return found.KeyPair, nil
 	}

@@ -28,7 +28,7 @@ func TestEnsureAuthority(t *testing.T) {
 		return key, err
 	}}
 
-	// Those who come at the same time get the same CA.
+	// Concurrent callers get the same CA.
 	all := make([]KeyPair, 4)
 	var group sync.WaitGroup
 	for i := range all {
@@ -46,19 +46,19 @@ func TestEnsureAuthority(t *testing.T) {
 	ca := all[0]
 	for _, other := range all {
 		if string(other.KeyPEM) != string(ca.KeyPEM) || string(other.CertPEM) != string(ca.CertPEM) {
-			t.Error("there are several CAs")
+			t.Error("concurrent callers got different CAs")
 		}
 	}
 	if c := ca.Certificate; c.Subject.String() != "CN=b-ca" || !c.IsCA || c.MaxPathLen != 1 || !c.NotAfter.Equal(start.Add(10*365*24*time.Hour)) || len(c.SubjectKeyId) != 20 {
 		t.Errorf("the CA is %s, CA:%t, path length %d, until %s, key %x", c.Subject, c.IsCA, c.MaxPathLen, c.NotAfter, c.SubjectKeyId)
 	}
 
-	// One that has expired is for the caller to notice: it's neither refused nor replaced.
+	// An expired CA is returned unchanged; the caller must check the expiry.
 	clock.SetTime(ca.Certificate.NotAfter)
 	if again, err := EnsureAuthority(t.Context(), config); err != nil || !again.Certificate.Equal(ca.Certificate) {
-		t.Errorf("after its end: %v, %v", again.Certificate, err)
+		t.Errorf("loading an expired CA: %v, %v", again.Certificate, err)
 	}
-	// Without its certificate the key gets another.
+	// If ca.crt is removed, the same key gets a new certificate.
 	require.NoError(t, os.Remove(filepath.Join(config.Dir, "ca.crt")))
 	if again, err := EnsureAuthority(t.Context(), config); err != nil || string(again.KeyPEM) != string(ca.KeyPEM) || !again.Certificate.NotAfter.After(ca.Certificate.NotAfter) {
 		t.Errorf("after a renewal: %v, %v", again.Certificate, err)
@@ -73,13 +73,13 @@ func TestEnsureAuthorityErrors(t *testing.T) {
 	}{
 		"no name":      {func(_ *testing.T, config *AuthorityConfig) { config.Name = "" }, "a CA needs a directory and a name"},
 		"no directory": {func(_ *testing.T, config *AuthorityConfig) { config.Dir = "" }, "a CA needs a directory and a name"},
-		"no key can be made": {func(_ *testing.T, config *AuthorityConfig) {
+		"key generation fails": {func(_ *testing.T, config *AuthorityConfig) {
 			config.GenerateKey = func() (crypto.Signer, error) { return nil, errors.New("no entropy") }
 		}, "creating DIR/ca.crt: no entropy"},
-		"a certificate that is no CA's": {func(t *testing.T, config *AuthorityConfig) {
-			ca, err := NewCA(Terms{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
+		"not a CA certificate": {func(t *testing.T, config *AuthorityConfig) {
+			ca, err := NewCA(CertificateConfig{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
 			require.NoError(t, err)
-			leaf, err := ca.IssueServing(Terms{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
+			leaf, err := ca.IssueServing(CertificateConfig{Name: "x", NotBefore: start, NotAfter: start.Add(time.Hour)})
 			require.NoError(t, err)
 			require.NoError(t, errors.Join(os.WriteFile(filepath.Join(config.Dir, "ca.crt"), leaf.CertPEM, 0o600), os.WriteFile(filepath.Join(config.Dir, "ca.key"), leaf.KeyPEM, 0o600)))
 		}, "DIR/ca.crt is not a CA certificate: restore the file, or "},

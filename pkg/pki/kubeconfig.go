@@ -18,13 +18,13 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// commonName names a second cluster and context that are the same for every server, for scripts.
+// commonName is the name of a second cluster and context in the kubeconfig. It is the same for every server, so scripts
+// can rely on it.
 const commonName = "pinnace"
 
-// WriteKubeconfig writes a kubeconfig with which the administrator reaches the server at an https URL. It holds the
-// certificates and the key, has mode 0600, and replaces the file that is there. trusted are further PEM certificates
-// that the client accepts of the server, besides those of the bundle's CA: of a server that shows a certificate of
-// its user's, for example.
+// WriteKubeconfig writes an admin kubeconfig for the server at an https URL, replacing any existing file. The file
+// embeds the certificates and the key, and has mode 0600. trusted are PEM certificates to trust in addition to the
+// bundle's CA, such as a user-provided serving certificate.
 func (b *Bundle) WriteKubeconfig(path, serverURL string, trusted ...[]byte) error {
 	return b.writeKubeconfig(realEnv(clock.RealClock{}), path, serverURL, trusted...)
 }
@@ -51,10 +51,11 @@ func (b *Bundle) writeKubeconfig(env env, path, serverURL string, trusted ...[]b
 	if err != nil {
 		return fmt.Errorf("kubeconfig %s: %w", path, err)
 	}
-	// What a killed process has left of its own has the key in it. Where the directory can't be read, that is told by the write.
-	_ = sweep(filepath.Dir(path), tempPrefix+filepath.Base(path)+"-")
-	if isWritten(path, content) {
-		return nil // the disk may be full
+	// Temporary files left by a killed process contain the private key. If the directory is unreadable, the write reports
+	// it.
+	_ = removeTempFiles(filepath.Dir(path), tempPrefix+filepath.Base(path)+"-")
+	if isUpToDate(path, content) {
+		return nil // skip the write, which would fail on a full disk
 	}
 	return env.writeFile(path, content, keyMode)
 }
@@ -71,10 +72,10 @@ func currentContext(path string) string {
 	return config.CurrentContext
 }
 
-// isWritten tells whether a file of this user's, which nobody else can read, has a content.
-func isWritten(path string, content []byte) bool {
+// isUpToDate reports whether path already has the given content and mode 0600, and belongs to the current user.
+func isUpToDate(path string, content []byte) bool {
 	info, err := os.Lstat(path)
-	if err != nil || info.Mode() != keyMode || ownFile(path) != nil {
+	if err != nil || info.Mode() != keyMode || checkFileOwner(path) != nil {
 		return false
 	}
 	found, err := os.ReadFile(path)

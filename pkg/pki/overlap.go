@@ -12,8 +12,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
-// servingSwitchLead is how long before a root is retired the serving certificate stops depending on it. It exceeds the
-// interval between renewal checks.
+// servingSwitchLead is how long before a root's retirement the serving certificate moves to a newer CA key. It exceeds
+// the interval between renewal checks.
 const servingSwitchLead = 24 * time.Hour
 
 // withoutRotationRoots removes the roots that a rotation has added to ca.crt.
@@ -24,8 +24,9 @@ func (s *store) withoutRotationRoots(active *x509.Certificate, others []*x509.Ce
 	}), err
 }
 
-// servingIssuer returns the oldest key that stays trusted. Kubeconfigs that were written before a rotation know only
-// that root, and so keep working for as long as their client certificates do.
+// servingIssuer returns the CA key that signs the serving certificate: the oldest that is not about to be retired.
+// Kubeconfigs written before a rotation trust only that root, and so keep working for as long as their client
+// certificates do.
 func (s *store) servingIssuer(ca pair) (pair, error) {
 	keys, err := keyring.Dir(s.dir).OtherKeys(ca.Certificate)
 	for _, key := range keys {
@@ -37,9 +38,9 @@ func (s *store) servingIssuer(ca pair) (pair, error) {
 	return ca, err
 }
 
-// loadLeaf is load, but omits a pair that another key of the CA has certified. The CA key may have changed because the
-// directory leaked, so the leaf gets a new key too. Only the certificate decides, and it is written last, so an
-// interrupted replacement starts over.
+// loadLeaf is like load, but treats a pair as missing if another key of the CA signed it. The CA key may have changed
+// because the directory leaked, so the leaf gets a new key too. The decision depends only on the certificate, which is
+// written last, so an interrupted replacement starts over.
 func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 	files := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
 	content, _ := readFile(files.certFile) // load reports all errors

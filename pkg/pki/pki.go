@@ -26,37 +26,35 @@ import (
 )
 
 const (
-	// caLife and leafLife are how long certificates are valid.
-	caLife   = 10 * 365 * 24 * time.Hour
-	leafLife = 365 * 24 * time.Hour
+	// caLife and leafLifetime are how long certificates are valid.
+	caLife       = 10 * 365 * 24 * time.Hour
+	leafLifetime = 365 * 24 * time.Hour
 
 	// backdate makes up for clocks that are behind ours.
 	backdate = 5 * time.Minute
 
-	// Subjects. The administrator is the one that kubeadm makes, so that audit logs and role bindings read as usual.
+	// Certificate subjects. The admin user has kubeadm's name, so that audit logs and role bindings look familiar.
 	caName      = "pinnace-ca"
 	servingName = "pinnace"
 	adminName   = "kubernetes-admin"
 	adminGroup  = "system:masters"
 )
 
-// Config says whose identity is wanted.
+// Config configures Ensure.
 type Config struct {
-	// Dir is the directory of the files, "<data directory>/pki". It is made with mode 0700, and tightened to it.
-	// Required.
+	// Dir holds the files, usually "<data directory>/pki". It is created with, or restricted to, mode 0700. Required.
 	Dir string
 
-	// Names and IPs are what the serving certificate is for, besides localhost, 127.0.0.1, ::1, the host name,
+	// Names and IPs are added to the serving certificate, which always has localhost, 127.0.0.1, ::1, the host name,
 	// kubernetes, kubernetes.default and kubernetes.default.svc. A name may begin with "*.". The unspecified addresses
-	// (0.0.0.0, ::) are left out: nobody can connect to them.
+	// (0.0.0.0, ::) are skipped, because clients cannot connect to them.
 	Names []string
 	IPs   []net.IP
 
-	// Clock tells the time. Default: the real one.
+	// Clock defaults to the real clock.
 	Clock clock.PassiveClock
 }
 
-// validate returns all that is wrong with a configuration.
 func (c Config) validate() error {
 	var errs []error
 	if c.Dir == "" {
@@ -75,7 +73,7 @@ func (c Config) validate() error {
 	return errors.Join(errs...)
 }
 
-// nameErrors returns why a name can't be in a certificate.
+// nameErrors validates a DNS name, which may be a wildcard.
 func nameErrors(name string) []string {
 	if strings.HasPrefix(name, "*.") {
 		return validation.IsWildcardDNS1123Subdomain(name)
@@ -85,27 +83,27 @@ func nameErrors(name string) []string {
 
 // KeyPair is a certificate and its key.
 type KeyPair struct {
-	// CertPEM and KeyPEM are the certificate and the key as PEM that crypto/tls can read.
+	// CertPEM and KeyPEM are PEM encodings that crypto/tls can read.
 	CertPEM, KeyPEM []byte
-	// Certificate and Key are what is in them.
+	// Certificate and Key are the parsed forms of CertPEM and KeyPEM.
 	Certificate *x509.Certificate
 	Key         crypto.Signer
 	// Issuers is the rest of the chain, up to the root, if the certificate file holds one. It is not part of CertPEM.
 	Issuers []*x509.Certificate
 }
 
-// Bundle is the server's identity.
+// Bundle holds the server's CA, serving certificate and admin certificate.
 type Bundle struct {
-	// The paths of the files. Ensure has made all of them.
+	// The paths of the files. All of them exist once Ensure has returned.
 	CAFile, CAKeyFile               string
 	ServingCertFile, ServingKeyFile string
 	AdminCertFile, AdminKeyFile     string
 
-	// CA signs the other two. Clients trust its certificate, and the server trusts clients that it has signed for.
+	// CA signs Serving and Admin. Clients verify the server with it, and the server verifies client certificates with it.
 	CA KeyPair
-	// Serving is what the server shows.
+	// Serving is the server's TLS certificate.
 	Serving KeyPair
-	// Admin is what the administrator shows.
+	// Admin is the client certificate in the admin kubeconfig.
 	Admin KeyPair
 }
 
@@ -115,13 +113,13 @@ type pair struct {
 	certFile, keyFile string
 }
 
-// Ensure is EnsureContext for callers that have nothing to end it with.
+// Ensure is EnsureContext with a background context.
 func Ensure(config Config) (*Bundle, error) {
-	return EnsureContext(context.Background(), config) //nolint:forbidigo // the wait has an end of its own
+	return EnsureContext(context.Background(), config) //nolint:forbidigo // the wait for the lock has its own timeout
 }
 
-// EnsureContext makes and renews the files as the package comment has it, and returns what is in them. Processes that run it
-// in one directory wait for each other, for ten seconds at most; ctx ends the wait and has its logger.
+// EnsureContext creates or renews the files that the package comment describes, and returns their contents. If another
+// process has locked the directory, it waits for up to ten seconds, or until ctx is done. It logs to the logger in ctx.
 func EnsureContext(ctx context.Context, config Config) (*Bundle, error) {
 	if config.Clock == nil {
 		config.Clock = clock.RealClock{}
@@ -160,7 +158,7 @@ func ensure(ctx context.Context, config Config, env env) (_ *Bundle, err error) 
 	if err != nil {
 		return nil, err
 	}
-	store.tellExposed(ctx)
+	store.logExposedKeys(ctx)
 	return &Bundle{
 		CAFile: ca.certFile, CAKeyFile: ca.keyFile, CA: ca.KeyPair,
 		ServingCertFile: serving.certFile, ServingKeyFile: serving.keyFile, Serving: serving.KeyPair,
@@ -168,10 +166,10 @@ func ensure(ctx context.Context, config Config, env env) (_ *Bundle, err error) 
 	}, nil
 }
 
-// subjectAlternativeNames returns what the serving certificate is for, sorted, each once.
+// subjectAlternativeNames returns the serving certificate's DNS names and IP addresses, sorted and deduplicated.
 func subjectAlternativeNames(config Config, env env) ([]string, []net.IP) {
 	names := append([]string{"localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"}, config.Names...)
-	// A host whose name can't be told or put into a certificate is reached by others.
+	// Skip a host name that is unavailable or invalid; clients can use the other names.
 	if host, err := env.hostname(); err == nil && len(nameErrors(strings.ToLower(host))) == 0 {
 		names = append(names, strings.ToLower(host))
 	}
@@ -182,7 +180,7 @@ func subjectAlternativeNames(config Config, env env) ([]string, []net.IP) {
 			continue
 		}
 		if v4 := ip.To4(); v4 != nil {
-			ip = v4 // as certificates have it
+			ip = v4 // the form that a parsed certificate has
 		}
 		ips = append(ips, ip)
 	}
@@ -190,23 +188,23 @@ func subjectAlternativeNames(config Config, env env) ([]string, []net.IP) {
 	return slices.Compact(names), slices.CompactFunc(ips, net.IP.Equal)
 }
 
-// ensureCA loads the CA, or makes it if there is none.
+// ensureCA loads the CA, or generates it if there is none.
 func (s *store) ensureCA() (pair, error) {
 	found, err := s.loadCA()
 	if err != nil || found.Certificate != nil {
 		return found, err
 	}
-	// A key alone is what a first start leaves that was killed, before there was anything else.
-	if other := s.firstOf("serving.crt", "admin.crt"); found.Key != nil && other != "" {
+	// A key without a certificate is expected only if the first startup was killed before it issued any other certificate.
+	if other := s.firstExisting("serving.crt", "admin.crt"); found.Key != nil && other != "" {
 		return pair{}, fmt.Errorf("%s is missing, but its key and %s exist: restore it, or remove %s to generate a new CA, which clients must then be configured to trust",
 			found.certFile, other, found.keyFile)
 	}
-	return s.makeCA(found)
+	return s.createCA(found)
 }
 
 const newCA = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
 
-// loadCA is load for a CA that may be used: it is this user's, and valid.
+// loadCA is like loadAuthority, but also requires the CA to be valid now.
 func (s *store) loadCA() (pair, error) {
 	found, err := s.loadAuthority()
 	if err != nil || found.Certificate == nil {
@@ -215,17 +213,17 @@ func (s *store) loadCA() (pair, error) {
 	cert, now := found.Certificate, s.env.now()
 	switch {
 	case now.Before(cert.NotBefore):
-		return pair{}, fmt.Errorf("%s is not valid before %s, but the current time is %s: check the system clock", found.certFile, stamp(cert.NotBefore), stamp(now))
+		return pair{}, fmt.Errorf("%s is not valid before %s, but the current time is %s: check the system clock", found.certFile, formatTime(cert.NotBefore), formatTime(now))
 	case !now.Before(cert.NotAfter):
-		return pair{}, fmt.Errorf("%s expired at %s: %s", found.certFile, stamp(cert.NotAfter), newCA)
+		return pair{}, fmt.Errorf("%s expired at %s: %s", found.certFile, formatTime(cert.NotAfter), newCA)
 	}
 	return found, nil
 }
 
-// loadAuthority is load for a CA that is this user's, whatever the time.
+// loadAuthority loads the CA and checks that the current user owns its files. It does not check the validity period.
 func (s *store) loadAuthority() (pair, error) {
 	for _, name := range []string{"ca.key", "ca.crt", keyring.StateName} {
-		if err := ownFile(filepath.Join(s.dir, name)); err != nil {
+		if err := checkFileOwner(filepath.Join(s.dir, name)); err != nil {
 			return pair{}, err
 		}
 	}
@@ -233,15 +231,15 @@ func (s *store) loadAuthority() (pair, error) {
 	if err != nil || found.Certificate == nil {
 		return found, err
 	}
-	// A key usage that isn't there limits nothing (RFC 5280, 4.2.1.3); "openssl req -x509" writes none.
+	// A certificate without a key usage extension is unrestricted (RFC 5280, 4.2.1.3); "openssl req -x509" omits it.
 	if cert := found.Certificate; !cert.IsCA || cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0 {
 		return pair{}, fmt.Errorf("%s is not a CA certificate: %s", found.certFile, newCA)
 	}
 	return found, nil
 }
 
-// makeCA makes the CA's certificate, and its key if the pair has none.
-func (s *store) makeCA(found pair) (pair, error) {
+// createCA makes the CA's certificate, and its key if the pair has none.
+func (s *store) createCA(found pair) (pair, error) {
 	now := s.env.now()
 	return s.issue("ca", found, nil, &x509.Certificate{
 		Subject:   pkix.Name{CommonName: caName},
@@ -254,7 +252,7 @@ func (s *store) makeCA(found pair) (pair, error) {
 	})
 }
 
-// leaf is a certificate that is wanted.
+// leaf describes the desired serving or admin certificate.
 type leaf struct {
 	file    string // without its extension
 	subject pkix.Name
@@ -263,7 +261,7 @@ type leaf struct {
 	ips     []net.IP
 }
 
-// ensureLeaf loads a certificate that the CA has issued, and issues it if it is not as it should be.
+// ensureLeaf loads a serving or admin certificate, and reissues it if it is missing or out of date.
 func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 	found, err := s.loadLeaf(want.file, ca.Certificate)
 	if err != nil {
@@ -274,12 +272,12 @@ func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 			return pair{}, fmt.Errorf("%s was issued by %q, not by %s: remove it and %s to regenerate them",
 				found.certFile, cert.Issuer, ca.certFile, found.keyFile)
 		}
-		if s.good(ca, cert, want) {
+		if s.isCurrent(ca, cert, want) {
 			return found, nil
 		}
 	}
 	now := s.env.now()
-	end := now.Add(leafLife)
+	end := now.Add(leafLifetime)
 	if ca.Certificate.NotAfter.Before(end) {
 		end = ca.Certificate.NotAfter
 	}
@@ -294,13 +292,13 @@ func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 	})
 }
 
-// good tells whether a certificate of ours will do: this CA has signed it, it is for what is wanted, and more than a third
-// of its life is left.
-func (s *store) good(ca pair, cert *x509.Certificate, want leaf) bool {
+// isCurrent reports whether cert needs no renewal: ca signed it, it matches want, and more than a third of its lifetime
+// remains.
+func (s *store) isCurrent(ca pair, cert *x509.Certificate, want leaf) bool {
 	now := s.env.now()
 	left, life := cert.NotAfter.Sub(now), cert.NotAfter.Sub(cert.NotBefore)
 	return cert.CheckSignatureFrom(ca.Certificate) == nil &&
-		bytes.Equal(cert.RawIssuer, ca.Certificate.RawSubject) && // clients look for the issuer like this, and there is more than one way to encode a name
+		bytes.Equal(cert.RawIssuer, ca.Certificate.RawSubject) && // clients match the issuer byte for byte, and a name has several encodings
 		cert.Subject.String() == want.subject.String() &&
 		slices.Equal(cert.ExtKeyUsage, []x509.ExtKeyUsage{want.usage}) &&
 		slices.Equal(cert.DNSNames, want.names) &&
@@ -352,10 +350,10 @@ func (s *store) issue(file string, found pair, parent *pair, template *x509.Cert
 	return found, nil
 }
 
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// firstOf returns the path of the first of some files that is there, "" if none is.
-func (s *store) firstOf(names ...string) string {
+// firstExisting returns the path of the first named file that exists, or "".
+func (s *store) firstExisting(names ...string) string {
 	for _, name := range names {
 		if path := filepath.Join(s.dir, name); exists(path) {
 			return path

@@ -44,7 +44,7 @@ import (
 
 var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// fixture is a directory and the outside world around it.
+// fixture is a certificate directory with a fake clock and host name.
 type fixture struct {
 	config Config
 	clock  *testclock.FakePassiveClock
@@ -69,7 +69,7 @@ func (f *fixture) ensure(t *testing.T) *Bundle {
 
 func (f *fixture) path(name string) string { return filepath.Join(f.config.Dir, name) }
 
-func TestEnsureMakesEverything(t *testing.T) {
+func TestEnsureCreatesAllFiles(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.config.Names = []string{"pinnace.example.com", "localhost", "*.example.com"}
@@ -170,7 +170,7 @@ func verify(t *testing.T, b *Bundle) {
 	t.Helper()
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(b.CA.CertPEM) {
-		t.Fatal("the CA is no certificate")
+		t.Fatal("CA.CertPEM is not a certificate")
 	}
 	for _, name := range []string{"localhost", "kubernetes.default.svc", "host.example.com", "a.example.com", "127.0.0.1", "::1", "192.0.2.1"} {
 		options := x509.VerifyOptions{Roots: roots, CurrentTime: start, DNSName: name, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
@@ -186,7 +186,7 @@ func verify(t *testing.T, b *Bundle) {
 	}
 }
 
-// verifyWithOpenSSL lets another implementation judge the certificates, where there is one.
+// verifyWithOpenSSL verifies the certificates with an independent implementation, if OpenSSL is installed.
 func verifyWithOpenSSL(t *testing.T, f *fixture) {
 	t.Helper()
 	openssl, err := exec.LookPath("openssl")
@@ -201,7 +201,7 @@ func verifyWithOpenSSL(t *testing.T, f *fixture) {
 		{"pkey", "-in", f.path("ca.key"), "-check", "-noout"},
 		{"pkey", "-in", f.path("serving.key"), "-check", "-noout"},
 	} {
-		if out, err := exec.CommandContext(t.Context(), openssl, args...).CombinedOutput(); err != nil { //nolint:gosec // a test
+		if out, err := exec.CommandContext(t.Context(), openssl, args...).CombinedOutput(); err != nil { //nolint:gosec // the arguments are test constants
 			t.Errorf("openssl %s: %v\n%s", strings.Join(args, " "), err, out)
 		}
 	}
@@ -230,28 +230,28 @@ func TestEnsureRenews(t *testing.T) {
 		"nothing has changed":               {func(*testing.T, *fixture) {}, nil},
 		"more than a third is left":         {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(243 * day)) }, nil},
 		"less than a third is left":         {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(244 * day)) }, []string{"serving.crt", "admin.crt"}},
-		"they have expired":                 {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(400 * day)) }, []string{"serving.crt", "admin.crt"}},
+		"the certificates have expired":     {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(400 * day)) }, []string{"serving.crt", "admin.crt"}},
 		"the clock has gone back 4 minutes": {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(-4 * time.Minute)) }, nil},
 		"the host has another name":         {func(_ *testing.T, f *fixture) { f.env.hostname = func() (string, error) { return "other", nil } }, []string{"serving.crt"}},
-		"the host's name can't be told": {func(_ *testing.T, f *fixture) {
+		"the host name is unavailable": {func(_ *testing.T, f *fixture) {
 			f.env.hostname = func() (string, error) { return "", errors.New("no") }
 		}, []string{"serving.crt"}},
-		"the host's name is no DNS name":       {func(_ *testing.T, f *fixture) { f.env.hostname = func() (string, error) { return "my_host", nil } }, []string{"serving.crt"}},
-		"another name":                         {func(_ *testing.T, f *fixture) { f.config.Names = []string{"a.example.com"} }, []string{"serving.crt"}},
-		"a name that is there already":         {func(_ *testing.T, f *fixture) { f.config.Names = []string{"localhost"} }, nil},
-		"another address":                      {func(_ *testing.T, f *fixture) { f.config.IPs = []net.IP{net.IPv4(10, 0, 0, 1)} }, []string{"serving.crt"}},
-		"the unspecified address":              {func(_ *testing.T, f *fixture) { f.config.IPs = []net.IP{net.IPv4zero} }, nil},
-		"the serving certificate is gone":      {func(t *testing.T, f *fixture) { require.NoError(t, os.Remove(f.path("serving.crt"))) }, []string{"serving.crt"}},
-		"the serving certificate and key":      {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.crt", "serving.key") }, []string{"serving.crt", "serving.key"}},
-		"the administrator's are gone":         {func(t *testing.T, f *fixture) { removeAll(t, f, "admin.crt", "admin.key") }, []string{"admin.crt", "admin.key"}},
-		"the CA is gone":                       {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "ca.key") }, []string{"ca.crt", "ca.key", "serving.crt", "serving.key", "admin.crt", "admin.key"}},
-		"the CA's certificate is openssl's":    {opensslCA, []string{"ca.crt", "serving.crt", "admin.crt"}},
-		"a key is open to others":              {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.path("admin.key"), 0o644)) }, nil},
-		"the administrator is another":         {otherAdmin, []string{"admin.crt"}},
-		"what is left of a write that was cut": {func(t *testing.T, f *fixture) { require.NoError(t, os.WriteFile(f.path(".tmp-1"), nil, 0o600)) }, nil},
-		"the directory is open to others":      {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.config.Dir, 0o755)) }, nil},
-		"the key is in PKCS #8 form":           {pkcs8Key, []string{"serving.key"}},
-		"an RSA key is there alone":            {rsaKey, []string{"admin.crt", "admin.key"}},
+		"the host name is invalid":                 {func(_ *testing.T, f *fixture) { f.env.hostname = func() (string, error) { return "my_host", nil } }, []string{"serving.crt"}},
+		"another name":                             {func(_ *testing.T, f *fixture) { f.config.Names = []string{"a.example.com"} }, []string{"serving.crt"}},
+		"a duplicate name":                         {func(_ *testing.T, f *fixture) { f.config.Names = []string{"localhost"} }, nil},
+		"another address":                          {func(_ *testing.T, f *fixture) { f.config.IPs = []net.IP{net.IPv4(10, 0, 0, 1)} }, []string{"serving.crt"}},
+		"the unspecified address":                  {func(_ *testing.T, f *fixture) { f.config.IPs = []net.IP{net.IPv4zero} }, nil},
+		"the serving certificate is gone":          {func(t *testing.T, f *fixture) { require.NoError(t, os.Remove(f.path("serving.crt"))) }, []string{"serving.crt"}},
+		"the serving key pair is gone":             {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.crt", "serving.key") }, []string{"serving.crt", "serving.key"}},
+		"the admin key pair is gone":               {func(t *testing.T, f *fixture) { removeAll(t, f, "admin.crt", "admin.key") }, []string{"admin.crt", "admin.key"}},
+		"the CA is gone":                           {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "ca.key") }, []string{"ca.crt", "ca.key", "serving.crt", "serving.key", "admin.crt", "admin.key"}},
+		"the CA was renewed with OpenSSL":          {opensslCA, []string{"ca.crt", "serving.crt", "admin.crt"}},
+		"a key is readable by other users":         {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.path("admin.key"), 0o644)) }, nil},
+		"admin.crt has another subject":            {otherAdmin, []string{"admin.crt"}},
+		"a leftover temporary file":                {func(t *testing.T, f *fixture) { require.NoError(t, os.WriteFile(f.path(".tmp-1"), nil, 0o600)) }, nil},
+		"the directory is readable by other users": {func(t *testing.T, f *fixture) { require.NoError(t, os.Chmod(f.config.Dir, 0o755)) }, nil},
+		"the key is in PKCS #8 form":               {pkcs8Key, []string{"serving.key"}},
+		"an RSA key without a certificate":         {rsaKey, []string{"admin.crt", "admin.key"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -275,7 +275,7 @@ func TestEnsureRenews(t *testing.T) {
 				}
 			}
 			if _, err := os.Stat(f.path(".tmp-1")); err == nil {
-				t.Error("what was left of a write is still there")
+				t.Error("the leftover temporary file was not removed")
 			}
 			if diff := cmp.Diff([]string(nil), changed(after, f.ensure(t))); diff != "" {
 				t.Errorf("the next run changes something again: %s", diff)
@@ -300,7 +300,7 @@ func removeAll(t *testing.T, f *fixture, names ...string) {
 	}
 }
 
-// otherAdmin puts a certificate for somebody else in the administrator's place.
+// otherAdmin replaces admin.crt with a certificate for another user.
 func otherAdmin(t *testing.T, f *fixture) {
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
 	require.NoError(t, err)
@@ -326,8 +326,7 @@ func pkcs8Key(t *testing.T, f *fixture) {
 	require.NoError(t, os.WriteFile(f.path("serving.key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
 }
 
-// TestEnsureNearTheCAsEnd: a certificate does not outlive the CA.
-func TestEnsureNearTheCAsEnd(t *testing.T) {
+func TestCertificatesDoNotOutliveTheCA(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	ca := f.ensure(t).CA.Certificate
@@ -337,7 +336,7 @@ func TestEnsureNearTheCAsEnd(t *testing.T) {
 	}
 }
 
-// TestEnsureAfterAKill goes through what a first run leaves that is killed between two files.
+// TestEnsureAfterAKill checks recovery from a first run that was killed after each file.
 func TestEnsureAfterAKill(t *testing.T) {
 	t.Parallel()
 	files := []string{"ca.key", "ca.crt", "serving.key", "serving.crt", "admin.key", "admin.crt"}
@@ -371,7 +370,7 @@ func TestEnsureAfterAKill(t *testing.T) {
 	}
 }
 
-// cmpEmpty takes nil and empty slices for equal.
+// cmpEmpty treats nil and empty slices as equal.
 func cmpEmpty() cmp.Option {
 	return cmp.Transformer("len0", func(s []string) string { return strings.Join(s, " ") })
 }
@@ -397,13 +396,13 @@ func TestEnsureErrors(t *testing.T) {
 	}{
 		"the CA's key is missing":              {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.key") }, made("DIR/ca.key is missing, but DIR/ca.crt exists", "ca")},
 		"the CA's certificate is missing":      {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt") }, "DIR/ca.crt is missing, but its key and DIR/serving.crt exist: restore it, or remove DIR/ca.key to generate a new CA, which clients must then be configured to trust"},
-		"the CA's and the serving certificate": {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "serving.crt") }, "DIR/ca.crt is missing, but its key and DIR/admin.crt exist: restore it, or remove DIR/ca.key to generate a new CA, which clients must then be configured to trust"},
+		"ca.crt and serving.crt are missing":   {func(t *testing.T, f *fixture) { removeAll(t, f, "ca.crt", "serving.crt") }, "DIR/ca.crt is missing, but its key and DIR/admin.crt exist: restore it, or remove DIR/ca.key to generate a new CA, which clients must then be configured to trust"},
 		"the CA's certificate is empty":        {replace("ca.crt", ""), made("DIR/ca.crt is invalid: no PEM certificate found", "ca")},
 		"the CA's key is empty":                {replace("ca.key", ""), made("DIR/ca.key is invalid: no PEM private key found", "ca")},
 		"the CA's certificate is half written": {half("ca.crt"), made("DIR/ca.crt is invalid: line 1: PEM block is truncated: missing -----END CERTIFICATE-----", "ca")},
 		"the CA's key is half written":         {half("ca.key"), made("DIR/ca.key is invalid: line 1: PEM block is truncated: missing -----END EC PRIVATE KEY-----", "ca")},
-		"the CA's key is another's":            {swap("ca.key", "admin.key"), made("DIR/ca.crt and DIR/ca.key do not match", "ca")},
-		"the CA is no CA":                      {func(t *testing.T, f *fixture) { swap("ca.crt", "admin.crt")(t, f); swap("ca.key", "admin.key")(t, f) }, "DIR/ca.crt is not a CA certificate: " + newCA},
+		"the CA's key does not match":          {swap("ca.key", "admin.key"), made("DIR/ca.crt and DIR/ca.key do not match", "ca")},
+		"ca.crt is not a CA certificate":       {func(t *testing.T, f *fixture) { swap("ca.crt", "admin.crt")(t, f); swap("ca.key", "admin.key")(t, f) }, "DIR/ca.crt is not a CA certificate: " + newCA},
 		"the CA has expired":                   {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(11 * 365 * 24 * time.Hour)) }, "DIR/ca.crt expired at 2035-12-31T03:04:05Z: " + newCA},
 		"the clock is far behind":              {func(_ *testing.T, f *fixture) { f.clock.SetTime(start.Add(-time.Hour)) }, "DIR/ca.crt is not valid before 2026-01-02T02:59:05Z, but the current time is 2026-01-02T02:04:05Z: check the system clock"},
 		"the CA's certificate is a directory": {func(t *testing.T, f *fixture) {
@@ -419,15 +418,15 @@ func TestEnsureErrors(t *testing.T) {
 			removeAll(t, f, "serving.key")
 			require.NoError(t, os.Mkdir(f.path("serving.key"), 0o700))
 		}, "DIR/serving.key cannot be read: is a directory"},
-		"the serving key is missing":                 {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.key") }, made("DIR/serving.key is missing, but DIR/serving.crt exists", "serving")},
-		"the serving key is another's":               {swap("serving.key", "admin.key"), made("DIR/serving.crt and DIR/serving.key do not match", "serving")},
-		"the serving certificate is text":            {replace("serving.crt", "hello"), made("DIR/serving.crt is invalid: no PEM certificate found", "serving")},
-		"the serving certificate is a key":           {swap("serving.crt", "serving.key"), made(`DIR/serving.crt is invalid: no PEM certificate found: the block on line 1 is "EC PRIVATE KEY"`, "serving")},
-		"the serving key is a certificate":           {swap("serving.key", "serving.crt"), made(`DIR/serving.key is invalid: no PEM private key found: the block on line 1 is "CERTIFICATE"`, "serving")},
-		"the serving certificate is a chain":         {twice("serving.crt"), made("DIR/serving.crt is invalid: it has more than one certificate", "serving")},
-		"the serving key is there twice":             {twice("serving.key"), made(`DIR/serving.key is invalid: line 6: unused PEM block "EC PRIVATE KEY": expected a single private key`, "serving")},
-		"the serving certificate is somebody else's": {foreign("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
-		"the administrator's is somebody else's":     {foreign("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
+		"the serving key is missing":          {func(t *testing.T, f *fixture) { removeAll(t, f, "serving.key") }, made("DIR/serving.key is missing, but DIR/serving.crt exists", "serving")},
+		"the serving key does not match":      {swap("serving.key", "admin.key"), made("DIR/serving.crt and DIR/serving.key do not match", "serving")},
+		"the serving certificate is text":     {replace("serving.crt", "hello"), made("DIR/serving.crt is invalid: no PEM certificate found", "serving")},
+		"the serving certificate is a key":    {swap("serving.crt", "serving.key"), made(`DIR/serving.crt is invalid: no PEM certificate found: the block on line 1 is "EC PRIVATE KEY"`, "serving")},
+		"the serving key is a certificate":    {swap("serving.key", "serving.crt"), made(`DIR/serving.key is invalid: no PEM private key found: the block on line 1 is "CERTIFICATE"`, "serving")},
+		"the serving certificate is a chain":  {twice("serving.crt"), made("DIR/serving.crt is invalid: it has more than one certificate", "serving")},
+		"serving.key has two keys":            {twice("serving.key"), made(`DIR/serving.key is invalid: line 6: unused PEM block "EC PRIVATE KEY": expected a single private key`, "serving")},
+		"serving.crt has an unrelated issuer": {foreign("serving"), `DIR/serving.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/serving.key to regenerate them`},
+		"admin.crt has an unrelated issuer":   {foreign("admin"), `DIR/admin.crt was issued by "CN=somebody", not by DIR/ca.crt: remove it and DIR/admin.key to regenerate them`},
 		"the lock is a directory": {func(t *testing.T, f *fixture) {
 			removeAll(t, f, "LOCK")
 			require.NoError(t, os.Mkdir(f.path("LOCK"), 0o700))
@@ -437,7 +436,7 @@ func TestEnsureErrors(t *testing.T) {
 			require.NoError(t, os.WriteFile(f.config.Dir, nil, 0o600))
 		}, "directory DIR cannot be created: not a directory"},
 		"the directory is below a file": {func(t *testing.T, f *fixture) { f.config.Dir = filepath.Join(f.path("ca.crt"), "pki") }, "directory DIR cannot be created: not a directory"},
-		"the configuration, everything at once": {func(_ *testing.T, f *fixture) {
+		"all configuration errors are reported": {func(_ *testing.T, f *fixture) {
 			f.config = Config{Names: []string{"a b", "*.", "ok"}, IPs: []net.IP{{1}}}
 		}, `pki: Dir: required
 Names: "a b" is not a DNS name: a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')
@@ -465,9 +464,9 @@ IPs: "?01" is not an address`},
 func snapshot(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
-	entries, _ := os.ReadDir(dir) // there may be none
+	entries, _ := os.ReadDir(dir) // the directory may not exist
 	for _, entry := range entries {
-		content, _ := os.ReadFile(filepath.Join(dir, entry.Name())) // a directory has none
+		content, _ := os.ReadFile(filepath.Join(dir, entry.Name())) // fails for subdirectories
 		files[entry.Name()] = string(content)
 	}
 	return files
@@ -489,7 +488,7 @@ func twice(name string) func(*testing.T, *fixture) {
 	}
 }
 
-// foreign puts a pair that somebody else has issued in the place of ours.
+// foreign replaces a key pair with one from an unrelated issuer.
 func foreign(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
 		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -503,7 +502,7 @@ func foreign(name string) func(*testing.T, *fixture) {
 	}
 }
 
-// rsaKey leaves the administrator an RSA key and no certificate.
+// rsaKey replaces admin.key with an RSA key, and removes admin.crt.
 func rsaKey(t *testing.T, f *fixture) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	require.NoError(t, err)
@@ -513,8 +512,7 @@ func rsaKey(t *testing.T, f *fixture) {
 	require.NoError(t, os.WriteFile(f.path("admin.key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
 }
 
-// TestEnsureRefusesAnotherUsers gives files away, which takes root.
-func TestEnsureRefusesAnotherUsers(t *testing.T) {
+func TestEnsureRejectsFilesOfAnotherUser(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("not applicable: changing file ownership requires root")
@@ -538,7 +536,7 @@ func TestEnsureRefusesAnotherUsers(t *testing.T) {
 				t.Errorf("error:\n%v\nwant:\n%s", err, want)
 			}
 			if _, err := LoadCA(f.config.Dir); err == nil || err.Error() != want {
-				t.Errorf("LoadCA has the error:\n%v\nwant:\n%s", err, want)
+				t.Errorf("LoadCA returned:\n%v\nwant:\n%s", err, want)
 			}
 			if diff := cmp.Diff(before, snapshot(t, f.config.Dir)); diff != "" {
 				t.Errorf("files were changed: %s", diff)
@@ -549,8 +547,8 @@ func TestEnsureRefusesAnotherUsers(t *testing.T) {
 	}
 }
 
-// A link of another user's could lead to any directory of ours.
-func TestEnsureRefusesAnotherUsersLink(t *testing.T) {
+// Another user's symlink could point to any directory that the server's user owns.
+func TestEnsureRejectsSymlinkOfAnotherUser(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("not applicable: changing file ownership requires root")
@@ -565,7 +563,7 @@ func TestEnsureRefusesAnotherUsersLink(t *testing.T) {
 		t.Errorf("error:\n%v\nwant:\n%s", err, want)
 	}
 	if info, err := os.Stat(victim); err != nil || info.Mode().Perm() != 0o755 || len(snapshot(t, victim)) > 0 {
-		t.Errorf("where it leads to is changed: %v %v", info.Mode(), err)
+		t.Errorf("the symlink's target was changed: %v %v", info.Mode(), err)
 	}
 }
 
@@ -579,17 +577,17 @@ func TestDecodeKey(t *testing.T) {
 	require.NoError(t, err)
 	for name, tt := range map[string]struct {
 		block pem.Block
-		want  string // of the error; "" is none
+		want  string // error prefix; "" for success
 	}{
-		"a key that signs":      {pem.Block{Type: "PRIVATE KEY", Bytes: signerDER}, ""},
-		"a key that does not":   {pem.Block{Type: "PRIVATE KEY", Bytes: exchange}, "line 1: invalid private key: it cannot sign"},
+		"a signing key":         {pem.Block{Type: "PRIVATE KEY", Bytes: signerDER}, ""},
+		"a key exchange key":    {pem.Block{Type: "PRIVATE KEY", Bytes: exchange}, "line 1: invalid private key: it cannot sign"},
 		"a damaged key":         {pem.Block{Type: "PRIVATE KEY", Bytes: []byte("x")}, "line 1: invalid private key: asn1: "},
 		"a damaged EC key":      {pem.Block{Type: "EC PRIVATE KEY", Bytes: []byte("x")}, "line 1: invalid private key: x509: failed to parse EC private key: "},
 		"a damaged certificate": {pem.Block{Type: "CERTIFICATE", Bytes: []byte("x")}, "no PEM private key found"},
 		"a damaged RSA key":     {pem.Block{Type: "RSA PRIVATE KEY", Bytes: []byte("x")}, "line 1: invalid private key: asn1: "},
-		"a key of another form": {pem.Block{Type: "DSA PRIVATE KEY", Bytes: []byte("x")}, "line 1: DSA keys are not supported"},
+		"a DSA key":             {pem.Block{Type: "DSA PRIVATE KEY", Bytes: []byte("x")}, "line 1: DSA keys are not supported"},
 		"an encrypted key":      {pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: signerDER}, "line 1: private key is encrypted; "},
-		"one encrypted of old": {
+		"a key with legacy PEM encryption": {
 			pem.Block{Type: "EC PRIVATE KEY", Headers: map[string]string{"Proc-Type": "4,ENCRYPTED", "DEK-Info": "AES-256-CBC,00"}, Bytes: []byte("x")}, "line 1: private key is encrypted; ",
 		},
 	} {
@@ -630,8 +628,8 @@ func (f brokenFile) Chmod(m os.FileMode) error   { return f.fail("chmod", f.File
 func (f brokenFile) Sync() error                 { return f.fail("sync", f.File.Sync()) }
 func (f brokenFile) Close() error                { return f.fail("close", f.File.Close()) }
 
-// TestStarvedSources takes away each source of the outside world.
-func TestStarvedSources(t *testing.T) {
+// TestEnsureFailures injects a failure into each dependency, and checks that the next run recovers.
+func TestEnsureFailures(t *testing.T) {
 	t.Parallel()
 	breakFile := func(operation string) func(*env) {
 		return func(e *env) {
@@ -642,19 +640,19 @@ func TestStarvedSources(t *testing.T) {
 		}
 	}
 	for name, tt := range map[string]struct {
-		starve func(*env)
+		inject func(*env)
 		want   string // DIR is the directory
 	}{
 		"no key": {func(e *env) {
 			e.generateKey = func() (crypto.Signer, error) { return nil, errors.New("no entropy") }
 		}, "creating DIR/ca.crt: no entropy"},
-		"a key of no curve": {func(e *env) {
+		"unknown curve": {func(e *env) {
 			e.generateKey = func() (crypto.Signer, error) {
 				return &ecdsa.PrivateKey{PublicKey: ecdsa.PublicKey{Curve: &elliptic.CurveParams{}, X: new(big.Int), Y: new(big.Int)}, D: new(big.Int)}, nil
 			}
 		}, "creating DIR/ca.crt: x509: unknown elliptic curve"},
-		"no serial number":  {func(e *env) { e.random = iotest.ErrReader(errors.New("no entropy")) }, "creating DIR/ca.crt: serial number: no entropy"},
-		"too little random": {func(e *env) { e.random = io.LimitReader(rand.Reader, 3) }, "creating DIR/ca.crt: serial number: unexpected EOF"},
+		"no serial number":                {func(e *env) { e.random = iotest.ErrReader(errors.New("no entropy")) }, "creating DIR/ca.crt: serial number: no entropy"},
+		"short read of the serial number": {func(e *env) { e.random = io.LimitReader(rand.Reader, 3) }, "creating DIR/ca.crt: serial number: unexpected EOF"},
 		"no signature": {func(e *env) {
 			e.createCertificate = func(*x509.Certificate, *x509.Certificate, crypto.PublicKey, crypto.Signer) ([]byte, error) {
 				return nil, errors.New("no signature")
@@ -687,7 +685,7 @@ func TestStarvedSources(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			tt.starve(&f.env)
+			tt.inject(&f.env)
 			_, err := ensure(t.Context(), f.config, f.env)
 			if want := strings.ReplaceAll(tt.want, "DIR", f.config.Dir); err == nil || err.Error() != want {
 				t.Errorf("error:\n%v\nwant:\n%s", err, want)
@@ -698,12 +696,12 @@ func TestStarvedSources(t *testing.T) {
 				}
 			}
 			f.env = newFixture(t).env
-			f.ensure(t) // and goes on from there
+			f.ensure(t) // the next run recovers
 		})
 	}
 }
 
-func TestEnsureAtOnce(t *testing.T) {
+func TestEnsureConcurrently(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "pki")
 	bundles := make([]*Bundle, 8)
@@ -711,7 +709,7 @@ func TestEnsureAtOnce(t *testing.T) {
 	for n := range bundles {
 		running.Go(func() {
 			var err error
-			if bundles[n], err = Ensure(Config{Dir: dir}); err != nil { // the real clock, and everything else
+			if bundles[n], err = Ensure(Config{Dir: dir}); err != nil { // no fakes
 				t.Error(err)
 			}
 		})
@@ -722,7 +720,7 @@ func TestEnsureAtOnce(t *testing.T) {
 			continue
 		}
 		if diff := cmp.Diff(pems(bundles[0]), pems(bundle)); diff != "" {
-			t.Errorf("they have different identities: %s", diff)
+			t.Errorf("concurrent callers got different certificates: %s", diff)
 		}
 	}
 }
@@ -746,29 +744,29 @@ func TestWriteKubeconfig(t *testing.T) {
 	defer server.Close()
 
 	path := filepath.Join(t.TempDir(), "admin.kubeconfig")
-	require.NoError(t, os.WriteFile(path, []byte("old"), 0o644)) //nolint:gosec // what others can read is replaced
-	// What a killed process has left of its own holds the key; what else is there is somebody else's.
+	require.NoError(t, os.WriteFile(path, []byte("old"), 0o644)) //nolint:gosec // a world-readable file must be replaced
+	// The kubeconfig's leftover temporary file contains the key and must be removed. Other temporary files must stay.
 	left, other := filepath.Join(filepath.Dir(path), ".tmp-admin.kubeconfig-1"), filepath.Join(filepath.Dir(path), ".tmp-1")
 	require.NoError(t, os.WriteFile(left, nil, 0o600))
 	require.NoError(t, os.WriteFile(other, nil, 0o600))
 	require.NoError(t, bundle.WriteKubeconfig(path, server.URL))
 	if _, err := os.Stat(left); err == nil {
-		t.Error("what a killed process has left is still there")
+		t.Error("the leftover temporary kubeconfig was not removed")
 	}
 	if _, err := os.Stat(other); err != nil {
-		t.Errorf("somebody else's file is gone: %v", err)
+		t.Errorf("an unrelated temporary file was removed: %v", err)
 	}
 	info, err := os.Stat(path)
 	require.NoError(t, err)
 	if info.Mode().Perm() != 0o600 {
 		t.Errorf("mode %s", info.Mode())
 	}
-	// A disk that is full is no reason to fail when nothing is to be written.
+	// An unchanged kubeconfig is not rewritten, so a full disk does not cause a failure.
 	require.NoError(t, bundle.WriteKubeconfig(path, server.URL))
 	if again, err := os.Stat(path); err != nil || !os.SameFile(info, again) {
-		t.Errorf("the same content was written once more: %v", err)
+		t.Errorf("the same content was written again: %v", err)
 	}
-	// A real client goes through with it.
+	// A real client can authenticate with the kubeconfig.
 	config, err := clientcmd.BuildConfigFromFlags("", path)
 	require.NoError(t, err)
 	transport, err := tlsTransport(config.CAData, config.CertData, config.KeyData)
@@ -816,8 +814,7 @@ func TestWriteKubeconfigErrors(t *testing.T) {
 	}
 }
 
-// TestEnsureWaitsForAnother: the lock is held by another process as long as it works.
-func TestEnsureWaitsForAnother(t *testing.T) {
+func TestEnsureWaitsForLock(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.ensure(t)
@@ -827,27 +824,27 @@ func TestEnsureWaitsForAnother(t *testing.T) {
 	time.AfterFunc(100*time.Millisecond, func() { _ = store.close() })
 	f.ensure(t)
 	if took := time.Since(begun); took < 100*time.Millisecond {
-		t.Errorf("it waited for %s", took)
+		t.Errorf("returned after %s, before the lock was released", took)
 	}
 }
 
-func TestEnsureWaitsNotForEver(t *testing.T) {
+func TestEnsureLockTimeout(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	store, err := openStore(t.Context(), f.config.Dir, f.env)
 	require.NoError(t, err)
 	defer func() { _ = store.close() }()
 
-	var told []string
-	logger := funcr.New(func(_, args string) { told = append(told, args) }, funcr.Options{})
+	var logged []string
+	logger := funcr.New(func(_, args string) { logged = append(logged, args) }, funcr.Options{})
 	f.env.lockTimeout = time.Second + 200*time.Millisecond
 	_, err = ensure(klog.NewContext(t.Context(), logger), f.config, f.env)
 	want := f.path("LOCK") + " is still locked by another process after 1.2s: stop that process, or use another directory"
 	if err == nil || err.Error() != want {
 		t.Errorf("error:\n%v\nwant:\n%s", err, want)
 	}
-	if len(told) != 1 || !strings.Contains(told[0], "Waiting for another process") || !strings.Contains(told[0], f.path("LOCK")) {
-		t.Errorf("it told %q, want what it waits for, once", told)
+	if len(logged) != 1 || !strings.Contains(logged[0], "Waiting for another process") || !strings.Contains(logged[0], f.path("LOCK")) {
+		t.Errorf("logged %q, want one line that names the lock", logged)
 	}
 
 	ctx, cancel := context.WithCancelCause(t.Context())
@@ -858,19 +855,19 @@ func TestEnsureWaitsNotForEver(t *testing.T) {
 	}
 }
 
-func TestEnsureTellsOfOpenKeys(t *testing.T) {
+func TestEnsureLogsExposedKeys(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.ensure(t)
-	require.NoError(t, errors.Join(os.Chmod(f.path("ca.key"), 0o640), os.Chmod(f.path("admin.key"), 0o604))) //nolint:gosec // that is the test
-	var told []string
-	ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { told = append(told, args) }, funcr.Options{}))
-	for range 2 { // once
+	require.NoError(t, errors.Join(os.Chmod(f.path("ca.key"), 0o640), os.Chmod(f.path("admin.key"), 0o604))) //nolint:gosec // the test needs loose permissions
+	var logged []string
+	ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { logged = append(logged, args) }, funcr.Options{}))
+	for range 2 { // only the first run logs
 		_, err := ensure(ctx, f.config, f.env)
 		require.NoError(t, err)
 	}
 	want := `"files"=["` + f.path("ca.key") + `" "` + f.path("admin.key") + `"]`
-	if len(told) != 1 || !strings.Contains(told[0], want) {
-		t.Errorf("logged %q, want one line with %s", told, want)
+	if len(logged) != 1 || !strings.Contains(logged[0], want) {
+		t.Errorf("logged %q, want one line with %s", logged, want)
 	}
 }

@@ -33,16 +33,16 @@ const (
 	lockTimeout = 10 * time.Second
 )
 
-// store is the directory of the files, locked.
+// store is the locked certificate directory.
 type store struct {
 	dir  string
 	env  env
 	lock *os.File
-	// exposed are private keys that were open to other users.
+	// exposed lists the private key files that other users could access.
 	exposed []string
 }
 
-// openStore prepares the directory and locks it, waiting for another process that is at it. close unlocks it.
+// openStore creates and locks the directory, waiting if another process holds the lock. close unlocks it.
 func openStore(ctx context.Context, dir string, env env) (*store, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -51,7 +51,7 @@ func openStore(ctx context.Context, dir string, env env) (*store, error) {
 	if err := os.MkdirAll(dir, dirMode); err != nil {
 		return nil, fmt.Errorf("directory %s cannot be created: %w", dir, cause(err))
 	}
-	if err := closeDir(dir); err != nil {
+	if err := restrictDir(dir); err != nil {
 		return nil, err
 	}
 	lock, err := os.OpenFile(filepath.Join(dir, lockName), os.O_RDWR|os.O_CREATE, keyMode)
@@ -62,7 +62,7 @@ func openStore(ctx context.Context, dir string, env env) (*store, error) {
 		return nil, errors.Join(err, lock.Close())
 	}
 	s := &store{dir: dir, env: env, lock: lock}
-	return s, s.sweep()
+	return s, s.removeTempFiles()
 }
 
 // flock locks a file, and logs if it has to wait for another process.
@@ -76,15 +76,16 @@ func flock(ctx context.Context, file *os.File, timeout time.Duration) error {
 	return err
 }
 
-// closeDir sees to it that only a directory's owner, this process's user, can reach into it.
-func closeDir(dir string) error {
+// restrictDir checks that the current user owns dir, and restricts it to mode 0700.
+func restrictDir(dir string) error {
 	link, err := os.Lstat(dir)
 	if err != nil {
 		return fmt.Errorf("directory %s cannot be read: %w", dir, cause(err))
 	}
-	// Whoever has made a link could lead us anywhere. Root could do so anyway.
+	// The owner of a symlink can point it at any directory. Links owned by root are allowed, since root has full access
+	// anyway.
 	if stat, ok := link.Sys().(*syscall.Stat_t); ok && link.Mode()&fs.ModeSymlink != 0 && stat.Uid != 0 {
-		if err := own("the link "+dir, link); err != nil {
+		if err := checkOwner("the link "+dir, link); err != nil {
 			return err
 		}
 	}
@@ -92,7 +93,7 @@ func closeDir(dir string) error {
 	if err != nil {
 		return fmt.Errorf("directory %s cannot be read: %w", dir, cause(err))
 	}
-	if err := own("directory "+dir, info); err != nil {
+	if err := checkOwner("directory "+dir, info); err != nil {
 		return err
 	}
 	if mode := info.Mode().Perm(); mode&^dirMode != 0 {
@@ -103,8 +104,9 @@ func closeDir(dir string) error {
 	return nil
 }
 
-// own returns an error about what belongs to another user, who could have put a CA there and signed whatever they like.
-func own(what string, info fs.FileInfo) error {
+// checkOwner returns an error if a file belongs to another user, who could have planted a CA and issued any certificate with
+// it.
+func checkOwner(what string, info fs.FileInfo) error {
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok && int(stat.Uid) != os.Geteuid() {
 		return fmt.Errorf("%s belongs to user %d, but this process runs as user %d: run it as that user, or change the owner",
 			what, stat.Uid, os.Geteuid())
@@ -112,9 +114,9 @@ func own(what string, info fs.FileInfo) error {
 	return nil
 }
 
-// ownFile returns an error about a file that another user has put there, or that is elsewhere, where another user may change
-// it. One that is not there is all right.
-func ownFile(path string) error {
+// checkFileOwner returns an error if path belongs to another user, or is not a regular file: another user might control a
+// symlink's target. A missing file is not an error.
+func checkFileOwner(path string) error {
 	info, err := os.Lstat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -124,23 +126,23 @@ func ownFile(path string) error {
 	case !info.Mode().IsRegular():
 		return fmt.Errorf("%s is not a regular file: replace it with the file itself", path)
 	}
-	return own(path, info)
+	return checkOwner(path, info)
 }
 
-// sweep removes what a write left whose process was killed.
-func (s *store) sweep() error {
-	if err := sweep(s.dir, tempPrefix); err != nil {
+// removeTempFiles removes the temporary files of interrupted writes.
+func (s *store) removeTempFiles() error {
+	if err := removeTempFiles(s.dir, tempPrefix); err != nil {
 		return errors.Join(fmt.Errorf("directory %s cannot be read: %w", s.dir, cause(err)), s.close())
 	}
 	return nil
 }
 
-// sweep removes the files of a directory whose names begin with prefix.
-func sweep(dir, prefix string) error {
+// removeTempFiles removes the files of a directory whose names begin with prefix.
+func removeTempFiles(dir, prefix string) error {
 	entries, err := os.ReadDir(dir)
 	for _, entry := range entries {
 		if strings.HasPrefix(entry.Name(), prefix) {
-			_ = os.Remove(filepath.Join(dir, entry.Name())) // it does no harm
+			_ = os.Remove(filepath.Join(dir, entry.Name())) // best effort
 		}
 	}
 	return err
@@ -148,16 +150,16 @@ func sweep(dir, prefix string) error {
 
 func (s *store) close() error { return s.lock.Close() }
 
-// tellExposed logs which private keys others could have read.
-func (s *store) tellExposed(ctx context.Context) {
+// logExposedKeys logs the private key files that other users could have read.
+func (s *store) logExposedKeys(ctx context.Context) {
 	if len(s.exposed) > 0 {
 		klog.FromContext(ctx).Error(nil, "Restricted private keys that other users could access; if they may have leaked, remove them and their certificates to regenerate them",
 			"files", s.exposed)
 	}
 }
 
-// load reads a certificate and its key. What is not there is nil in the result, which always has the paths; a certificate
-// without its key, and a pair that does not match, are errors.
+// load reads a certificate and its key. The result always has the paths, and nil fields for a missing file. A
+// certificate without its key and a mismatched pair are errors.
 func (s *store) load(name string) (pair, error) {
 	found := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
 	var err error
@@ -177,7 +179,7 @@ func (s *store) load(name string) (pair, error) {
 				return pair{}, fmt.Errorf("%s: %w", found.keyFile, err)
 			}
 		}
-		if err := s.closeKey(found.keyFile); err != nil {
+		if err := s.restrictKey(found.keyFile); err != nil {
 			return pair{}, err
 		}
 	}
@@ -211,8 +213,8 @@ func (s *store) load(name string) (pair, error) {
 	return found, nil
 }
 
-// closeKey sees to it that only its owner can read a private key.
-func (s *store) closeKey(path string) error {
+// restrictKey restricts a private key file to mode 0600, and records it in exposed if it was more permissive.
+func (s *store) restrictKey(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && info.Mode().Perm()&^keyMode != 0 {
 		s.exposed = append(s.exposed, path)
@@ -224,7 +226,7 @@ func (s *store) closeKey(path string) error {
 	return nil
 }
 
-// readFile reads a file; the content of one that is not there is nil, that of an empty one is not.
+// readFile returns nil for a missing file, and an empty non-nil slice for an empty file.
 func readFile(path string) ([]byte, error) {
 	content, err := userfile.Read(path)
 	switch {
@@ -282,7 +284,7 @@ func syncDir(dir string) error {
 	return errors.Join(file.Sync(), file.Close())
 }
 
-// cause strips the operation and paths that the sentence around it has already.
+// cause strips the operation and paths from err, because the caller's message already has them.
 func cause(err error) error {
 	var pathErr *fs.PathError
 	var linkErr *os.LinkError

@@ -16,7 +16,7 @@ import (
 func TestUserProvidedCA(t *testing.T) {
 	t.Parallel()
 	newCA := func(name string, parent *KeyPair) KeyPair {
-		ca, err := Terms{Name: name, NotAfter: time.Now().Add(time.Hour)}.issue(parent, &x509.Certificate{IsCA: true})
+		ca, err := CertificateConfig{Name: name, NotAfter: time.Now().Add(time.Hour)}.issue(parent, &x509.Certificate{IsCA: true})
 		if err != nil {
 			t.Fatal(err)
 		}

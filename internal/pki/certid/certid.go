@@ -37,7 +37,7 @@ func Serial(number *big.Int) string {
 	return digits[:min(len(digits), MaxSerialDigits)]
 }
 
-// IsSerial reports whether Serial can return text.
+// IsSerial reports whether text has the format that Serial returns.
 func IsSerial(text string) bool {
 	return len(text) <= MaxSerialDigits && serialPattern.MatchString(text)
 }
@@ -51,7 +51,7 @@ func Hash(content []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// IsRecordName reports whether the first certificate with a serial number is recorded under that number alone.
+// IsRecordName reports whether a serial number is long enough to be the name of an IssuedCertificate on its own.
 func IsRecordName(serial string) bool { return len(serial) >= minUniqueDigits }
 
 // RecordNames returns the names that a certificate's IssuedCertificate can have, in order of preference.

@@ -4,20 +4,18 @@
 package podsigner
 
 import (
-	"context"
 	"errors"
 	"os"
 	"regexp"
 	"testing"
-	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/component-base/metrics/legacyregistry"
 	"k8s.io/component-base/metrics/testutil"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -26,12 +24,11 @@ func TestListErrorsAreCounted(t *testing.T) {
 	host.PrependReactor("list", "*", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, errors.New("forbidden") })
 	attempts().Reset()
 	go signRequests(t.Context(), host, signer)
-	if err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+	require.Until(t, "the error to be counted", func() bool {
 		count, err := testutil.GetCounterMetricValue(attempts().WithLabelValues(signer.Name(), resultError))
-		return count > 0, err
-	}); err != nil {
-		t.Errorf("waiting for the error to be counted: %v", err)
-	}
+		require.NoError(t, err)
+		return count > 0
+	})
 }
 
 func TestAlertSelectsAnExportedSeries(t *testing.T) {

@@ -44,10 +44,10 @@ type Controller struct {
 	Roots func(authority string) []*x509.Certificate
 }
 
-// Run serves until ctx is done. Without pod signers it sends no request, and so needs no permission.
+// Run signs requests until ctx is done. Without pod signers it makes no API calls, and so needs no permissions.
 func (c Controller) Run(ctx context.Context) {
 	for ctx.Err() == nil {
-		// Starting over after a reload ensures that a CA never signs before it is published.
+		// Restarting all signers after a reload ensures that a CA never signs before it is published.
 		configCtx, cancel := context.WithCancel(ctx)
 		var wg sync.WaitGroup
 		for _, signer := range c.Signers().PodSigners() {

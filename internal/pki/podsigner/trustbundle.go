@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// republishPeriod is how long an edited or deleted ClusterTrustBundle can stay that way.
+// republishPeriod is the longest time until an edited or deleted ClusterTrustBundle is restored.
 const republishPeriod = time.Minute
 
 // bundleName includes the authority, so that a signer's previous CA stays trusted until its bundle is deleted.

@@ -13,14 +13,14 @@ import (
 	"unicode/utf8"
 )
 
-// Values of Attribute.Type that have rules of their own.
+// Values of Attribute.Type that need special handling.
 const (
 	CommonName   = "CN"
 	SerialNumber = "serialNumber"
 	EmailAddress = "emailAddress"
 )
 
-// attributeType has the syntax of an attribute (RFC 5280, appendix A.1, and X.520).
+// attributeType describes the syntax of an attribute (RFC 5280, appendix A.1, and X.520).
 type attributeType struct {
 	name, oid string
 	maxLength int // in characters; 0 if unbounded

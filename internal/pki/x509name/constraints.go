@@ -103,7 +103,8 @@ func (c *Constraints) check(name SAN) error {
 	return nil
 }
 
-// matcher returns a function that reports whether name is in a subtree of its type, or nil if clients do not agree on that.
+// matcher returns a function that reports whether name is within a constraint of its type. It returns nil if TLS
+// clients differ in how they match the name.
 func matcher(name SAN) func(base SAN) bool {
 	switch name.Type {
 	case DirectoryName:

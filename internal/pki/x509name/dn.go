@@ -80,7 +80,8 @@ func (dn DN) Values() map[string][]string {
 	return values
 }
 
-// Filter calls keep for each attribute in order, and returns the name without the rejected attributes, and those attributes.
+// Filter calls keep for each attribute in order. It returns the name with only the accepted attributes, and the
+// rejected attributes.
 func (dn DN) Filter(keep func(Attribute) bool) (kept DN, dropped []Attribute) {
 	for _, rdn := range dn {
 		var remaining RDN

@@ -21,7 +21,8 @@ import (
 	"k8s.io/client-go/util/cert"
 )
 
-// apiService is what matters of one that exists. version is empty if it could not be read.
+// apiService holds the fields of an existing APIService. version is its resourceVersion, or empty if it could not be
+// read.
 type apiService struct {
 	name, version string
 	bundle        []byte
@@ -39,24 +40,24 @@ func (c *Controller) apiServices() dynamic.ResourceInterface {
 	return c.config.Dynamic.Resource(schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"})
 }
 
-// look reads the APIServices. What is wrong with one is told, and is no reason not to serve.
-func (c *Controller) look(ctx context.Context) []apiService {
+// getAPIServices reads the APIServices. Problems are logged rather than returned, because they must not prevent serving.
+func (c *Controller) getAPIServices(ctx context.Context) []apiService {
 	var out []apiService
 	for _, name := range c.config.APIServices {
 		object, err := c.apiServices().Get(ctx, name, metav1.GetOptions{})
 		switch {
 		case apierrors.IsNotFound(err):
-			c.tellOf(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
+			c.reportAPIService(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
 		case apierrors.IsForbidden(err) && slices.Contains(c.config.Optional, name):
-			c.tell(ctx, "APIService "+name, fmt.Errorf("clients cannot reach this API group: apply this release's manifests: %w", err))
+			c.report(ctx, "APIService "+name, fmt.Errorf("clients cannot reach this API group: apply this release's manifests: %w", err))
 		case err != nil:
-			c.tellOf(ctx, name, err)
+			c.reportAPIService(ctx, name, err)
 			out = append(out, apiService{name: name})
-		case !c.leadsHere(object):
-			c.tellOf(ctx, name, errors.New("spec.service does not refer to this server's Service: kube-apiserver routes requests elsewhere, and the caBundle is not updated"))
+		case !c.refersToService(object):
+			c.reportAPIService(ctx, name, errors.New("spec.service does not refer to this server's Service: kube-apiserver routes requests elsewhere, and the caBundle is not updated"))
 		default:
 			encoded, _, _ := unstructured.NestedString(object.Object, "spec", "caBundle")
-			// What kube-apiserver has accepted is base64.
+			// kube-apiserver has already validated the base64 encoding.
 			bundle, _ := base64.StdEncoding.DecodeString(encoded)
 			out = append(out, apiService{name: name, version: object.GetResourceVersion(), bundle: bundle})
 		}
@@ -64,15 +65,15 @@ func (c *Controller) look(ctx context.Context) []apiService {
 	return out
 }
 
-// leadsHere tells whether an APIService names our Service. It names none where kube-apiserver serves the group itself.
-func (c *Controller) leadsHere(object *unstructured.Unstructured) bool {
-	// What isn't there is "".
+// refersToService reports whether an APIService refers to this server's Service. spec.service is empty if kube-apiserver
+// serves the group itself.
+func (c *Controller) refersToService(object *unstructured.Unstructured) bool {
 	namespace, _, _ := unstructured.NestedString(object.Object, "spec", "service", "namespace")
 	name, _, _ := unstructured.NestedString(object.Object, "spec", "service", "name")
 	return namespace == c.config.Namespace && name == c.config.Service
 }
 
-// publish writes the caBundle of the APIServices that have another.
+// publish updates the caBundle of each APIService that does not have the current CAs.
 func (c *Controller) publish(ctx context.Context, services []apiService) error {
 	bundle := c.state.Bundle()
 	for _, service := range services {
@@ -87,24 +88,25 @@ func (c *Controller) publish(ctx context.Context, services []apiService) error {
 			if err != nil {
 				return err
 			}
-			_, err = c.apiServices().Patch(ctx, service.name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: manager})
+			_, err = c.apiServices().Patch(ctx, service.name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager})
 			if apierrors.IsConflict(err) {
-				return fmt.Errorf("writing the caBundle of the APIService %s: %w: %w", service.name, errOvertaken, err)
+				return fmt.Errorf("writing the caBundle of the APIService %s: %w: %w", service.name, errConflict, err)
 			}
 			if err != nil {
-				c.tellOf(ctx, service.name, err)
+				c.reportAPIService(ctx, service.name, err)
 				continue
 			}
 		}
-		c.tellOf(ctx, service.name, nil)
+		c.reportAPIService(ctx, service.name, nil)
 	}
 	return nil
 }
 
-// certificatesIn returns what a bundle holds, in whatever order: replicas with another Secret have another one.
+// certificatesIn returns the certificates of a bundle as a set, because replicas that use another Secret write them in
+// a different order.
 func certificatesIn(bundle []byte) sets.Set[string] {
 	found := sets.New[string]()
-	// A damaged bundle holds nothing.
+	// An invalid bundle is treated as empty.
 	certificates, _ := cert.ParseCertsPEM(bundle)
 	for _, certificate := range certificates {
 		found.Insert(string(certificate.Raw))
@@ -112,9 +114,9 @@ func certificatesIn(bundle []byte) sets.Set[string] {
 	return found
 }
 
-func (c *Controller) tellOf(ctx context.Context, service string, err error) {
+func (c *Controller) reportAPIService(ctx context.Context, service string, err error) {
 	if apierrors.IsForbidden(err) {
 		err = fmt.Errorf("cannot update caBundle: grant get and patch on the APIService: %w", err)
 	}
-	c.tell(ctx, "APIService "+service, err)
+	c.report(ctx, "APIService "+service, err)
 }

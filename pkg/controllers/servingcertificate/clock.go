@@ -11,18 +11,20 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// tolerance is by how much kube-apiserver's clock may seem to differ from what is known of it: an answer takes its time, and tells whole seconds.
-const tolerance = time.Minute
+// clockTolerance is the largest difference from kube-apiserver's clock that is ignored. The Date header is imprecise: it has
+// whole seconds, and the response takes time to arrive.
+const clockTolerance = time.Minute
 
-// ClusterClock tells the time of kube-apiserver, which certificates are valid by, to a minute. Were a replica to go by a clock that is months
-// ahead, it would replace the certificates of the others for ever, and they its own. Before the first answer it tells that of this machine.
+// ClusterClock follows kube-apiserver's clock to within a minute, because kube-apiserver is the client that validates
+// the certificates. Without it, a replica whose clock is months ahead and the other replicas would replace each other's
+// certificates forever. Until the first response arrives, it returns the local time.
 type ClusterClock struct {
 	clock.Clock
 	// ahead is how far kube-apiserver's clock is ahead of this machine's, in nanoseconds.
 	ahead atomic.Int64
 }
 
-// NewClusterClock returns a clock that knows only that of this machine yet. Wrap tells it the time.
+// NewClusterClock returns a clock that starts at the local time. Use Wrap to synchronize it with kube-apiserver.
 func NewClusterClock(machine clock.Clock) *ClusterClock { return &ClusterClock{Clock: machine} }
 
 // Now implements clock.PassiveClock.
@@ -31,26 +33,26 @@ func (c *ClusterClock) Now() time.Time { return c.Clock.Now().Add(time.Duration(
 // Since implements clock.PassiveClock.
 func (c *ClusterClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
-// Wrap is for the rest.Config of a client: what kube-apiserver answers it has its time.
+// Wrap is a transport wrapper for a rest.Config. It synchronizes the clock with the Date header of each response.
 func (c *ClusterClock) Wrap(next http.RoundTripper) http.RoundTripper {
-	return &dated{next: next, clock: c}
+	return &dateRoundTripper{next: next, clock: c}
 }
 
-// dated reads the time in answers.
-type dated struct {
+// dateRoundTripper updates a ClusterClock from the Date header of responses.
+type dateRoundTripper struct {
 	next  http.RoundTripper
 	clock *ClusterClock
 }
 
 // RoundTrip implements http.RoundTripper.
-func (d *dated) RoundTrip(r *http.Request) (*http.Response, error) {
+func (d *dateRoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := d.next.RoundTrip(r)
 	if err != nil {
 		return nil, err
 	}
 	if date, err := http.ParseTime(response.Header.Get("Date")); err == nil {
-		// What is known stays while it's good enough: the clock would jump by a second with each answer.
-		if differs := date.Sub(d.clock.Now()); differs.Abs() > tolerance {
+		// Ignore small differences, or the clock would jump by up to a second with each response.
+		if differs := date.Sub(d.clock.Now()); differs.Abs() > clockTolerance {
 			d.clock.ahead.Store(int64(date.Sub(d.clock.Clock.Now())))
 		}
 	}
@@ -58,4 +60,4 @@ func (d *dated) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // WrappedRoundTripper implements net.RoundTripperWrapper of k8s.io/apimachinery, so that idle connections can be closed.
-func (d *dated) WrappedRoundTripper() http.RoundTripper { return d.next }
+func (d *dateRoundTripper) WrappedRoundTripper() http.RoundTripper { return d.next }

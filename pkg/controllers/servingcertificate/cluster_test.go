@@ -34,11 +34,11 @@ import (
 const (
 	day = 24 * time.Hour
 
-	// patience is for what takes a moment, on a machine that has much else to do.
-	patience = 3 * time.Minute
+	// testTimeout is generous, because the test machine may be overloaded.
+	testTimeout = 3 * time.Minute
 )
 
-// TestOnKubeAPIServer runs the tests that need a real one, each in a namespace of its own.
+// TestOnKubeAPIServer runs the tests that need a real kube-apiserver, each in its own namespace.
 func TestOnKubeAPIServer(t *testing.T) {
 	t.Parallel()
 	assets, err := kube.Assets()
@@ -50,17 +50,17 @@ func TestOnKubeAPIServer(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, cluster.Stop(context.WithoutCancel(t.Context()))) })
 	for name, test := range map[string]func(*testing.T, *installation){
 		"aggregator":  testThroughAggregator,
-		"away":        testAway,
+		"unreachable": testUnreachable,
 		"edited":      testEdited,
-		"elsewhere":   testElsewhere,
+		"elsewhere":   testOtherService,
 		"later":       testAPIServiceLater,
-		"overtaken":   testOvertaken,
+		"conflicts":   testWriteConflicts,
 		"permissions": testPermissions,
 		"optional":    testOptional,
-		"together":    testTogether,
+		"concurrent":  testConcurrentStartup,
 		"two secrets": testTwoSecrets,
 		"wrong clock": testWrongClock,
-		"watched":     testWatched,
+		"watched":     testWatch,
 		"years":       testYears,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -70,33 +70,23 @@ func TestOnKubeAPIServer(t *testing.T) {
 	}
 }
 
-// eventually waits until something is so.
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); !is(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not so after %s: %s", patience, what)
-		}
-	}
-}
-
-// installation is a namespace with a user.
+// installation is a test's namespace, user and controller configuration.
 type installation struct {
 	admin       *kubernetes.Clientset
 	adminConfig *rest.Config
 	apiServices dynamic.ResourceInterface // as administrator
 	user        string
 	clock       *testclock.FakeClock
-	// wrong is the clock of a machine that is ahead by months, mended by what kube-apiserver answers.
-	wrong *ClusterClock
-	// config is for the user, whose way to kube-apiserver is closed while away is set.
-	config Config
-	away   atomic.Bool
+	// skewedClock is a clock that starts months ahead and is corrected by kube-apiserver's responses.
+	skewedClock *ClusterClock
+	// config authenticates as user. Its requests fail while unreachable is set.
+	config      Config
+	unreachable atomic.Bool
 }
 
 func install(t *testing.T, cluster *kube.Cluster, name string) *installation {
 	t.Helper()
-	i := &installation{user: "pinnace-" + name, clock: testclock.NewFakeClock(time.Now()), wrong: NewClusterClock(testclock.NewFakeClock(time.Now().AddDate(0, 5, 0)))}
+	i := &installation{user: "pinnace-" + name, clock: testclock.NewFakeClock(time.Now()), skewedClock: NewClusterClock(testclock.NewFakeClock(time.Now().AddDate(0, 5, 0)))}
 	var err error
 	i.adminConfig, err = cluster.User("admin", "system:masters")
 	require.NoError(t, err)
@@ -109,8 +99,10 @@ func install(t *testing.T, cluster *kube.Cluster, name string) *installation {
 
 	user, err := cluster.User(i.user)
 	require.NoError(t, err)
-	user.Wrap(func(next http.RoundTripper) http.RoundTripper { return road{next: next, closed: &i.away} })
-	user.Wrap(i.wrong.Wrap)
+	user.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return switchableTransport{next: next, closed: &i.unreachable}
+	})
+	user.Wrap(i.skewedClock.Wrap)
 	typed, err := kubernetes.NewForConfig(user)
 	require.NoError(t, err)
 	untyped, err := dynamic.NewForConfig(user)
@@ -123,21 +115,21 @@ func install(t *testing.T, cluster *kube.Cluster, name string) *installation {
 	return i
 }
 
-// road leads to kube-apiserver.
-type road struct {
+// switchableTransport fails all requests while closed is set.
+type switchableTransport struct {
 	next   http.RoundTripper
 	closed *atomic.Bool
 }
 
 // RoundTrip implements http.RoundTripper.
-func (r road) RoundTrip(request *http.Request) (*http.Response, error) {
+func (r switchableTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if r.closed.Load() {
-		return nil, errors.New("the road is closed")
+		return nil, errors.New("simulated outage")
 	}
 	return r.next.RoundTrip(request)
 }
 
-// allowSecret and allowAPIServices grant what the package comment asks for, and nothing more.
+// allowSecret and allowAPIServices grant exactly the permissions that the package comment lists.
 func (i *installation) allowSecret(t *testing.T) {
 	t.Helper()
 	role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "pinnace"}, Rules: []rbacv1.PolicyRule{{
@@ -150,7 +142,7 @@ func (i *installation) allowSecret(t *testing.T) {
 		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: i.user}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
-	eventually(t, "the user may get the Secret", func() bool {
+	require.Until(t, "permission to get the Secret", func() bool {
 		_, err := i.config.Secrets.Secrets(i.config.Namespace).Get(t.Context(), i.config.Name, metav1.GetOptions{})
 		return apierrors.IsNotFound(err)
 	})
@@ -168,7 +160,7 @@ func (i *installation) allowAPIServices(t *testing.T) {
 		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: i.user}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
-	eventually(t, "the user may get the APIService", func() bool {
+	require.Until(t, "permission to get the APIService", func() bool {
 		_, err := (&Controller{config: i.config}).apiServices().Get(t.Context(), i.config.APIServices[0], metav1.GetOptions{})
 		return err == nil || apierrors.IsNotFound(err)
 	})
@@ -187,23 +179,23 @@ func (i *installation) register(t *testing.T, port int) {
 	require.NoError(t, err)
 }
 
-// testWrongClock starts a replica whose machine is ahead by months. It changes nothing, and so the others don't either.
+// testWrongClock checks that a replica whose clock is months ahead does not change the Secret.
 func testWrongClock(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
 	i.start(t)
 	before := i.secret(t).ResourceVersion
-	i.config.Clock = i.wrong
+	i.config.Clock = i.skewedClock
 	i.start(t)
 	if after := i.secret(t).ResourceVersion; after != before {
-		t.Error("it has changed the Secret")
+		t.Error("the replica with the wrong clock changed the Secret")
 	}
-	if differs := time.Until(i.wrong.Now()); differs.Abs() > 2*tolerance {
-		t.Errorf("its clock differs by %s from kube-apiserver's", differs)
+	if differs := time.Until(i.skewedClock.Now()); differs.Abs() > 2*clockTolerance {
+		t.Errorf("the corrected clock differs by %s from kube-apiserver's", differs)
 	}
 }
 
-// caBundle is what kube-apiserver has been told to trust.
+// caBundle returns the APIService's spec.caBundle.
 func (i *installation) caBundle(t *testing.T) string {
 	t.Helper()
 	object, err := i.apiServices.Get(t.Context(), i.config.APIServices[0], metav1.GetOptions{})
@@ -234,7 +226,7 @@ func (i *installation) deleteSecret(t *testing.T) {
 	require.NoError(t, i.admin.CoreV1().Secrets(i.config.Namespace).Delete(t.Context(), i.config.Name, metav1.DeleteOptions{}))
 }
 
-// start is New with a metric of its own.
+// start is like New, but does not use the global metric.
 func (i *installation) start(t *testing.T) *Controller {
 	t.Helper()
 	c, err := newController(i.config, expiry.New())
@@ -243,11 +235,11 @@ func (i *installation) start(t *testing.T) *Controller {
 	return c
 }
 
-// serve serves with the library until the test ends.
+// serve serves handler with k8s.io/apiserver until the test ends.
 func serve(t *testing.T, c *Controller, listener net.Listener, handler http.Handler) {
 	t.Helper()
 	info := &genericapiserver.SecureServingInfo{Listener: listener, Cert: c, DisableHTTP2: true}
-	stopped, _, err := info.Serve(handler, patience, t.Context().Done())
+	stopped, _, err := info.Serve(handler, testTimeout, t.Context().Done())
 	require.NoError(t, err)
 	t.Cleanup(func() { <-stopped })
 }

@@ -38,48 +38,47 @@ import (
 )
 
 const (
-	// period is how often a replica looks at the Secret and the APIServices even if nobody has changed them, retryPeriod how often
-	// while something is wrong with them.
-	period      = time.Minute
-	retryPeriod = 5 * time.Second
+	// resyncPeriod is the interval between reconciliations when no watch event arrives. retryPeriod replaces it after an error.
+	resyncPeriod = time.Minute
+	retryPeriod  = 5 * time.Second
 
-	// roundTimeout ends a look at a kube-apiserver that doesn't answer, startTimeout the wait for one.
-	roundTimeout = 30 * time.Second
-	startTimeout = time.Minute
+	// reconcileTimeout limits one reconciliation. startTimeout limits how long New waits for kube-apiserver.
+	reconcileTimeout = 30 * time.Second
+	startTimeout     = time.Minute
 
-	// attempts are how often a round begins anew at once because another replica was faster.
-	attempts = 10
+	// maxConflictRetries limits the immediate retries after a conflict with another replica.
+	maxConflictRetries = 10
 
-	// manager owns the fields that are written.
-	manager = "pinnace"
+	fieldManager = "pinnace"
 )
 
-// errOvertaken means that something has changed since it was read.
-var errOvertaken = errors.New("modified concurrently")
+// errConflict means that the Secret or an APIService has changed since it was read.
+var errConflict = errors.New("modified concurrently")
 
-// Config says what is kept.
+// Config configures a Controller.
 type Config struct {
 	// Secrets and Dynamic are clients of kube-apiserver. Required.
 	Secrets corev1client.SecretsGetter
 	Dynamic dynamic.Interface
 
-	// Namespace and Name are those of the Secret. Required.
+	// Namespace and Name identify the Secret. Required.
 	Namespace, Name string
 
-	// ServingNames are the DNS names and IP addresses that the certificate is for. kube-apiserver asks for <service>.<namespace>.svc. Required.
+	// ServingNames are the certificate's DNS names and IP addresses. kube-apiserver expects <service>.<namespace>.svc.
+	// Required.
 	ServingNames []string
 
-	// Service is the name of the one, in Namespace, by which kube-apiserver comes here. Required.
+	// Service is the name of the Service in Namespace through which kube-apiserver reaches this server. Required.
 	Service string
 
-	// APIServices are the names of those whose caBundle is written, as long as they lead to Service. One that doesn't exist gets it
-	// when it does.
+	// APIServices names the APIServices whose caBundle is injected, provided that they refer to Service. One that does not
+	// exist yet gets its caBundle once it is created.
 	APIServices []string
-	// Optional names those of APIServices that an installation's RBAC rules may not cover yet. One that the server may not
-	// read counts as absent, so it does not hold up a rotation.
+	// Optional lists the entries of APIServices that an installation's RBAC rules may not cover yet. If reading one is
+	// forbidden, it is treated as absent, so that it does not block a rotation.
 	Optional []string
 
-	// Clock tells the time of certificates, and when to look again. Default: the real one.
+	// Clock is used for certificate validity and for the resync timer. It defaults to the real clock.
 	Clock clock.Clock
 }
 
@@ -96,28 +95,28 @@ func (c Config) validate() error {
 	return errors.Join(errs...)
 }
 
-// Controller keeps the certificate and provides it to the library.
+// Controller rotates the serving certificate and provides it to k8s.io/apiserver.
 type Controller struct {
 	config  Config
 	secrets corev1client.SecretInterface
 	expiry  expiry.Gauge
 
-	// state is what was last seen in the Secret, and told what is wrong at the moment, by what it is wrong with. New uses them,
-	// then Run.
-	state rotation.State
-	told  map[string]string
+	// state is the last known content of the Secret. lastErrors holds the last logged error for each object. Only New, and
+	// then Run, use them, so they need no lock.
+	state      rotation.State
+	lastErrors map[string]string
 
-	// lock guards what the library asks for.
+	// lock guards the fields below, which k8s.io/apiserver reads concurrently.
 	lock      sync.Mutex
 	cert, key []byte
 	listeners []dynamiccertificates.Listener
 }
 
-// New returns when there is a certificate to show, be it one that should be replaced and can't be at the moment. It waits a
-// minute at most for a kube-apiserver that can't be reached, and not at all when waiting is no help: its error tells what is
-// missing. Run keeps the certificate from then on.
+// New returns as soon as there is an unexpired certificate to serve, even if its renewal is due and failing. It retries
+// for up to a minute while kube-apiserver is unavailable, and fails immediately on a permanent error, such as a missing
+// permission. Call Run to keep the certificate up to date.
 func New(ctx context.Context, config Config) (*Controller, error) {
-	c, err := newController(config, expiry.Shown())
+	c, err := newController(config, expiry.Registered())
 	if err != nil {
 		return nil, err
 	}
@@ -127,14 +126,14 @@ func New(ctx context.Context, config Config) (*Controller, error) {
 	return c, nil
 }
 
-func newController(config Config, shown expiry.Gauge) (*Controller, error) {
+func newController(config Config, gauge expiry.Gauge) (*Controller, error) {
 	if err := config.validate(); err != nil {
 		return nil, fmt.Errorf("serving certificate: %w", err)
 	}
 	if config.Clock == nil {
 		config.Clock = clock.RealClock{}
 	}
-	return &Controller{config: config, secrets: config.Secrets.Secrets(config.Namespace), expiry: shown, told: map[string]string{}}, nil
+	return &Controller{config: config, secrets: config.Secrets.Secrets(config.Namespace), expiry: gauge, lastErrors: map[string]string{}}, nil
 }
 
 func (c *Controller) start(ctx context.Context) error {
@@ -142,16 +141,16 @@ func (c *Controller) start(ctx context.Context) error {
 	defer cancel()
 	var err error
 	for {
-		// An attempt that ctx interrupted says nothing about why the earlier ones failed.
-		if result := c.round(ctx); err == nil || !interrupted(ctx, result) {
+		// If ctx interrupted this attempt, keep the previous error, which has the real cause.
+		if result := c.reconcile(ctx); err == nil || !interrupted(ctx, result) {
 			err = result
 		}
 		certificate := c.state.Serving.Certificate
 		usable := certificate != nil && c.config.Clock.Now().Before(certificate.NotAfter)
-		if !usable && lasting(err) {
+		if !usable && isPermanent(err) {
 			return err
 		}
-		c.tell(ctx, c.Name(), err)
+		c.report(ctx, c.Name(), err)
 		if usable {
 			return nil
 		}
@@ -168,30 +167,33 @@ func interrupted(ctx context.Context, err error) bool {
 	return err != nil && (ctx.Err() != nil || !time.Now().Before(deadline))
 }
 
-// lasting tells whether an error is more than a kube-apiserver that is away or busy.
-func lasting(err error) bool {
+// isPermanent reports whether retrying cannot fix err. An unavailable or overloaded kube-apiserver, and conflicts, are
+// temporary.
+func isPermanent(err error) bool {
 	var status apierrors.APIStatus
 	if errors.As(err, &status) {
 		code := status.Status().Code
-		return code < http.StatusInternalServerError && code != http.StatusTooManyRequests && !errors.Is(err, errOvertaken)
+		return code < http.StatusInternalServerError && code != http.StatusTooManyRequests && !errors.Is(err, errConflict)
 	}
 	var unreachable *url.Error
 	return !errors.As(err, &unreachable) && !errors.Is(err, context.DeadlineExceeded)
 }
 
-// Run looks every minute, and when somebody changes the Secret or an APIService, whether all is as it should be, until ctx ends.
-// While something is wrong, which is logged once, the server goes on with the certificate that it has.
+// Run reconciles every minute, and whenever the Secret or an APIService changes, until ctx is done. Each error is
+// logged once, and the server keeps serving its current certificate.
 func (c *Controller) Run(ctx context.Context) {
 	changed := make(chan struct{}, 1)
 	var watching sync.WaitGroup
 	defer watching.Wait()
-	watching.Go(func() { watched{name: c.config.Name, open: c.secrets.Watch, restored: true}.run(ctx, changed) })
+	watching.Go(func() {
+		objectWatch{name: c.config.Name, open: c.secrets.Watch, notifyOnDelete: true}.run(ctx, changed)
+	})
 	for _, name := range c.config.APIServices {
-		watching.Go(func() { watched{name: name, open: c.apiServices().Watch}.run(ctx, changed) })
+		watching.Go(func() { objectWatch{name: name, open: c.apiServices().Watch}.run(ctx, changed) })
 	}
 	for {
-		wait := period
-		if len(c.told) > 0 {
+		wait := resyncPeriod
+		if len(c.lastErrors) > 0 {
 			wait = retryPeriod
 		}
 		timer := c.config.Clock.NewTimer(wait)
@@ -203,44 +205,44 @@ func (c *Controller) Run(ctx context.Context) {
 			timer.Stop()
 		case <-timer.C():
 		}
-		c.tell(ctx, c.Name(), c.round(ctx))
+		c.report(ctx, c.Name(), c.reconcile(ctx))
 	}
 }
 
-// tell logs what is wrong with something, once as long as it stays the same, and that nothing is any more.
-func (c *Controller) tell(ctx context.Context, about string, err error) {
+// report logs an object's error unless it is the same as the previous one. It also logs when the error clears.
+func (c *Controller) report(ctx context.Context, about string, err error) {
 	logger := klog.FromContext(ctx)
-	switch before, told := c.told[about]; {
-	case err == nil && told:
-		delete(c.told, about)
+	switch before, failed := c.lastErrors[about]; {
+	case err == nil && failed:
+		delete(c.lastErrors, about)
 		logger.Info("Serving certificate reconciliation recovered", "about", about)
 	case err != nil && before != err.Error() && ctx.Err() == nil:
-		c.told[about] = err.Error()
+		c.lastErrors[about] = err.Error()
 		logger.Error(err, "Failed to reconcile the serving certificate; retrying", "about", about)
 	}
 }
 
-// round brings Secret, APIServices and the certificate that is shown to what they should be.
-func (c *Controller) round(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, roundTimeout)
+// reconcile updates the Secret, the APIServices and the certificate being served.
+func (c *Controller) reconcile(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, reconcileTimeout)
 	defer cancel()
 	var err error
-	for range attempts {
-		// In this order: an APIService that another replica changes after we have looked is not changed back by what we know of
-		// the Secret.
-		services := c.look(ctx)
-		if err = c.keep(ctx, services); err == nil {
+	for range maxConflictRetries {
+		// Read the APIServices before the Secret. If another replica updates one in between, the patch conflicts instead of
+		// reverting it to an outdated caBundle.
+		services := c.getAPIServices(ctx)
+		if err = c.reconcileSecret(ctx, services); err == nil {
 			err = c.publish(ctx, services)
 		}
-		if !errors.Is(err, errOvertaken) {
+		if !errors.Is(err, errConflict) {
 			return err
 		}
 	}
 	return err
 }
 
-// keep reads the Secret, writes what should be in it, and shows its certificate.
-func (c *Controller) keep(ctx context.Context, services []apiService) error {
+// reconcileSecret reads the Secret, updates it if necessary, and starts serving its certificate.
+func (c *Controller) reconcileSecret(ctx context.Context, services []apiService) error {
 	secret, err := c.secrets.Get(ctx, c.config.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		secret, err = c.create(ctx)
@@ -256,10 +258,10 @@ func (c *Controller) keep(ctx context.Context, services []apiService) error {
 	if lost {
 		state = c.state
 	} else {
-		// It may be good for a while, even if the next one can't be written.
+		// Serve the stored certificate now, because it may remain valid even if writing its replacement fails.
 		c.use(state)
 	}
-	state, changes, err := state.Next(rotation.Situation{Now: c.config.Clock.Now(), Names: c.config.ServingNames, Trusted: bundles(services), Lost: lost})
+	state, changes, err := state.Next(rotation.Inputs{Now: c.config.Clock.Now(), Names: c.config.ServingNames, Trusted: bundles(services), Lost: lost})
 	if err != nil {
 		return fmt.Errorf("the Secret %s: %w", c.Name(), err)
 	}
@@ -277,14 +279,15 @@ func (c *Controller) keep(ctx context.Context, services []apiService) error {
 	return nil
 }
 
-// create makes an empty Secret, which any replica may fill. It applies it: permission to do that can be limited to a name.
+// create creates an empty Secret, which any replica may fill. It uses server-side apply because RBAC can limit that,
+// unlike a POST, to one name.
 func (c *Controller) create(ctx context.Context) (*corev1.Secret, error) {
-	// A Secret of this type must have both.
+	// A Secret of type kubernetes.io/tls must have both keys.
 	empty := map[string][]byte{corev1.TLSCertKey: {}, corev1.TLSPrivateKeyKey: {}}
 	secret, err := c.secrets.Apply(ctx, applycorev1.Secret(c.config.Name, c.config.Namespace).WithType(corev1.SecretTypeTLS).WithData(empty),
-		metav1.ApplyOptions{FieldManager: manager})
+		metav1.ApplyOptions{FieldManager: fieldManager})
 	if apierrors.IsConflict(err) {
-		return nil, fmt.Errorf("%w: %w", errOvertaken, err)
+		return nil, fmt.Errorf("%w: %w", errConflict, err)
 	}
 	return secret, err
 }
@@ -294,9 +297,9 @@ func (c *Controller) write(ctx context.Context, secret *corev1.Secret, state rot
 		secret.Data = map[string][]byte{}
 	}
 	state.Store(secret.Data)
-	_, err := c.secrets.Update(ctx, secret, metav1.UpdateOptions{FieldManager: manager})
+	_, err := c.secrets.Update(ctx, secret, metav1.UpdateOptions{FieldManager: fieldManager})
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		return fmt.Errorf("%w: %w", errOvertaken, err)
+		return fmt.Errorf("%w: %w", errConflict, err)
 	}
 	return err
 }

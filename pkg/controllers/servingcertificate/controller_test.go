@@ -38,8 +38,8 @@ func TestConfigIsComplete(t *testing.T) {
 	}
 }
 
-// testTogether: replicas that start at once agree on one certificate.
-func testTogether(t *testing.T, i *installation) {
+// testConcurrentStartup checks that replicas that start concurrently agree on one certificate.
+func testConcurrentStartup(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
 	i.register(t, 443)
@@ -61,7 +61,7 @@ func testTogether(t *testing.T, i *installation) {
 	for _, replica := range replicas {
 		cert, key := replica.CurrentCertKeyContent()
 		if !bytes.Equal(cert, state.Serving.CertPEM) || !bytes.Equal(key, state.Serving.KeyPEM) {
-			t.Errorf("a replica shows\n%s\nin the Secret is\n%s", cert, state.Serving.CertPEM)
+			t.Errorf("a replica serves\n%s\nbut the Secret has\n%s", cert, state.Serving.CertPEM)
 		}
 	}
 	if diff := cmp.Diff(string(state.Bundle()), i.caBundle(t)); diff != "" {
@@ -72,7 +72,8 @@ func testTogether(t *testing.T, i *installation) {
 	}
 }
 
-// testTwoSecrets: while replicas are replaced by others with another Secret, kube-apiserver trusts both.
+// testTwoSecrets checks that kube-apiserver trusts both CAs during a rolling update to replicas that use another
+// Secret.
 func testTwoSecrets(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -84,11 +85,11 @@ func testTwoSecrets(t *testing.T, i *installation) {
 	for range 3 {
 		bundle = i.caBundle(t)
 		for _, replica := range replicas {
-			require.NoError(t, replica.round(t.Context()))
+			require.NoError(t, replica.reconcile(t.Context()))
 		}
 	}
 	if after := i.caBundle(t); after != bundle {
-		t.Errorf("the caBundle doesn't come to rest: it was\n%s\nand is\n%s", bundle, after)
+		t.Errorf("the caBundle keeps changing: it was\n%s\nand is\n%s", bundle, after)
 	}
 	for _, state := range []rotation.State{i.stored(t), next.stored(t)} {
 		if !strings.Contains(bundle, string(state.CA.CertPEM)) {
@@ -97,45 +98,45 @@ func testTwoSecrets(t *testing.T, i *installation) {
 	}
 }
 
-// testEdited: what somebody does to the Secret.
+// testEdited covers manual changes to the Secret.
 func testEdited(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	replica := i.start(t)
 	before := i.stored(t)
-	shown, _ := replica.CurrentCertKeyContent()
+	served, _ := replica.CurrentCertKeyContent()
 
-	// One that can't be understood is left as it is, and the replica shows what it has.
+	// An invalid Secret is not overwritten, and the replica keeps serving its certificate.
 	edited := i.secret(t)
 	edited.Data["tls.crt"] = []byte("rubbish")
 	_, err := i.admin.CoreV1().Secrets(edited.Namespace).Update(t.Context(), edited, metav1.UpdateOptions{})
 	require.NoError(t, err)
 	const want = "the Secret edited/pinnace-serving: tls.crt is invalid: "
-	if err := replica.round(t.Context()); err == nil || !strings.HasPrefix(err.Error(), want) {
+	if err := replica.reconcile(t.Context()); err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("error: %v, want %s", err, want)
 	}
 	if _, err := New(t.Context(), i.config); err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("error of a new replica: %v, want %s", err, want)
 	}
-	if got, _ := replica.CurrentCertKeyContent(); !bytes.Equal(got, shown) || string(i.secret(t).Data["tls.crt"]) != "rubbish" {
+	if got, _ := replica.CurrentCertKeyContent(); !bytes.Equal(got, served) || string(i.secret(t).Data["tls.crt"]) != "rubbish" {
 		t.Error("the certificate has changed")
 	}
 
-	// One that is deleted comes back, with a next CA.
+	// A deleted Secret is recreated, with a next CA.
 	i.deleteSecret(t)
-	require.NoError(t, replica.round(t.Context()))
+	require.NoError(t, replica.reconcile(t.Context()))
 	after := i.stored(t)
-	if !after.CA.Certificate.Equal(before.CA.Certificate) || !bytes.Equal(after.Serving.CertPEM, shown) || after.NextCA.Certificate == nil {
-		t.Errorf("after the deletion it is\n%s\nit was\n%s", after.Bundle(), before.Bundle())
+	if !after.CA.Certificate.Equal(before.CA.Certificate) || !bytes.Equal(after.Serving.CertPEM, served) || after.NextCA.Certificate == nil {
+		t.Errorf("want the same CA and certificate plus a next CA; the bundle is\n%s\nand before the deletion was\n%s", after.Bundle(), before.Bundle())
 	}
 
-	// One that can't be written is used as long as it is good.
+	// The certificate in an immutable Secret is used until it expires.
 	edited = i.secret(t)
 	edited.Immutable = ptr.To(true)
 	_, err = i.admin.CoreV1().Secrets(edited.Namespace).Update(t.Context(), edited, metav1.UpdateOptions{})
 	require.NoError(t, err)
 	i.clock.Step(61 * day)
-	if got, _ := i.start(t).CurrentCertKeyContent(); !bytes.Equal(got, shown) {
-		t.Error("a new replica shows another certificate than what is in the Secret")
+	if got, _ := i.start(t).CurrentCertKeyContent(); !bytes.Equal(got, served) {
+		t.Error("a new replica does not serve the Secret's certificate")
 	}
 	i.clock.Step(30 * day)
 	if _, err := New(t.Context(), i.config); err == nil || !strings.Contains(err.Error(), "writing the Secret edited/pinnace-serving: ") {
@@ -143,23 +144,23 @@ func testEdited(t *testing.T, i *installation) {
 	}
 }
 
-// overtaken has something happen before its first write.
-type overtaken struct {
+// racingSecrets calls beforeUpdate before the first Update, to simulate a concurrent writer.
+type racingSecrets struct {
 	corev1client.SecretInterface
-	by func()
+	beforeUpdate func()
 }
 
 // Update implements corev1client.SecretInterface.
-func (o *overtaken) Update(ctx context.Context, secret *corev1.Secret, options metav1.UpdateOptions) (*corev1.Secret, error) {
-	if by := o.by; by != nil {
-		o.by = nil
-		by()
+func (o *racingSecrets) Update(ctx context.Context, secret *corev1.Secret, options metav1.UpdateOptions) (*corev1.Secret, error) {
+	if beforeUpdate := o.beforeUpdate; beforeUpdate != nil {
+		o.beforeUpdate = nil
+		beforeUpdate()
 	}
 	return o.SecretInterface.Update(ctx, secret, options)
 }
 
-// testOvertaken: the other replica is faster, between reading and writing.
-func testOvertaken(t *testing.T, i *installation) {
+// testWriteConflicts has another replica write the Secret between this replica's read and write.
+func testWriteConflicts(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	fast, slow := i.start(t), i.start(t)
 	untouched := slow.secrets
@@ -169,32 +170,32 @@ func testOvertaken(t *testing.T, i *installation) {
 	} {
 		change()
 		happened := false
-		slow.secrets = &overtaken{untouched, func() {
+		slow.secrets = &racingSecrets{untouched, func() {
 			happened = true
-			require.NoError(t, fast.round(t.Context()))
+			require.NoError(t, fast.reconcile(t.Context()))
 		}}
-		require.NoError(t, slow.round(t.Context()))
-		shown, _ := slow.CurrentCertKeyContent()
-		if want, _ := fast.CurrentCertKeyContent(); !happened || !bytes.Equal(shown, want) || !bytes.Equal(i.secret(t).Data["tls.crt"], want) {
-			t.Errorf("%s: the slow one shows\n%s\nthe fast one\n%s", name, shown, want)
+		require.NoError(t, slow.reconcile(t.Context()))
+		served, _ := slow.CurrentCertKeyContent()
+		if want, _ := fast.CurrentCertKeyContent(); !happened || !bytes.Equal(served, want) || !bytes.Equal(i.secret(t).Data["tls.crt"], want) {
+			t.Errorf("%s: the slower replica serves\n%s\nbut the faster one serves\n%s", name, served, want)
 		}
 	}
-	// Deleted in between: it is written again.
+	// A Secret that is deleted between the read and the write is recreated.
 	i.clock.Step(61 * day)
-	slow.secrets = &overtaken{untouched, func() { i.deleteSecret(t) }}
-	require.NoError(t, slow.round(t.Context()))
-	if shown, _ := slow.CurrentCertKeyContent(); !bytes.Equal(i.secret(t).Data["tls.crt"], shown) {
-		t.Error("what is shown is not in the Secret")
+	slow.secrets = &racingSecrets{untouched, func() { i.deleteSecret(t) }}
+	require.NoError(t, slow.reconcile(t.Context()))
+	if served, _ := slow.CurrentCertKeyContent(); !bytes.Equal(i.secret(t).Data["tls.crt"], served) {
+		t.Error("the served certificate is not in the Secret")
 	}
 }
 
-// journal keeps what is logged.
-type journal struct {
+// logRecorder records log lines.
+type logRecorder struct {
 	lock  sync.Mutex
 	lines []string
 }
 
-func (j *journal) context(ctx context.Context) context.Context {
+func (j *logRecorder) context(ctx context.Context) context.Context {
 	return klog.NewContext(ctx, funcr.New(func(_, args string) {
 		j.lock.Lock()
 		defer j.lock.Unlock()
@@ -202,8 +203,8 @@ func (j *journal) context(ctx context.Context) context.Context {
 	}, funcr.Options{}))
 }
 
-// count returns how many lines have all of some words.
-func (j *journal) count(words ...string) int {
+// count returns the number of lines that contain all the given words.
+func (j *logRecorder) count(words ...string) int {
 	j.lock.Lock()
 	defer j.lock.Unlock()
 	n := 0
@@ -215,11 +216,12 @@ func (j *journal) count(words ...string) int {
 	return n
 }
 
-// testAPIServiceLater: there is a certificate without an APIService, which gets its caBundle when it comes.
+// testAPIServiceLater checks that the controller starts without an APIService, and injects the caBundle once one is
+// created.
 func testAPIServiceLater(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
-	var log journal
+	var log logRecorder
 	ctx, cancel := context.WithCancel(log.context(t.Context()))
 	c, err := newController(i.config, expiry.New())
 	require.NoError(t, err)
@@ -230,21 +232,21 @@ func testAPIServiceLater(t *testing.T, i *installation) {
 	defer cancel()
 
 	for range 3 {
-		eventually(t, "it waits", i.clock.HasWaiters)
+		require.Until(t, "Run to start its timer", i.clock.HasWaiters)
 		i.clock.Step(retryPeriod)
 	}
-	eventually(t, "it waits", i.clock.HasWaiters)
+	require.Until(t, "Run to start its timer", i.clock.HasWaiters)
 	if n := log.count("create the APIService", "v1.later.pinnace.example"); n != 1 {
-		t.Errorf("it says %d times what to apply: %q", n, log.lines)
+		t.Errorf("the missing APIService was logged %d times, want once: %q", n, log.lines)
 	}
 	i.register(t, 443)
 	i.clock.Step(retryPeriod)
-	eventually(t, "the APIService has its caBundle", func() bool { return i.caBundle(t) == string(i.stored(t).Bundle()) })
-	eventually(t, "it says that all is well", func() bool { return log.count("reconciliation recovered", "v1.later.pinnace.example") == 1 })
+	require.Until(t, "the caBundle to be injected", func() bool { return i.caBundle(t) == string(i.stored(t).Bundle()) })
+	require.Until(t, "the recovery to be logged", func() bool { return log.count("reconciliation recovered", "v1.later.pinnace.example") == 1 })
 }
 
-// testWatched: what somebody changes is mended while the clock stands still.
-func testWatched(t *testing.T, i *installation) {
+// testWatch checks that watch events trigger a reconciliation. The fake clock never advances, so polling cannot.
+func testWatch(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
 	i.register(t, 443)
@@ -257,9 +259,9 @@ func testWatched(t *testing.T, i *installation) {
 
 	_, err := i.apiServices.Patch(t.Context(), i.config.APIServices[0], types.MergePatchType, []byte(`{"spec":{"caBundle":null}}`), metav1.PatchOptions{})
 	require.NoError(t, err)
-	eventually(t, "the APIService has its caBundle again", func() bool { return i.caBundle(t) == string(i.stored(t).Bundle()) })
+	require.Until(t, "the caBundle to be restored", func() bool { return i.caBundle(t) == string(i.stored(t).Bundle()) })
 	i.deleteSecret(t)
-	eventually(t, "the Secret is there again, and the next CA published", func() bool {
+	require.Until(t, "the Secret to be recreated and the next CA published", func() bool {
 		secret, err := i.admin.CoreV1().Secrets(i.config.Namespace).Get(t.Context(), i.config.Name, metav1.GetOptions{})
 		if err != nil {
 			return false
@@ -270,30 +272,30 @@ func testWatched(t *testing.T, i *installation) {
 	})
 }
 
-// testElsewhere: an APIService that leads to another server is not ours to write.
-func testElsewhere(t *testing.T, i *installation) {
+// testOtherService checks that an APIService that refers to another Service is not modified.
+func testOtherService(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
 	i.register(t, 443)
-	var log journal
+	var log logRecorder
 	config := i.config
 	config.Service = "other"
 	other, err := newController(config, expiry.New())
 	require.NoError(t, err)
 	require.NoError(t, other.start(log.context(t.Context())))
 	if got := i.caBundle(t); got != "" {
-		t.Errorf("its caBundle is written: %s", got)
+		t.Errorf("the caBundle of another Service's APIService was written: %s", got)
 	}
 	if n := log.count("caBundle is not updated", "v1.elsewhere.pinnace.example"); n != 1 {
-		t.Errorf("it says %d times that it's left alone: %q", n, log.lines)
+		t.Errorf("the skipped APIService was logged %d times, want once: %q", n, log.lines)
 	}
 	i.start(t)
 	if got := i.caBundle(t); got != string(i.stored(t).Bundle()) {
-		t.Errorf("that of the Service which it leads to has written the caBundle %s", got)
+		t.Errorf("got caBundle %s, want the CA of the APIService's own Service", got)
 	}
 }
 
-// testPermissions: without them it says which are missing.
+// testPermissions checks that errors name the missing permissions.
 func testPermissions(t *testing.T, i *installation) {
 	i.register(t, 443)
 	_, err := New(t.Context(), i.config)
@@ -302,18 +304,18 @@ func testPermissions(t *testing.T, i *installation) {
 		t.Errorf("error: %v, want %s", err, want)
 	}
 	i.allowSecret(t)
-	var log journal
+	var log logRecorder
 	c, err := newController(i.config, expiry.New())
 	require.NoError(t, err)
 	for range 2 {
 		require.NoError(t, c.start(log.context(t.Context())))
 	}
 	if n := log.count("grant get and patch on the APIService", "v1.permissions.pinnace.example"); n != 1 {
-		t.Errorf("it says %d times what to grant: %q", n, log.lines)
+		t.Errorf("the missing permission was logged %d times, want once: %q", n, log.lines)
 	}
 	i.allowAPIServices(t)
-	eventually(t, "the APIService has its caBundle", func() bool {
-		require.NoError(t, c.round(t.Context()))
+	require.Until(t, "the caBundle to be injected", func() bool {
+		require.NoError(t, c.reconcile(t.Context()))
 		return i.caBundle(t) == string(i.stored(t).Bundle())
 	})
 }
@@ -323,52 +325,52 @@ func testOptional(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.config.Optional = i.config.APIServices
 	replica := i.start(t)
-	if awaited := replica.look(t.Context()); len(awaited) > 0 {
+	if awaited := replica.getAPIServices(t.Context()); len(awaited) > 0 {
 		t.Errorf("a rotation would wait for %v", awaited)
 	}
 	i.allowAPIServices(t)
 	i.register(t, 443)
-	eventually(t, "the APIService has its caBundle", func() bool {
-		require.NoError(t, replica.round(t.Context()))
+	require.Until(t, "the caBundle to be injected", func() bool {
+		require.NoError(t, replica.reconcile(t.Context()))
 		return i.caBundle(t) == string(i.stored(t).Bundle())
 	})
 }
 
-// testAway: kube-apiserver can't be reached.
-func testAway(t *testing.T, i *installation) {
+// testUnreachable covers an unreachable kube-apiserver.
+func testUnreachable(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
 	i.register(t, 443)
-	i.away.Store(true)
+	i.unreachable.Store(true)
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 2*time.Second, context.DeadlineExceeded)
 	defer cancel()
-	if _, err := New(ctx, i.config); err == nil || !strings.Contains(err.Error(), "the road is closed") {
-		t.Errorf("error: %v, want why there is no certificate", err)
+	if _, err := New(ctx, i.config); err == nil || !strings.Contains(err.Error(), "simulated outage") {
+		t.Errorf("error: %v, want the connection error", err)
 	}
-	// It comes back while a replica waits for it.
-	var log journal
+	// kube-apiserver recovers while a replica is starting.
+	var log logRecorder
 	c, err := newController(i.config, expiry.New())
 	require.NoError(t, err)
 	var starting sync.WaitGroup
 	starting.Go(func() { err = c.start(log.context(t.Context())) })
-	eventually(t, "it says what it waits for", func() bool { return log.count("away/pinnace-serving", "the road is closed") == 1 })
-	i.away.Store(false)
+	require.Until(t, "the outage to be logged", func() bool { return log.count("unreachable/pinnace-serving", "simulated outage") == 1 })
+	i.unreachable.Store(false)
 	starting.Wait()
 	require.NoError(t, err)
 
-	// It goes away while the certificate has to be renewed.
-	shown, _ := c.CurrentCertKeyContent()
-	i.away.Store(true)
+	// kube-apiserver is unreachable when the certificate is due for renewal.
+	served, _ := c.CurrentCertKeyContent()
+	i.unreachable.Store(true)
 	i.clock.Step(61 * day)
-	if err := c.round(t.Context()); err == nil {
-		t.Error("no error")
+	if err := c.reconcile(t.Context()); err == nil {
+		t.Error("reconcile succeeded during the outage")
 	}
-	if got, _ := c.CurrentCertKeyContent(); !bytes.Equal(got, shown) {
-		t.Error("it shows another certificate, which is in no Secret")
+	if got, _ := c.CurrentCertKeyContent(); !bytes.Equal(got, served) {
+		t.Error("the replica serves a certificate that was never stored")
 	}
-	i.away.Store(false)
-	require.NoError(t, c.round(t.Context()))
-	if got, _ := c.CurrentCertKeyContent(); bytes.Equal(got, shown) {
+	i.unreachable.Store(false)
+	require.NoError(t, c.reconcile(t.Context()))
+	if got, _ := c.CurrentCertKeyContent(); bytes.Equal(got, served) {
 		t.Error("the certificate was not renewed")
 	}
 }
@@ -382,7 +384,7 @@ func TestExpiry(t *testing.T) {
 	var state rotation.State
 	var err error
 	for _, want := range []string{"ca 1830395045 serving 1775099045", "ca 1830395045 next-ca 1830398645 serving 1775099045", "ca 1830398645 serving 1775106245"} {
-		state, _, err = state.Next(rotation.Situation{Now: now, Names: []string{"a.example"}, Lost: state.NextCA.Certificate == nil})
+		state, _, err = state.Next(rotation.Inputs{Now: now, Names: []string{"a.example"}, Lost: state.NextCA.Certificate == nil})
 		require.NoError(t, err)
 		if state.NextCA.Certificate != nil {
 			state.NextPublished = now

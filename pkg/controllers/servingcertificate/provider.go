@@ -25,14 +25,14 @@ func (c *Controller) CurrentCertKeyContent() (cert, key []byte) {
 	return c.cert, c.key
 }
 
-// AddListener implements dynamiccertificates.Notifier: the listener hears of each new certificate.
+// AddListener implements dynamiccertificates.Notifier. Listeners are notified of each new certificate.
 func (c *Controller) AddListener(listener dynamiccertificates.Listener) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	c.listeners = append(c.listeners, listener)
 }
 
-// use remembers a state that is in the Secret, and provides its certificate.
+// use caches a state that is stored in the Secret, and starts serving its certificate.
 func (c *Controller) use(state rotation.State) {
 	c.state = state
 	for kind, certificate := range map[string]*x509.Certificate{

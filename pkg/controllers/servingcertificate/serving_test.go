@@ -27,39 +27,39 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
 
-// told is a caBundle that clients may still hold.
-type told struct {
+// cachedBundle is an earlier caBundle that clients may still have cached.
+type cachedBundle struct {
 	bundle string
 	until  time.Time
 }
 
-// answer is what a server says. certificate is what it shows.
-type answer struct {
+// reply is an HTTP response and the serving certificate that came with it.
+type reply struct {
 	status      int
 	body        string
 	certificate []byte
 }
 
-func get(ctx context.Context, client *http.Client, url string) (answer, error) {
+func get(ctx context.Context, client *http.Client, url string) (reply, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return answer{}, err
+		return reply{}, err
 	}
 	response, err := client.Do(request)
 	if err != nil {
-		return answer{}, err
+		return reply{}, err
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
-	return answer{status: response.StatusCode, body: string(body), certificate: response.TLS.PeerCertificates[0].Raw}, err
+	return reply{status: response.StatusCode, body: string(body), certificate: response.TLS.PeerCertificates[0].Raw}, err
 }
 
-// ask sends a request in a connection of its own, and returns the certificate that the server has shown.
-func (i *installation) ask(t *testing.T, address, bundle string) []byte {
+// probe sends a request on a new connection that trusts bundle, and returns the serving certificate.
+func (i *installation) probe(t *testing.T, address, bundle string) []byte {
 	t.Helper()
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(bundle))
-	client := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{
+	client := http.Client{Timeout: testTimeout, Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{
 		RootCAs: roots, ServerName: i.config.ServingNames[0], Time: i.clock.Now, MinVersion: tls.VersionTLS12,
 	}}}
 	got, err := get(t.Context(), &client, "https://"+address)
@@ -69,15 +69,15 @@ func (i *installation) ask(t *testing.T, address, bundle string) []byte {
 	return got.certificate
 }
 
-// provided is the certificate that a controller provides.
+// provided returns the controller's current certificate as DER.
 func provided(c *Controller) []byte {
 	cert, _ := c.CurrentCertKeyContent()
 	block, _ := pem.Decode(cert)
 	return block.Bytes
 }
 
-// testYears lets three years pass, with two servers. Each answers every client that trusts what is published at the moment, or
-// was published within the last 50 minutes.
+// testYears simulates three years with two replicas. Both must always be trusted by clients that have the current
+// caBundle, or one from the last 50 minutes.
 func testYears(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -90,7 +90,7 @@ func testYears(t *testing.T, i *installation) {
 		serve(t, replica, listener, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	}
 
-	current, former := i.caBundle(t), []told(nil)
+	current, former := i.caBundle(t), []cachedBundle(nil)
 	authorities := map[string]bool{}
 	for end := i.clock.Now().Add(3 * 365 * day); i.clock.Now().Before(end) && !t.Failed(); {
 		step := 10 * day
@@ -99,16 +99,16 @@ func testYears(t *testing.T, i *installation) {
 		}
 		i.clock.Step(step)
 		for _, replica := range replicas {
-			require.NoError(t, replica.round(t.Context()))
+			require.NoError(t, replica.reconcile(t.Context()))
 			authorities[string(replica.state.CA.CertPEM)] = true
 			if bundle := i.caBundle(t); bundle != current {
-				former, current = append(former, told{current, i.clock.Now().Add(50 * time.Minute)}), bundle
+				former, current = append(former, cachedBundle{current, i.clock.Now().Add(50 * time.Minute)}), bundle
 			}
 			for _, address := range addresses {
-				i.ask(t, address, current)
+				i.probe(t, address, current)
 				for _, old := range former {
 					if i.clock.Now().Before(old.until) {
-						i.ask(t, address, old.bundle)
+						i.probe(t, address, old.bundle)
 					}
 				}
 			}
@@ -118,28 +118,28 @@ func testYears(t *testing.T, i *installation) {
 		t.Errorf("there were %d CAs in three years, want 3", len(authorities))
 	}
 	for n, address := range addresses {
-		eventually(t, "the server shows the last certificate", func() bool { return bytes.Equal(i.ask(t, address, current), provided(replicas[n])) })
+		require.Until(t, "the server to serve the latest certificate", func() bool { return bytes.Equal(i.probe(t, address, current), provided(replicas[n])) })
 	}
 }
 
-// backend is an aggregated API of some replicas behind one address.
+// backend is an aggregated API with several replicas behind one address.
 type backend struct {
-	// hangUp ends each connection after a request, so that each request meets the certificate of its time.
-	hangUp atomic.Bool
-	// connection is the other end of the last request's connection, of those that the test has sent.
+	// closeConnections closes each connection after one request, so that every request verifies the current certificate.
+	closeConnections atomic.Bool
+	// connection is the remote address of the test's most recent request.
 	connection atomic.Value
-	// answered are the requests, by replica.
-	answered [2]atomic.Int64
+	// requests counts the test's requests per replica.
+	requests [2]atomic.Int64
 }
 
-// replica answers with the discovery document.
+// replica returns a handler that serves the discovery document.
 func (b *backend) replica(n int) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Has("test") {
 			b.connection.Store(r.RemoteAddr)
-			b.answered[n].Add(1)
+			b.requests[n].Add(1)
 		}
-		if b.hangUp.Load() {
+		if b.closeConnections.Load() {
 			w.Header().Set("Connection", "close")
 		}
 		w.Header().Set("Content-Type", "application/json")
@@ -147,11 +147,12 @@ func (b *backend) replica(n int) http.Handler {
 	})
 }
 
-// testThroughAggregator sends requests through kube-apiserver all the time while the CA is replaced: not one may fail.
+// testThroughAggregator sends requests through kube-apiserver continuously during a CA rotation. None may fail.
 func testThroughAggregator(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
-	// kube-apiserver has the real time: what is made within the next hours of ours has to be valid there.
+	// kube-apiserver uses the real time. Start the fake clock in the past, so that certificates issued in the next
+	// simulated hours are already valid there.
 	i.clock.SetTime(time.Now().Add(-6 * time.Hour))
 	listener := listen(t)
 	address, _ := listener.Addr().(*net.TCPAddr)
@@ -176,7 +177,7 @@ func testThroughAggregator(t *testing.T, i *installation) {
 	client, err := rest.HTTPClientFor(i.adminConfig)
 	require.NoError(t, err)
 	url := i.adminConfig.Host + "/apis/aggregator.pinnace.example/v1?test"
-	eventually(t, "kube-apiserver passes requests on", func() bool {
+	require.Until(t, "kube-apiserver to proxy requests", func() bool {
 		got, err := get(ctx, client, url)
 		return err == nil && got.status == http.StatusOK
 	})
@@ -191,38 +192,39 @@ func testThroughAggregator(t *testing.T, i *installation) {
 	connection := api.connection.Load()
 	i.deleteSecret(t)
 	until := func(what string, is func(rotation.State) bool) {
-		eventually(t, what, func() bool {
+		require.Until(t, what, func() bool {
 			if i.clock.Waiters() == len(replicas) {
-				i.clock.Step(period)
+				i.clock.Step(resyncPeriod)
 			}
 			secret, err := i.admin.CoreV1().Secrets(i.config.Namespace).Get(ctx, i.config.Name, metav1.GetOptions{})
 			if err != nil {
-				return false // it is deleted still
+				return false // not recreated yet
 			}
 			state, err := rotation.Load(secret.Data)
 			require.NoError(t, err)
 			return is(state)
 		})
 	}
-	until("the next CA is published", func(state rotation.State) bool { return !state.NextPublished.IsZero() })
-	// An hour is time enough for kube-apiserver to take it up, but ours flies. It makes a new connection when it trusts others.
-	eventually(t, "kube-apiserver has taken it up", func() bool { return api.connection.Load() != connection })
-	api.hangUp.Store(true)
-	until("the replicas have a certificate of the next CA", func(state rotation.State) bool {
+	until("the next CA to be published", func(state rotation.State) bool { return !state.NextPublished.IsZero() })
+	// The simulated hour passes too quickly for kube-apiserver to load the new caBundle, so wait for that. It opens a new
+	// connection once it has.
+	require.Until(t, "kube-apiserver to load the new caBundle", func() bool { return api.connection.Load() != connection })
+	api.closeConnections.Store(true)
+	until("both replicas to have a certificate from the next CA", func(state rotation.State) bool {
 		return len(state.FormerCAs) == 1 && !slices.ContainsFunc(replicas, func(c *Controller) bool {
 			return !bytes.Equal(provided(c), state.Serving.Certificate.Raw) || bytes.Equal(provided(c), former)
 		})
 	})
-	alike := 0
-	eventually(t, "the servers show it", func() bool {
-		alike++
-		if !bytes.Equal(i.ask(t, listener.Addr().String(), i.caBundle(t)), provided(replicas[0])) {
-			alike = 0
+	matches := 0
+	require.Until(t, "the replicas to serve the new certificate", func() bool {
+		matches++
+		if !bytes.Equal(i.probe(t, listener.Addr().String(), i.caBundle(t)), provided(replicas[0])) {
+			matches = 0
 		}
-		return alike > 20
+		return matches > 20
 	})
 	for n := range replicas {
-		before := api.answered[n].Load()
-		eventually(t, "requests go on", func() bool { return api.answered[n].Load() > before+20 })
+		before := api.requests[n].Load()
+		require.Until(t, "more requests to reach the replica", func() bool { return api.requests[n].Load() > before+20 })
 	}
 }

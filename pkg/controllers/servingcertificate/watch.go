@@ -12,17 +12,18 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// watched is an object that others may change.
-type watched struct {
+// objectWatch is a watch on a single object.
+type objectWatch struct {
 	name string
 	open func(context.Context, metav1.ListOptions) (watch.Interface, error)
-	// restored is set where a deletion is mended, too.
-	restored bool
+	// notifyOnDelete is set if the controller recreates the object, so that a deletion must also trigger a reconciliation.
+	notifyOnDelete bool
 }
 
-// run writes to changed when there may be something to mend, also when a watch begins, since nobody knows what was before. It returns
-// when ctx ends. It's there for speed alone: a watch that can't be had is tried again after a period, by which Run looks anyway.
-func (w watched) run(ctx context.Context, changed chan<- struct{}) {
+// run signals changed for each event until ctx is done. That includes the initial event of a new watch, because earlier
+// changes may have been missed. The watch only reduces latency: if it fails, it is retried after resyncPeriod, and Run
+// polls at that interval anyway.
+func (w objectWatch) run(ctx context.Context, changed chan<- struct{}) {
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		events, err := w.open(ctx, metav1.SingleObject(metav1.ObjectMeta{Name: w.name}))
 		if err != nil {
@@ -31,13 +32,13 @@ func (w watched) run(ctx context.Context, changed chan<- struct{}) {
 		}
 		defer events.Stop()
 		for event := range events.ResultChan() {
-			if event.Type == watch.Deleted && !w.restored {
+			if event.Type == watch.Deleted && !w.notifyOnDelete {
 				continue
 			}
 			select {
 			case changed <- struct{}{}:
-			default: // it is known already
+			default: // a signal is already pending
 			}
 		}
-	}, period)
+	}, resyncPeriod)
 }

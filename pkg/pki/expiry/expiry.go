@@ -12,20 +12,21 @@ import (
 	"k8s.io/component-base/metrics/legacyregistry"
 )
 
-// Gauge is the metric.
+// Gauge is the expiration metric, labeled by kind of certificate.
 type Gauge struct{ *metrics.GaugeVec }
 
-// Shown is the metric that /metrics shows. It's the process's: of several servers the last one to tell is seen.
-func Shown() Gauge { return shown() }
+// Registered returns the metric that /metrics serves. It is global: if one process runs several servers, the last update
+// wins.
+func Registered() Gauge { return registered() }
 
-//nolint:gochecknoglobals // the registry of metrics is the process's, and takes each name once
-var shown = sync.OnceValue(func() Gauge {
+//nolint:gochecknoglobals // the metrics registry is global and takes each name once
+var registered = sync.OnceValue(func() Gauge {
 	gauge := New()
 	legacyregistry.MustRegister(gauge)
 	return gauge
 })
 
-// New returns a metric that nobody sees until it is registered.
+// New returns an unregistered metric.
 func New() Gauge {
 	return Gauge{metrics.NewGaugeVec(&metrics.GaugeOpts{
 		Namespace: "pinnace",
@@ -38,7 +39,7 @@ func New() Gauge {
 	}, []string{"kind"})}
 }
 
-// Set tells when the certificate of a kind ends. Without a certificate the kind isn't shown.
+// Set records when the certificate of a kind expires. A nil certificate removes the series.
 func (g Gauge) Set(kind string, certificate *x509.Certificate) {
 	if certificate == nil {
 		g.DeleteLabelValues(kind)

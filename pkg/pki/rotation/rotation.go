@@ -17,38 +17,38 @@ import (
 )
 
 const (
-	caLife      = 2 * 365 * 24 * time.Hour
-	servingLife = 90 * 24 * time.Hour
+	caLifetime      = 2 * 365 * 24 * time.Hour
+	servingLifetime = 90 * 24 * time.Hour
 
-	// propagation is how long all clients must have been told to trust a CA before it signs. They take up what they are told
-	// within a second, unless their watch hangs.
+	// propagation is how long a CA must be in every caBundle before it signs. Clients normally load a new bundle within a
+	// second, but their watch may hang.
 	propagation = time.Hour
 
-	// backdate makes up for clocks that are behind ours.
+	// backdate allows for clock skew.
 	backdate = time.Hour
 
 	caName      = "pinnace-serving-ca"
 	servingName = "pinnace"
 )
 
-// Situation is what a replica knows when it asks for the next state.
-type Situation struct {
+// Inputs holds what State.Next needs to know besides the state itself.
+type Inputs struct {
 	Now time.Time
-	// Names are what the serving certificate must be for, DNS names and IP addresses.
+	// Names are the DNS names and IP addresses that the serving certificate must have.
 	Names []string
-	// Trusted is what each client trusts at the moment, as PEM; nil for one that can't be asked. It must have been read before
-	// the state was.
+	// Trusted is the current PEM bundle of each client, or nil for a client whose bundle cannot be read. The bundles must
+	// be read before the state.
 	Trusted [][]byte
-	// Lost says that the Secret was missing or empty. The state is then what the replica remembers, the zero State if nothing.
+	// Lost is true if the Secret was missing or empty. The state is then the replica's cached copy, or the zero State.
 	Lost bool
-	// Random is the source of serial numbers. Default: the system's.
+	// Random is the source of serial numbers. It defaults to crypto/rand.
 	Random io.Reader
 }
 
-// Change is something that Next has done, for a log.
+// Change describes a step that Next has taken, for logging.
 type Change string
 
-// All that Next does. CAExpired means that requests have failed.
+// The steps that Next can take. CAExpired means that clients have been unable to verify the server.
 const (
 	CAExpired       Change = "the CA had expired"
 	CAMade          Change = "a CA was made, which signs at once"
@@ -62,13 +62,13 @@ const (
 	Restored        Change = "what was lost was restored"
 )
 
-// Next returns what the state should be, and how it differs from what it is: not at all if there are no changes. It must be
-// written before the certificate in it is shown. What is given is not modified.
-func (s State) Next(at Situation) (State, []Change, error) {
-	t := transition{State: s, Situation: at}
+// Next returns the desired state and the changes that lead to it; no changes means that s is up to date. The caller
+// must store the new state before it serves the certificate. Next does not modify s or its argument.
+func (s State) Next(at Inputs) (State, []Change, error) {
+	t := transition{State: s, Inputs: at}
 	t.FormerCAs = slices.Clone(s.FormerCAs)
 	if at.Lost && t.CA.Certificate != nil {
-		t.did(Restored)
+		t.record(Restored)
 	}
 	t.adopt()
 	if err := t.rotate(); err != nil {
@@ -79,7 +79,7 @@ func (s State) Next(at Situation) (State, []Change, error) {
 	}
 	t.FormerCAs = slices.DeleteFunc(t.FormerCAs, func(ca *x509.Certificate) bool {
 		if expired := t.expired(ca); expired {
-			t.did(FormerCADropped)
+			t.record(FormerCADropped)
 			return true
 		}
 		return false
@@ -87,108 +87,109 @@ func (s State) Next(at Situation) (State, []Change, error) {
 	return t.State, t.changes, nil
 }
 
-// transition is a state on its way to the next.
+// transition holds the working state of one call to Next.
 type transition struct {
 	State
-	Situation
+	Inputs
 	changes []Change
 }
 
-func (t *transition) did(change Change) { t.changes = append(t.changes, change) }
+func (t *transition) record(change Change) { t.changes = append(t.changes, change) }
 
 func (t *transition) expired(certificate *x509.Certificate) bool {
 	return !t.Now.Before(certificate.NotAfter)
 }
 
-// due tells whether no more than a third of a certificate's life is left.
+// due reports whether at most a third of a certificate's lifetime remains.
 func (t *transition) due(certificate *x509.Certificate) bool {
 	return certificate.NotAfter.Sub(t.Now) <= certificate.NotAfter.Sub(certificate.NotBefore)/3
 }
 
-// adopt keeps the CAs of ours that clients trust: other replicas may show certificates of one that this replica has not heard of, since the
-// Secret was lost, or they have another.
+// adopt adds unknown Pinnace serving CAs in the clients' bundles to FormerCAs. Other replicas may still serve
+// certificates from them, if the Secret was lost or those replicas use another Secret.
 func (t *transition) adopt() {
 	for _, bundle := range t.Trusted {
-		// Of a bundle that somebody has damaged there is nothing to keep.
+		// An invalid bundle is treated as empty.
 		trusted, _ := cert.ParseCertsPEM(bundle)
 		for _, ca := range trusted {
 			if ca.IsCA && ca.Subject.CommonName == caName && !t.expired(ca) && !bytes.Contains(t.Bundle(), encode(ca)) {
 				t.FormerCAs = append(t.FormerCAs, ca)
-				t.did(FormerCAAdopted)
+				t.record(FormerCAAdopted)
 			}
 		}
 	}
 }
 
-// rotate sees to it that there is a CA, and in time another.
+// rotate generates a CA if there is none, and advances its rotation.
 func (t *transition) rotate() (err error) {
 	if t.NextCA.Certificate != nil && t.expired(t.NextCA.Certificate) {
 		t.NextCA, t.NextPublished = pki.KeyPair{}, time.Time{}
 	}
 	switch ca := t.CA.Certificate; {
 	case ca == nil:
-		t.CA, err = t.makeCA(CAMade)
+		t.CA, err = t.newCA(CAMade)
 	case t.Now.Before(ca.NotBefore):
-		err = fmt.Errorf("the CA is not valid before %s, but the current time is %s: check the system clock", stamp(ca.NotBefore), stamp(t.Now))
+		err = fmt.Errorf("the CA is not valid before %s, but the current time is %s: check the system clock", formatTime(ca.NotBefore), formatTime(t.Now))
 	case t.expired(ca):
-		t.did(CAExpired)
+		t.record(CAExpired)
 		if t.NextCA.Certificate != nil {
-			t.takeOver()
+			t.promoteNextCA()
 			return nil
 		}
-		t.CA, err = t.makeCA(CAMade)
+		t.CA, err = t.newCA(CAMade)
 	case t.NextCA.Certificate != nil:
 		t.publish()
 	case t.Lost || t.due(ca):
-		t.NextCA, err = t.makeCA(NextCAMade)
+		t.NextCA, err = t.newCA(NextCAMade)
 	}
 	return err
 }
 
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-func (t *transition) makeCA(change Change) (pki.KeyPair, error) {
-	t.did(change)
-	return pki.NewCA(pki.Terms{Name: caName, NotBefore: t.Now.Add(-backdate), NotAfter: t.Now.Add(caLife), Random: t.Random})
+func (t *transition) newCA(change Change) (pki.KeyPair, error) {
+	t.record(change)
+	return pki.NewCA(pki.CertificateConfig{Name: caName, NotBefore: t.Now.Add(-backdate), NotAfter: t.Now.Add(caLifetime), Random: t.Random})
 }
 
-// publish lets the next CA take over when all clients have been told to trust it for long enough.
+// publish promotes the next CA once it has been in every client's bundle for the propagation period.
 func (t *transition) publish() {
 	trusted := !slices.ContainsFunc(t.Trusted, func(bundle []byte) bool {
-		// By what they are: somebody may have written them anew. Of a bundle that somebody has damaged nothing is trusted.
+		// Compare parsed certificates, because the PEM may have been reformatted. An invalid bundle is treated as empty.
 		known, _ := cert.ParseCertsPEM(bundle)
 		return !slices.ContainsFunc(known, t.NextCA.Certificate.Equal)
 	})
 	switch since := t.NextPublished; {
 	case !trusted && !since.IsZero():
 		t.NextPublished = time.Time{}
-		t.did(NextCAUntrusted)
+		t.record(NextCAUntrusted)
 	case trusted && (since.IsZero() || since.After(t.Now)): // a clock was set back
 		t.NextPublished = t.Now.Truncate(time.Second)
-		t.did(NextCATrusted)
+		t.record(NextCATrusted)
 	case trusted && t.Now.Sub(since) >= propagation:
-		t.takeOver()
+		t.promoteNextCA()
 	}
 }
 
-func (t *transition) takeOver() {
+func (t *transition) promoteNextCA() {
 	t.FormerCAs = append(t.FormerCAs, t.CA.Certificate)
 	t.CA, t.NextCA, t.NextPublished = t.NextCA, pki.KeyPair{}, time.Time{}
-	t.did(NextCASigns)
+	t.record(NextCASigns)
 }
 
-// renew sees to it that there is a serving certificate of the CA with all names.
+// renew ensures that the serving certificate is from the current CA, has all names, and is not about to expire.
 func (t *transition) renew() (err error) {
 	names := slices.Clone(t.Names)
 	if old := t.Serving.Certificate; old != nil && old.CheckSignatureFrom(t.CA.Certificate) == nil {
 		missing := slices.ContainsFunc(names, func(name string) bool { return old.VerifyHostname(name) != nil })
-		// Near its CA's end, another one would last no longer.
-		late := t.due(old) && old.NotAfter.Before(t.CA.Certificate.NotAfter)
-		if !missing && !late && !t.Now.Before(old.NotBefore) {
+		// If the certificate already expires with the CA, a new one would not last any longer.
+		expiring := t.due(old) && old.NotAfter.Before(t.CA.Certificate.NotAfter)
+		if !missing && !expiring && !t.Now.Before(old.NotBefore) {
 			return nil
 		}
 		if missing {
-			// Replicas that differ in their names, as during an upgrade, would replace each other's certificates for ever.
+			// Keep the old names too. Otherwise replicas with different names, as during an upgrade, would replace each other's
+			// certificates forever.
 			names = append(names, old.DNSNames...)
 			for _, ip := range old.IPAddresses {
 				names = append(names, ip.String())
@@ -196,9 +197,9 @@ func (t *transition) renew() (err error) {
 		}
 	}
 	slices.Sort(names)
-	t.did(ServingMade)
-	t.Serving, err = t.CA.IssueServing(pki.Terms{
-		Name: servingName, Names: slices.Compact(names), NotBefore: t.Now.Add(-backdate), NotAfter: t.Now.Add(servingLife), Random: t.Random,
+	t.record(ServingMade)
+	t.Serving, err = t.CA.IssueServing(pki.CertificateConfig{
+		Name: servingName, Names: slices.Compact(names), NotBefore: t.Now.Add(-backdate), NotAfter: t.Now.Add(servingLifetime), Random: t.Random,
 	})
 	return err
 }

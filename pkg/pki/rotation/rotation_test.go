@@ -19,8 +19,8 @@ import (
 
 var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// next is the next state in a situation whose clients trust all that they should, but for what the test says.
-func next(t *testing.T, s State, at Situation) (State, []Change) {
+// next calls Next. By default, one client trusts the current bundle.
+func next(t *testing.T, s State, at Inputs) (State, []Change) {
 	t.Helper()
 	if at.Names == nil {
 		at.Names = []string{"b.example", "a.example"}
@@ -35,13 +35,13 @@ func next(t *testing.T, s State, at Situation) (State, []Change) {
 	return out, changes
 }
 
-// first is the state that begins at start; with a next CA that is trusted since a day later if so wished.
+// first returns a state that was created at start. If rotating is set, it has a next CA that was published a day later.
 func first(t *testing.T, rotating bool) State {
 	t.Helper()
-	s, _ := next(t, State{}, Situation{Now: start, Lost: true})
+	s, _ := next(t, State{}, Inputs{Now: start, Lost: true})
 	if rotating {
-		s, _ = next(t, s, Situation{Now: start.Add(day), Lost: true})
-		s, _ = next(t, s, Situation{Now: start.Add(day)})
+		s, _ = next(t, s, Inputs{Now: start.Add(day), Lost: true})
+		s, _ = next(t, s, Inputs{Now: start.Add(day)})
 	}
 	return s
 }
@@ -50,47 +50,47 @@ func TestNext(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		rotating bool
-		at       Situation
+		at       Inputs
 		want     []Change
-		names    []string // those before, if nil
-		// rewritten has the bundle that is trusted in other bytes.
+		names    []string // nil means unchanged
+		// rewritten reformats the trusted bundle with CRLF line endings.
 		rewritten bool
 	}{
-		"nothing to do": {at: Situation{Now: start.Add(59 * day)}},
-		"a third of the certificate's life is left": {at: Situation{Now: start.Add(61 * day)}, want: []Change{ServingMade}},
-		"a name fewer": {at: Situation{Now: start, Names: []string{"a.example"}}},
-		"a name more: another replica may need the others still": {
-			at: Situation{Now: start, Names: []string{"c.example", "a.example"}}, want: []Change{ServingMade}, names: []string{"a.example", "b.example", "c.example"},
+		"nothing to do": {at: Inputs{Now: start.Add(59 * day)}},
+		"a third of the certificate's life is left": {at: Inputs{Now: start.Add(61 * day)}, want: []Change{ServingMade}},
+		"a name is removed":                         {at: Inputs{Now: start, Names: []string{"a.example"}}},
+		"a name is added, and old names stay for other replicas": {
+			at: Inputs{Now: start, Names: []string{"c.example", "a.example"}}, want: []Change{ServingMade}, names: []string{"a.example", "b.example", "c.example"},
 		},
-		"an address more": {at: Situation{Now: start, Names: []string{"a.example", "192.0.2.7", "2001:DB8::7"}}, want: []Change{ServingMade}},
-		"a name fewer, when it is renewed": {
-			at: Situation{Now: start.Add(61 * day), Names: []string{"a.example"}}, want: []Change{ServingMade}, names: []string{"a.example"},
+		"an address is added": {at: Inputs{Now: start, Names: []string{"a.example", "192.0.2.7", "2001:DB8::7"}}, want: []Change{ServingMade}},
+		"a removed name is dropped at renewal": {
+			at: Inputs{Now: start.Add(61 * day), Names: []string{"a.example"}}, want: []Change{ServingMade}, names: []string{"a.example"},
 		},
-		"a third of the CA's life is left": {at: Situation{Now: start.Add(487 * day)}, want: []Change{NextCAMade, ServingMade}},
-		"deleted":                          {at: Situation{Now: start, Lost: true}, want: []Change{Restored, NextCAMade}},
-		"the CA has expired":               {at: Situation{Now: start.Add(2 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
+		"a third of the CA's life is left": {at: Inputs{Now: start.Add(487 * day)}, want: []Change{NextCAMade, ServingMade}},
+		"deleted":                          {at: Inputs{Now: start, Lost: true}, want: []Change{Restored, NextCAMade}},
+		"the CA has expired":               {at: Inputs{Now: start.Add(2 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
 
-		"not trusted for long enough": {rotating: true, at: Situation{Now: start.Add(day + 59*time.Minute)}},
-		"trusted for long enough":     {rotating: true, at: Situation{Now: start.Add(day + time.Hour)}, want: []Change{NextCASigns, ServingMade}},
-		"trusted in another writing": {
-			rotating: true, at: Situation{Now: start.Add(day + time.Hour)}, rewritten: true, want: []Change{NextCASigns, ServingMade},
+		"not trusted for long enough": {rotating: true, at: Inputs{Now: start.Add(day + 59*time.Minute)}},
+		"trusted for long enough":     {rotating: true, at: Inputs{Now: start.Add(day + time.Hour)}, want: []Change{NextCASigns, ServingMade}},
+		"trusted in a reformatted bundle": {
+			rotating: true, at: Inputs{Now: start.Add(day + time.Hour)}, rewritten: true, want: []Change{NextCASigns, ServingMade},
 		},
-		"trusted by nobody who can be asked": {
-			rotating: true, at: Situation{Now: start.Add(2 * day), Trusted: [][]byte{nil}}, want: []Change{NextCAUntrusted},
+		"the client's bundle is unreadable": {
+			rotating: true, at: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{nil}}, want: []Change{NextCAUntrusted},
 		},
 		"replicas with another Secret are trusted": {
-			rotating: true, at: Situation{Now: start.Add(2 * day), Trusted: [][]byte{first(t, true).Bundle()}},
+			rotating: true, at: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{first(t, true).Bundle()}},
 			want: []Change{FormerCAAdopted, FormerCAAdopted, NextCAUntrusted},
 		},
-		"nobody to trust it": {
-			rotating: true, at: Situation{Now: start.Add(2 * day), Trusted: [][]byte{}}, want: []Change{NextCASigns, ServingMade},
+		"no clients": {
+			rotating: true, at: Inputs{Now: start.Add(2 * day), Trusted: [][]byte{}}, want: []Change{NextCASigns, ServingMade},
 		},
-		"the clock was set back":    {rotating: true, at: Situation{Now: start}, want: []Change{NextCATrusted}},
-		"deleted during a rotation": {rotating: true, at: Situation{Now: start.Add(day), Lost: true}, want: []Change{Restored}},
-		"the CA has expired, and the next one is there": {
-			rotating: true, at: Situation{Now: start.Add(2 * year)}, want: []Change{CAExpired, NextCASigns, ServingMade, FormerCADropped},
+		"the clock was set back":    {rotating: true, at: Inputs{Now: start}, want: []Change{NextCATrusted}},
+		"deleted during a rotation": {rotating: true, at: Inputs{Now: start.Add(day), Lost: true}, want: []Change{Restored}},
+		"the CA has expired, and a next CA exists": {
+			rotating: true, at: Inputs{Now: start.Add(2 * year)}, want: []Change{CAExpired, NextCASigns, ServingMade, FormerCADropped},
 		},
-		"both CAs have expired": {rotating: true, at: Situation{Now: start.Add(3 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
+		"both CAs have expired": {rotating: true, at: Inputs{Now: start.Add(3 * year)}, want: []Change{CAExpired, CAMade, ServingMade}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -111,11 +111,11 @@ func TestNext(t *testing.T) {
 			if err := after.Serving.Certificate.CheckSignatureFrom(after.CA.Certificate); err != nil {
 				t.Error(err)
 			}
-			for range 3 { // a next CA may be made and trusted
-				after, changes = next(t, after, Situation{Now: tt.at.Now, Names: tt.at.Names})
+			for range 3 { // allow for generating and publishing a next CA
+				after, changes = next(t, after, Inputs{Now: tt.at.Now, Names: tt.at.Names})
 			}
 			if len(changes) > 0 {
-				t.Errorf("it doesn't come to rest: %v", changes)
+				t.Errorf("the state keeps changing: %v", changes)
 			}
 		})
 	}
@@ -124,19 +124,19 @@ func TestNext(t *testing.T) {
 func TestNextAfterLoss(t *testing.T) {
 	t.Parallel()
 	other := first(t, false)
-	foreign, err := pki.NewCA(pki.Terms{Name: "somebody", NotBefore: start, NotAfter: start.Add(year)})
+	foreign, err := pki.NewCA(pki.CertificateConfig{Name: "somebody", NotBefore: start, NotAfter: start.Add(year)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	trusted := [][]byte{slices.Concat(foreign.CertPEM, other.CA.CertPEM), other.CA.CertPEM, []byte("rubbish"), nil}
-	got, changes := next(t, State{}, Situation{Now: start.Add(day), Trusted: trusted, Lost: true})
+	got, changes := next(t, State{}, Inputs{Now: start.Add(day), Trusted: trusted, Lost: true})
 	if diff := cmp.Diff([]Change{FormerCAAdopted, CAMade, ServingMade}, changes); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
 	if len(got.FormerCAs) != 1 || !got.FormerCAs[0].Equal(other.CA.Certificate) {
-		t.Errorf("the former CAs are %v, want the one of ours", got.FormerCAs)
+		t.Errorf("the former CAs are %v, want only the Pinnace CA", got.FormerCAs)
 	}
-	got, _ = next(t, State{}, Situation{Now: start.Add(2 * year), Trusted: trusted, Lost: true})
+	got, _ = next(t, State{}, Inputs{Now: start.Add(2 * year), Trusted: trusted, Lost: true})
 	if len(got.FormerCAs) > 0 {
 		t.Error("an expired CA stays trusted")
 	}
@@ -146,19 +146,19 @@ func TestNextErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		state State
-		at    Situation
+		at    Inputs
 		want  string
 	}{
 		"a clock far behind": {
-			first(t, false), Situation{Now: start.Add(-2 * time.Hour)}, "the CA is not valid before 2026-01-02T02:04:05Z, but the current time is 2026-01-02T01:04:05Z: check the system clock",
+			first(t, false), Inputs{Now: start.Add(-2 * time.Hour)}, "the CA is not valid before 2026-01-02T02:04:05Z, but the current time is 2026-01-02T01:04:05Z: check the system clock",
 		},
 		"no random numbers for a CA": {
-			State{}, Situation{Now: start, Random: iotest.ErrReader(errors.New("dry"))}, `issuing a certificate for "pinnace-serving-ca": serial number: dry`,
+			State{}, Inputs{Now: start, Random: iotest.ErrReader(errors.New("no entropy"))}, `issuing a certificate for "pinnace-serving-ca": serial number: no entropy`,
 		},
 		"no random numbers for a serving certificate": {
-			first(t, false), Situation{Now: start.Add(61 * day), Random: iotest.ErrReader(errors.New("dry"))}, `issuing a certificate for "pinnace": serial number: dry`,
+			first(t, false), Inputs{Now: start.Add(61 * day), Random: iotest.ErrReader(errors.New("no entropy"))}, `issuing a certificate for "pinnace": serial number: no entropy`,
 		},
-		"a bad name": {first(t, false), Situation{Now: start, Names: []string{"a b"}}, `"a b" is not a DNS name: `},
+		"a bad name": {first(t, false), Inputs{Now: start, Names: []string{"a b"}}, `"a b" is not a DNS name: `},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -167,7 +167,7 @@ func TestNextErrors(t *testing.T) {
 				t.Errorf("error: %v, want %s", err, tt.want)
 			}
 			if diff := cmp.Diff(data(tt.state), data(got)); diff != "" || len(changes) > 0 {
-				t.Errorf("it changed: %v %s", changes, diff)
+				t.Errorf("the state changed despite the error: %v %s", changes, diff)
 			}
 		})
 	}

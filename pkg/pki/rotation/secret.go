@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// The keys of the Secret. Others in it are left alone.
+// The keys in the Secret's data. Other keys are preserved.
 const (
 	servingCert   = "tls.crt"
 	servingKey    = "tls.key"
@@ -29,23 +29,23 @@ const (
 	nextPublished = "next-ca.published"
 )
 
-// What to do about content that makes no sense.
+// Remedies that are appended to errors about invalid data.
 const (
 	foreign    = "if the Secret belongs to another application, choose a different --serving-secret; otherwise delete it to regenerate it"
 	newServing = "empty " + servingCert + " and " + servingKey + " to regenerate them"
 )
 
-// State is what the Secret holds. The zero State is that of an empty one.
+// State is the content of the Secret. The zero State is an empty Secret.
 type State struct {
-	// CA has signed Serving.
+	// CA is the issuer of Serving.
 	CA pki.KeyPair
-	// NextCA takes over from CA. Its Certificate is nil most of the time.
+	// NextCA will replace CA. Its Certificate is nil except during a rotation.
 	NextCA pki.KeyPair
-	// NextPublished is since when all clients have been told to trust NextCA; zero when they have not.
+	// NextPublished is the time since which every client's bundle has contained NextCA, or zero if one does not.
 	NextPublished time.Time
-	// FormerCAs may have signed certificates that are still shown.
+	// FormerCAs no longer sign, but replicas may still serve their certificates.
 	FormerCAs []*x509.Certificate
-	// Serving is what replicas show.
+	// Serving is the serving certificate that the replicas share.
 	Serving pki.KeyPair
 }
 
@@ -81,7 +81,7 @@ func (s State) Store(data map[string][]byte) {
 	}
 }
 
-// Load reads the data of a Secret. Its errors name the key that makes no sense, and say what to do.
+// Load parses the data of a Secret. Its errors name the invalid key and say how to fix it.
 func Load(data map[string][]byte) (State, error) {
 	var s State
 	if !slices.ContainsFunc([]string{servingCert, servingKey, caCerts, caKey, nextCAKey}, func(key string) bool { return len(data[key]) > 0 }) {
@@ -96,11 +96,11 @@ func Load(data map[string][]byte) (State, error) {
 	if s.FormerCAs, err = cert.ParseCertsPEM(data[caCerts]); err != nil {
 		return State{}, fmt.Errorf("%s is invalid: %w: %s", caCerts, err, foreign)
 	}
-	if s.CA, err = s.take(data, caKey); err != nil {
+	if s.CA, err = s.extractCA(data, caKey); err != nil {
 		return State{}, err
 	}
 	if len(data[nextCAKey]) > 0 {
-		if s.NextCA, err = s.take(data, nextCAKey); err != nil {
+		if s.NextCA, err = s.extractCA(data, nextCAKey); err != nil {
 			return State{}, err
 		}
 	}
@@ -115,13 +115,13 @@ func Load(data map[string][]byte) (State, error) {
 	return s, nil
 }
 
-// take moves the CA of a key out of FormerCAs, which holds all of them at first.
-func (s *State) take(data map[string][]byte, name string) (pki.KeyPair, error) {
+// extractCA removes the CA that matches the named key from FormerCAs, which initially holds all of ca.crt, and returns it.
+func (s *State) extractCA(data map[string][]byte, name string) (pki.KeyPair, error) {
 	key, err := parseKey(data[name])
 	if err != nil {
 		return pki.KeyPair{}, fmt.Errorf("%s is invalid: %w: %s", name, err, foreign)
 	}
-	n := slices.IndexFunc(s.FormerCAs, func(ca *x509.Certificate) bool { return ca.IsCA && belong(key, ca) })
+	n := slices.IndexFunc(s.FormerCAs, func(ca *x509.Certificate) bool { return ca.IsCA && keyMatches(key, ca) })
 	if n < 0 {
 		return pki.KeyPair{}, fmt.Errorf("%s matches no CA in %s: %s", name, caCerts, foreign)
 	}
@@ -149,7 +149,7 @@ func loadServing(data map[string][]byte, ca *x509.Certificate) (pki.KeyPair, err
 		return pki.KeyPair{}, fmt.Errorf("%s is invalid: %w: %s", servingKey, err, newServing)
 	}
 	out.Certificate = chain[0]
-	if !belong(out.Key, out.Certificate) {
+	if !keyMatches(out.Key, out.Certificate) {
 		return pki.KeyPair{}, fmt.Errorf("%s and %s do not match: %s", servingCert, servingKey, newServing)
 	}
 	if err := out.Certificate.CheckSignatureFrom(ca); err != nil {
@@ -170,8 +170,8 @@ func parseKey(content []byte) (crypto.Signer, error) {
 	return signer, nil
 }
 
-// belong tells whether a certificate is that of a key.
-func belong(key crypto.Signer, certificate *x509.Certificate) bool {
+// keyMatches reports whether certificate is for key.
+func keyMatches(key crypto.Signer, certificate *x509.Certificate) bool {
 	public, err := x509.MarshalPKIXPublicKey(key.Public())
 	return err == nil && bytes.Equal(public, certificate.RawSubjectPublicKeyInfo)
 }

@@ -16,15 +16,15 @@ import (
 func TestStoreAndLoad(t *testing.T) {
 	t.Parallel()
 	young, rotating := first(t, false), first(t, true)
-	rotated, _ := next(t, rotating, Situation{Now: start.Add(2 * day)})
+	rotated, _ := next(t, rotating, Inputs{Now: start.Add(2 * day)})
 	for name, tt := range map[string]struct {
 		state State
 		keys  []string
 	}{
-		"nothing":           {State{}, []string{"mine"}},
-		"a CA":              {young, []string{"ca.crt", "ca.key", "mine", "tls.crt", "tls.key"}},
-		"a CA and the next": {rotating, []string{"ca.crt", "ca.key", "mine", "next-ca.key", "next-ca.published", "tls.crt", "tls.key"}},
-		"a CA and a former": {rotated, []string{"ca.crt", "ca.key", "mine", "tls.crt", "tls.key"}},
+		"nothing":               {State{}, []string{"mine"}},
+		"a CA":                  {young, []string{"ca.crt", "ca.key", "mine", "tls.crt", "tls.key"}},
+		"current and next CA":   {rotating, []string{"ca.crt", "ca.key", "mine", "next-ca.key", "next-ca.published", "tls.crt", "tls.key"}},
+		"current and former CA": {rotated, []string{"ca.crt", "ca.key", "mine", "tls.crt", "tls.key"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -45,12 +45,12 @@ func TestStoreAndLoad(t *testing.T) {
 				t.Errorf("loaded %+v, want %+v", loaded, tt.state)
 			}
 			if !slices.Equal(stored["ca.crt"], tt.state.Bundle()) {
-				t.Error("ca.crt is not what clients must trust")
+				t.Error("ca.crt differs from the bundle")
 			}
 		})
 	}
 	if !slices.Equal(rotating.Bundle(), rotated.Bundle()) {
-		t.Error("clients are told something else when the next CA takes over")
+		t.Error("the bundle changed when the next CA started signing")
 	}
 }
 
@@ -58,28 +58,28 @@ func TestLoadErrors(t *testing.T) {
 	t.Parallel()
 	good, other := data(first(t, true)), data(first(t, true))
 	const notOurs = ": if the Secret belongs to another application, choose a different --serving-secret; otherwise delete it to regenerate it"
-	const anew = ": empty tls.crt and tls.key to regenerate them"
+	const regenerate = ": empty tls.crt and tls.key to regenerate them"
 	for name, tt := range map[string]struct {
 		change map[string][]byte
-		want   string // "…" stands for what a library says
+		want   string // "…" stands for the parser's error
 	}{
-		"another program's Secret": {map[string][]byte{"ca.key": nil}, "ca.key is missing" + notOurs},
-		"no CA":                    {map[string][]byte{"ca.crt": nil}, "ca.crt is missing" + notOurs},
-		"CA that is no PEM":        {map[string][]byte{"ca.crt": []byte("x")}, "ca.crt is invalid: …" + notOurs},
-		"key that is no PEM":       {map[string][]byte{"ca.key": []byte("x")}, "ca.key is invalid: …" + notOurs},
-		"another CA's key":         {map[string][]byte{"ca.key": other["ca.key"]}, "ca.key matches no CA in ca.crt" + notOurs},
-		"another next CA's key":    {map[string][]byte{"next-ca.key": other["ca.key"]}, "next-ca.key matches no CA in ca.crt" + notOurs},
-		"the next CA's key twice":  {map[string][]byte{"next-ca.key": good["ca.key"]}, "next-ca.key matches no CA in ca.crt" + notOurs},
-		"no time": {
+		"another program's Secret":  {map[string][]byte{"ca.key": nil}, "ca.key is missing" + notOurs},
+		"no CA":                     {map[string][]byte{"ca.crt": nil}, "ca.crt is missing" + notOurs},
+		"invalid CA certificate":    {map[string][]byte{"ca.crt": []byte("x")}, "ca.crt is invalid: …" + notOurs},
+		"invalid CA key":            {map[string][]byte{"ca.key": []byte("x")}, "ca.key is invalid: …" + notOurs},
+		"another CA's key":          {map[string][]byte{"ca.key": other["ca.key"]}, "ca.key matches no CA in ca.crt" + notOurs},
+		"another next CA's key":     {map[string][]byte{"next-ca.key": other["ca.key"]}, "next-ca.key matches no CA in ca.crt" + notOurs},
+		"the same key for both CAs": {map[string][]byte{"next-ca.key": good["ca.key"]}, "next-ca.key matches no CA in ca.crt" + notOurs},
+		"invalid time": {
 			map[string][]byte{"next-ca.published": []byte("soon")}, "next-ca.published is invalid: …: remove it to restart the waiting period",
 		},
-		"no serving certificate":  {map[string][]byte{"tls.crt": nil}, "tls.crt is missing" + anew},
-		"no serving key":          {map[string][]byte{"tls.key": nil}, "tls.key is missing" + anew},
-		"bad serving certificate": {map[string][]byte{"tls.crt": []byte("x")}, "tls.crt is invalid: …" + anew},
-		"bad serving key":         {map[string][]byte{"tls.key": []byte("x")}, "tls.key is invalid: …" + anew},
-		"another serving key":     {map[string][]byte{"tls.key": other["tls.key"]}, "tls.crt and tls.key do not match" + anew},
-		"another's serving certificate": {
-			map[string][]byte{"tls.crt": other["tls.crt"], "tls.key": other["tls.key"]}, "tls.crt was not issued by the CA of ca.key: …" + anew,
+		"no serving certificate":  {map[string][]byte{"tls.crt": nil}, "tls.crt is missing" + regenerate},
+		"no serving key":          {map[string][]byte{"tls.key": nil}, "tls.key is missing" + regenerate},
+		"bad serving certificate": {map[string][]byte{"tls.crt": []byte("x")}, "tls.crt is invalid: …" + regenerate},
+		"bad serving key":         {map[string][]byte{"tls.key": []byte("x")}, "tls.key is invalid: …" + regenerate},
+		"another serving key":     {map[string][]byte{"tls.key": other["tls.key"]}, "tls.crt and tls.key do not match" + regenerate},
+		"serving certificate from another CA": {
+			map[string][]byte{"tls.crt": other["tls.crt"], "tls.key": other["tls.key"]}, "tls.crt was not issued by the CA of ca.key: …" + regenerate,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -98,8 +98,8 @@ func TestLoadErrors(t *testing.T) {
 	}
 }
 
-// TestServingAlone: the way to have a serving certificate made anew, which the errors name.
-func TestServingAlone(t *testing.T) {
+// Emptying tls.crt and tls.key, as Load's errors suggest, regenerates the serving certificate.
+func TestEmptyServingCertificateIsRegenerated(t *testing.T) {
 	t.Parallel()
 	stored := data(first(t, false))
 	stored["tls.crt"], stored["tls.key"] = nil, []byte{}
@@ -107,7 +107,7 @@ func TestServingAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, changes := next(t, loaded, Situation{Now: start.Add(time.Hour)})
+	got, changes := next(t, loaded, Inputs{Now: start.Add(time.Hour)})
 	if diff := cmp.Diff([]Change{ServingMade}, changes); diff != "" || got.Serving.Certificate == nil {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}

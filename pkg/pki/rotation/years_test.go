@@ -17,22 +17,22 @@ const (
 	day  = 24 * time.Hour
 	year = 365 * day
 
-	// clientLag is how long a client may hold on to what it was told before, and skew how far a replica's clock may be off.
-	// Together they are less than what the propagation time allows for.
+	// clientLag is how long a client may keep using its previous bundle, and skew is the difference between the replicas'
+	// clocks. Their sum is less than propagation.
 	clientLag = 25 * time.Minute
 	skew      = 15 * time.Minute
 )
 
-// span is something that is seen from one instant to another.
+// span is a certificate or bundle and the period in which it was in use.
 type span struct {
 	content  []byte
 	from, to time.Time
 }
 
-// history is what one replica shows, or one client trusts, over the years.
+// history lists the certificates that one replica served, or the bundles that one client trusted.
 type history []span
 
-// begin ends what was there, which may still be seen for a while.
+// begin starts a new span if content has changed. The previous span ends after lag.
 func (h *history) begin(now time.Time, content []byte, lag time.Duration) {
 	if n := len(*h); n > 0 {
 		if bytes.Equal((*h)[n-1].content, content) {
@@ -43,14 +43,14 @@ func (h *history) begin(now time.Time, content []byte, lag time.Duration) {
 	*h = append(*h, span{content: content, from: now})
 }
 
-// world is a Secret and some clients, with what their versions protect.
-type world struct {
+// simulation holds the Secret and the clients, with resource versions for optimistic concurrency.
+type simulation struct {
 	t       *testing.T
 	random  *rand.Rand
 	now     time.Time
 	secret  map[string][]byte // nil when there is none
 	version int
-	// deletion is when somebody deletes the Secret.
+	// deletion is when the Secret will next be deleted.
 	deletion time.Time
 	clients  []client
 	seen     map[Change]int
@@ -59,51 +59,51 @@ type world struct {
 type client struct {
 	bundle  []byte
 	version int
-	// deaf is until when it can't be told anything.
-	deaf    time.Time
-	history history
+	// unreachableUntil is the time until which updates of the client's bundle fail.
+	unreachableUntil time.Time
+	history          history
 }
 
-// trouble makes things happen that make a rotation harder.
-func (w *world) trouble(changes []Change) {
+// injectFaults randomly injects a fault at the critical steps of a rotation.
+func (w *simulation) injectFaults(changes []Change) {
 	for _, change := range changes {
 		w.seen[change]++
-		lucky := w.random.IntN(2) == 0
+		skip := w.random.IntN(2) == 0
 		switch {
-		case lucky:
+		case skip:
 		case change == NextCAMade:
-			w.clients[w.random.IntN(len(w.clients))].deaf = w.now.Add(time.Duration(w.random.Int64N(int64(5 * day))))
+			w.clients[w.random.IntN(len(w.clients))].unreachableUntil = w.now.Add(time.Duration(w.random.Int64N(int64(5 * day))))
 		case change == NextCASigns:
-			// Before the other replica has heard of it, maybe.
+			// Delete the Secret, possibly before the other replica has seen the switch.
 			w.deletion = w.now.Add(time.Duration(w.random.Int64N(int64(10 * time.Minute))))
 		}
 	}
 }
 
-// replica goes through rounds, step by step: it looks at clients and the Secret, writes the Secret, shows the certificate, tells
-// the clients. Between two steps anything may happen.
+// replica simulates a reconciliation in separate steps: read the bundles and the Secret, write the Secret, serve the
+// certificate, and update the bundles. Other events can happen between any two steps.
 type replica struct {
-	world   *world
-	offset  time.Duration // of its clock
-	wake    time.Time
-	step    func()
-	state   State // what it remembers
-	history history
+	simulation *simulation
+	offset     time.Duration // of its clock
+	wake       time.Time
+	step       func()
+	state      State // cached
+	history    history
 }
 
-func (r *replica) now() time.Time { return r.world.now.Add(r.offset) }
+func (r *replica) now() time.Time { return r.simulation.now.Add(r.offset) }
 
-// then has the next step done: soon as a rule, sometimes after days.
-func (r *replica) then(step func(), usual time.Duration) {
-	pause := time.Duration(r.world.random.Int64N(int64(usual)))
-	if r.world.random.IntN(20) == 0 {
-		pause += time.Duration(r.world.random.Int64N(int64(5 * day)))
+// schedule sets the next step, usually soon but occasionally days later.
+func (r *replica) schedule(step func(), usual time.Duration) {
+	pause := time.Duration(r.simulation.random.Int64N(int64(usual)))
+	if r.simulation.random.IntN(20) == 0 {
+		pause += time.Duration(r.simulation.random.Int64N(int64(5 * day)))
 	}
-	r.step, r.wake = step, r.world.now.Add(pause)
+	r.step, r.wake = step, r.simulation.now.Add(pause)
 }
 
-func (r *replica) look() {
-	w := r.world
+func (r *replica) read() {
+	w := r.simulation
 	trusted, versions := [][]byte{}, []int{}
 	for _, c := range w.clients {
 		trusted, versions = append(trusted, c.bundle), append(versions, c.version)
@@ -116,17 +116,17 @@ func (r *replica) look() {
 	if w.secret == nil {
 		state = r.state
 	}
-	state, changes, err := state.Next(Situation{Now: r.now(), Names: []string{"pinnace.example.svc"}, Trusted: trusted, Lost: w.secret == nil})
+	state, changes, err := state.Next(Inputs{Now: r.now(), Names: []string{"pinnace.example.svc"}, Trusted: trusted, Lost: w.secret == nil})
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	if len(changes) == 0 {
-		r.then(func() { r.show(state, versions) }, time.Second)
+		r.schedule(func() { r.serve(state, versions) }, time.Second)
 		return
 	}
-	r.then(func() {
+	r.schedule(func() {
 		if w.version != version {
-			r.then(r.look, time.Second)
+			r.schedule(r.read, time.Second)
 			return
 		}
 		w.version++
@@ -135,44 +135,45 @@ func (r *replica) look() {
 			w.secret = map[string][]byte{}
 		}
 		state.Store(w.secret)
-		w.trouble(changes)
-		r.show(state, versions)
+		w.injectFaults(changes)
+		r.serve(state, versions)
 	}, time.Second)
 }
 
-func (r *replica) show(state State, versions []int) {
+func (r *replica) serve(state State, versions []int) {
 	r.state = state
-	r.history.begin(r.world.now, state.Serving.Certificate.Raw, 0)
-	r.then(func() { r.tell(state.Bundle(), versions) }, time.Second)
+	r.history.begin(r.simulation.now, state.Serving.Certificate.Raw, 0)
+	r.schedule(func() { r.publish(state.Bundle(), versions) }, time.Second)
 }
 
-func (r *replica) tell(bundle []byte, versions []int) {
-	for i := range r.world.clients {
-		c := &r.world.clients[i]
-		if c.version == versions[i] && c.deaf.Before(r.world.now) && !bytes.Equal(c.bundle, bundle) {
+func (r *replica) publish(bundle []byte, versions []int) {
+	for i := range r.simulation.clients {
+		c := &r.simulation.clients[i]
+		if c.version == versions[i] && c.unreachableUntil.Before(r.simulation.now) && !bytes.Equal(c.bundle, bundle) {
 			c.bundle, c.version = bundle, c.version+1
-			c.history.begin(r.world.now, bundle, clientLag)
+			c.history.begin(r.simulation.now, bundle, clientLag)
 		}
 	}
-	// Rounds are a minute apart in truth. Only during a rotation it matters.
+	// The real interval is a minute. A short interval matters only during a rotation, so use days otherwise.
 	usual := 4 * day
 	if r.state.NextCA.Certificate != nil {
 		usual = 5 * time.Minute
 	}
-	r.then(r.look, usual)
+	r.schedule(r.read, usual)
 }
 
-// TestYears plays many years with two replicas, out of step and with clocks that differ, of which now and then one hears nothing
-// for days, and a Secret that is deleted now and then. Whatever a replica shows must be good for whatever a client trusts.
+// TestYears simulates 12 years with two unsynchronized replicas whose clocks differ, random pauses of several days, and
+// occasional deletions of the Secret. Every served certificate must verify against every bundle that a client trusts at
+// that time.
 func TestYears(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			w := &world{t: t, random: rand.New(rand.NewPCG(seed, 0)), now: start, clients: make([]client, 2), seen: map[Change]int{}}
-			replicas := []*replica{{world: w, offset: skew / 2}, {world: w, offset: -skew / 2}}
+			w := &simulation{t: t, random: rand.New(rand.NewPCG(seed, 0)), now: start, clients: make([]client, 2), seen: map[Change]int{}}
+			replicas := []*replica{{simulation: w, offset: skew / 2}, {simulation: w, offset: -skew / 2}}
 			for _, r := range replicas {
-				r.then(r.look, time.Second)
+				r.schedule(r.read, time.Second)
 			}
 			end := start.Add(12 * year)
 			w.deletion = start.Add(4 * year)
@@ -195,22 +196,22 @@ func TestYears(t *testing.T) {
 			}
 			for _, change := range []Change{CAMade, NextCAMade, NextCATrusted, NextCASigns, FormerCADropped, ServingMade, Restored} {
 				if w.seen[change] == 0 {
-					t.Errorf("it never came to this: %s", change)
+					t.Errorf("this change never occurred: %s", change)
 				}
 			}
 			if w.seen[CAMade] != 1 || w.seen[CAExpired] != 0 {
-				t.Errorf("a CA signed at once: %v", w.seen)
+				t.Errorf("a CA signed without being published first: %v", w.seen)
 			}
 		})
 	}
 }
 
-// verifyAll checks each certificate against each bundle at the first and at the last instant that they meet. As validity has no
-// gaps, they are good in between.
-func verifyAll(t *testing.T, shown, trusted history, end time.Time) {
+// verifyAll verifies each certificate against each bundle at the start and the end of their overlap. Validity periods
+// have no gaps, so that covers the time in between.
+func verifyAll(t *testing.T, served, trusted history, end time.Time) {
 	t.Helper()
-	met := 0
-	for _, certificate := range shown {
+	overlaps := 0
+	for _, certificate := range served {
 		for _, bundle := range trusted {
 			from, to := certificate.from, certificate.to
 			if bundle.from.After(from) {
@@ -225,7 +226,7 @@ func verifyAll(t *testing.T, shown, trusted history, end time.Time) {
 			if !from.Before(to) {
 				continue
 			}
-			met++
+			overlaps++
 			for _, now := range []time.Time{from, to} {
 				if err := verify(certificate.content, bundle.content, now); err != nil {
 					t.Errorf("%s: %v", now, err)
@@ -233,8 +234,8 @@ func verifyAll(t *testing.T, shown, trusted history, end time.Time) {
 			}
 		}
 	}
-	if met < len(shown) || met < len(trusted) {
-		t.Errorf("%d certificates met %d bundles %d times only", len(shown), len(trusted), met)
+	if overlaps < len(served) || overlaps < len(trusted) {
+		t.Errorf("%d certificates and %d bundles overlapped only %d times", len(served), len(trusted), overlaps)
 	}
 }
 

@@ -21,11 +21,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// mostBytes is what crypto/tls reads of a peer's certificates. Beyond it nobody could use one, and a request that has both could be more
-// than etcd takes, so that a signer would try for ever.
-const mostBytes = 256 << 10
+// maxChainBytes is the largest certificate chain that crypto/tls accepts from a peer. A larger one would be unusable, and
+// could push the CSR over etcd's size limit, so that the signer would retry forever.
+const maxChainBytes = 256 << 10
 
-// authority is a CA that signs whatever it is given: policies are the signers' matter.
+// authority is a validated CA. It applies no policy; Signer and PodSigner do that.
 type authority struct {
 	name string
 	key  crypto.Signer
@@ -33,15 +33,16 @@ type authority struct {
 	certificates []*x509.Certificate
 	// names are the subjects and issuers in the chain.
 	names []x509name.DN
-	// appended are the certificates that a client needs besides the root, as PEM.
-	appended []byte
-	// room is how many CAs may be between it and a certificate that it signs; -1 is any number.
-	room int
-	// limited says that a CA may sign for certain names or usages only (RFC 5280, 4.2.1.10 and 4.2.1.12).
-	limited bool
+	// intermediatesPEM holds the chain without the root, as PEM. It is appended to each issued certificate.
+	intermediatesPEM []byte
+	// maxPathLen is the number of intermediate CAs allowed below this one. -1 means no limit.
+	maxPathLen int
+	// constrained is true if a CA in the chain has name, policy or extended key usage constraints (RFC 5280, 4.2.1.10 to
+	// 4.2.1.12).
+	constrained bool
 }
 
-// newAuthority checks what every CA must be, whether made here or not. The first certificate is the CA's.
+// newAuthority validates a generated or user-provided CA. The first certificate is the CA's own.
 func newAuthority(name string, certificates []*x509.Certificate, key crypto.Signer) (*authority, error) {
 	ca := certificates[0]
 	public, ok := key.Public().(interface{ Equal(x crypto.PublicKey) bool })
@@ -51,7 +52,7 @@ func newAuthority(name string, certificates []*x509.Certificate, key crypto.Sign
 	if good := signers.DefaultKeys(); !keyOf(ca.PublicKey).in(good) {
 		return nil, fmt.Errorf("the CA key is %s, but must be one of: %s", keyOf(ca.PublicKey), describe(good))
 	}
-	a := &authority{name: name, key: key, certificates: certificates, room: -1}
+	a := &authority{name: name, key: key, certificates: certificates, maxPathLen: -1}
 	for i, certificate := range certificates {
 		if err := a.add(i, certificate); err != nil {
 			return nil, err
@@ -60,7 +61,7 @@ func newAuthority(name string, certificates []*x509.Certificate, key crypto.Sign
 	return a, nil
 }
 
-// add takes up a certificate of the chain, which is whole as far as the one before.
+// add validates certificate i of the chain and records its constraints. The earlier ones must have been added.
 func (a *authority) add(i int, certificate *x509.Certificate) error {
 	subject := subjectOf(certificate)
 	// The key usage extension is optional (RFC 5280, 4.2.1.3); "openssl req -x509" omits it.
@@ -89,20 +90,20 @@ func (a *authority) add(i int, certificate *x509.Certificate) error {
 		a.names = append(a.names, name)
 	}
 	if certificate.MaxPathLen >= 0 {
-		room := certificate.MaxPathLen - i
-		if room < 0 {
+		maxPathLen := certificate.MaxPathLen - i
+		if maxPathLen < 0 {
 			return fmt.Errorf("%s has a path length limit of %d, but the chain needs %d", subject, certificate.MaxPathLen, i)
 		}
-		if a.room < 0 || room < a.room {
-			a.room = room
+		if a.maxPathLen < 0 || maxPathLen < a.maxPathLen {
+			a.maxPathLen = maxPathLen
 		}
 	}
 	for _, oid := range []string{oidExtendedKeyUsage, oidNameConstraints, oidPolicyConstraints, oidPolicyMappings} {
-		a.limited = a.limited || findExtension(certificate.Extensions, oid) != nil
+		a.constrained = a.constrained || findExtension(certificate.Extensions, oid) != nil
 	}
-	// A root is what the client has, or shouldn't believe.
+	// Omit the root: clients must already have it, and must not trust one that a peer sends.
 	if !isRoot(certificate) {
-		a.appended = append(a.appended, userfile.EncodeCertificates(certificate)...)
+		a.intermediatesPEM = append(a.intermediatesPEM, userfile.EncodeCertificates(certificate)...)
 	}
 	return nil
 }
@@ -126,24 +127,25 @@ func (a *authority) notAfter() time.Time {
 	return slices.MinFunc(a.certificates, func(x, y *x509.Certificate) int { return x.NotAfter.Compare(y.NotAfter) }).NotAfter
 }
 
-// valid returns why nothing that the CA signs would be believed now. That may pass, with the clock or another certificate.
+// valid returns an error if a certificate in the chain is expired or not yet valid. The error is temporary: correcting
+// the clock or renewing the CA resolves it.
 func (a *authority) valid(now time.Time) error {
 	for _, certificate := range a.certificates {
 		switch {
 		case now.Before(certificate.NotBefore):
-			return fmt.Errorf("CA %q cannot sign: certificate %s is not valid before %s", a.name, subjectOf(certificate), stamp(certificate.NotBefore))
+			return fmt.Errorf("CA %q cannot sign: certificate %s is not valid before %s", a.name, subjectOf(certificate), formatTime(certificate.NotBefore))
 		case !now.Before(certificate.NotAfter):
 			return fmt.Errorf("CA %q cannot sign: certificate %s expired at %s; renew it",
-				a.name, subjectOf(certificate), stamp(certificate.NotAfter))
+				a.name, subjectOf(certificate), formatTime(certificate.NotAfter))
 		}
 	}
 	return nil
 }
 
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// tellExpiry logs a CA that can't sign, or won't before long: that is a tenth of its life, as for the server's own certificates.
-func (a *authority) tellExpiry(ctx context.Context, now time.Time) {
+// logExpiry logs a CA that cannot sign, or is in the last tenth of its lifetime, like the server's own certificates.
+func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 	logger := klog.FromContext(ctx).WithValues("authority", a.name)
 	if err := a.valid(now); err != nil {
 		logger.Error(err, "CA cannot sign")
@@ -156,8 +158,8 @@ func (a *authority) tellExpiry(ctx context.Context, now time.Time) {
 	}
 }
 
-// issue signs a template for a public key, and returns the chain. All that can fail is in the request, since the CA's key is in memory and was
-// checked: so errors are final. With strict, the certificate must also pass verifyStrictly.
+// issue signs a template for a public key, and returns the PEM chain. The CA's key is in memory and already validated,
+// so any error is caused by the request and is a *Refusal. With strict, the certificate must also pass verifyStrictly.
 func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) ([]byte, error) {
 	der, err := x509.CreateCertificate(rand.Reader, template, a.certificates[0], public, a.key)
 	if err != nil {
@@ -174,9 +176,9 @@ func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, n
 	if err != nil {
 		return nil, refuse("the certificate would not verify under CA %q: %v", a.name, err)
 	}
-	chain := append(userfile.EncodeCertificates(certificate), a.appended...)
-	if len(chain) > mostBytes {
-		return nil, refuse("the certificate would have %d bytes, above the TLS limit of %d; request fewer names", len(chain), mostBytes)
+	chain := append(userfile.EncodeCertificates(certificate), a.intermediatesPEM...)
+	if len(chain) > maxChainBytes {
+		return nil, refuse("the certificate would have %d bytes, above the TLS limit of %d; request fewer names", len(chain), maxChainBytes)
 	}
 	return chain, nil
 }

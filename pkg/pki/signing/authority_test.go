@@ -33,14 +33,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// openssl runs the program in a folder.
+// openssl runs OpenSSL in dir, and skips the test if it is not installed.
 func openssl(t *testing.T, dir, args string) {
 	t.Helper()
 	program, err := exec.LookPath("openssl")
 	if err != nil {
 		t.Skip("install openssl to run this test")
 	}
-	cmd := exec.CommandContext(t.Context(), program, strings.Fields(args)...) //nolint:gosec // a test
+	cmd := exec.CommandContext(t.Context(), program, strings.Fields(args)...) //nolint:gosec // the arguments are test constants
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("openssl %s: %v\n%s", args, err, out)
@@ -60,8 +60,8 @@ func certPEM(certificates ...*x509.Certificate) []byte {
 	return out
 }
 
-// Another implementation believes what is signed by a CA of each sort for a key of each sort.
-func TestKeptAuthorities(t *testing.T) {
+// OpenSSL must accept the certificates for every combination of CA and leaf key type.
+func TestGeneratedCAs(t *testing.T) {
 	t.Parallel()
 	for _, algorithm := range []string{
 		"RSA, keySize: 2048", "RSA", "ECDSA", "ECDSA, keySize: 384", "ECDSA, keySize: 521", "Ed25519",
@@ -87,8 +87,9 @@ func TestKeptAuthorities(t *testing.T) {
 	}
 }
 
-// Keys in all forms that openssl writes, two CAs between the root and the certificate, and the root in the file or not.
-func TestAuthorityOfFiles(t *testing.T) {
+// This covers every key format that OpenSSL writes, with two intermediate CAs, and with and without the root in the
+// file.
+func TestCAFromFiles(t *testing.T) {
 	t.Parallel()
 	for name, generate := range map[string]string{
 		"RSA in PKCS #1 form":        "genrsa -traditional -out issuing.key 2048",
@@ -124,7 +125,7 @@ signers: [{signerName: example.com/robots, authority: corporate}]`, "DIR", dir),
 				certificates, err := parse(issued)
 				require.NoError(t, err)
 				if len(certificates) != 3 || certificates[1].Subject.CommonName != "issuing" || certificates[2].Subject.CommonName != "middle" {
-					t.Errorf("%d certificates were issued, want the one asked for, and those between it and the root:\n%s", len(certificates), issued)
+					t.Errorf("%d certificates were issued, want the leaf and both intermediates:\n%s", len(certificates), issued)
 				}
 				write(t, dir, "leaf.crt", issued)
 				openssl(t, dir, "verify -purpose sslclient -CAfile root.crt -untrusted leaf.crt leaf.crt")
@@ -133,7 +134,8 @@ signers: [{signerName: example.com/robots, authority: corporate}]`, "DIR", dir),
 	}
 }
 
-// A CA that isn't the root comes along with what it issues, whoever signs: kube-controller-manager leaves it out, and so its clients must be told of it.
+// An intermediate CA is appended to issued certificates, even for kubernetes.io signers. kube-controller-manager omits
+// it, so its clients have to be configured with it.
 func TestIntermediateIsAppended(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -151,7 +153,7 @@ signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: corporate
 	}
 }
 
-// makeCA makes a CA with a key of the table, signed by another or by itself.
+// makeCA creates a CA with the named entry of keys. It is self-signed if parent is nil.
 func makeCA(t testing.TB, parent *pki.KeyPair, key string, change func(*x509.Certificate)) pki.KeyPair {
 	t.Helper()
 	signer := keys[key]()
@@ -192,20 +194,20 @@ func TestAuthorityFileErrors(t *testing.T) {
 		cert, key []byte
 		want      string
 	}{
-		"no files":            {nil, nil, `[authorities[0].certificateFile: Invalid value: "DIR/ca.crt": cannot read file: no such file or directory, authorities[0].keyFile: Invalid value: "DIR/ca.key": cannot read file: no such file or directory]`},
-		"no certificate":      {[]byte("x"), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": no PEM certificate found`},
-		"the key among them":  {append(bytes.Clone(good.CertPEM), good.KeyPEM...), good.KeyPEM, ""},
-		"half a certificate":  {pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: good.Certificate.Raw[:99]}), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": line 1: invalid certificate: x509: malformed certificate`},
-		"no key":              {good.CertPEM, good.CertPEM, `authorities[0].keyFile: Invalid value: "DIR/ca.key": no PEM private key found`},
-		"the key of another":  {good.CertPEM, other.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": private key does not match any certificate`},
-		"not a CA":            {noCA.CertPEM, noCA.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not a CA certificate: it needs CA:TRUE and the keyCertSign usage`},
-		"not for signing":     {noSigning.CertPEM, noSigning.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not a CA certificate: it needs CA:TRUE and the keyCertSign usage`},
-		"a weak key":          {weak.CertPEM, weak.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": the CA key is RSA with 1024 bits, but must be one of: RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519`},
-		"a chain of two":      {append(bytes.Clone(good.CertPEM), other.CertPEM...), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" is not a valid issuer of "CN=ca with ECDSA P-256"; add the missing intermediate or remove the unrelated certificate: x509: `},
-		"too long a chain":    {append(bytes.Clone(below.CertPEM), narrow.CertPEM...), below.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" has a path length limit of 0, but the chain needs 1`},
-		"a chain that ends":   {narrow.CertPEM, narrow.KeyPEM, `signers[0].certificateAuthorities: Forbidden: the path length limit of CA "x" allows no subordinate CAs`},
-		"for one directory":   {ofDirectory.CertPEM, ofDirectory.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" has critical extensions that Go does not support ([2.5.29.30]), so clients would reject its certificates`},
-		"all is well with it": {good.CertPEM, good.KeyPEM, ""},
+		"no files":                          {nil, nil, `[authorities[0].certificateFile: Invalid value: "DIR/ca.crt": cannot read file: no such file or directory, authorities[0].keyFile: Invalid value: "DIR/ca.key": cannot read file: no such file or directory]`},
+		"no certificate":                    {[]byte("x"), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": no PEM certificate found`},
+		"key in the certificate file":       {append(bytes.Clone(good.CertPEM), good.KeyPEM...), good.KeyPEM, ""},
+		"truncated certificate":             {pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: good.Certificate.Raw[:99]}), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": line 1: invalid certificate: x509: malformed certificate`},
+		"no key":                            {good.CertPEM, good.CertPEM, `authorities[0].keyFile: Invalid value: "DIR/ca.key": no PEM private key found`},
+		"mismatched key":                    {good.CertPEM, other.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": private key does not match any certificate`},
+		"not a CA":                          {noCA.CertPEM, noCA.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not a CA certificate: it needs CA:TRUE and the keyCertSign usage`},
+		"no keyCertSign usage":              {noSigning.CertPEM, noSigning.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" is not a CA certificate: it needs CA:TRUE and the keyCertSign usage`},
+		"a weak key":                        {weak.CertPEM, weak.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": the CA key is RSA with 1024 bits, but must be one of: RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519`},
+		"unrelated certificate":             {append(bytes.Clone(good.CertPEM), other.CertPEM...), good.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" is not a valid issuer of "CN=ca with ECDSA P-256"; add the missing intermediate or remove the unrelated certificate: x509: `},
+		"too long a chain":                  {append(bytes.Clone(below.CertPEM), narrow.CertPEM...), below.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-384" has a path length limit of 0, but the chain needs 1`},
+		"path length 0":                     {narrow.CertPEM, narrow.KeyPEM, `signers[0].certificateAuthorities: Forbidden: the path length limit of CA "x" allows no subordinate CAs`},
+		"critical directoryName constraint": {ofDirectory.CertPEM, ofDirectory.KeyPEM, `authorities[0].certificateFile: Invalid value: "DIR/ca.crt": "CN=ca with ECDSA P-256" has critical extensions that Go does not support ([2.5.29.30]), so clients would reject its certificates`},
+		"valid":                             {good.CertPEM, good.KeyPEM, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -225,30 +227,31 @@ func TestAuthorityFileErrors(t *testing.T) {
 	}
 }
 
-// directoryConstraint lets a CA sign for subjects of one organization only (RFC 5280, 4.2.1.10), which Go doesn't check.
+// directoryConstraint returns a name constraint that permits only subjects with O=a (RFC 5280, 4.2.1.10). Go does not
+// check it.
 func directoryConstraint(t *testing.T) pkix.Extension {
 	t.Helper()
 	content, err := asn1.Marshal(pkix.Name{Organization: []string{"a"}}.ToRDNSequence())
 	require.NoError(t, err)
-	// The name is a directoryName, in a subtree, in those that are permitted, in the constraints.
+	// Wrap the name in directoryName, GeneralSubtree, permittedSubtrees and NameConstraints.
 	for _, tag := range []byte{0xa4, 0x30, 0xa0, 0x30} {
 		content = append([]byte{tag, byte(len(content))}, content...)
 	}
 	return pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Critical: true, Value: content}
 }
 
-// A CA is made once. It lies in a folder that only its owner can enter.
-func TestKeptAuthorityStays(t *testing.T) {
+// A CA is generated once, in a directory that only its owner can access.
+func TestGeneratedCAIsReused(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "authorities")
 	const config = "authorities: [{name: devices, keyAlgorithm: Ed25519}]\nsigners: [{signerName: example.com/*, authority: devices}]"
 	first := newSigners(t, config, signing.Options{Dir: dir}).Authorities()
 	second := newSigners(t, config, signing.Options{Dir: dir}).Authorities()
 	if len(first) != 1 || len(second) != 1 || !first[0].Certificate.Equal(second[0].Certificate) || first[0].Name != "devices" {
-		t.Errorf("the CA is another one at the second start: %v, %v", first, second)
+		t.Errorf("the CA changed after a restart: %v, %v", first, second)
 	}
 	if subject := first[0].Certificate.Subject.String(); subject != "CN=devices-ca" {
-		t.Errorf("it is called %s", subject)
+		t.Errorf("the subject is %s, want CN=devices-ca", subject)
 	}
 	for name, want := range map[string]os.FileMode{"": 0o700, "devices": 0o700, "devices/ca.key": 0o600, "devices/ca.crt": 0o644} {
 		info, err := os.Stat(filepath.Join(dir, name))
@@ -267,7 +270,7 @@ func TestKeptAuthorityStays(t *testing.T) {
 		t.Errorf("error:\n%s\nwant:\n%s", got, want)
 	}
 
-	// Without its certificate the key gets a new one: what the former has signed is still believed.
+	// If ca.crt is removed, the same key gets a new certificate, so clients with the old one still accept new leaves.
 	require.NoError(t, os.Remove(filepath.Join(dir, "devices", "ca.crt")))
 	issued, err := sign(newSigners(t, config, signing.Options{Dir: dir}), request{}.csr(t))
 	require.NoError(t, err)
@@ -276,18 +279,18 @@ func TestKeptAuthorityStays(t *testing.T) {
 	}
 }
 
-// What is wrong with the folder of a CA is told with the field that wants it.
-func TestKeptAuthorityErrors(t *testing.T) {
+// Problems in a generated CA's directory are reported on the configuration field that refers to it.
+func TestGeneratedCAErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		change func(folder string) error
 		want   string
 	}{
-		"no directory":      {nil, "authorities[0].certificateFile: Required value: this server has no data directory for a generated CA"},
-		"a damaged key":     {func(folder string) error { return os.WriteFile(folder+"/ca.key", []byte("x"), 0o600) }, `authorities[0].name: Invalid value: "devices": DIR/devices/ca.key is invalid: `},
-		"a key too weak":    {func(folder string) error { return os.WriteFile(folder+"/ca.key", keyPEM(t, keys["RSA 1024"]()), 0o600) }, `authorities[0].keyAlgorithm: Invalid value: "ECDSA": the key in DIR/devices is RSA with 1024 bits`},
-		"a key of no sort":  {func(folder string) error { return os.Mkdir(folder+"/ca.key", 0o700) }, `authorities[0].name: Invalid value: "devices": DIR/devices/ca.key is not a regular file`},
-		"all is well there": {func(string) error { return nil }, "<nil>"},
+		"no directory":          {nil, "authorities[0].certificateFile: Required value: this server has no data directory for a generated CA"},
+		"a damaged key":         {func(folder string) error { return os.WriteFile(folder+"/ca.key", []byte("x"), 0o600) }, `authorities[0].name: Invalid value: "devices": DIR/devices/ca.key is invalid: `},
+		"a key too weak":        {func(folder string) error { return os.WriteFile(folder+"/ca.key", keyPEM(t, keys["RSA 1024"]()), 0o600) }, `authorities[0].keyAlgorithm: Invalid value: "ECDSA": the key in DIR/devices is RSA with 1024 bits`},
+		"ca.key is a directory": {func(folder string) error { return os.Mkdir(folder+"/ca.key", 0o700) }, `authorities[0].name: Invalid value: "devices": DIR/devices/ca.key is not a regular file`},
+		"valid":                 {func(string) error { return nil }, "<nil>"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -310,22 +313,21 @@ func TestKeptAuthorityErrors(t *testing.T) {
 	}
 }
 
-// Nothing is made for a configuration that is refused.
-func TestNoAuthorityForAnError(t *testing.T) {
+func TestInvalidConfigurationGeneratesNoCA(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "authorities")
 	config := signers.Default()
 	config.Authorities = []signers.Authority{{Name: "devices"}}
 	config.Signers[0].Authority = "device"
 	if _, err := signing.New(t.Context(), config, signing.Options{Dir: dir, Own: ownCA(t)}); err == nil {
-		t.Error("a signer without authority was taken")
+		t.Error("a signer with an unknown authority was accepted")
 	}
 	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("there is %s: %v", dir, err)
+		t.Errorf("%s was created: %v", dir, err)
 	}
 }
 
-// The end of a CA is told in the log before it comes, and to whoever has something signed.
+// An approaching expiry is logged. Signing fails with a temporary error once the CA is too close to it.
 func TestExpiringAuthority(t *testing.T) {
 	t.Parallel()
 	own := ownCA(t)
@@ -337,9 +339,9 @@ func TestExpiringAuthority(t *testing.T) {
 	}{
 		"years left":  {time.Now(), "", ""},
 		"months left": {end.Add(-3 * month), "CA certificate expires soon", ""},
-		"less left than the signer's least": {end.Add(-month + time.Minute), "CA certificate expires soon",
+		"less than minDuration left": {end.Add(-month + time.Minute), "CA certificate expires soon",
 			`CA "pinnace" cannot sign for 720h0m0s, the minDuration of signer "example.com/*": its chain expires at END; renew it`},
-		"nothing left": {end, "CA cannot sign", `CA "pinnace" cannot sign: certificate "CN=pinnace-ca" expired at END; renew it`},
+		"expired": {end, "CA cannot sign", `CA "pinnace" cannot sign: certificate "CN=pinnace-ca" expired at END; renew it`},
 		"the clock is wrong": {own.Certificate.NotBefore.Add(-time.Second), "CA cannot sign",
 			`CA "pinnace" cannot sign: certificate "CN=pinnace-ca" is not valid before BEGIN`},
 	} {
@@ -359,7 +361,7 @@ func TestExpiringAuthority(t *testing.T) {
 			if err != nil {
 				got = err.Error()
 				if refusal := (*signing.Refusal)(nil); errors.As(err, &refusal) {
-					t.Error("that is final, though another CA would mend it")
+					t.Error("got a permanent refusal, want a temporary error")
 				}
 			} else if certificates[0].NotAfter.After(end) {
 				t.Errorf("valid until %s, the CA until %s", certificates[0].NotAfter, end)
@@ -372,8 +374,8 @@ func TestExpiringAuthority(t *testing.T) {
 	}
 }
 
-// What a CA may not sign for, clients wouldn't believe.
-func TestLimitedAuthority(t *testing.T) {
+// A CSR that violates the CA's constraints is refused, because clients would reject the certificate.
+func TestConstrainedCA(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	ca := makeCA(t, nil, "ECDSA P-256", func(c *x509.Certificate) {
@@ -390,10 +392,10 @@ signers: [{signerName: example.com/*, authority: web}]`, "DIR", dir), signing.Op
 		request request
 		want    string
 	}{
-		"a name of the domain":    {request{usages: server, dnsNames: []string{"a.example.com"}}, ""},
-		"a name of another one":   {request{usages: server, dnsNames: []string{"a.example.org"}}, `the certificate would not verify under CA "web": x509: `},
-		"another usage":           {request{dnsNames: []string{"a.example.com"}}, `the certificate would not verify under CA "web": x509: certificate specifies an incompatible key usage`},
-		"another usage, with one": {request{usages: append([]certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}, server...), dnsNames: []string{"a.example.com"}}, `the certificate would not verify under CA "web": x509: certificate specifies an incompatible key usage`},
+		"permitted domain":              {request{usages: server, dnsNames: []string{"a.example.com"}}, ""},
+		"other domain":                  {request{usages: server, dnsNames: []string{"a.example.org"}}, `the certificate would not verify under CA "web": x509: `},
+		"forbidden usage":               {request{dnsNames: []string{"a.example.com"}}, `the certificate would not verify under CA "web": x509: certificate specifies an incompatible key usage`},
+		"permitted and forbidden usage": {request{usages: append([]certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}, server...), dnsNames: []string{"a.example.com"}}, `the certificate would not verify under CA "web": x509: certificate specifies an incompatible key usage`},
 	} {
 		_, err := sign(s, tt.request.csr(t))
 		if refusal := (*signing.Refusal)(nil); (err == nil) != (tt.want == "") || err != nil && (!errors.As(err, &refusal) || !strings.HasPrefix(refusal.Message, tt.want)) {

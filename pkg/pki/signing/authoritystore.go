@@ -23,7 +23,7 @@ const generatedCALifetime = 10 * 365 * 24 * time.Hour
 // StoredCA is the certificate chain and private key of a CA, as PEM.
 type StoredCA struct{ Certificate, Key []byte }
 
-// CAStore keeps generated CAs where all replicas find them.
+// CAStore stores generated CAs where all replicas can read them.
 type CAStore interface {
 	// Load passes the named CA to use, which validates it. If there is none, Load first stores the result of
 	// generate. It never replaces a CA.

@@ -118,7 +118,7 @@ func TestIntermediatesThatClientsReject(t *testing.T) {
 	}
 }
 
-// Go alone accepts all of these certificates.
+// x509.Certificate.Verify accepts all of these certificates, so the refusals come from verifyStrictly.
 func TestConstraintsOfTheRoot(t *testing.T) {
 	t.Parallel()
 	directory := directoryConstraint(t)

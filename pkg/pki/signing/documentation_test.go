@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// page is docs/reference/signers.md, and the files in it.
+// page returns the text of docs/reference/signers.md and its configuration examples.
 func page(t *testing.T) (text string, examples []string) {
 	t.Helper()
 	content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", "signers.md"))
@@ -36,7 +36,7 @@ func page(t *testing.T) (text string, examples []string) {
 	return string(content), examples
 }
 
-// Each example is a file that a server would take.
+// Every example must be a valid signers configuration.
 func TestDocumentedFiles(t *testing.T) {
 	t.Parallel()
 	text, examples := page(t)
@@ -68,11 +68,11 @@ func TestDocumentedFiles(t *testing.T) {
 	written, err := signers.Read([]byte(examples[1]))
 	require.NoError(t, err)
 	if diff := cmp.Diff(signers.Standalone(), written, cmpopts.IgnoreUnexported(signers.Duration{})); diff != "" {
-		t.Errorf("without a file something else holds than the page says: %s", diff)
+		t.Errorf("the documented default configuration differs from the real one: %s", diff)
 	}
 }
 
-// Each field of the file is in the example that has them all.
+// Every configuration field must appear in the full example.
 func TestDocumentedFields(t *testing.T) {
 	t.Parallel()
 	_, examples := page(t)
@@ -96,11 +96,11 @@ func TestDocumentedFields(t *testing.T) {
 	}
 	visit(reflect.TypeFor[signers.Configuration]())
 	if len(seen) < 7 {
-		t.Errorf("only %d types were looked at", len(seen))
+		t.Errorf("only %d types were checked", len(seen))
 	}
 }
 
-// Each variable in the table is one, and none is missing.
+// The table of CEL variables must list exactly the declared variables.
 func TestDocumentedVariables(t *testing.T) {
 	t.Parallel()
 	text, _ := page(t)
@@ -111,6 +111,6 @@ func TestDocumentedVariables(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(signing.VariableNames(), documented, cmpopts.SortSlices(strings.Compare)); diff != "" {
-		t.Errorf("variables (-there are +documented): %s", diff)
+		t.Errorf("variables (-declared +documented): %s", diff)
 	}
 }

@@ -22,10 +22,7 @@ func (s *Signer) checkEscalation(id *identity, isCA bool) error {
 	} else if !isCA {
 		return nil
 	}
-	var roots []*x509.Certificate
-	if s.clientCAs != nil {
-		roots = s.clientCAs()
-	}
+	roots := s.clientCAs()
 	switch {
 	case s.config.Authority == signers.OwnAuthority, s.authority.chainsTo(roots, s.clock.Now()):
 		return refuse("this server trusts CA %q for client authentication, so this signer does not issue %s", s.authority.name, what)

@@ -24,8 +24,8 @@ func documentedSigners(t *testing.T, n int) *signing.Signers {
 	return newSigners(t, strings.NewReplacer("/etc/pinnace", dir, "keySize: 4096", "keySize: 2048").Replace(body), signing.Options{})
 }
 
-// overreach returns changes that ask for more than either device example promises.
-func overreach() map[string]func(*request) {
+// disallowedChanges returns changes to a request that both device examples must reject.
+func disallowedChanges() map[string]func(*request) {
 	return map[string]func(*request){
 		"foreign CN":       func(r *request) { r.subject.CommonName = "www.example.com" },
 		"foreign CN alone": func(r *request) { r.subject.CommonName, r.dnsNames = "www.example.com", nil },
@@ -51,7 +51,7 @@ func TestDocumentedServerPolicy(t *testing.T) {
 	if lifetime := chain[0].NotAfter.Sub(chain[0].NotBefore); lifetime != 30*24*time.Hour {
 		t.Errorf("the lifetime is %s, want 30 days", lifetime)
 	}
-	for name, change := range overreach() {
+	for name, change := range disallowedChanges() {
 		r := valid
 		change(&r)
 		if _, err := sign(s, r.csr(t)); err == nil {
@@ -63,7 +63,7 @@ func TestDocumentedServerPolicy(t *testing.T) {
 func TestDocumentedApproval(t *testing.T) {
 	t.Parallel()
 	signer := documentedSigners(t, 3).Find("example.com/device")
-	changes := overreach()
+	changes := disallowedChanges()
 	changes["valid"] = func(*request) {}
 	changes["another group"] = func(r *request) { r.groups = nil }
 	for name, change := range changes {

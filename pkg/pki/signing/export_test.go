@@ -5,7 +5,7 @@ package signing
 
 import apiservercel "k8s.io/apiserver/pkg/cel"
 
-// VariableNames returns all that an expression can see.
+// VariableNames returns the paths of all CEL variables.
 func VariableNames() []string {
 	var names []string
 	var visit func(string, *apiservercel.DeclType)

@@ -19,11 +19,11 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 )
 
-// compiler compiles expressions over a request, with the functions and the limits of cost that kube-apiserver has.
+// compiler compiles CEL expressions with kube-apiserver's function libraries and cost limits.
 type compiler struct{ env *cel.Env }
 
 func newCompiler(variables map[string]*apiservercel.DeclType) (compiler, error) {
-	options := environment.VersionedOptions{IntroducedVersion: version.MajorMinor(1, 0)} // whatever is emulated
+	options := environment.VersionedOptions{IntroducedVersion: version.MajorMinor(1, 0)} // available at every emulated version
 	for name, declared := range variables {
 		options.EnvOptions = append(options.EnvOptions, cel.Variable(name, declared.CelType()))
 		options.DeclTypes = append(options.DeclTypes, declared)
@@ -61,7 +61,7 @@ func isExpirationTerm(e celast.Expr) bool {
 	return e.Kind() == celast.SelectKind && e.AsSelect().FieldName() == "expirationSeconds"
 }
 
-// compile returns the program of an expression whose result has a type. No expression has no program.
+// compile compiles an expression that must have the given result type. It returns nil for an empty expression.
 func (c compiler) compile(expression string, result *cel.Type, path *field.Path) (*compiled, field.ErrorList) {
 	if expression == "" {
 		return nil, nil
@@ -84,7 +84,7 @@ func (c compiler) compile(expression string, result *cel.Type, path *field.Path)
 	return &compiled{Program: program, testsOmittedExpiration: testsOmittedExpiration(ast)}, nil
 }
 
-// evaluate returns the result of an expression, which has the type T by the way it was compiled.
+// evaluate runs a program that was compiled with result type T.
 func evaluate[T bool | string](program *compiled, variables map[string]any) (T, error) {
 	var none T
 	value, _, err := program.Eval(variables)

@@ -22,7 +22,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// forFuzzing are signers that let through what they can.
+// forFuzzing returns signers with a permissive policy.
 func forFuzzing(f *testing.F) *signing.Signers {
 	f.Helper()
 	return newSigners(f, asUpstream+`
@@ -36,8 +36,8 @@ func forFuzzing(f *testing.F) *signing.Signers {
 `, signing.Options{})
 }
 
-// checkSigned holds a signer to what must be true of whatever it is asked for: it refuses for good, or gives a certificate of its CA, for no CA, that the API
-// server takes.
+// checkSigned checks the invariant for any CSR: the signer either returns a *Refusal, or issues a non-CA certificate
+// from its CA that passes API validation.
 func checkSigned(t *testing.T, s *signing.Signers, csr *certificatesv1.CertificateSigningRequest) {
 	t.Helper()
 	content, err := s.Find(csr.Spec.SignerName).Sign(csr)
@@ -57,15 +57,15 @@ func checkSigned(t *testing.T, s *signing.Signers, csr *certificatesv1.Certifica
 		t.Error(err)
 	}
 	before := csr.DeepCopy()
-	before.Spec.ExpirationSeconds = nil // it may be one that the API server hasn't let in
+	before.Spec.ExpirationSeconds = nil // the fuzzed value may be invalid
 	after := before.DeepCopy()
 	after.Status.Certificate = content
 	if errs := (certificates.Validation{}).StatusUpdate(after, before); len(errs) > 0 {
-		t.Errorf("the API server refuses it: %v", errs)
+		t.Errorf("the certificate fails API validation: %v", errs)
 	}
 }
 
-// FuzzSign has anything signed that may come as spec.request.
+// FuzzSign signs arbitrary bytes in spec.request.
 func FuzzSign(f *testing.F) {
 	files, err := filepath.Glob("../../../internal/testing/parity/testdata/corpus/fixtures/*.csr.pem")
 	if err != nil || len(files) == 0 {
@@ -89,7 +89,8 @@ func FuzzSign(f *testing.F) {
 	})
 }
 
-// FuzzSignedRequest signs what it makes up, which gets further than FuzzSign.
+// FuzzSignedRequest builds correctly signed requests from the input, so it gets past the signature check that stops
+// FuzzSign.
 func FuzzSignedRequest(f *testing.F) {
 	subject, err := asn1.Marshal(pkix.Name{CommonName: "a", Organization: []string{"b"}}.ToRDNSequence())
 	require.NoError(f, err)

@@ -155,10 +155,10 @@ func (p *namePolicy) check(id *identity) error {
 func (id *identity) dropped() string {
 	var names []string
 	for _, attribute := range id.droppedAttributes {
-		names = append(names, shorten(attribute.String(), longestValue))
+		names = append(names, shorten(attribute.String(), maxValueBytes))
 	}
 	for _, san := range id.droppedSANs {
-		names = append(names, shorten(san.String(), longestValue))
+		names = append(names, shorten(san.String(), maxValueBytes))
 	}
-	return shorten(strings.Join(slices.Compact(names), ", "), longestList)
+	return shorten(strings.Join(slices.Compact(names), ", "), maxListBytes)
 }

@@ -42,27 +42,27 @@ func (k key) String() string {
 	return fmt.Sprintf("%s with %d bits", k.algorithm, k.size)
 }
 
-// in tells whether a key is of one of the sorts.
-func (k key) in(sorts []signers.Key) bool {
-	for _, sort := range sorts {
-		if k.algorithm == sort.Algorithm && (k.algorithm == signers.Ed25519 || sort.MinSize <= k.size && k.size <= sort.MaxSize) {
+// in reports whether k matches one of the allowed algorithms and sizes.
+func (k key) in(allowed []signers.Key) bool {
+	for _, entry := range allowed {
+		if k.algorithm == entry.Algorithm && (k.algorithm == signers.Ed25519 || entry.MinSize <= k.size && k.size <= entry.MaxSize) {
 			return true
 		}
 	}
 	return false
 }
 
-// describe says in words which keys a signer takes.
-func describe(sorts []signers.Key) string {
+// describe lists the allowed key types for an error message.
+func describe(allowed []signers.Key) string {
 	var words []string
-	for _, sort := range sorts {
+	for _, entry := range allowed {
 		switch {
-		case sort.Algorithm == signers.Ed25519:
-			words = append(words, string(sort.Algorithm))
-		case sort.MinSize == sort.MaxSize:
-			words = append(words, fmt.Sprintf("%s with %d bits", sort.Algorithm, sort.MinSize))
+		case entry.Algorithm == signers.Ed25519:
+			words = append(words, string(entry.Algorithm))
+		case entry.MinSize == entry.MaxSize:
+			words = append(words, fmt.Sprintf("%s with %d bits", entry.Algorithm, entry.MinSize))
 		default:
-			words = append(words, fmt.Sprintf("%s with %d to %d bits", sort.Algorithm, sort.MinSize, sort.MaxSize))
+			words = append(words, fmt.Sprintf("%s with %d to %d bits", entry.Algorithm, entry.MinSize, entry.MaxSize))
 		}
 	}
 	return strings.Join(words, ", ")

@@ -16,9 +16,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// checkKubernetes returns why kube-controller-manager would refuse a request for one of Kubernetes' own signers, in its words. The signer
-// kubernetes.io/legacy-unknown refuses nothing.
-// Rules: pkg/controller/certificates/signer/signer.go and pkg/apis/certificates/helpers.go of k8s.io/kubernetes.
+// checkKubernetes returns the error with which kube-controller-manager would refuse a request for a kubernetes.io
+// signer. kubernetes.io/legacy-unknown accepts every request. The rules are from
+// pkg/controller/certificates/signer/signer.go and pkg/apis/certificates/helpers.go in k8s.io/kubernetes.
 func checkKubernetes(signerName string, request *x509.CertificateRequest, usages []certificatesv1.KeyUsage) error {
 	switch signerName {
 	case certificatesv1.KubeAPIServerClientSignerName:
@@ -52,13 +52,13 @@ func checkKubeletClient(request *x509.CertificateRequest, usages []certificatesv
 	case len(request.DNSNames) > 0:
 		return errors.New("DNS subjectAltNames are not allowed")
 	case len(request.EmailAddresses) > 0:
-		return errors.New("Email subjectAltNames are not allowed") //nolint:staticcheck // upstream's words
+		return errors.New("Email subjectAltNames are not allowed") //nolint:staticcheck // matches the upstream message
 	case len(request.IPAddresses) > 0:
 		return errors.New("IP subjectAltNames are not allowed")
 	case len(request.URIs) > 0:
 		return errors.New("URI subjectAltNames are not allowed")
 	case !strings.HasPrefix(request.Subject.CommonName, "system:node:"):
-		return errors.New("subject common name does not begin with system:node:") //nolint:staticcheck // upstream's words
+		return errors.New("subject common name does not begin with system:node:") //nolint:staticcheck // matches the upstream message
 	}
 	return checkNodeUsages(usages, certificatesv1.UsageClientAuth)
 }
@@ -70,7 +70,7 @@ func checkKubeletServing(request *x509.CertificateRequest, usages []certificates
 	case len(request.DNSNames) == 0 && len(request.IPAddresses) == 0:
 		return errors.New("DNS or IP subjectAltName is required")
 	case len(request.EmailAddresses) > 0:
-		return errors.New("Email subjectAltNames are not allowed") //nolint:staticcheck // upstream's words
+		return errors.New("Email subjectAltNames are not allowed") //nolint:staticcheck // matches the upstream message
 	case len(request.URIs) > 0:
 		return errors.New("URI subjectAltNames are not allowed")
 	}
@@ -78,25 +78,26 @@ func checkKubeletServing(request *x509.CertificateRequest, usages []certificates
 		return err
 	}
 	if !strings.HasPrefix(request.Subject.CommonName, "system:node:") {
-		return errors.New("subject common name does not begin with system:node:") //nolint:staticcheck // upstream's words
+		return errors.New("subject common name does not begin with system:node:") //nolint:staticcheck // matches the upstream message
 	}
 	return nil
 }
 
-// checkNodeUsages wants "digital signature" and one more, and takes "key encipherment", which only RSA keys need.
+// checkNodeUsages requires exactly "digital signature" and purpose. It also allows "key encipherment", which only RSA
+// keys need.
 func checkNodeUsages(usages []certificatesv1.KeyUsage, purpose certificatesv1.KeyUsage) error {
-	least := sets.New(certificatesv1.UsageDigitalSignature, purpose)
-	most := least.Clone().Insert(certificatesv1.UsageKeyEncipherment)
-	if got := sets.New(usages...); !got.Equal(least) && !got.Equal(most) {
-		return fmt.Errorf("usages did not match %v", sets.List(most))
+	required := sets.New(certificatesv1.UsageDigitalSignature, purpose)
+	allowed := required.Clone().Insert(certificatesv1.UsageKeyEncipherment)
+	if got := sets.New(usages...); !got.Equal(required) && !got.Equal(allowed) {
+		return fmt.Errorf("usages did not match %v", sets.List(allowed))
 	}
 	return nil
 }
 
-// isNodeClient tells whether upstream's rule for a right would look at a request.
-// Rule: pkg/controller/certificates/approver/sarapprove.go of k8s.io/kubernetes.
-func isNodeClient(right signers.Subresource, csr *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) bool {
-	if right == signers.SelfNodeClient && csr.Spec.Username != request.Subject.CommonName {
+// isNodeClient reports whether a CSR qualifies for auto-approval through the nodeclient or selfnodeclient subresource.
+// The rule is from pkg/controller/certificates/approver/sarapprove.go in k8s.io/kubernetes.
+func isNodeClient(subresource signers.Subresource, csr *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) bool {
+	if subresource == signers.SelfNodeClient && csr.Spec.Username != request.Subject.CommonName {
 		return false
 	}
 	return csr.Spec.SignerName == certificatesv1.KubeAPIServerClientKubeletSignerName && checkKubeletClient(request, csr.Spec.Usages) == nil

@@ -28,7 +28,7 @@ import (
 const (
 	// podBackdate allows for clock skew. kube-apiserver rejects a notBefore that is 5 minutes or more from its own time.
 	podBackdate = 2 * time.Minute
-	// minPodLifetime is the shortest that kube-apiserver accepts, including the backdating.
+	// minPodLifetime is the shortest lifetime that kube-apiserver accepts, including the backdating.
 	minPodLifetime = time.Hour
 )
 
@@ -37,7 +37,7 @@ type PodSigner struct {
 	config    signers.PodSigner
 	authority *authority
 	rules     []rule
-	clientCAs func() []*x509.Certificate // may be nil
+	clientCAs func() []*x509.Certificate
 	clock     clock.PassiveClock
 
 	compromised keyBlocklist
@@ -91,11 +91,8 @@ func (s *PodSigner) trustAnchor() *x509.Certificate {
 	return s.authority.certificates[len(s.authority.certificates)-1]
 }
 
-// checkGrantsNoLogin rejects a CA that the cluster trusts for clients or front proxies: nobody approves pod certificates.
-func (s *PodSigner) checkGrantsNoLogin() error {
-	if s.clientCAs == nil {
-		return nil
-	}
+// checkNotClientCA rejects a CA that the cluster trusts for clients or front proxies: nobody approves pod certificates.
+func (s *PodSigner) checkNotClientCA() error {
 	switch roots := s.clientCAs(); {
 	case s.authority.chainsTo(roots, s.clock.Now()):
 		return fmt.Errorf("the cluster trusts CA %q for client authentication; give the pod signer its own CA", s.authority.name)
@@ -105,7 +102,8 @@ func (s *PodSigner) checkGrantsNoLogin() error {
 	return nil
 }
 
-// checkNotShared rejects a trust anchor that also vouches for CSRs, whose requestors choose their own URIs.
+// checkNotShared rejects a root that a CSR signer also uses, because CSR requestors choose their own URIs and could
+// impersonate pods.
 func (s *PodSigner) checkNotShared(csrSigners []*Signer) error {
 	for _, other := range csrSigners {
 		if err := s.checkDistrusts(other.Name(), other.authority); err != nil {
@@ -115,7 +113,8 @@ func (s *PodSigner) checkNotShared(csrSigners []*Signer) error {
 	return nil
 }
 
-// checkOwnsTrustDomain rejects another pod signer that issues the same identities: pods choose their signer.
+// checkOwnsTrustDomain rejects another pod signer with the same trust domain and root. Pods choose their signer, so
+// they could use it to bypass this signer's rules.
 func (s *PodSigner) checkOwnsTrustDomain(podSigners []*PodSigner) error {
 	for _, other := range podSigners {
 		if other == s || other.config.TrustDomain != s.config.TrustDomain {
@@ -128,7 +127,8 @@ func (s *PodSigner) checkOwnsTrustDomain(podSigners []*PodSigner) error {
 	return nil
 }
 
-// checkDistrusts fails if the trust bundle may vouch for another signer's CA, which is nil if it failed to load.
+// checkDistrusts returns an error if this signer's trust bundle might accept certificates from ca. ca is nil if it
+// failed to load.
 func (s *PodSigner) checkDistrusts(signer string, ca *authority) error {
 	if ca == nil {
 		return nil
@@ -150,7 +150,7 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 		return PodCertificate{}, err
 	}
 	now := s.clock.Now()
-	if err := cmp.Or(s.authority.valid(now), s.checkGrantsNoLogin()); err != nil {
+	if err := cmp.Or(s.authority.valid(now), s.checkNotClientCA()); err != nil {
 		return PodCertificate{}, err
 	}
 	id := &url.URL{Scheme: "spiffe", Host: s.config.TrustDomain, Path: "/ns/" + request.Namespace + "/sa/" + request.Spec.ServiceAccountName}
@@ -175,7 +175,7 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	}
 	return PodCertificate{
 		Chain: chain, ID: id.String(), NotBefore: template.NotBefore, NotAfter: template.NotAfter,
-		// Halfway leaves the other half for an outage of the signer.
+		// Refreshing halfway leaves half of the lifetime to survive an outage of the signer.
 		BeginRefreshAt: template.NotBefore.Add(template.NotAfter.Sub(template.NotBefore) / 2),
 	}, nil
 }
@@ -217,7 +217,7 @@ func (s *PodSigner) setValidity(template *x509.Certificate, maxSeconds *int32, n
 	template.NotBefore = now.Add(-podBackdate).Truncate(time.Second)
 	remaining := s.authority.notAfter().Sub(template.NotBefore)
 	if remaining < minPodLifetime {
-		return fmt.Errorf("CA %q cannot sign for %s: its chain expires at %s; renew it", s.authority.name, minPodLifetime, stamp(s.authority.notAfter()))
+		return fmt.Errorf("CA %q cannot sign for %s: its chain expires at %s; renew it", s.authority.name, minPodLifetime, formatTime(s.authority.notAfter()))
 	}
 	lifetime := min(s.config.MaxDuration.Truncate(time.Second), remaining)
 	if maxSeconds != nil {

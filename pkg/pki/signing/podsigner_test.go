@@ -148,7 +148,7 @@ func TestCAProblemsDoNotDenyPods(t *testing.T) {
 	} {
 		var trusted []*x509.Certificate
 		ca := makeCA(t, nil, "Ed25519", change)
-		signer := newPodSigner(t, fileAuthority(t, "pods", ca), "", signing.Options{Believed: func() []*x509.Certificate { return trusted }})
+		signer := newPodSigner(t, fileAuthority(t, "pods", ca), "", signing.Options{Believed: func() []*x509.Certificate { return trusted }}) // the deprecated name must keep working
 		if want == trustedLater {
 			trusted = append(trusted, ca.Certificate)
 		}
@@ -188,7 +188,7 @@ func TestInvalidPodSigners(t *testing.T) {
 		fileAuthority(t, "issuing", issuing, root.Certificate), fileAuthority(t, "partial", issuing)}
 	header := "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nauthorities: [" + strings.Join(authorities, ", ") + "]\n" +
 		"signers: [{signerName: example.com/csr, authority: root}]\n"
-	options := signing.Options{Dir: t.TempDir(), Own: ownCA(t), Believed: func() []*x509.Certificate { return []*x509.Certificate{login.Certificate} }}
+	options := signing.Options{Dir: t.TempDir(), Own: ownCA(t), ClientCAs: func() []*x509.Certificate { return []*x509.Certificate{login.Certificate} }}
 	with := func(old, replacement string) string { return strings.Replace(podSignerFields, old, replacement, 1) }
 	for fields, want := range map[string]string{
 		with("/pods", "/*"):                                            "cannot have a wildcard",

@@ -27,7 +27,7 @@ func (blocked keyBlocklist) check(key crypto.PublicKey) error {
 	return nil
 }
 
-// Refusal is why a request will never be signed: what its condition Failed says.
+// Refusal is a permanent reason not to sign a request. It becomes the CSR's Failed condition.
 type Refusal struct {
 	// Reason is RefusalReason, KeyCompromisedReason or, for a pod, one of the reasons that PodCertificateRequest defines.
 	Reason string
@@ -38,26 +38,26 @@ type Refusal struct {
 func (r *Refusal) Error() string { return r.Message }
 
 func refuse(format string, args ...any) *Refusal {
-	return &Refusal{Reason: RefusalReason, Message: shorten(fmt.Sprintf(format, args...), longestMessage)}
+	return &Refusal{Reason: RefusalReason, Message: shorten(fmt.Sprintf(format, args...), maxMessageBytes)}
 }
 
 const (
-	// These limits, in bytes, keep a condition readable whatever a request has in it.
-	longestValue   = 100
-	longestList    = 800
-	longestMessage = 1024
+	// These limits keep a condition readable, however long the request's values are.
+	maxValueBytes   = 100
+	maxListBytes    = 800
+	maxMessageBytes = 1024
 )
 
-// quoted is a value of a request, for a message.
-func quoted(value string) string { return fmt.Sprintf("%q", shorten(value, longestValue)) }
+// quoted truncates and quotes a value from a request for a message.
+func quoted(value string) string { return fmt.Sprintf("%q", shorten(value, maxValueBytes)) }
 
-func shorten(text string, most int) string {
+func shorten(text string, limit int) string {
 	text = strings.ToValidUTF8(text, "\uFFFD")
-	if len(text) <= most {
+	if len(text) <= limit {
 		return text
 	}
-	for !utf8.RuneStart(text[most]) {
-		most--
+	for !utf8.RuneStart(text[limit]) {
+		limit--
 	}
-	return text[:most] + "…"
+	return text[:limit] + "…"
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
-// parsedCSR is a CertificateSigningRequest as one signer reads it.
+// parsedCSR is a CertificateSigningRequest after a signer's name policy has been applied.
 type parsedCSR struct {
 	spec     *certificatesv1.CertificateSigningRequestSpec
 	request  *x509.CertificateRequest

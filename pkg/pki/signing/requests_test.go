@@ -31,7 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// keys are made once: those for RSA take their time.
+// keys are generated once, because RSA key generation is slow.
 var keys = map[string]func() crypto.Signer{
 	"RSA 1024":    sync.OnceValue(func() crypto.Signer { return rsaKey(1024) }),
 	"RSA 2048":    sync.OnceValue(func() crypto.Signer { return rsaKey(2048) }),
@@ -41,21 +41,23 @@ var keys = map[string]func() crypto.Signer{
 	"ECDSA P-521": sync.OnceValue(func() crypto.Signer { return ecdsaKey(elliptic.P521()) }),
 	"Ed25519": sync.OnceValue(func() crypto.Signer {
 		_, key, err := ed25519.GenerateKey(rand.Reader)
-		return some(key, err)
+		return mustKey(key, err)
 	}),
 }
 
-func rsaKey(bits int) crypto.Signer               { return some(rsa.GenerateKey(rand.Reader, bits)) }
-func ecdsaKey(curve elliptic.Curve) crypto.Signer { return some(ecdsa.GenerateKey(curve, rand.Reader)) }
+func rsaKey(bits int) crypto.Signer { return mustKey(rsa.GenerateKey(rand.Reader, bits)) }
+func ecdsaKey(curve elliptic.Curve) crypto.Signer {
+	return mustKey(ecdsa.GenerateKey(curve, rand.Reader))
+}
 
-func some[T crypto.Signer](key T, err error) crypto.Signer {
+func mustKey[T crypto.Signer](key T, err error) crypto.Signer {
 	if err != nil {
 		panic(err)
 	}
 	return key
 }
 
-// request is what a test asks for. What it leaves out is of somebody who wants a client certificate of example.com/robots.
+// request describes a CSR. The zero value requests a client certificate from example.com/robots.
 type request struct {
 	signerName string
 	subject    pkix.Name
@@ -110,7 +112,7 @@ func (r request) csr(t testing.TB) *certificatesv1.CertificateSigningRequest {
 	return csr
 }
 
-// basicConstraints asks for the certificate of a CA, or for none.
+// basicConstraints returns the extension with CA:TRUE or CA:FALSE.
 func basicConstraints(t testing.TB, isCA bool) pkix.Extension {
 	t.Helper()
 	value, err := asn1.Marshal(struct {
@@ -120,15 +122,15 @@ func basicConstraints(t testing.TB, isCA bool) pkix.Extension {
 	return pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 19}, Critical: true, Value: value}
 }
 
-// ownCA is the CA of a server.
+// ownCA returns a CA like the one that a standalone server generates.
 func ownCA(t testing.TB) pki.KeyPair {
 	t.Helper()
-	ca, err := pki.NewCA(pki.Terms{Name: "pinnace-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(10 * 365 * 24 * time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "pinnace-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(10 * 365 * 24 * time.Hour)})
 	require.NoError(t, err)
 	return ca
 }
 
-// newSigners reads a configuration as the server does. In its text "DIR" is a folder of the test.
+// newSigners loads a signers configuration. Own and Dir default to a new CA and a temporary directory.
 func newSigners(t testing.TB, text string, o signing.Options) *signing.Signers {
 	t.Helper()
 	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n" + text))
@@ -144,11 +146,11 @@ func newSigners(t testing.TB, text string, o signing.Options) *signing.Signers {
 	return s
 }
 
-// sign returns the certificates that a signer gives.
+// sign signs a CSR and returns the parsed chain.
 func sign(s *signing.Signers, csr *certificatesv1.CertificateSigningRequest) ([]*x509.Certificate, error) {
 	signer := s.Find(csr.Spec.SignerName)
 	if signer == nil {
-		return nil, errors.New("nobody signs it")
+		return nil, errors.New("no signer for this signerName")
 	}
 	content, err := signer.Sign(csr)
 	if err != nil {
@@ -178,7 +180,7 @@ func der(t testing.TB, request []byte) []byte {
 	return block.Bytes
 }
 
-// forged changes the last byte of a request, which is the signature's.
+// forged corrupts the signature of a PEM request.
 func forged(t testing.TB, request []byte) []byte {
 	t.Helper()
 	content := der(t, request)

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// Signer signs the requests for one signer name, or for all of a domain.
+// Signer signs the CSRs for one signer name, or for all signer names in a domain.
 type Signer struct {
 	config    signers.Signer
 	authority *authority
@@ -26,7 +26,7 @@ type Signer struct {
 	names     *namePolicy
 	rules     []rule
 	approvals []Approval
-	clientCAs func() []*x509.Certificate // may be nil
+	clientCAs func() []*x509.Certificate
 	clock     clock.PassiveClock
 
 	compromised keyBlocklist

@@ -28,54 +28,54 @@ func extension(critical bool, id ...int) pkix.Extension {
 	return pkix.Extension{Id: id, Critical: critical, Value: []byte{5, 0}}
 }
 
-// What the file says of a signer, against what a request wants.
+// TestPolicies checks requests against the policy fields of a signer.
 func TestPolicies(t *testing.T) {
 	t.Parallel()
 	masters := pkix.Name{CommonName: "ann", Organization: []string{"developers", "system:masters"}}
 	const domain = "rules: [{name: a, expression: \"csr.dnsNames.all(name, name.endsWith('.example.com'))\"}]"
 	for name, tt := range map[string]struct {
-		signer  string // in the file, besides its name and authority
+		signer  string // extra fields of the signer's configuration
 		request request
-		want    string // of the refusal; "" is a certificate
+		want    string // refusal prefix; "" if a certificate is issued
 	}{
-		"nothing special":                           {"", request{}, ""},
-		"a usage that isn't among the usual":        {"", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageCodeSigning}}, `usages: the request has "client auth, code signing", but this signer allows only "digital signature, key encipherment, client auth, server auth"`},
-		"a usage that the file allows":              {"usages: [code signing]", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageCodeSigning}}, ""},
-		"a usual one that the file doesn't":         {"usages: [code signing]", request{}, `usages: the request has "client auth", but this signer allows only "code signing"`},
-		"a usage by its second name":                {"usages: [digital signature, s/mime]", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageSigning, certificatesv1.UsageEmailProtection}}, ""},
+		"defaults":                                  {"", request{}, ""},
+		"non-default usage":                         {"", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageCodeSigning}}, `usages: the request has "client auth, code signing", but this signer allows only "digital signature, key encipherment, client auth, server auth"`},
+		"configured usage":                          {"usages: [code signing]", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageCodeSigning}}, ""},
+		"default usage that is not configured":      {"usages: [code signing]", request{}, `usages: the request has "client auth", but this signer allows only "code signing"`},
+		"usage alias":                               {"usages: [digital signature, s/mime]", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageSigning, certificatesv1.UsageEmailProtection}}, ""},
 		"a short RSA key":                           {"", request{key: "RSA 1024"}, "keys: the request's key is RSA with 1024 bits, but this signer allows only RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519"},
 		"a short curve":                             {"", request{key: "ECDSA P-224"}, "keys: the request's key is ECDSA with 224 bits, but this signer allows only RSA with 2048 to 8192 bits, ECDSA with 256 to 521 bits, Ed25519"},
-		"a curve that the file allows":              {"keys: [{algorithm: ECDSA, maxSize: 256}]", request{}, ""},
-		"a curve that the file doesn't":             {"keys: [{algorithm: ECDSA, maxSize: 256}]", request{key: "ECDSA P-384"}, "keys: the request's key is ECDSA with 384 bits, but this signer allows only ECDSA with 256 bits"},
-		"an algorithm that the file doesn't":        {"keys: [{algorithm: Ed25519}]", request{}, "keys: the request's key is ECDSA with 256 bits, but this signer allows only Ed25519"},
-		"the one that it does":                      {"keys: [{algorithm: Ed25519}]", request{key: "Ed25519"}, ""},
+		"allowed curve":                             {"keys: [{algorithm: ECDSA, maxSize: 256}]", request{}, ""},
+		"forbidden curve":                           {"keys: [{algorithm: ECDSA, maxSize: 256}]", request{key: "ECDSA P-384"}, "keys: the request's key is ECDSA with 384 bits, but this signer allows only ECDSA with 256 bits"},
+		"forbidden algorithm":                       {"keys: [{algorithm: Ed25519}]", request{}, "keys: the request's key is ECDSA with 256 bits, but this signer allows only Ed25519"},
+		"allowed algorithm":                         {"keys: [{algorithm: Ed25519}]", request{key: "Ed25519"}, ""},
 		"CA:TRUE":                                   {"", request{extensions: []pkix.Extension{basicConstraints(t, true)}}, "certificateAuthorities: the request has CA:TRUE, but this signer does not issue CA certificates"},
 		"CA:FALSE":                                  {"", request{extensions: []pkix.Extension{basicConstraints(t, false)}}, ""},
-		"constraints that can't be read":            {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 19)}}, "extensions: malformed basic constraints: asn1: "},
+		"malformed basic constraints":               {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 19)}}, "extensions: malformed basic constraints: asn1: "},
 		"CA:TRUE without the usage":                 {"certificateAuthorities: true", request{extensions: []pkix.Extension{basicConstraints(t, true)}}, `usages: "cert sign" and CA:TRUE must be requested together`},
 		"the usage without CA:TRUE":                 {"certificateAuthorities: true", request{usages: []certificatesv1.KeyUsage{certificatesv1.UsageCertSign}}, `usages: "cert sign" and CA:TRUE must be requested together`},
 		"name constraints":                          {"", request{extensions: []pkix.Extension{extension(true, 2, 5, 29, 30)}}, "extensions: the request marks 2.5.29.30 as critical, but this signer does not allow it"},
-		"an odd extension, critical":                {"", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, "extensions: the request marks 1.2.3 as critical, but this signer does not allow it"},
-		"an odd extension, not critical":            {"", request{extensions: []pkix.Extension{extension(false, 1, 2, 3)}}, ""},
-		"an odd extension, critical and allowed":    {"extensions: [1.2.3]", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, `the certificate would not verify under CA "pinnace": clients do not support the critical extensions [1.2.3]`},
-		"name constraints, allowed, of no names":    {"extensions: [2.5.29.30]", request{extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Value: []byte{48, 0}}}}, "extensions: 2.5.29.30 must be critical, and is valid only in a CA certificate"},
-		"the group that nobody can limit":           {"", request{subject: masters}, `this server trusts CA "pinnace" for client authentication, so this signer does not issue certificates for the group system:masters`},
-		"that group, signed by a CA of no meaning":  {"authority: devices", request{subject: masters}, ""},
+		"unknown extension, critical":               {"", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, "extensions: the request marks 1.2.3 as critical, but this signer does not allow it"},
+		"unknown extension, not critical":           {"", request{extensions: []pkix.Extension{extension(false, 1, 2, 3)}}, ""},
+		"unknown extension, critical and allowed":   {"extensions: [1.2.3]", request{extensions: []pkix.Extension{extension(true, 1, 2, 3)}}, `the certificate would not verify under CA "pinnace": clients do not support the critical extensions [1.2.3]`},
+		"allowed but invalid name constraints":      {"extensions: [2.5.29.30]", request{extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Value: []byte{48, 0}}}}, "extensions: 2.5.29.30 must be critical, and is valid only in a CA certificate"},
+		"system:masters from the server's CA":       {"", request{subject: masters}, `this server trusts CA "pinnace" for client authentication, so this signer does not issue certificates for the group system:masters`},
+		"system:masters from another CA":            {"authority: devices", request{subject: masters}, ""},
 		"a rule that is true":                       {"rules: [{name: a, expression: csr.subject.commonName == 'b'}]", request{subject: pkix.Name{CommonName: "b"}}, ""},
-		"a rule that isn't":                         {"rules: [{name: a, expression: csr.subject.commonName == 'b'}]", request{}, `rule "a": csr.subject.commonName == 'b'`},
+		"a rule that is false":                      {"rules: [{name: a, expression: csr.subject.commonName == 'b'}]", request{}, `rule "a": csr.subject.commonName == 'b'`},
 		"a rule with a message":                     {"rules: [{name: a, expression: 'false', message: not today}]", request{}, `rule "a": not today`},
-		"a rule that makes its message":             {"rules: [{name: a, expression: 'false', message: x, messageExpression: \"'not ' + csr.dnsNames[0]\"}]", request{dnsNames: []string{"b"}}, `rule "a": not b`},
-		"a rule that fails to":                      {"rules: [{name: a, expression: 'false', message: not today, messageExpression: \"csr.dnsNames[0]\"}]", request{}, `rule "a": not today`},
-		"the first of two rules that aren't":        {"rules: [{name: a, expression: 'true'}, {name: b, expression: 'false'}, {name: c, expression: 'false'}]", request{}, `rule "b": false`},
-		"a rule that can't be told":                 {"rules: [{name: a, expression: \"request.extra['x'][0] == 'y'\"}]", request{}, `rule "a" could not be evaluated: no such key: x`},
+		"a rule with a messageExpression":           {"rules: [{name: a, expression: 'false', message: x, messageExpression: \"'not ' + csr.dnsNames[0]\"}]", request{dnsNames: []string{"b"}}, `rule "a": not b`},
+		"a messageExpression that fails":            {"rules: [{name: a, expression: 'false', message: not today, messageExpression: \"csr.dnsNames[0]\"}]", request{}, `rule "a": not today`},
+		"the first false rule is reported":          {"rules: [{name: a, expression: 'true'}, {name: b, expression: 'false'}, {name: c, expression: 'false'}]", request{}, `rule "b": false`},
+		"a rule that cannot be evaluated":           {"rules: [{name: a, expression: \"request.extra['x'][0] == 'y'\"}]", request{}, `rule "a" could not be evaluated: no such key: x`},
 		"a rule that costs too much for many names": {"rules: [{name: a, expression: 'csr.dnsNames.all(a, csr.dnsNames.all(b, csr.dnsNames.exists(c, a + b == c || true)))'}]", request{dnsNames: manyNames(500)}, `rule "a" could not be evaluated: operation cancelled: actual cost limit exceeded`},
-		"more names than a client can read":         {"", request{dnsNames: manyNames(20000)}, "the certificate would have "},
-		"a name that some read to its middle":       {domain, request{dnsNames: []string{"a.example\x00.example.com"}}, `subjectAltName: DNS SAN "a.example\x00.example.com": each DNS label must consist of`},
-		"a name that some read as two":              {domain, request{dnsNames: []string{"a.example,DNS:b.example.com"}}, `subjectAltName: DNS SAN "a.example,DNS:b.example.com": each DNS label must consist of`},
-		"a name that some read as a path":           {domain, request{dnsNames: []string{"a.example/.example.com"}}, `subjectAltName: DNS SAN "a.example/.example.com": each DNS label must consist of`},
-		"names of a domain":                         {domain, request{dnsNames: []string{"*.example.com", "_x.A-1.example.com"}}, ""},
-		"a subject that some read to its middle":    {"", request{subject: pkix.Name{Organization: []string{"a\x00b"}}}, `subject: O "a\x00b" must not contain control characters`},
-		"a name that is too long to repeat":         {"rules: [{name: ab, expression: 'false', messageExpression: request.username}]", request{username: strings.Repeat("é", 2000)}, `rule "ab": ` + strings.Repeat("é", 506) + "…"},
+		"certificate too large for TLS":             {"", request{dnsNames: manyNames(20000)}, "the certificate would have "},
+		"NUL in a DNS name":                         {domain, request{dnsNames: []string{"a.example\x00.example.com"}}, `subjectAltName: DNS SAN "a.example\x00.example.com": each DNS label must consist of`},
+		"comma in a DNS name":                       {domain, request{dnsNames: []string{"a.example,DNS:b.example.com"}}, `subjectAltName: DNS SAN "a.example,DNS:b.example.com": each DNS label must consist of`},
+		"slash in a DNS name":                       {domain, request{dnsNames: []string{"a.example/.example.com"}}, `subjectAltName: DNS SAN "a.example/.example.com": each DNS label must consist of`},
+		"wildcard and underscore in DNS names":      {domain, request{dnsNames: []string{"*.example.com", "_x.A-1.example.com"}}, ""},
+		"NUL in the subject":                        {"", request{subject: pkix.Name{Organization: []string{"a\x00b"}}}, `subject: O "a\x00b" must not contain control characters`},
+		"a long message is truncated":               {"rules: [{name: ab, expression: 'false', messageExpression: request.username}]", request{username: strings.Repeat("é", 2000)}, `rule "ab": ` + strings.Repeat("é", 506) + "…"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -101,19 +101,19 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-// A CA of the user's may be one that the server knows its clients by.
-func TestBelievedAuthority(t *testing.T) {
+// A signer's CA may also be one of the server's client CAs.
+func TestCATrustedForClients(t *testing.T) {
 	t.Parallel()
-	var believed []*x509.Certificate
+	var clientCAs []*x509.Certificate
 	s := newSigners(t, "authorities: [{name: devices}, {name: others}]\nsigners:\n"+
 		"- {signerName: example.com/a, authority: devices, certificateAuthorities: true}\n- {signerName: example.com/b, authority: others}\n",
-		signing.Options{Believed: func() []*x509.Certificate { return believed }})
+		signing.Options{ClientCAs: func() []*x509.Certificate { return clientCAs }})
 	masters := request{signerName: "example.com/a", subject: pkix.Name{Organization: []string{"system:masters"}}}
 	ca := request{signerName: "example.com/a", extensions: []pkix.Extension{basicConstraints(t, true)}, usages: []certificatesv1.KeyUsage{certificatesv1.UsageCertSign}}
 	_, err := sign(s, masters.csr(t))
 	require.NoError(t, err)
 
-	believed = []*x509.Certificate{s.Authorities()[0].Certificate}
+	clientCAs = []*x509.Certificate{s.Authorities()[0].Certificate}
 	for want, r := range map[string]request{
 		`this server trusts CA "devices" for client authentication, so this signer does not issue certificates for the group system:masters`: masters,
 		`this server trusts CA "devices" for client authentication, so this signer does not issue CA certificates`:                           ca,
@@ -128,8 +128,8 @@ func TestBelievedAuthority(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// A CA whose file doesn't lead to a root may be below one by which the server knows its clients: they can show what is between.
-func TestAuthorityThatMayBeBelieved(t *testing.T) {
+// A CA whose file has no root might chain to a client CA, because clients can send the missing intermediates.
+func TestCAPossiblyTrustedForClients(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	same := func(*x509.Certificate) {}
@@ -143,18 +143,18 @@ func TestAuthorityThatMayBeBelieved(t *testing.T) {
 	unsure := `this server might trust CA "corporate" for client authentication, so this signer does not issue certificates for the group system:masters; ` +
 		`add the chain up to the root to certificateFile`
 	for name, tt := range map[string]struct {
-		file     string
-		believed pki.KeyPair
-		want     string
+		file      string
+		clientCAs pki.KeyPair
+		want      string
 	}{
-		"below the root, and the file doesn't say so":  {"issuing.crt", root, unsure},
-		"below the root, and the file says so":         {"chain.crt", root, `this server trusts CA "corporate" for client authentication, so this signer does not issue certificates for the group system:masters`},
-		"the root of others, and the file can't tell":  {"issuing.crt", makeCA(t, nil, "ECDSA P-521", same), unsure},
-		"the root of others, and the file says so":     {"chain.crt", makeCA(t, nil, "RSA 2048", same), ""},
-		"a root that allows for no CA between the two": {"issuing.crt", narrow, ""},
+		"trusted root, partial chain":             {"issuing.crt", root, unsure},
+		"trusted root, full chain":                {"chain.crt", root, `this server trusts CA "corporate" for client authentication, so this signer does not issue certificates for the group system:masters`},
+		"unrelated root, partial chain":           {"issuing.crt", makeCA(t, nil, "ECDSA P-521", same), unsure},
+		"unrelated root, full chain":              {"chain.crt", makeCA(t, nil, "RSA 2048", same), ""},
+		"the root's path length rules out a link": {"issuing.crt", narrow, ""},
 	} {
 		s := newSigners(t, fmt.Sprintf("authorities: [{name: corporate, certificateFile: %s/%s, keyFile: %s/issuing.key}]\nsigners: [{signerName: example.com/a, authority: corporate}]\n", dir, tt.file, dir),
-			signing.Options{Believed: func() []*x509.Certificate { return []*x509.Certificate{tt.believed.Certificate} }})
+			signing.Options{ClientCAs: func() []*x509.Certificate { return []*x509.Certificate{tt.clientCAs.Certificate} }})
 		_, err := sign(s, request{signerName: "example.com/a", subject: pkix.Name{Organization: []string{"system:masters"}}}.csr(t))
 		if refusal := (*signing.Refusal)(nil); (err == nil) != (tt.want == "") || err != nil && (!errors.As(err, &refusal) || refusal.Message != tt.want) {
 			t.Errorf("%s: error: %v, want: %s", name, err, tt.want)
@@ -170,8 +170,8 @@ func manyNames(n int) []string {
 	return names
 }
 
-// What a certificate has that the file lets it have.
-func TestWhatIsTakenOver(t *testing.T) {
+// A certificate gets only the requested extensions that the configuration allows.
+func TestCopiedExtensions(t *testing.T) {
 	t.Parallel()
 	s := newSigners(t, `
 authorities: [{name: devices}]
@@ -274,11 +274,12 @@ retention: {pending: 48h, unissued: 5h}
 		}
 	}
 	if _, err := s.Find("example.com/robots").Sign(request{signerName: "example.com/others"}.csr(t)); err == nil {
-		t.Error("a signer signs for another")
+		t.Error("a signer signed a CSR for another signerName")
 	}
 }
 
-// Without a file, Kubernetes' own signers are there, nobody is approved by a rule, and upstream's cleaner would agree with the retention.
+// The default configuration has the kubernetes.io signers, no auto-approval rules, and the retention periods of
+// upstream's CSR cleaner.
 func TestDefault(t *testing.T) {
 	t.Parallel()
 	s, err := signing.New(t.Context(), signers.Default(), signing.Options{Own: ownCA(t)})
@@ -292,7 +293,7 @@ func TestDefault(t *testing.T) {
 		}
 	}
 	if s.Find(legacyUnknown) != nil || s.Find("example.com/robots") != nil {
-		t.Error("more is signed")
+		t.Error("the default configuration has unexpected signers")
 	}
 	if len(s.Authorities()) != 1 || s.Authorities()[0].Name != "pinnace" {
 		t.Errorf("authorities: %v", s.Authorities())
@@ -309,17 +310,17 @@ func TestApprovals(t *testing.T) {
 		want     bool
 		err      string
 	}{
-		"true of the requestor":                  {"expression: \"'devices' in request.groups && csr.subject.commonName == request.username\"", request{subject: pkix.Name{CommonName: "a"}, username: "a", groups: []string{"devices"}}, true, ""},
-		"not true of him":                        {"expression: \"'devices' in request.groups && csr.subject.commonName == request.username\"", request{subject: pkix.Name{CommonName: "a"}, username: "b", groups: []string{"devices"}}, false, ""},
-		"can't be told":                          {"expression: \"request.extra['a'][0] == 'b'\"", request{}, false, `rule "x" could not be evaluated: no such key: a`},
-		"told by what the requestor has besides": {"expression: \"request.extra['a'][0] == 'b'\"", request{extra: map[string]certificatesv1.ExtraValue{"a": {"b"}}}, true, ""},
-		"a node for itself":                      {"subresource: selfnodeclient", request{signerName: kubeletClient, subject: node, username: "system:node:a", usages: usages}, true, ""},
-		"a node for another":                     {"subresource: selfnodeclient", request{signerName: kubeletClient, subject: node, username: "system:node:b", usages: usages}, false, ""},
-		"a bootstrap token for a node":           {"subresource: nodeclient", request{signerName: kubeletClient, subject: node, username: "system:bootstrap:abcdef", usages: usages}, true, ""},
-		"for no node":                            {"subresource: nodeclient", request{signerName: kubeletClient, subject: pkix.Name{CommonName: "a"}, usages: usages}, false, ""},
-		"for a node that serves":                 {"subresource: nodeclient", request{signerName: kubeletClient, subject: node, usages: []certificatesv1.KeyUsage{certificatesv1.UsageServerAuth}}, false, ""},
-		"for a node of a name":                   {"{subresource: nodeclient, expression: csr.subject.commonName.startsWith('system:node:a')}", request{signerName: kubeletClient, subject: node, usages: usages}, true, ""},
-		"for a node of another name":             {"{subresource: nodeclient, expression: csr.subject.commonName.startsWith('system:node:b')}", request{signerName: kubeletClient, subject: node, usages: usages}, false, ""},
+		"matching requestor":           {"expression: \"'devices' in request.groups && csr.subject.commonName == request.username\"", request{subject: pkix.Name{CommonName: "a"}, username: "a", groups: []string{"devices"}}, true, ""},
+		"other requestor":              {"expression: \"'devices' in request.groups && csr.subject.commonName == request.username\"", request{subject: pkix.Name{CommonName: "a"}, username: "b", groups: []string{"devices"}}, false, ""},
+		"evaluation error":             {"expression: \"request.extra['a'][0] == 'b'\"", request{}, false, `rule "x" could not be evaluated: no such key: a`},
+		"matching request.extra":       {"expression: \"request.extra['a'][0] == 'b'\"", request{extra: map[string]certificatesv1.ExtraValue{"a": {"b"}}}, true, ""},
+		"a node for itself":            {"subresource: selfnodeclient", request{signerName: kubeletClient, subject: node, username: "system:node:a", usages: usages}, true, ""},
+		"a node for another":           {"subresource: selfnodeclient", request{signerName: kubeletClient, subject: node, username: "system:node:b", usages: usages}, false, ""},
+		"a bootstrap token for a node": {"subresource: nodeclient", request{signerName: kubeletClient, subject: node, username: "system:bootstrap:abcdef", usages: usages}, true, ""},
+		"subject is not a node":        {"subresource: nodeclient", request{signerName: kubeletClient, subject: pkix.Name{CommonName: "a"}, usages: usages}, false, ""},
+		"node with server auth":        {"subresource: nodeclient", request{signerName: kubeletClient, subject: node, usages: []certificatesv1.KeyUsage{certificatesv1.UsageServerAuth}}, false, ""},
+		"node name matches":            {"{subresource: nodeclient, expression: csr.subject.commonName.startsWith('system:node:a')}", request{signerName: kubeletClient, subject: node, usages: usages}, true, ""},
+		"node name does not match":     {"{subresource: nodeclient, expression: csr.subject.commonName.startsWith('system:node:b')}", request{signerName: kubeletClient, subject: node, usages: usages}, false, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -338,7 +339,7 @@ func TestApprovals(t *testing.T) {
 	}
 }
 
-// All that an expression can see, by the names that docs/reference/signers.md gives.
+// TestVariables checks the value of each CEL variable that docs/reference/signers.md lists.
 func TestVariables(t *testing.T) {
 	t.Parallel()
 	all := request{
@@ -368,7 +369,7 @@ func TestVariables(t *testing.T) {
 			t.Errorf("%s: %v", expression, err)
 		}
 	}
-	// What a request lacks is empty.
+	// Fields that a request omits are empty.
 	const none = "csr.subject.organizations.size() + csr.dnsNames.size() + csr.ipAddresses.size() + request.groups.size() + request.extra.size() + spec.expirationSeconds == 0"
 	s := newSigners(t, "signers: [{signerName: example.com/*, authority: pinnace, rules: [{name: x, expression: \""+none+"\"}]}]", signing.Options{})
 	if _, err := sign(s, request{}.csr(t)); err != nil {
@@ -376,7 +377,7 @@ func TestVariables(t *testing.T) {
 	}
 }
 
-// All mistakes at once, by their places.
+// All configuration errors are reported together, each with its field path.
 func TestErrors(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte(`
@@ -416,19 +417,20 @@ signers:
 		}
 	}
 	if n := len(signing.Validate(config)); n != 6 {
-		t.Errorf("without its files %d things are wrong, want 6: %v", n, signing.Validate(config))
+		t.Errorf("Validate returned %d errors, want 6: %v", n, signing.Validate(config))
 	}
 	if t.Failed() {
 		t.Log(text)
 	}
 }
 
-// Who has the key of a CA below the server's own can make any user, so it can't be had: not even where an operator's CA is the server's.
-func TestNoCAsOfTheOwnAuthority(t *testing.T) {
+// A subordinate of the server's own CA could issue a certificate for any user. That is forbidden even if the server's
+// CA is user-provided.
+func TestServerCAIssuesNoSubordinateCAs(t *testing.T) {
 	t.Parallel()
 	config := signers.Default()
 	config.Signers = []signers.Signer{{SignerName: "example.com/ca", Authority: "pinnace", CertificateAuthorities: true}}
-	for name, own := range map[string]pki.KeyPair{"made by the server": ownCA(t), "of any length of path": makeCA(t, nil, "ECDSA P-256", func(*x509.Certificate) {})} {
+	for name, own := range map[string]pki.KeyPair{"generated": ownCA(t), "user-provided without a path length limit": makeCA(t, nil, "ECDSA P-256", func(*x509.Certificate) {})} {
 		_, err := signing.New(t.Context(), config, signing.Options{Own: own})
 		const want = `signers[0].certificateAuthorities: Forbidden: a subordinate of the server's own CA could authenticate as any user`
 		if fmt.Sprint(err) != want {
@@ -437,7 +439,7 @@ func TestNoCAsOfTheOwnAuthority(t *testing.T) {
 	}
 }
 
-// BenchmarkSign signs with a rule, as many at once as there are processors.
+// BenchmarkSign signs in parallel with one CEL rule.
 func BenchmarkSign(b *testing.B) {
 	s := newSigners(b, "signers: [{signerName: example.com/*, authority: pinnace, rules: [{name: a, expression: csr.subject.commonName == request.username}]}]", signing.Options{})
 	csr := request{subject: pkix.Name{CommonName: "a"}, username: "a"}.csr(b)

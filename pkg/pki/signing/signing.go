@@ -23,26 +23,34 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// Options are what a configuration doesn't say.
+// Options holds the settings that do not come from the signers configuration.
 type Options struct {
-	// Dir is where authorities without files are kept, a folder for each: "<data directory>/pki/authorities". It is made if one is needed.
-	// Default: none, and a configuration that needs it is refused.
+	// Dir holds the generated CAs, one subdirectory each, and is usually "<data directory>/pki/authorities". It is created
+	// on demand. Without Dir or Store, a configuration that needs a generated CA is rejected.
 	Dir string
-	// Store, if set, keeps those authorities in place of Dir.
+	// Store, if set, holds the generated CAs instead of Dir.
 	Store CAStore
-	// Own is the server's own CA, which signers call "pinnace". Default: none, and a configuration that names it is refused.
+	// Own is the server's own CA, which signers refer to as "pinnace". If it is unset, a configuration that uses it is
+	// rejected.
 	Own pki.KeyPair
-	// Believed returns the CAs by whose signature this server knows who somebody is, besides Own. Default: none.
+	// ClientCAs, if set, returns the CAs besides Own with which this server authenticates clients. Signers use it to
+	// refuse certificates that would escalate privileges.
+	ClientCAs func() []*x509.Certificate
+	// Believed is the former name of ClientCAs. If both are set, the CAs of both count.
+	//
+	// Deprecated: Use ClientCAs.
 	Believed func() []*x509.Certificate
 	// Compromised, if set, reports whether a key must not be certified.
 	Compromised func(crypto.PublicKey) bool
-	// Loaded, if set, was made from the same configuration. Its CAs from files are reused instead of being read again.
+	// Loaded, if set, is an earlier result of New for the same configuration. Its CAs from files are reused instead of
+	// being read again.
 	Loaded *Signers
-	// Clock tells the time. Default: the real one.
+	// Clock defaults to the real clock.
 	Clock clock.PassiveClock
 }
 
-// Signers are those of one configuration. They never change: a new configuration makes new ones. Safe for concurrent use.
+// Signers holds the signers of one configuration. It is immutable and safe for concurrent use; call New again to
+// reload.
 type Signers struct {
 	byName      map[string]*Signer
 	pods        []*PodSigner
@@ -51,8 +59,8 @@ type Signers struct {
 	clock       clock.PassiveClock
 }
 
-// Validate returns all that is wrong with a configuration, but for the files that it names: no field is left out, and all expressions are compiled.
-// The configuration may lack defaults, and is not changed.
+// Validate returns all errors in a configuration, including those in CEL expressions. It does not read the files that
+// the configuration names. The configuration need not be defaulted, and is not modified.
 func Validate(config *signers.Configuration) field.ErrorList {
 	config = signers.WithDefaults(config)
 	_, errs := compile(config)
@@ -60,7 +68,7 @@ func Validate(config *signers.Configuration) field.ErrorList {
 	return append(errs, podErrs...)
 }
 
-// compile returns the signers of a configuration by the order in it, without authorities.
+// compile returns the CSR signers in configuration order, without their CAs.
 func compile(config *signers.Configuration) ([]*Signer, field.ErrorList) {
 	errs := signers.Validate(config)
 	compiler, err := newCSRCompiler()
@@ -76,9 +84,9 @@ func compile(config *signers.Configuration) ([]*Signer, field.ErrorList) {
 	return all, errs
 }
 
-// New makes the signers of a configuration, which may lack defaults and is not changed. It reads the files of authorities, makes those that
-// the server keeps, and compiles all expressions. An error tells everything that is wrong, each with the path of its field. A CA that has expired
-// is none: it is logged, as is one that is about to, and Sign tells of it.
+// New builds the signers of a configuration, which need not be defaulted and is not modified. It reads the CA files,
+// generates missing CAs, and compiles all expressions. The error lists every problem with its field path. An expired CA
+// is not an error here: New logs it, as it does a CA that is about to expire, and signing with it fails.
 func New(ctx context.Context, config *signers.Configuration, o Options) (*Signers, error) {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
@@ -94,12 +102,12 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	used := map[string]bool{}
 	for i, signer := range all {
 		path := field.NewPath("signers").Index(i)
-		signer.clock, signer.authority, signer.clientCAs = o.Clock, authorities[signer.config.Authority], o.Believed
+		signer.clock, signer.authority, signer.clientCAs = o.Clock, authorities[signer.config.Authority], o.clientCAs
 		signer.compromised = o.Compromised
 		switch a := signer.authority; {
 		case a == nil && signer.config.Authority == signers.OwnAuthority:
 			errs = append(errs, field.Invalid(path.Child("authority"), signers.OwnAuthority, "this server has no CA of its own; add one to authorities"))
-		case a != nil && a.room == 0 && a.name != signers.OwnAuthority && signer.config.CertificateAuthorities:
+		case a != nil && a.maxPathLen == 0 && a.name != signers.OwnAuthority && signer.config.CertificateAuthorities:
 			reason := fmt.Sprintf("the path length limit of CA %q allows no subordinate CAs", a.name)
 			errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), reason))
 		}
@@ -112,14 +120,14 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 		used[signer.config.Authority] = true
 	}
 	for _, pod := range pods {
-		pod.clock, pod.authority, pod.clientCAs = o.Clock, authorities[pod.config.Authority], o.Believed
+		pod.clock, pod.authority, pod.clientCAs = o.Clock, authorities[pod.config.Authority], o.clientCAs
 		pod.compromised = o.Compromised
 	}
 	for i, pod := range pods {
 		if pod.authority == nil {
 			continue // already reported
 		}
-		if err := cmp.Or(pod.checkGrantsNoLogin(), pod.checkNotShared(all), pod.checkOwnsTrustDomain(pods)); err != nil {
+		if err := cmp.Or(pod.checkNotClientCA(), pod.checkNotShared(all), pod.checkOwnsTrustDomain(pods)); err != nil {
 			errs = append(errs, field.Forbidden(field.NewPath("podSigners").Index(i).Child("authority"), err.Error()))
 		}
 	}
@@ -137,11 +145,11 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 			klog.FromContext(ctx).Error(nil, "Signer will refuse every CSR; add an extended key usage such as 'client auth' or 'any' to its usages", "signer", signer.Name())
 		}
 	}
-	s.TellExpiry(ctx)
+	s.LogExpiry(ctx)
 	return s, nil
 }
 
-// openAuthorities returns the CAs by their names. None is made for a configuration that has errors: then complete is false.
+// openAuthorities returns the CAs by name. complete is false if the configuration has errors; no CA is generated then.
 func openAuthorities(ctx context.Context, config *signers.Configuration, o Options, complete bool) (map[string]*authority, field.ErrorList) {
 	all := map[string]*authority{}
 	var errs, problems field.ErrorList
@@ -171,14 +179,14 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 	return all, errs
 }
 
-// All returns the signers, in no order.
+// All returns the CSR signers in unspecified order.
 func (s *Signers) All() iter.Seq[*Signer] { return maps.Values(s.byName) }
 
 // PodSigners returns the signers of PodCertificateRequests.
 func (s *Signers) PodSigners() []*PodSigner { return slices.Clone(s.pods) }
 
-// Find returns who signs the requests for a spec.signerName: the entry of that name, else the one for its domain; nil if there is none, and
-// the requests are left to others.
+// Find returns the signer for a spec.signerName: the exact match, or else the wildcard entry for its domain. It returns
+// nil if neither exists, in which case the CSR is left to an external signer.
 func (s *Signers) Find(signerName string) *Signer {
 	if signer := s.byName[signerName]; signer != nil {
 		return signer
@@ -186,13 +194,13 @@ func (s *Signers) Find(signerName string) *Signer {
 	return s.byName[domainOf(signerName)]
 }
 
-// domainOf returns the signerName that stands for all of a name's domain.
+// domainOf returns the wildcard signerName for a name's domain, such as "example.com/*".
 func domainOf(signerName string) string {
 	domain, _, _ := strings.Cut(signerName, "/")
 	return domain + "/*"
 }
 
-// Retention returns how long requests for a spec.signerName are kept, whoever signs them.
+// Retention returns how long CSRs for a spec.signerName are kept, even if an external signer handles them.
 func (s *Signers) Retention(signerName string) Retention {
 	r := s.retention
 	if signer := s.Find(signerName); signer != nil {
@@ -203,7 +211,7 @@ func (s *Signers) Retention(signerName string) Retention {
 	}
 }
 
-// Retention is how long a request is kept in each state, as signers.Retention has it. No field is zero.
+// Retention is how long a CSR is kept in each state; see signers.Retention. No field is zero.
 type Retention struct {
 	Pending, Denied, Failed, Issued, Unissued time.Duration
 }
@@ -237,10 +245,11 @@ func (s *Signers) authority(name string) *authority {
 	return nil
 }
 
-// TellExpiry logs each CA that can't sign, or won't before long. New does so as well; a server that runs for months calls it now and then.
-func (s *Signers) TellExpiry(ctx context.Context) {
+// LogExpiry logs each CA that cannot sign or is about to expire. New calls it once; a long-running server should call
+// it periodically.
+func (s *Signers) LogExpiry(ctx context.Context) {
 	for _, a := range s.authorities {
-		a.tellExpiry(ctx, s.clock.Now())
+		a.logExpiry(ctx, s.clock.Now())
 	}
 }
 

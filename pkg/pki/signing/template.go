@@ -18,7 +18,7 @@ import (
 const (
 	// backdate allows for clock skew. It must be less than the shortest duration.
 	backdate = 5 * time.Minute
-	// short is the duration below which the backdating is added to the lifetime, as in kube-controller-manager.
+	// Certificates shorter than this get the backdating in addition to their duration, as in kube-controller-manager.
 	short = 8 * time.Hour
 )
 
@@ -41,7 +41,7 @@ func (s *Signer) template(csr *parsedCSR) (*x509.Certificate, error) {
 	return s.customTemplate(csr, requested)
 }
 
-// kubernetesTemplate has the contents that kube-controller-manager issues.
+// kubernetesTemplate returns the certificate that kube-controller-manager would issue.
 func kubernetesTemplate(request *x509.CertificateRequest, requested usages) *x509.Certificate {
 	return &x509.Certificate{
 		Subject:               request.Subject,
@@ -126,7 +126,7 @@ func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now tim
 		template.NotAfter = expiry
 		if minimum := s.config.MinDuration.Duration; !signers.IsKubernetes(s.config.SignerName) && expiry.Sub(now) < minimum {
 			return fmt.Errorf("CA %q cannot sign for %s, the minDuration of signer %q: its chain expires at %s; renew it",
-				s.authority.name, minimum, s.config.SignerName, stamp(expiry))
+				s.authority.name, minimum, s.config.SignerName, formatTime(expiry))
 		}
 	}
 	return nil

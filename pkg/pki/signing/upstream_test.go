@@ -25,7 +25,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/klog/v2"
@@ -46,7 +45,7 @@ const (
 	year = 365 * 24 * time.Hour
 )
 
-// asUpstream has Kubernetes' own signers as kube-controller-manager has them.
+// asUpstream configures the same signers as kube-controller-manager.
 const asUpstream = `
 signers:
 - {signerName: kubernetes.io/kube-apiserver-client, authority: pinnace}
@@ -55,14 +54,14 @@ signers:
 - {signerName: kubernetes.io/legacy-unknown, authority: pinnace}
 `
 
-// TestKubernetesSigners has kube-controller-manager's own controllers sign a table of requests, and compares what comes of it: every byte of subject and
-// extensions, the life of the certificate, the reason and message of a refusal.
+// TestKubernetesSigners signs each request with both Pinnace and kube-controller-manager's controllers. It compares the encoded subject and
+// extensions, the lifetime, and the reason and message of a refusal.
 //
-// What differs on purpose:
-//   - An intermediate CA is appended to what it issues: TestIntermediateIsAppended.
-//   - A request that can't be signed is refused, where upstream tries again for ever: TestUpstreamTriesForEver.
-//   - A certificate that is too big for TLS is refused as well: "more names than a client can read" in TestPolicies.
-//   - The end of the CA is told in other words, which reach the log alone.
+// Intended differences:
+//   - An intermediate CA is appended to the issued certificate: TestIntermediateIsAppended.
+//   - A request that can't be signed is refused instead of being retried forever: TestRefusesWhereUpstreamRetries.
+//   - A certificate that is too big for TLS is refused as well: "certificate too large for TLS" in TestPolicies.
+//   - The error for an expired CA is worded differently; it appears only in the log.
 func TestKubernetesSigners(t *testing.T) {
 	t.Parallel()
 	node := pkix.Name{Organization: []string{"system:nodes"}, CommonName: "system:node:a"}
@@ -72,13 +71,13 @@ func TestKubernetesSigners(t *testing.T) {
 	requests := map[string]request{
 		"a user":                                {signerName: apiServerClient, subject: pkix.Name{CommonName: "ann", Organization: []string{"b", "a"}}},
 		"a user with a subject of many parts":   {signerName: apiServerClient, subject: pkix.Name{CommonName: "ann", Country: []string{"NL"}, Province: []string{"x"}, Locality: []string{"y"}, StreetAddress: []string{"z"}, PostalCode: []string{"1"}, SerialNumber: "7", OrganizationalUnit: []string{"u"}, ExtraNames: []pkix.AttributeTypeAndValue{{Type: asn1.ObjectIdentifier{0, 9, 2342, 19200300, 100, 1, 1}, Value: "uid"}}}},
-		"nobody":                                {signerName: apiServerClient, dnsNames: []string{"a.example"}},
+		"an empty subject":                      {signerName: apiServerClient, dnsNames: []string{"a.example"}},
 		"a user with all names":                 {signerName: apiServerClient, subject: pkix.Name{CommonName: "ann"}, dnsNames: []string{"a", "*.b"}, ips: []string{"192.0.2.1", "2001:db8::1"}, emails: []string{"a@b.example"}, uris: []string{"spiffe://a/b"}},
-		"a user who wants to be a CA":           {signerName: apiServerClient, subject: pkix.Name{CommonName: "ann"}, extensions: []pkix.Extension{basicConstraints(t, true)}},
-		"a user with odd extensions":            {signerName: apiServerClient, subject: pkix.Name{CommonName: "ann"}, extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{1, 2, 3}, Critical: true, Value: []byte{5, 0}}, {Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Value: []byte("x")}}},
-		"a user who is to serve":                {signerName: apiServerClient, usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageServerAuth}},
-		"a user without the usage":              {signerName: apiServerClient, usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature}},
-		"a user with the usage's second name":   {signerName: apiServerClient, usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageSigning}},
+		"a user with CA:TRUE":                   {signerName: apiServerClient, subject: pkix.Name{CommonName: "ann"}, extensions: []pkix.Extension{basicConstraints(t, true)}},
+		"a user with unknown extensions":        {signerName: apiServerClient, subject: pkix.Name{CommonName: "ann"}, extensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{1, 2, 3}, Critical: true, Value: []byte{5, 0}}, {Id: asn1.ObjectIdentifier{2, 5, 29, 30}, Value: []byte("x")}}},
+		"a user with server auth":               {signerName: apiServerClient, usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageServerAuth}},
+		"a user without client auth":            {signerName: apiServerClient, usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature}},
+		"a user with a usage alias":             {signerName: apiServerClient, usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth, certificatesv1.UsageSigning}},
 		"a user with a short RSA key":           {signerName: apiServerClient, key: "RSA 1024"},
 		"a user with an Ed25519 key":            {signerName: apiServerClient, key: "Ed25519"},
 		"a user with a P-521 key":               {signerName: apiServerClient, key: "ECDSA P-521"},
@@ -95,20 +94,20 @@ func TestKubernetesSigners(t *testing.T) {
 		"a kubelet with a DNS name":             {signerName: kubeletClient, subject: node, usages: client, dnsNames: []string{"a"}},
 		"a kubelet with an address":             {signerName: kubeletClient, subject: node, usages: client, ips: []string{"192.0.2.1"}},
 		"a kubelet with a URI":                  {signerName: kubeletClient, subject: node, usages: client, uris: []string{"a:b"}},
-		"a kubelet with mail":                   {signerName: kubeletClient, subject: node, usages: client, emails: []string{"a@b"}},
-		"a kubelet that wants to serve":         {signerName: kubeletClient, subject: node, usages: serving},
-		"a kubelet that serves":                 {signerName: kubeletServing, subject: node, usages: serving, dnsNames: []string{"a"}, ips: []string{"192.0.2.1"}},
+		"a kubelet with an email SAN":           {signerName: kubeletClient, subject: node, usages: client, emails: []string{"a@b"}},
+		"a kubelet client with server auth":     {signerName: kubeletClient, subject: node, usages: serving},
+		"a serving kubelet":                     {signerName: kubeletServing, subject: node, usages: serving, dnsNames: []string{"a"}, ips: []string{"192.0.2.1"}},
 		"a serving kubelet with one usage":      {signerName: kubeletServing, subject: node, usages: serving[:1], dnsNames: []string{"a"}},
 		"a serving kubelet without a name":      {signerName: kubeletServing, subject: node, usages: serving},
 		"a serving kubelet with a URI":          {signerName: kubeletServing, subject: node, usages: serving, dnsNames: []string{"a"}, uris: []string{"a:b"}},
-		"a serving kubelet with mail":           {signerName: kubeletServing, subject: node, usages: serving, dnsNames: []string{"a"}, emails: []string{"a@b"}},
+		"a serving kubelet with an email SAN":   {signerName: kubeletServing, subject: node, usages: serving, dnsNames: []string{"a"}, emails: []string{"a@b"}},
 		"a serving kubelet of another group":    {signerName: kubeletServing, usages: serving, dnsNames: []string{"a"}},
 		"a serving kubelet with another name":   {signerName: kubeletServing, subject: pkix.Name{Organization: []string{"system:nodes"}}, usages: serving, dnsNames: []string{"a"}},
-		"everything wrong with a kubelet":       {signerName: kubeletClient, usages: serving, dnsNames: []string{"a"}, uris: []string{"a:b"}},
-		"everything wrong with a serving one":   {signerName: kubeletServing, usages: client, uris: []string{"a:b"}},
-		"anything, of the signer that takes it": {signerName: legacyUnknown, subject: pkix.Name{Organization: []string{"system:masters"}}, usages: allUsages(), extensions: []pkix.Extension{basicConstraints(t, true)}},
+		"a kubelet with several errors":         {signerName: kubeletClient, usages: serving, dnsNames: []string{"a"}, uris: []string{"a:b"}},
+		"a serving kubelet with several errors": {signerName: kubeletServing, usages: client, uris: []string{"a:b"}},
+		"legacy-unknown accepts anything":       {signerName: legacyUnknown, subject: pkix.Name{Organization: []string{"system:masters"}}, usages: allUsages(), extensions: []pkix.Extension{basicConstraints(t, true)}},
 	}
-	for name, ca := range map[string]pki.KeyPair{"a long life ahead": ownCA(t), "a month left": endingCA(t, 30*24*time.Hour), "minutes left": endingCA(t, 7*time.Minute)} {
+	for name, ca := range map[string]pki.KeyPair{"years left": ownCA(t), "a month left": expiringCA(t, 30*24*time.Hour), "minutes left": expiringCA(t, 7*time.Minute)} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ours := newSigners(t, asUpstream, signing.Options{Own: ca})
@@ -145,21 +144,22 @@ func allUsages() []certificatesv1.KeyUsage {
 	}
 }
 
-func endingCA(t *testing.T, left time.Duration) pki.KeyPair {
+func expiringCA(t *testing.T, left time.Duration) pki.KeyPair {
 	t.Helper()
-	ca, err := pki.NewCA(pki.Terms{Name: "ending-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(left)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "ending-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(left)})
 	require.NoError(t, err)
 	return ca
 }
 
-// outcome is what becomes of a request: a certificate, or a refusal.
+// outcome is the comparable result of signing: a certificate or a refusal.
 type outcome struct {
 	Subject, Issuer string // as DER
 	Extensions      []pkix.Extension
 	Signature       x509.SignatureAlgorithm
 	PublicKey       string
 	Certificates    int
-	// Life is how long it is valid, Begin how long before now, in minutes: the two are signed at slightly different moments.
+	// Life is the lifetime, and Begin the minutes since notBefore. Both are rounded, because the two implementations sign
+	// at slightly different times.
 	Life         time.Duration
 	Begin        int
 	SerialNumber bool
@@ -176,7 +176,7 @@ func outcomeOf(content []byte, err error) outcome {
 		return outcome{Message: err.Error()}
 	}
 	c := certificates[0]
-	// In the end a CA cuts lives short by the moment of signing: within a minute they are the same.
+	// If the CA's expiry limits the lifetime, it depends on the time of signing, so it is rounded below.
 	life := c.NotAfter.Sub(c.NotBefore)
 	return outcome{
 		Subject: string(c.RawSubject), Issuer: string(c.RawIssuer), Extensions: c.Extensions, Signature: c.SignatureAlgorithm, PublicKey: string(c.RawSubjectPublicKeyInfo),
@@ -185,7 +185,7 @@ func outcomeOf(content []byte, err error) outcome {
 	}
 }
 
-// files writes a CA where kube-controller-manager can read it.
+// files writes a CA to files for kube-controller-manager.
 func files(t *testing.T, ca pki.KeyPair) (certFile, keyFile string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -223,28 +223,23 @@ func signUpstream(t *testing.T, ca pki.KeyPair, csrs map[string]*certificatesv1.
 	factory.Start(ctx.Done())
 
 	outcomes := map[string]outcome{}
-	err := wait.PollUntilContextTimeout(ctx, 10*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
+	require.Until(t, "kube-controller-manager to process every request", func() bool {
 		for i, name := range names {
 			csr, err := clients.CertificatesV1().CertificateSigningRequests().Get(ctx, fmt.Sprint(i), metav1.GetOptions{})
-			if err != nil {
-				return false, err
-			}
+			require.NoError(t, err)
 			if len(csr.Status.Certificate) > 0 {
 				outcomes[name] = outcomeOf(csr.Status.Certificate, nil)
 			} else if last := csr.Status.Conditions[len(csr.Status.Conditions)-1]; last.Type == certificatesv1.CertificateFailed {
 				outcomes[name] = outcome{Reason: last.Reason, Message: last.Message}
 			}
 		}
-		return len(outcomes) == len(names), nil
+		return len(outcomes) == len(names)
 	})
-	if err != nil {
-		t.Fatalf("%d of %d requests were looked at: %v", len(outcomes), len(names), err)
-	}
 	return outcomes
 }
 
-// What upstream can't sign it tries again and again, and nobody hears of it. Here it fails.
-func TestUpstreamTriesForEver(t *testing.T) {
+// Upstream retries these requests forever without reporting an error on the CSR. Pinnace refuses them.
+func TestRefusesWhereUpstreamRetries(t *testing.T) {
 	t.Parallel()
 	own := ownCA(t)
 	ours := newSigners(t, asUpstream, signing.Options{Own: own})
@@ -253,11 +248,11 @@ func TestUpstreamTriesForEver(t *testing.T) {
 		change func(*certificatesv1.CertificateSigningRequest)
 		want   string
 	}{
-		"a usage that nobody knows": {
+		"unknown usage": {
 			func(csr *certificatesv1.CertificateSigningRequest) { csr.Spec.Usages = []certificatesv1.KeyUsage{"x"} },
 			`unrecognized usage values: ["x"]`,
 		},
-		"a signature of another key": {
+		"invalid signature": {
 			func(csr *certificatesv1.CertificateSigningRequest) { csr.Spec.Request = forged(t, csr.Spec.Request) },
 			"spec.request is not signed by its own key: x509: ",
 		},

@@ -26,7 +26,8 @@ func (s *Signer) grantExtendedUsages(requested usages) ([]x509.ExtKeyUsage, erro
 	if len(requested.extended) > 0 || len(s.usages.extended) == 0 || s.usages.extended[x509.ExtKeyUsageAny] {
 		return requested.sorted(), nil
 	}
-	// CA requests rarely name purposes. Without any, the new CA could issue for more than the signer itself.
+	// CA requests rarely list extended key usages. Inherit the signer's, or the new CA could issue for more purposes than
+	// the signer itself.
 	inherited := slices.DeleteFunc(s.usages.sorted(), func(usage x509.ExtKeyUsage) bool { return s.authority.checkPurpose(usage) != nil })
 	if len(inherited) == 0 {
 		return nil, refuse("usages: CA %q allows none of this signer's extended key usages", s.authority.name)

@@ -12,8 +12,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 )
 
-// keyUsages and extendedKeyUsages say what spec.usages becomes in a certificate (RFC 5280, 4.2.1.3 and 4.2.1.12). Two usages have a
-// second name.
+// keyUsages and extendedKeyUsages map spec.usages to X.509 usages (RFC 5280, 4.2.1.3 and 4.2.1.12). "signing" and
+// "s/mime" are aliases.
 func keyUsages() map[certificatesv1.KeyUsage]x509.KeyUsage {
 	return map[certificatesv1.KeyUsage]x509.KeyUsage{
 		certificatesv1.UsageSigning:           x509.KeyUsageDigitalSignature,
@@ -47,13 +47,13 @@ func extendedKeyUsages() map[certificatesv1.KeyUsage]x509.ExtKeyUsage {
 	}
 }
 
-// usages is what a certificate may be used for.
+// usages is a set of key usages and extended key usages.
 type usages struct {
 	key      x509.KeyUsage
 	extended map[x509.ExtKeyUsage]bool
 }
 
-// newUsages returns the usages by their names, and the names that it doesn't know.
+// newUsages parses usage names, and also returns those that it does not recognize.
 func newUsages(names []certificatesv1.KeyUsage) (usages, []certificatesv1.KeyUsage) {
 	known := usages{extended: map[x509.ExtKeyUsage]bool{}}
 	var unknown []certificatesv1.KeyUsage
@@ -70,7 +70,7 @@ func newUsages(names []certificatesv1.KeyUsage) (usages, []certificatesv1.KeyUsa
 	return known, unknown
 }
 
-// includes tells whether all of other is in u.
+// includes reports whether other is a subset of u.
 func (u usages) includes(other usages) bool {
 	for usage := range other.extended {
 		if !u.extended[usage] {

@@ -76,7 +76,8 @@ func (s *Signer) activation(csr *parsedCSR) activation {
 	return a
 }
 
-// usageVariables returns spec.usages and csr.usages. The former includes implied purposes, so that a request cannot evade a rule by naming none.
+// usageVariables returns the CEL variables spec.usages and csr.usages. spec.usages includes the implied extended key
+// usages, so that a request cannot evade a rule by listing none.
 func (s *Signer) usageVariables(csr *parsedCSR) (spec, certificate []string) {
 	for _, usage := range csr.spec.Usages {
 		spec = append(spec, string(usage))

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package controller knows the server's CAs, publishes them as CertificateAuthorities and ClusterTrustBundles, and
-// rotates the generated ones.
+// Package controller publishes the server's CAs as CertificateAuthority and ClusterTrustBundle objects, and rotates the
+// CAs that the server generated.
 package controller
 
 import (
@@ -15,13 +15,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// Authority is a CA and its use.
+// Authority is a CA and the signers that use it.
 type Authority struct {
 	Name string
 	Ring keyring.Ring
 	// Generated is true if the server generated the CA and can rotate it.
 	Generated bool
-	// Signers sign CSRs with it, and PodSigners sign PodCertificateRequests.
+	// Signers and PodSigners are the CSR and PodCertificateRequest signers that use this CA.
 	Signers, PodSigners []Signer
 }
 

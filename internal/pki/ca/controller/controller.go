@@ -34,7 +34,7 @@ import (
 const Name = "certificateauthority-controller"
 
 const (
-	// resyncPeriod is how long an edited or deleted ClusterTrustBundle can stay that way.
+	// resyncPeriod is the longest time until an edited or deleted ClusterTrustBundle is restored.
 	resyncPeriod = time.Minute
 	firstRetry   = 200 * time.Millisecond
 )
@@ -62,7 +62,7 @@ type Controller struct {
 	AdminExpiry func() time.Time
 	// Stored returns the names of the CAs in the data directory. It is needed only for the server's own CA.
 	Stored func() ([]string, error)
-	// Propagation is how long a replica may take to act on a change of a ring. OwnStaleness is how long one that cannot
+	// Propagation is how long a replica may take to apply a changed ring. OwnStaleness is how long a replica that cannot
 	// reach etcd keeps authenticating clients with the server's own CA.
 	Propagation, OwnStaleness time.Duration
 	Clock                     clock.PassiveClock
@@ -117,7 +117,7 @@ func (c Controller) watch(ctx context.Context, edited chan<- struct{}) {
 	informer.RunWithContext(ctx)
 }
 
-// reconcileAll returns how long nothing is due.
+// reconcileAll reconciles every CA and returns the delay until the next run.
 func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 	// A new leader must not publish an outdated ring.
 	if err := c.Store.Refresh(ctx); err != nil {
@@ -136,8 +136,8 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 			object, unused = unused[i].DeepCopy(), slices.Delete(unused, i, i+1)
 		}
 		due, err := c.reconcile(ctx, authority, object, slices.Concat(leaked, object.Spec.ReplaceKeyIDs))
-		// The server's own CA comes first. Until it is replaced, a leaked login could get certificates from the others'
-		// new keys, and a leaked sharing key could decrypt them.
+		// The server's own CA is replaced first. Until then, a leaked client certificate could be used to get certificates
+		// from the new keys of the other CAs, and a leaked sharing key could decrypt those keys.
 		if authority.Name == signers.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
 			leaked = object.Spec.ReplaceKeyIDs
 		}
@@ -165,13 +165,13 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	}
 	records := certrecords.Client{API: c.API.IssuedCertificates()}
 	r := rotation{
-		Authority: authority, object: object, propagation: c.Propagation, settling: c.Propagation, leaked: leaked,
+		Authority: authority, object: object, propagation: c.Propagation, revocationDelay: c.Propagation, leaked: leaked,
 		lastRecorded: func(ca *x509.Certificate) (time.Time, error) { return records.LastExpiry(ctx, ca) },
 	}
 	var unused []string
 	var unusedErr error
 	if authority.Name == signers.OwnAuthority {
-		r.adminExpiry, r.settling = c.AdminExpiry(), max(c.Propagation, c.OwnStaleness+time.Second)
+		r.adminExpiry, r.revocationDelay = c.AdminExpiry(), max(c.Propagation, c.OwnStaleness+time.Second)
 		unused, unusedErr = c.unusedAuthorities()
 	}
 	stepErr := errors.Join(c.advance(ctx, &r), unusedErr)
@@ -181,7 +181,7 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	if stepErr != nil {
 		status.Progressing, status.Message = true, stepErr.Error()
 	}
-	due = r.settledAt()
+	due = r.removalEffectiveAt()
 	for _, key := range r.Ring.Keys {
 		if next := r.nextPhaseTime(key); !next.IsZero() && (due.IsZero() || next.Before(due)) {
 			due = next
@@ -202,8 +202,8 @@ func (c Controller) unusedAuthorities() ([]string, error) {
 	}), err
 }
 
-// advance publishes before every step, so a key never signs until all bundles have its root. Only the replacement of
-// leaked keys does not wait for that.
+// advance takes all rotation steps that are due. It publishes the trust bundles before each step, so that a key never
+// signs until every bundle has its root. Leaked keys are replaced without waiting for that.
 func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 	for {
 		if !r.mustReplace() {
@@ -226,7 +226,8 @@ func (c Controller) advance(ctx context.Context, r *rotation) (err error) {
 
 func (c Controller) publish(ctx context.Context, authority Authority) error {
 	errs := []error{publishBundles(ctx, c.TrustBundles, authority, c.Catalog.All())}
-	// The pod certificate controller keeps its own bundles. Only adding or removing a root has to wait for them.
+	// The pod certificate controller reconciles its own bundles. The rotation waits for them only when a root is added or
+	// removed.
 	pending, staged := authority.Ring.Pending()
 	if len(authority.PodSigners) > 0 && (staged && pending.PublishedAt.IsZero() || len(authority.Ring.Former) > 0) {
 		errs = append(errs, c.PublishPodSigners(ctx, authority.Name))
@@ -240,21 +241,21 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 		problems = append(problems, describeMissing(key))
 	}
 	status := pkiv1alpha1.CertificateAuthorityStatus{
-		ObservedGeneration: r.object.Generation, Generated: r.Generated, Progressing: !r.settledAt().IsZero(), MissingKeys: missing,
+		ObservedGeneration: r.object.Generation, Generated: r.Generated, Progressing: !r.removalEffectiveAt().IsZero(), MissingKeys: missing,
 		Message: strings.TrimPrefix(strings.Join(problems, "; "), "; "),
 	}
 	for _, signer := range slices.Concat(r.Signers, r.PodSigners) {
 		status.SignerNames = append(status.SignerNames, signer.Name)
 	}
 	for _, key := range r.Ring.Keys {
-		shown := pkiv1alpha1.AuthorityKey{
+		entry := pkiv1alpha1.AuthorityKey{
 			ID: key.ID(), Phase: pkiv1alpha1.KeyPhase(key.Phase), Subject: certrecords.Name(key.Certificate().RawSubject),
 			NotAfter: metav1.NewTime(key.NotAfter()), Root: string(userfile.EncodeCertificates(key.Root())),
 		}
 		if next := r.nextPhaseTime(key); !next.IsZero() {
-			shown.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
+			entry.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
 		}
-		status.Keys = append(status.Keys, shown)
+		status.Keys = append(status.Keys, entry)
 	}
 	return status
 }

@@ -18,8 +18,9 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// missingKeys returns the keys of an intermediate CA that a user has replaced, while their certificates may be valid.
-// Clients still accept those certificates through the root. all is every CA, since any of them can sign a key's CRL.
+// missingKeys returns the intermediate CA keys that a user has replaced and whose certificates may still be valid.
+// Clients still accept those certificates through the root. all lists every CA, because a key that is now configured
+// under another name can still sign its CRL.
 func (r rotation) missingKeys(ctx context.Context, all []Authority) []pkiv1alpha1.AuthorityKey {
 	resolved := func(key pkiv1alpha1.AuthorityKey) bool {
 		return slices.ContainsFunc(all, func(a Authority) bool { return a.Ring.Has(key.ID) }) || !r.now.Before(key.NotAfter.Time)
@@ -31,14 +32,15 @@ func (r rotation) missingKeys(ctx context.Context, all []Authority) []pkiv1alpha
 		if resolved(key) || isRootKey(key) {
 			continue
 		}
-		key.NextPhaseTime = &metav1.Time{Time: earliest(r.lastPossible(), key.NotAfter.Time).Truncate(time.Second)}
+		key.NextPhaseTime = &metav1.Time{Time: earliest(r.latestPossibleExpiry(), key.NotAfter.Time).Truncate(time.Second)}
 		klog.FromContext(ctx).Error(nil, "The key of a CA is missing", "authority", r.Name, "problem", describeMissing(key))
 		missing = append(missing, key)
 	}
 	return missing
 }
 
-// isRootKey reports whether a key is that of its root, so that its certificates lose their trust together with it.
+// isRootKey reports whether key belongs to a self-signed root. Replacing such a key also ends the trust in its
+// certificates.
 func isRootKey(key pkiv1alpha1.AuthorityKey) bool {
 	roots, _, err := userfile.Certificates([]byte(key.Root))
 	return err == nil && certid.Key(roots[0]) == key.ID && bytes.Equal(roots[0].RawSubject, roots[0].RawIssuer)

@@ -19,7 +19,7 @@ import (
 
 const (
 	defaultPublishFor = 24 * time.Hour
-	// defaultMaxDuration stands in for the lifetime of certificates whose signer is no longer configured.
+	// defaultMaxDuration is the assumed lifetime of certificates whose signer is no longer configured.
 	defaultMaxDuration = 365 * 24 * time.Hour
 )
 
@@ -30,18 +30,19 @@ type rotation struct {
 	now    time.Time
 	// propagation is how long other replicas may take to load a change.
 	propagation time.Duration
-	// settling is how long they may keep trusting a removed key.
-	settling time.Duration
+	// revocationDelay is how long other replicas may keep trusting a removed key.
+	revocationDelay time.Duration
 	// leaked are the IDs of keys whose CA must be replaced.
 	leaked []string
-	// adminExpiry is when the administrator's certificate expires, if it is from this CA. It has no record.
+	// adminExpiry is when the admin certificate expires, if this CA issued it. That certificate has no IssuedCertificate
+	// record.
 	adminExpiry time.Time
 	// lastRecorded returns when the last recorded certificate of a key expires.
 	lastRecorded func(*x509.Certificate) (time.Time, error)
 }
 
-// step returns the next revision of the ring and describes the change. The description is empty if nothing is due.
-// Unless the CA must be replaced, all its roots have to be published.
+// step returns the next revision of the ring and describes the change. The description is empty if nothing is due. The
+// caller must have published all the CA's roots first, unless mustReplace is true.
 func (r rotation) step() (next keyring.Ring, change string, err error) {
 	active := r.Ring.Active()
 	pending, staged := r.Ring.Pending()
@@ -61,7 +62,7 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 		return r.Ring.With(pending), "Scheduled the switch to the new CA key", nil
 	case staged && !r.now.Before(r.switchTime(pending)):
 		last, err := r.lastRecorded(active.Certificate())
-		retireAt := earliest(latest(last, r.lastPossible()), active.NotAfter())
+		retireAt := earliest(latest(last, r.latestPossibleExpiry()), active.NotAfter())
 		return r.Ring.Switched(latest(retireAt, r.now.Add(r.propagation))), "Switched to the new CA key", err
 	}
 	for _, key := range r.Ring.Keys {
@@ -102,13 +103,13 @@ func (r rotation) without(key keyring.Key) keyring.Ring {
 
 func (r rotation) mustReplace() bool { return r.Generated && r.Ring.Has(r.leaked...) }
 
-// settledAt returns when no replica trusts a removed key any more, or the zero time if that is already so.
-func (r rotation) settledAt() time.Time {
+// removalEffectiveAt returns when the last replica stops trusting a removed key, or the zero time if that has passed.
+func (r rotation) removalEffectiveAt() time.Time {
 	// Abs keeps a clock that was set back from extending the wait.
-	if r.now.Sub(r.Ring.RemovedAt).Abs() >= r.settling {
+	if r.now.Sub(r.Ring.RemovedAt).Abs() >= r.revocationDelay {
 		return time.Time{}
 	}
-	return r.Ring.RemovedAt.Add(r.settling)
+	return r.Ring.RemovedAt.Add(r.revocationDelay)
 }
 
 func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.Active().ID() }
@@ -117,7 +118,8 @@ func (r rotation) requested() bool { return r.object.Spec.RotateKeyID == r.Ring.
 // clock, and a rotation would discard the key within seconds.
 func (r rotation) expired() bool { return !r.requested() && !r.now.Before(r.Ring.Active().NotAfter()) }
 
-// publishFor returns the requested wait. The key keeps it, in case the API object is deleted or restored.
+// publishFor returns how long the Pending key must be published before it signs. The value is stored with the key, in
+// case the API object is deleted or restored.
 func (r rotation) publishFor(pending keyring.Key) *time.Duration {
 	if !r.requested() {
 		return pending.PublishFor
@@ -139,9 +141,9 @@ func (r rotation) switchTime(pending keyring.Key) time.Time {
 	return pending.PublishedAt.Add(max(min(wait, remaining), r.propagation))
 }
 
-// lastPossible bounds the expiry of a key's certificates, if it stops signing now. Records cannot shorten that: they may
-// have been deleted, or lost in a restore that the server cannot detect.
-func (r rotation) lastPossible() time.Time {
+// latestPossibleExpiry returns the latest time at which a certificate of a key that stops signing now can expire. It ignores
+// IssuedCertificate records, which may have been deleted, or lost in a restore that the server cannot detect.
+func (r rotation) latestPossibleExpiry() time.Time {
 	last, signers := r.adminExpiry, slices.Concat(r.Signers, r.PodSigners)
 	if len(signers) == 0 {
 		signers = []Signer{{MaxDuration: defaultMaxDuration}}
@@ -160,7 +162,7 @@ func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
 	return key.RetireAt
 }
 
-// problem explains a request in the spec that has no effect.
+// problem returns the status message for a spec that has no effect or a CA that has expired, or "".
 func (r rotation) problem() string {
 	spec := r.object.Spec
 	if !r.Generated && (r.requested() || r.Ring.Has(r.leaked...)) {

@@ -24,7 +24,7 @@ var begin = time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
 // requestedRotation returns a rotation that was requested at begin, for a CA that expires 1000 days later.
 func requestedRotation(t *testing.T) rotation {
 	t.Helper()
-	ca, err := pki.NewCA(pki.Terms{Name: "web-ca", NotBefore: begin, NotAfter: begin.Add(1000 * day)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "web-ca", NotBefore: begin, NotAfter: begin.Add(1000 * day)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func expiringAt(last time.Time) func(*x509.Certificate) (time.Time, error) {
 	return func(*x509.Certificate) (time.Time, error) { return last, nil }
 }
 
-// advanceTo takes all steps that are due at a time after begin.
+// advanceTo takes all steps that are due at begin + elapsed.
 func (r *rotation) advanceTo(t *testing.T, elapsed time.Duration) {
 	t.Helper()
 	for r.now = begin.Add(elapsed); ; {
@@ -150,20 +150,20 @@ func TestReplacementDiscardsEveryKey(t *testing.T) {
 	r.wantPhasesAt(t, day, "Retiring Active Pending")
 	leaked := r.Ring
 
-	r.leaked, r.settling = []string{leaked.Keys[0].ID()}, time.Minute
+	r.leaked, r.revocationDelay = []string{leaked.Keys[0].ID()}, time.Minute
 	r.wantPhasesAt(t, day, "Active")
 	for _, key := range leaked.Keys {
 		if r.Ring.Has(key.ID()) || !r.Ring.Knows(key.ID()) {
-			t.Errorf("the %s key is not among the former ones", key.Phase)
+			t.Errorf("the %s key was not moved to Former", key.Phase)
 		}
 	}
-	if got, want := r.settledAt(), r.now.Add(time.Minute); !got.Equal(want) {
+	if got, want := r.removalEffectiveAt(), r.now.Add(time.Minute); !got.Equal(want) {
 		t.Errorf("the change is in effect at %s, want %s", got, want)
 	}
 	replacement := r.Ring.Active().ID()
 	r.wantPhasesAt(t, 2*day, "Active")
-	if !r.Ring.Has(replacement) || !r.settledAt().IsZero() {
-		t.Error("the request still has an effect")
+	if !r.Ring.Has(replacement) || !r.removalEffectiveAt().IsZero() {
+		t.Error("the completed replacement was repeated or is still in progress")
 	}
 }
 

@@ -36,7 +36,8 @@ func trustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 	}
 }
 
-// publishBundles gives each signer a bundle with the CA's roots. all is every CA, including that one.
+// publishBundles writes a ClusterTrustBundle with the CA's roots for each of its signers. all lists every CA, including
+// this one.
 func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, all []Authority) error {
 	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: pkiv1alpha1.AuthorityLabel})
 	if err != nil {
@@ -50,7 +51,7 @@ func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustB
 	}
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(wanted)) {
-		if err := write(ctx, client, wanted[name]); err != nil {
+		if err := writeBundle(ctx, client, wanted[name]); err != nil {
 			errs = append(errs, fmt.Errorf("publishing ClusterTrustBundle %s: %w", name, err))
 		}
 	}
@@ -70,7 +71,8 @@ func wantedBundles(authority Authority, all []Authority, stored []certificatesv1
 		bundle := trustBundle(signer, authority)
 		// Retiring a key must also take effect for signers that have moved to another CA.
 		isOwn := bundle.Name == old.Name
-		// Clients prefer a signer's bundles to its wildcard's, so a signer that has some needs one for this CA too.
+		// Clients ignore the wildcard's bundles if a signer has its own. A removed signer that is now served by this CA's
+		// wildcard therefore needs a bundle for this CA too.
 		fallsToWildcard := authority.signs(domain+"/*") && !slices.ContainsFunc(all, func(a Authority) bool { return a.signs(signer) })
 		if isOwn || fallsToWildcard {
 			wanted[bundle.Name] = bundle
@@ -83,7 +85,7 @@ func (a Authority) signs(signer string) bool {
 	return slices.ContainsFunc(slices.Concat(a.Signers, a.PodSigners), func(s Signer) bool { return s.Name == signer })
 }
 
-func write(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, bundle *certificatesv1.ClusterTrustBundle) error {
+func writeBundle(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, bundle *certificatesv1.ClusterTrustBundle) error {
 	stored, err := client.Get(ctx, bundle.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		_, err = client.Create(ctx, bundle, metav1.CreateOptions{})

@@ -22,11 +22,11 @@ func TestWantedBundles(t *testing.T) {
 		return authority
 	}
 	for name, test := range map[string]struct {
-		// want is for the first CA of after.
+		// before and after are two successive configurations. want lists the bundles of after[0].
 		before, after []Authority
 		want          []string
 	}{
-		"a former wildcard follows its CA": {
+		"the bundle of a removed wildcard is still updated": {
 			before: []Authority{ca("a", "example.com/*")}, after: []Authority{ca("a", "example.com/db")},
 			want: []string{"example.com:db:a", "example.com:pinnace-wildcard:a"},
 		},
@@ -34,11 +34,11 @@ func TestWantedBundles(t *testing.T) {
 			before: []Authority{ca("b", "example.com/*")}, after: []Authority{ca("a", "example.com/*"), ca("b")},
 			want: []string{"example.com:pinnace-wildcard:a"},
 		},
-		"a removed signer falls to the wildcard": {
+		"a removed signer gets a bundle from the wildcard's CA": {
 			before: []Authority{ca("b", "example.com/web", "example.org/web")}, after: []Authority{ca("a", "example.com/*"), ca("b")},
 			want: []string{"example.com:pinnace-wildcard:a", "example.com:web:a"},
 		},
-		"a configured signer does not": {
+		"a configured signer gets no bundle from the wildcard's CA": {
 			before: []Authority{ca("b", "example.com/web")}, after: []Authority{ca("a", "example.com/*"), ca("b", "example.com/web")},
 			want: []string{"example.com:pinnace-wildcard:a"},
 		},

@@ -36,8 +36,8 @@ func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
 // HasKey reports whether ca.key exists.
 func (d Dir) HasKey() bool { return datadir.Exists(d.path(keyName)) }
 
-// Load completes an interrupted Save and returns the ring. found is false if ca.crt or ca.key is missing or unusable,
-// which pkg/pki then fixes or explains.
+// Load completes an interrupted Save and returns the ring. found is false if ca.crt or ca.key is missing or unusable;
+// pkg/pki then generates the files or reports the problem.
 func (d Dir) Load(ctx context.Context) (ring Ring, found bool, err error) {
 	if datadir.Exists(d.path(StateName)) {
 		if err := d.locked(ctx, d.recover); err != nil {
@@ -94,7 +94,7 @@ func (d Dir) recover() error {
 	case datadir.Exists(d.path(certificateName)) || len(ring.Keys) == 1 && len(ring.Former) == 0:
 		return nil
 	}
-	// pkg/pki would reissue a missing certificate under the name of the CA's first key.
+	// Restore a missing ca.crt from the ring. pkg/pki would reissue it with the subject of the CA's first key.
 	signer, err := readPEM(d.path(keyName), userfile.PrivateKey)
 	if err == nil {
 		_, _, err = userfile.OrderChain(ring.Active().Chain, signer)
@@ -105,7 +105,7 @@ func (d Dir) recover() error {
 	return d.writeCertificates(ring)
 }
 
-// OtherKeys returns the Pending and Retiring keys that belong to an Active certificate.
+// OtherKeys returns the Pending and Retiring keys, or nil if the stored ring's Active key is not that of active.
 func (d Dir) OtherKeys(active *x509.Certificate) ([]Key, error) {
 	state, ring, err := d.readState()
 	if err != nil || state == nil || ring.Active().ID() != certid.Key(active) {
@@ -114,7 +114,7 @@ func (d Dir) OtherKeys(active *x509.Certificate) ([]Key, error) {
 	return slices.DeleteFunc(ring.Keys, func(key Key) bool { return key.Phase == Active }), nil
 }
 
-// Save stores a ring. It takes effect with the first write; Load repeats the others.
+// Save stores a ring. The change is committed by writing rotation.json; after a crash, Load completes the other writes.
 func (d Dir) Save(ctx context.Context, ring Ring) error {
 	if err := os.MkdirAll(string(d), datadir.DirMode); err != nil {
 		return err
@@ -131,7 +131,7 @@ func (d Dir) Save(ctx context.Context, ring Ring) error {
 	})
 }
 
-// SaveState stores a ring that has only the key which is already in ca.crt and ca.key, and leaves those files alone.
+// SaveState writes only rotation.json. The ring's Active key must already be in ca.crt and ca.key.
 func (d Dir) SaveState(ring Ring) error {
 	state, err := ring.MarshalState()
 	if err != nil {
@@ -165,7 +165,7 @@ func (d Dir) writeCertificates(ring Ring) error {
 	return atomicfile.Write(d.path(certificateName), userfile.EncodeCertificates(certificates...), 0o644)
 }
 
-// locked holds the lock that pkg/pki and backups take for the directory.
+// locked calls run while holding the directory's lock, which pkg/pki and backups also take.
 func (d Dir) locked(ctx context.Context, run func() error) error {
 	lock, err := os.OpenFile(d.path(datadir.LockName), os.O_RDWR|os.O_CREATE, datadir.FileMode)
 	if err != nil {

@@ -15,28 +15,22 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // newRing returns the ring of a new CA named test-ca.
 func newRing(t *testing.T) Ring {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(nil)
-	check(t, err)
+	require.NoError(t, err)
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: "test-ca"}, NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
-	check(t, err)
+	require.NoError(t, err)
 	certificate, err := x509.ParseCertificate(der)
-	check(t, err)
+	require.NoError(t, err)
 	ring, err := New([]*x509.Certificate{certificate}, private)
-	check(t, err)
+	require.NoError(t, err)
 	return ring
 }
 
@@ -45,7 +39,7 @@ func rotate(t *testing.T) []Ring {
 	t.Helper()
 	first := newRing(t)
 	staged, err := first.Staged("test", time.Now())
-	check(t, err)
+	require.NoError(t, err)
 	switched := staged.Switched(time.Now())
 	return []Ring{first, staged, switched, switched.Without(first.Active().ID())}
 }
@@ -57,9 +51,9 @@ func wantLoaded(t *testing.T, dir Dir, want Ring) {
 		t.Fatalf("Load = %t, %v", found, err)
 	}
 	wantJSON, err := want.Marshal()
-	check(t, err)
+	require.NoError(t, err)
 	gotJSON, err := got.Marshal()
-	check(t, err)
+	require.NoError(t, err)
 	if diff := cmp.Diff(string(wantJSON), string(gotJSON)); diff != "" {
 		t.Errorf("ring (-want +got):\n%s", diff)
 	}
@@ -69,7 +63,8 @@ func wantLoaded(t *testing.T, dir Dir, want Ring) {
 	}
 }
 
-// TestSaveSurvivesACrash stops after each write of Save. A replica that was offline skips phases.
+// TestSaveSurvivesACrash simulates a crash after each write of Save. It covers every pair of phases, because a replica
+// that was offline skips some.
 func TestSaveSurvivesACrash(t *testing.T) {
 	rings := rotate(t)
 	for from := -1; from < len(rings); from++ {
@@ -77,18 +72,18 @@ func TestSaveSurvivesACrash(t *testing.T) {
 			for writes := 1; writes <= 3; writes++ {
 				dir := Dir(t.TempDir())
 				if from >= 0 {
-					check(t, dir.Save(t.Context(), rings[from]))
+					require.NoError(t, dir.Save(t.Context(), rings[from]))
 				}
 				journal, err := next.Marshal()
-				check(t, err)
-				check(t, os.WriteFile(dir.path(StateName), journal, 0o600))
+				require.NoError(t, err)
+				require.NoError(t, os.WriteFile(dir.path(StateName), journal, 0o600))
 				if writes >= 2 {
-					check(t, dir.writeCertificates(next))
+					require.NoError(t, dir.writeCertificates(next))
 				}
 				if writes >= 3 {
 					key, err := next.Active().PrivateKeyPEM()
-					check(t, err)
-					check(t, os.WriteFile(dir.path(keyName), key, 0o600))
+					require.NoError(t, err)
+					require.NoError(t, os.WriteFile(dir.path(keyName), key, 0o600))
 				}
 				wantLoaded(t, dir, next)
 			}
@@ -98,14 +93,14 @@ func TestSaveSurvivesACrash(t *testing.T) {
 
 func TestReplacedFilesEndTheRotation(t *testing.T) {
 	dir, switched, replacement := Dir(t.TempDir()), rotate(t)[2], newRing(t)
-	check(t, dir.Save(t.Context(), switched))
-	check(t, os.Remove(dir.path(certificateName)))
+	require.NoError(t, dir.Save(t.Context(), switched))
+	require.NoError(t, os.Remove(dir.path(certificateName)))
 	wantLoaded(t, dir, switched)
 
 	key, err := replacement.Active().PrivateKeyPEM()
-	check(t, err)
-	check(t, os.WriteFile(dir.path(keyName), key, 0o600))
-	check(t, dir.writeCertificates(replacement))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(dir.path(keyName), key, 0o600))
+	require.NoError(t, dir.writeCertificates(replacement))
 	replacement.Revision, replacement.Former = switched.Revision+1, []string{switched.Keys[0].ID(), switched.Keys[1].ID()}
 	wantLoaded(t, dir, replacement)
 	if others, err := dir.OtherKeys(replacement.Active().Certificate()); err != nil || len(others) > 0 {
@@ -116,7 +111,7 @@ func TestReplacedFilesEndTheRotation(t *testing.T) {
 func TestDamagedState(t *testing.T) {
 	staged := rotate(t)[1]
 	state, err := staged.MarshalState()
-	check(t, err)
+	require.NoError(t, err)
 	for want, content := range map[string]string{
 		"unexpected end of JSON":      string(state[:len(state)/2]),
 		"unsupported formatVersion 2": strings.Replace(string(state), `"formatVersion": 1`, `"formatVersion": 2`, 1),
@@ -124,8 +119,8 @@ func TestDamagedState(t *testing.T) {
 		"keys[1]: privateKey":         strings.Replace(string(state), `"privateKey"`, `"other"`, 1),
 	} {
 		dir := Dir(t.TempDir())
-		check(t, dir.Save(t.Context(), staged))
-		check(t, os.WriteFile(dir.path(StateName), []byte(content), 0o600))
+		require.NoError(t, dir.Save(t.Context(), staged))
+		require.NoError(t, os.WriteFile(dir.path(StateName), []byte(content), 0o600))
 		if _, _, err := dir.Load(t.Context()); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), dir.path(StateName)) {
 			t.Errorf("got %v, want an error with the file and %q", err, want)
 		}
@@ -154,11 +149,11 @@ func TestIsGenerated(t *testing.T) {
 		template := *generated.Certificate()
 		c.change(&template)
 		der, err := x509.CreateCertificate(rand.Reader, &template, &template, generated.Signer.Public(), generated.Signer)
-		check(t, err)
+		require.NoError(t, err)
 		certificate, err := x509.ParseCertificate(der)
-		check(t, err)
+		require.NoError(t, err)
 		ring, err := New([]*x509.Certificate{certificate}, generated.Signer)
-		check(t, err)
+		require.NoError(t, err)
 		if got := ring.IsGenerated("test"); got != c.want {
 			t.Errorf("%s: IsGenerated = %t, want %t", name, got, c.want)
 		}

@@ -60,7 +60,7 @@ func (k Key) PrivateKeyPEM() ([]byte, error) {
 	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
 }
 
-// Unmarshal decodes the result of Marshal. For that of MarshalState, the Active key has no Signer.
+// Unmarshal decodes the output of Marshal or MarshalState. In the latter case, the Active key has no Signer.
 func Unmarshal(content []byte) (Ring, error) {
 	var stored storedRing
 	if err := json.Unmarshal(content, &stored); err != nil {

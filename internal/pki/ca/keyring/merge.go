@@ -10,7 +10,8 @@ import (
 	"slices"
 )
 
-// Salvage is Load for a directory that may be damaged. It takes a lost Active private key from spare, if that has it.
+// Salvage is like Load, but for a directory that may be damaged. If the Active private key is lost, it uses the copy in
+// spare.
 func (d Dir) Salvage(ctx context.Context, spare Ring) (Ring, error) {
 	ring, found, err := d.Load(ctx)
 	if found || err != nil {
@@ -41,8 +42,8 @@ func (r Ring) IsRelated(other Ring) bool {
 		slices.ContainsFunc(other.Keys, func(key Key) bool { return r.Knows(key.ID()) })
 }
 
-// IsAhead reports whether r rather than a related ring determines which key signs. Revisions alone cannot tell, because
-// both rings may have changed since one was copied from the other.
+// IsAhead reports whether r is further along than a related ring, so that r's Active key should sign. Comparing
+// revisions is not enough, because both rings may have changed since one was copied from the other.
 func (r Ring) IsAhead(other Ring) bool {
 	if slices.Contains(other.Former, r.Active().ID()) {
 		return false
@@ -59,8 +60,9 @@ func (r Ring) IsAhead(other Ring) bool {
 	return r.Supersedes(other)
 }
 
-// Merged returns r without the keys that a related ring has removed. A key that has signed only there is added as
-// Retiring, unless r was replaced since or has removed a key that the other ring still has: the key may have leaked too.
+// Merged returns r without the keys that a related ring has removed. An Active or Retiring key that only the other ring
+// has is added as Retiring. That is skipped if r has since been replaced, or has removed a key that the other ring
+// still has, because the extra key may have leaked too.
 func (r Ring) Merged(other Ring) (Ring, error) {
 	if slices.Contains(other.Former, r.Active().ID()) {
 		return Ring{}, errors.New("each copy of the CA has retired the key with which the other signs")
@@ -77,7 +79,7 @@ func (r Ring) Merged(other Ring) (Ring, error) {
 		if r.Knows(key.ID()) || key.Phase == Pending || outdated {
 			continue
 		}
-		if key.Phase == Active { // it is unknown what the key has signed
+		if key.Phase == Active { // its certificates are unknown, so trust it until it expires
 			key.Phase, key.RetireAt = Retiring, key.NotAfter()
 		}
 		merged = merged.With(key)

@@ -47,7 +47,8 @@ type Key struct {
 	PublishedAt time.Time `json:"publishedAt,omitzero"`
 	// PublishFor is how long after that it starts signing. It is nil in an automatic rotation.
 	PublishFor *time.Duration `json:"publishFor,omitempty"`
-	// RetireAt is when a Retiring key is removed. Unless Forced is set, it moves if a later certificate turns up.
+	// RetireAt is when a Retiring key is removed. Unless Forced is set, it is postponed while a recorded certificate of
+	// the key is still valid.
 	RetireAt time.Time `json:"retireAt,omitzero"`
 	Forced   bool      `json:"forced,omitempty"`
 }
@@ -72,8 +73,9 @@ type Ring struct {
 	Revision int64 `json:"revision"`
 	// Origin identifies the first key, so that replicas that started from the same CA find each other's updates.
 	Origin string `json:"origin"`
-	// SharingKey encrypts those updates. It is derived from the first key, and is random once Replaced has increased
-	// SharingEpoch. PreviousSharingKey is kept only until the other replicas have been sent the new one.
+	// SharingKey encrypts the rings that replicas exchange through etcd. It is derived from the first key until Replaced
+	// increases SharingEpoch and makes it random. PreviousSharingKey is kept only until the other replicas have been sent
+	// the new key.
 	SharingKey         []byte `json:"sharingKey"`
 	SharingEpoch       int    `json:"sharingEpoch,omitempty"`
 	PreviousSharingKey []byte `json:"previousSharingKey,omitempty"`
@@ -125,7 +127,7 @@ func (r Ring) Roots() []*x509.Certificate {
 	return roots
 }
 
-// Has reports whether one of the keys is in the ring.
+// Has reports whether the ring contains any of the given key IDs.
 func (r Ring) Has(ids ...string) bool {
 	return slices.ContainsFunc(r.Keys, func(key Key) bool { return slices.Contains(ids, key.ID()) })
 }

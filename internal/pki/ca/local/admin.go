@@ -19,8 +19,8 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// revokedSuffix ends the name of a file that exists while the admin or serving key and certificate are being removed. If a
-// crash left only the key, it would be certified again.
+// revokedSuffix is the suffix of a marker file that exists while a revoked admin or serving key pair is being removed.
+// Without it, a key left behind by a crash would get a new certificate.
 const revokedSuffix = ".revoked"
 
 // Revocations is the current set of revocations.
@@ -31,7 +31,7 @@ type Revocations interface {
 	Changed() <-chan struct{}
 }
 
-// ReplaceRevokedAdmin gives the administrator a new key, certificate and kubeconfig whenever the certificate is revoked,
+// ReplaceRevokedAdmin replaces the admin key, certificate and kubeconfig whenever the admin certificate is revoked,
 // until ctx is done. It does the same for the generated serving certificate.
 func (m *Manager) ReplaceRevokedAdmin(ctx context.Context, revocations Revocations) {
 	for {

@@ -24,7 +24,7 @@ type Authorities struct {
 	loaded, staged map[string]keyring.Ring
 }
 
-// Authorities returns a view for one user.
+// Authorities returns a new Authorities. Each caller needs its own.
 func (m *Manager) Authorities() *Authorities {
 	return &Authorities{manager: m, staged: map[string]keyring.Ring{}}
 }
@@ -49,7 +49,7 @@ func (a *Authorities) Ring(ctx context.Context, authority string) (keyring.Ring,
 	return ring, err
 }
 
-// Commit records that the rings which were last returned for authorities and for the server's own CA are in use.
+// Commit marks the most recently returned rings of the named CAs and of the server's own CA as in use.
 func (a *Authorities) Commit(_ context.Context, authorities []string) {
 	a.loaded = map[string]keyring.Ring{signers.OwnAuthority: a.staged[signers.OwnAuthority]}
 	for _, authority := range authorities {
@@ -65,8 +65,8 @@ func (a *Authorities) Sync(ctx context.Context) (changed bool, _ error) {
 			changed = changed || a.manager.Ring().Revision != loaded.Revision
 			continue
 		}
-		behind, err := a.manager.rings.isBehind(ctx, authority, loaded)
-		changed, errs = changed || behind, append(errs, err)
+		differs, err := a.manager.rings.needsSync(ctx, authority, loaded)
+		changed, errs = changed || differs, append(errs, err)
 	}
 	return changed, errors.Join(errs...)
 }

@@ -55,7 +55,7 @@ func (s servingCert) leaf() (*x509.Certificate, error) {
 func (s servingCert) Enqueue() {
 	// The provider has already validated the certificate.
 	leaf, _ := s.leaf()
-	expiry.Shown().Set("serving", leaf)
+	expiry.Registered().Set("serving", leaf)
 }
 
 func (s servingCert) check(*http.Request) error {
@@ -70,13 +70,13 @@ func (s servingCert) check(*http.Request) error {
 }
 
 // reportExpiry updates the expiry metrics and logs certificates in the last tenth of their lifetime. Renewal happens
-// much earlier, so that means the CA, a user-provided certificate, or repeated renewal failures.
+// much earlier, so this is only reached by the CA, by a user-provided certificate, or after repeated renewal failures.
 func (m *Manager) reportExpiry(ctx context.Context) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	ca, admin := m.bundle.CA.Certificate, m.bundle.Admin.Certificate
-	expiry.Shown().Set("ca", ca)
-	expiry.Shown().Set("admin", admin)
+	expiry.Registered().Set("ca", ca)
+	expiry.Registered().Set("admin", admin)
 	serving, err := m.serving.leaf()
 	if err != nil {
 		serving = m.bundle.Serving.Certificate

@@ -44,7 +44,7 @@ func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error
 		return nil, nil, err
 	}
 	if !found {
-		// This generates the CA, or explains what is wrong with its files.
+		// EnsureContext generates the CA, or reports what is wrong with its files.
 		if _, err := pki.EnsureContext(ctx, m.config); err != nil {
 			return nil, nil, err
 		}
@@ -56,7 +56,7 @@ func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error
 		if m.rings.shared, err = newSharedRings(m.etcd, m.etcdPrefix, ring); err != nil {
 			return nil, nil, err
 		}
-		_ = m.rings.shared.register(ctx) // a full etcd must not prevent startup, and followReplicas tries again
+		_ = m.rings.shared.register(ctx) // a full etcd must not prevent startup, and syncWithReplicas tries again
 	}
 	if ring, err = m.loadUnexpired(ctx); err != nil {
 		return nil, nil, err
@@ -65,8 +65,8 @@ func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error
 	return bundle, &ring, err
 }
 
-// loadUnexpired replaces a generated CA that expired while no server could rotate it. Its certificates have all expired
-// too, so an overlap would help no one.
+// loadUnexpired loads the server's own CA. If it is a generated CA that expired while no server was running, it is
+// replaced immediately: all its certificates have expired too, so no overlap period is needed.
 func (m *Manager) loadUnexpired(ctx context.Context) (keyring.Ring, error) {
 	for {
 		now := m.config.Clock.Now()
@@ -89,7 +89,7 @@ func (m *Manager) loadUnexpired(ctx context.Context) (keyring.Ring, error) {
 	}
 }
 
-// archive keeps an expired key, because the cause may be a wrong clock.
+// archive saves a copy of an expired key, in case it only appears expired because the clock is wrong.
 func (m *Manager) archive(ctx context.Context, key keyring.Key) error {
 	private, err := key.PrivateKeyPEM()
 	if err != nil {
@@ -127,8 +127,8 @@ func (m *Manager) syncOwn(ctx context.Context) (err error) {
 	return err
 }
 
-// followReplicas keeps the server's own CA in step with the other replicas until ctx is done.
-func (m *Manager) followReplicas(ctx context.Context) {
+// syncWithReplicas polls etcd for changes to the server's own CA until ctx is done.
+func (m *Manager) syncWithReplicas(ctx context.Context) {
 	var logged bool
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		// The health checks report an unavailable etcd, and renew logs other failures.
@@ -147,8 +147,9 @@ func (m *Manager) followReplicas(ctx context.Context) {
 	}, syncPeriod)
 }
 
-// KeysConfirmedAt returns when this replica last knew that it trusts no key which another has removed from the server's
-// own CA. After keyring.MaxStaleness, it must not authenticate with them.
+// KeysConfirmedAt returns when this replica last confirmed that no other replica has removed a key of the server's own
+// CA that this one trusts. Once that is more than keyring.MaxStaleness ago, it must not authenticate client
+// certificates with those keys.
 func (m *Manager) KeysConfirmedAt() time.Time {
 	if m.etcd == nil {
 		return time.Now()

@@ -21,8 +21,8 @@ import (
 // AuthoritiesDir is the subdirectory of Config.Dir that holds the generated CAs of signers.
 const AuthoritiesDir = "authorities"
 
-// ringStore keeps rings in the data directory and, with external etcd, in step with the other replicas. The higher
-// revision wins, so restoring etcd or one data directory from an older backup does not undo a rotation.
+// ringStore stores rings in the data directory and, with external etcd, synchronizes them with the other replicas. The
+// higher revision wins, so restoring etcd or one data directory from an older backup does not undo a rotation.
 type ringStore struct {
 	root string
 	// shared is nil with embedded etcd.
@@ -32,7 +32,7 @@ type ringStore struct {
 	mu sync.Mutex
 	// generating holds the authorities that had no key before they were last loaded.
 	generating map[string]bool
-	// unrelated holds the authorities that other replicas have with another key.
+	// unrelated holds the authorities for which etcd has a different key, so that the mismatch is logged once.
 	unrelated map[string]bool
 }
 
@@ -55,7 +55,7 @@ func (s *ringStore) prepare(ctx context.Context, authority string) error {
 	if _, _, err := dir.Load(ctx); err != nil || dir.HasKey() {
 		return err
 	}
-	// Losing the key on one replica must not replace it on all.
+	// Copy the CA from etcd, so that a replica that lost its key does not generate a new CA for all replicas.
 	if s.shared != nil {
 		remote, err := s.shared.get(ctx, authority)
 		if err != nil {
@@ -92,7 +92,8 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 			return keyring.Ring{}, err
 		}
 		if ring.PreviousSharingKey != nil {
-			// The handover is in etcd, and is never repeated. Only now do the other replicas begin to load the ring.
+			// The new sharing key is now in etcd and must not be sent again. RemovedAt is reset because the other replicas can
+			// only now load the ring.
 			ring.PreviousSharingKey, ring.RemovedAt = nil, time.Now()
 			if err := dir.Save(ctx, ring); err != nil {
 				return keyring.Ring{}, err
@@ -134,8 +135,9 @@ func (s *ringStore) exchange(ctx context.Context, authority string, local keyrin
 	}
 }
 
-// update stores the next revision of a ring: first in etcd, from where a restart would load it. A ring with a new
-// sharing key is the exception, because a restart could not decrypt it; the next load copies it to etcd.
+// update stores the next revision of a ring. It writes etcd first, so that after a crash the restarted server loads the
+// ring from there. A ring with a new sharing key is written only to the directory, because a restarted server could not
+// decrypt it from etcd; the next load copies it there.
 func (s *ringStore) update(ctx context.Context, authority string, next keyring.Ring) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -164,8 +166,8 @@ func (s *ringStore) update(ctx context.Context, authority string, next keyring.R
 	return s.dir(authority).Save(ctx, next)
 }
 
-// isBehind reports whether another replica has changed a ring, or etcd has lost it.
-func (s *ringStore) isBehind(ctx context.Context, authority string, loaded keyring.Ring) (bool, error) {
+// needsSync reports whether another replica has changed a ring, or etcd has lost it.
+func (s *ringStore) needsSync(ctx context.Context, authority string, loaded keyring.Ring) (bool, error) {
 	if s.shared == nil {
 		return false, nil
 	}

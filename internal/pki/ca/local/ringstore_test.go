@@ -17,10 +17,11 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// memoryKV is an etcd with the operations that sharedRings uses.
+// memoryKV is a fake etcd that supports the operations that sharedRings uses.
 type memoryKV struct {
 	clientv3.KV
 	values   map[string]*mvccpb.KeyValue
@@ -63,36 +64,29 @@ func (t *memoryTxn) Commit() (*clientv3.TxnResponse, error) {
 	return &clientv3.TxnResponse{Succeeded: true}, nil
 }
 
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func newReplicas(t *testing.T) (a, b *ringStore, kv *memoryKV) {
 	t.Helper()
 	kv = &memoryKV{values: map[string]*mvccpb.KeyValue{}}
 	a, b = newRingStore(t.TempDir()), newRingStore(t.TempDir())
 	shared, err := newSharedRings(kv, "/registry", keyring.Ring{Origin: "origin", SharingKey: make([]byte, 32)})
-	noError(t, err)
+	require.NoError(t, err)
 	a.shared, b.shared = shared, shared
 	return a, b, kv
 }
 
-// generate does what the signers do between prepare and load.
+// generate creates the CA's files, as package signing does between prepare and load.
 func generate(t *testing.T, s *ringStore) {
 	t.Helper()
 	_, err := pki.EnsureAuthority(t.Context(), pki.AuthorityConfig{Dir: string(s.dir("web")), Name: "web-ca"})
-	noError(t, err)
+	require.NoError(t, err)
 }
 
 func open(t *testing.T, s *ringStore) keyring.Ring {
 	t.Helper()
-	noError(t, s.prepare(t.Context(), "web"))
+	require.NoError(t, s.prepare(t.Context(), "web"))
 	generate(t, s)
 	ring, err := s.load(t.Context(), "web")
-	noError(t, err)
+	require.NoError(t, err)
 	return ring
 }
 
@@ -105,11 +99,11 @@ func wantSameRing(t *testing.T, want, got keyring.Ring) {
 
 func TestReplicasThatStartTogetherAgreeOnACA(t *testing.T) {
 	a, b, kv := newReplicas(t)
-	noError(t, b.prepare(t.Context(), "web"))
+	require.NoError(t, b.prepare(t.Context(), "web"))
 	generate(t, b)
 	want := open(t, a)
 	got, err := b.load(t.Context(), "web")
-	noError(t, err)
+	require.NoError(t, err)
 	wantSameRing(t, want, got)
 	for key, value := range kv.values {
 		if bytes.Contains(value.Value, []byte("PRIVATE KEY")) {
@@ -125,19 +119,19 @@ func TestRestoredEtcdDoesNotUndoARotation(t *testing.T) {
 	backup := maps.Clone(kv.values)
 
 	staged, err := first.Staged("web", time.Now())
-	noError(t, err)
-	noError(t, a.update(t.Context(), "web", staged))
+	require.NoError(t, err)
+	require.NoError(t, a.update(t.Context(), "web", staged))
 	competing, err := first.Staged("web", time.Now())
-	noError(t, err)
+	require.NoError(t, err)
 	if err := b.update(t.Context(), "web", competing); !errors.Is(err, keyring.ErrConflict) {
 		t.Errorf("a second update of the same revision: got %v, want a conflict", err)
 	}
 	switched := staged.Switched(time.Now())
-	noError(t, a.update(t.Context(), "web", switched))
+	require.NoError(t, a.update(t.Context(), "web", switched))
 
 	kv.values = backup
-	if behind, err := a.isBehind(t.Context(), "web", switched); err != nil || !behind {
-		t.Errorf("isBehind = %t, %v; want the restore to be noticed", behind, err)
+	if differs, err := a.needsSync(t.Context(), "web", switched); err != nil || !differs {
+		t.Errorf("isBehind = %t, %v; want the restore to be noticed", differs, err)
 	}
 	wantSameRing(t, switched, open(t, a))
 	wantSameRing(t, switched, open(t, b))
@@ -148,7 +142,7 @@ func TestLostFilesAreRestoredFromOtherReplicas(t *testing.T) {
 	first := open(t, a)
 	open(t, b)
 	for _, name := range []string{"ca.crt", "ca.key"} {
-		noError(t, os.Remove(filepath.Join(string(a.dir("web")), name)))
+		require.NoError(t, os.Remove(filepath.Join(string(a.dir("web")), name)))
 	}
 	wantSameRing(t, first, open(t, a))
 	wantSameRing(t, first, open(t, b))
@@ -158,7 +152,7 @@ func TestAnExistingCAIsNeverOverwritten(t *testing.T) {
 	a, b, _ := newReplicas(t)
 	generate(t, b)
 	want, _, err := b.dir("web").Load(t.Context())
-	noError(t, err)
+	require.NoError(t, err)
 	open(t, a)
 	wantSameRing(t, want, open(t, b))
 }

@@ -54,9 +54,9 @@ type Manager struct {
 	etcd        clientv3.KV
 	etcdPrefix  string
 	rings       *ringStore
-	// ring is that of the server's own CA. It changes together with bundle, once clientCA has its keys.
+	// ring is the ring of the server's own CA. It is updated together with bundle, after clientCA has loaded its keys.
 	ring atomic.Pointer[keyring.Ring]
-	// confirmed is when etcd last had no newer ring.
+	// confirmed is the last time that etcd was seen to have no newer ring.
 	confirmed atomic.Pointer[time.Time]
 	// outdated is true while a stored ring may not be in use yet.
 	outdated atomic.Bool
@@ -159,7 +159,7 @@ func (m *Manager) Run(ctx context.Context) {
 	if m.etcd != nil {
 		var wg sync.WaitGroup
 		defer wg.Wait()
-		wg.Go(func() { m.followReplicas(ctx) })
+		wg.Go(func() { m.syncWithReplicas(ctx) })
 	}
 	var retry <-chan time.Time
 	for {

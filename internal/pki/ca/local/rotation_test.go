@@ -23,9 +23,7 @@ func newTestManager(t *testing.T, change func(*Config)) *Manager {
 	c := Config{Dir: filepath.Join(t.TempDir(), "pki"), BindAddress: net.IPv4(127, 0, 0, 1)}
 	change(&c)
 	m, err := New(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return m
 }
 
@@ -50,21 +48,15 @@ func TestRenew(t *testing.T) {
 	t.Parallel()
 	m := newTestManager(t, func(*Config) {})
 	path := filepath.Join(t.TempDir(), "admin.kubeconfig")
-	if err := m.WriteKubeconfig(path, "https://127.0.0.1:7443"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, m.WriteKubeconfig(path, "https://127.0.0.1:7443"))
 	first := m.bundle
-	if err := m.renew(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, m.renew(t.Context()))
 	if !bytes.Equal(first.Serving.CertPEM, m.bundle.Serving.CertPEM) || !bytes.Equal(first.Admin.CertPEM, m.bundle.Admin.CertPEM) {
 		t.Error("certificates were renewed on their first day")
 	}
 
 	m.config.Clock = clocktesting.NewFakePassiveClock(time.Now().Add(300 * 24 * time.Hour))
-	if err := m.renew(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, m.renew(t.Context()))
 	if bytes.Equal(first.Serving.CertPEM, m.bundle.Serving.CertPEM) || bytes.Equal(first.Admin.CertPEM, m.bundle.Admin.CertPEM) {
 		t.Error("certificates were not renewed two months before expiry")
 	}
@@ -72,9 +64,7 @@ func TestRenew(t *testing.T) {
 		t.Error("the CA was renewed")
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if !bytes.Equal(config.CertData, m.bundle.Admin.CertPEM) {
 		t.Error("the kubeconfig does not hold the renewed certificate")
 	}
@@ -109,13 +99,9 @@ func TestKubeconfigTrustsUserCertificate(t *testing.T) {
 		c.ServingCertFile = other.bundle.ServingCertFile
 	})
 	path := filepath.Join(t.TempDir(), "admin.kubeconfig")
-	if err := m.WriteKubeconfig(path, "https://127.0.0.1:7443"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, m.WriteKubeconfig(path, "https://127.0.0.1:7443"))
 	config, err := clientcmd.BuildConfigFromFlags("", path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, want := range map[string][]byte{"our CA": m.bundle.CA.CertPEM, "the user's certificate": other.bundle.Serving.CertPEM} {
 		if !bytes.Contains(config.CAData, bytes.TrimSpace(want)) {
 			t.Errorf("the kubeconfig does not trust %s", name)
@@ -129,9 +115,7 @@ func TestKubeconfigTrustsUserCertificate(t *testing.T) {
 	if !bytes.Contains(config.CAData, bytes.TrimSpace(m.bundle.Serving.CertPEM)) {
 		t.Error("the kubeconfig does not trust the user's next certificate")
 	}
-	if err := os.Remove(other.bundle.ServingCertFile); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(other.bundle.ServingCertFile))
 	if err := m.WriteKubeconfig(path, "https://127.0.0.1:7443"); err == nil {
 		t.Error("expected an error for a missing certificate")
 	}

@@ -25,11 +25,12 @@ type sharedRings struct {
 	kv             clientv3.KV
 	origin, prefix string
 	key            atomic.Pointer[sharingKey]
-	// private receives the next sharing key. It is never stored, so no copy of a data directory has it.
+	// private decrypts the next sharing key. It is never stored, so no copy of a data directory has it.
 	private hpke.PrivateKey
 }
 
-// envelope is a value in etcd. In epoch 0, the value is only Ring, which earlier releases can read.
+// envelope is the format of a ring in etcd. In epoch 0, the encrypted Ring is stored without the envelope, so that
+// earlier releases can read it.
 type envelope struct {
 	Epoch int    `json:"epoch"`
 	Ring  []byte `json:"ring"`
@@ -37,7 +38,7 @@ type envelope struct {
 	Handover [][]byte `json:"handover,omitempty"`
 }
 
-// sharedRing is what etcd has for a CA.
+// sharedRing is a CA's ring as read from etcd.
 type sharedRing struct {
 	keyring.Ring
 	// found is false if there is no ring, or only one under an earlier sharing key, which may have leaked.
@@ -85,7 +86,7 @@ func (s *sharedRings) get(ctx context.Context, authority string) (sharedRing, er
 	return remote, nil
 }
 
-// put returns keyring.ErrConflict unless etcd still has previous.
+// put writes ring to etcd. It returns keyring.ErrConflict if the stored value has changed since previous was read.
 func (s *sharedRings) put(ctx context.Context, authority string, ring keyring.Ring, previous sharedRing) (err error) {
 	key := s.key.Load()
 	stored := envelope{Epoch: key.epoch, Handover: previous.handover}

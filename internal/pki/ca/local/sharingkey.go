@@ -22,13 +22,15 @@ import (
 const (
 	// replicasName is the etcd key that lists the public keys of replicas. No authority can have this name.
 	replicasName = "_replicas"
-	// maxReplicas bounds that list, which gains an entry at each startup. A running replica that drops out adds itself again.
+	// maxReplicas limits that list, which gains an entry at each startup. A running replica whose entry is evicted
+	// registers again.
 	maxReplicas = 64
-	// handoverLabel keeps a sealed sharing key apart from a sealed ring.
+	// handoverLabel is the AEAD additional data for a sharing key, so that it cannot be mistaken for an encrypted ring.
 	handoverLabel = "_handover"
 )
 
-// A stopped replica has no secret that a leaked copy of its data directory lacks, so it cannot be sent the new keys.
+// errKeyMissed means that the CA was replaced while this replica was stopped. It cannot be sent the new keys, because
+// it has no secret that a leaked copy of its data directory lacks.
 var errKeyMissed = errors.New(`the server's CA was replaced by "pinnace ca replace", and this replica does not have the new keys; ` +
 	"copy ca.crt, ca.key and rotation.json in pki/ from a replica that does, and restart this one")
 
@@ -87,8 +89,9 @@ func (s *sharedRings) register(ctx context.Context) error {
 	}
 }
 
-// handOver encrypts a new sharing key for each registered process, and then with the previous sharing key. The first
-// layer excludes whoever has a leaked data directory, and the second whoever only has access to etcd.
+// handOver encrypts a new sharing key twice: with the public key of each registered process, and then with the previous
+// sharing key. The first layer protects against a leaked data directory, and the second against an attacker who only
+// has access to etcd.
 func (s *sharedRings) handOver(ctx context.Context, own keyring.Ring) (handover [][]byte, _ error) {
 	keys, _, err := s.replicas(ctx)
 	if err != nil {
@@ -97,7 +100,7 @@ func (s *sharedRings) handOver(ctx context.Context, own keyring.Ring) (handover 
 	for _, key := range keys {
 		public, err := handoverKEM().NewPublicKey(key)
 		if err != nil {
-			continue // no replica has written this
+			continue // not a valid public key, so not a replica's entry
 		}
 		sealed, err := hpke.Seal(public, hpke.HKDFSHA256(), hpke.AES256GCM(), nil, own.SharingKey)
 		if err == nil {

@@ -58,7 +58,7 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 		for _, m := range []*Manager{leader, follower} {
 			wantSameRing(t, next, m.Ring())
 			if bytes.Equal(m.Bundle().Admin.KeyPEM, leaked.Admin.KeyPEM) || bytes.Equal(m.Bundle().Serving.KeyPEM, leaked.Serving.KeyPEM) {
-				t.Error("a leaked key is certified again")
+				t.Error("a leaked key got a new certificate")
 			}
 		}
 		if _, err := start(leakedDir); !errors.Is(err, errKeyMissed) {
@@ -74,7 +74,7 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 			}
 		}
 
-		// After a restore of etcd, the copy can start, but is not sent the new keys.
+		// After etcd is restored, a server can start from the leaked directory, but does not receive the new keys.
 		kv.values = snapshot
 		stale, err := start(leakedDir)
 		require.NoError(t, err)

@@ -60,7 +60,7 @@ func (c content) ring() (keyring.Ring, error) {
 	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
 }
 
-// follows reports whether c has the key of previous, or has replaced it in a rotation.
+// follows reports whether c has the same Active key as previous, or a later key from the same CA's rotation.
 func (c content) follows(previous content) bool {
 	ring, err := c.ring()
 	old, oldErr := previous.ring()

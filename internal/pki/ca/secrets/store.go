@@ -64,8 +64,8 @@ func (s *Store) Load(ctx context.Context, authority string, generate func() (sig
 	return nil
 }
 
-// Commit records that the CAs which Load last read for authorities are in use. It forgets all others, so that their
-// Secrets can be deleted.
+// Commit marks the most recently loaded CAs of the named authorities as in use. It drops all others, so that their
+// Secrets can be deleted without being restored.
 func (s *Store) Commit(ctx context.Context, authorities []string) {
 	loaded := map[string]content{}
 	for _, authority := range authorities {
@@ -109,7 +109,7 @@ func (s *Store) getOrCreate(ctx context.Context, authority string, initial func(
 	if apierrors.IsNotFound(err) {
 		secret, err = s.create(ctx, name, initial)
 	}
-	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) { // another replica was first
+	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) { // another replica created it first
 		secret, err = s.secrets.Get(ctx, name, metav1.GetOptions{})
 	}
 	if apierrors.IsForbidden(err) {
