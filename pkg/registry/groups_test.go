@@ -28,13 +28,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// The names by which clients know the resources must not depend on which of them is asked first, unless the objects are the same.
+// A plural, singular or short name must be unambiguous, unless the resources that share it have the same Go type.
 func TestNamesAreUnique(t *testing.T) {
 	t.Parallel()
 	groups, names := map[string]bool{}, map[string]resource.Resource{}
 	for _, group := range registry.Groups() {
 		if groups[group.Name] {
-			t.Errorf("group %q is there twice", group.Name)
+			t.Errorf("group %q is registered twice", group.Name)
 		}
 		groups[group.Name] = true
 		for _, r := range group.Resources {
@@ -48,38 +48,38 @@ func TestNamesAreUnique(t *testing.T) {
 	}
 }
 
-func TestRowsAreWellFormed(t *testing.T) {
+func TestResourcesAreWellFormed(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t)
-	everyResource(t, func(t *testing.T, r row) {
+	forEachResource(t, func(t *testing.T, r servedResource) {
 		if r.Singular != strings.ToLower(r.Kind) || r.Plural != strings.ToLower(r.Plural) {
 			t.Errorf("names of %s are %s and %s", r.Kind, r.Singular, r.Plural)
 		}
 		if !slices.IsSorted(r.Verbs) || len(r.Verbs) == 0 {
-			t.Errorf("verbs are %v, want them in order", r.Verbs)
+			t.Errorf("verbs = %v, want a non-empty sorted list", r.Verbs)
 		}
 		for _, sub := range r.Subresources {
 			if !slices.IsSorted(sub.Verbs) || len(sub.Verbs) == 0 || sub.Name == "" {
-				t.Errorf("verbs of %q are %v, want them in order", sub.Name, sub.Verbs)
+				t.Errorf("verbs of %q = %v, want a non-empty sorted list", sub.Name, sub.Verbs)
 			}
 		}
 		types := map[string]func() runtime.Object{r.Kind: r.New}
 		if r.Stored() {
 			types[r.Kind+"List"] = r.NewList
 		}
-		for name, made := range types {
-			kinds, _, err := s.ObjectKinds(made())
+		for name, newObject := range types {
+			kinds, _, err := s.ObjectKinds(newObject())
 			if err != nil {
 				t.Fatal(err)
 			}
 			if !slices.Contains(kinds, r.hub.WithKind(name)) {
-				t.Errorf("%s is not registered as one of %s", r.hub.WithKind(name), kinds)
+				t.Errorf("%s is not among the registered kinds %s", r.hub.WithKind(name), kinds)
 			}
-			if !s.Recognizes(r.gv.WithKind(name)) { // clients may see another type
+			if !s.Recognizes(r.gv.WithKind(name)) { // the served type may differ from the hub type
 				t.Errorf("%s is not registered", r.gv.WithKind(name))
 			}
-			if first, second := made(), made(); first == second {
-				t.Errorf("%s is always the same object", name)
+			if first, second := newObject(), newObject(); first == second {
+				t.Errorf("the constructor of %s returned the same object twice", name)
 			}
 		}
 		if r.Stored() {
@@ -91,21 +91,19 @@ func TestRowsAreWellFormed(t *testing.T) {
 				t.Errorf("the list holds %s, want %s", got, want)
 			}
 		}
-		// What clients send with nothing in it can be normalized.
 		if r.Normalize != nil {
 			if err := r.Normalize(r.New()); err != nil {
-				t.Errorf("an empty object is not normalized: %v", err)
+				t.Errorf("normalizing an empty object: %v", err)
 			}
 		}
 	})
 }
 
-// options are the options of storage that holds nothing, or an error.
+// options is a generic.RESTOptionsGetter that returns stub storage and err.
 type options struct {
 	err error
 }
 
-// GetRESTOptions is part of generic.RESTOptionsGetter.
 func (o options) GetRESTOptions(resource schema.GroupResource, _ runtime.Object) (generic.RESTOptions, error) {
 	return generic.RESTOptions{
 		ResourcePrefix: resource.Resource,
@@ -114,17 +112,16 @@ func (o options) GetRESTOptions(resource schema.GroupResource, _ runtime.Object)
 			*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object, func() runtime.Object,
 			storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers,
 		) (storage.Interface, factory.DestroyFunc, error) {
-			return &nothing{}, func() {}, nil
+			return &stubStorage{}, func() {}, nil
 		},
 	}, o.err
 }
 
-// nothing is a storage that nobody calls.
-type nothing struct {
+type stubStorage struct {
 	storage.Interface
 }
 
-// deps are what the storage of a group takes.
+// deps returns the dependencies of a group's storage. Its RESTOptions fail with err, if that is not nil.
 func deps(t *testing.T, group registry.Group, err error) registry.Deps {
 	t.Helper()
 	return registry.Deps{
@@ -136,7 +133,7 @@ func deps(t *testing.T, group registry.Group, err error) registry.Deps {
 	}
 }
 
-func TestStorageHasEveryEndpointOfTheTable(t *testing.T) {
+func TestStorageHasEveryDeclaredEndpoint(t *testing.T) {
 	t.Parallel()
 	for _, group := range registry.Groups() {
 		t.Run(group.GroupVersion().String(), func(t *testing.T) {
@@ -163,7 +160,7 @@ func TestStorageHasEveryEndpointOfTheTable(t *testing.T) {
 				endpoint.Destroy()
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("endpoints and their kinds (-table +storage):\n%s", diff)
+				t.Errorf("endpoints and their kinds (-declared +storage):\n%s", diff)
 			}
 			for _, r := range group.Resources {
 				checkNames(t, endpoints[r.Plural], r.Singular, r.ShortNames, r.Categories, r.Namespaced)
@@ -172,7 +169,7 @@ func TestStorageHasEveryEndpointOfTheTable(t *testing.T) {
 	}
 }
 
-// checkNames checks that an endpoint tells discovery what the table says.
+// checkNames checks the names and scope that an endpoint reports to discovery.
 func checkNames(t *testing.T, endpoint rest.Storage, singular string, shortNames, categories []string, namespaced bool) {
 	t.Helper()
 	if got := endpoint.(rest.SingularNameProvider).GetSingularName(); got != singular {
@@ -202,14 +199,14 @@ func TestStorageErrorIsReturned(t *testing.T) {
 	unreachable := errors.New("unreachable")
 	for _, group := range registry.Groups() {
 		if !slices.ContainsFunc(group.Resources, resource.Resource.Stored) {
-			continue // has no storage
+			continue
 		}
 		endpoints, err := group.Storage(deps(t, group, unreachable))
 		if !errors.Is(err, unreachable) {
 			t.Errorf("%s: error is %v, want %v", group.GroupVersion(), err, unreachable)
 		}
 		if len(endpoints) > 0 {
-			t.Errorf("%s: endpoints %v come with the error", group.GroupVersion(), slices.Sorted(maps.Keys(endpoints)))
+			t.Errorf("%s: got endpoints %v along with an error", group.GroupVersion(), slices.Sorted(maps.Keys(endpoints)))
 		}
 	}
 }

@@ -21,33 +21,34 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Group is a served API group: its declaration and the way to its storage.
+// Group is a served API group: its declaration and its storage constructor.
 type Group struct {
 	resource.Group
-	// Storage builds the group's endpoints, keyed by "plural" and "plural/subresource". The caller destroys
-	// each rest.Storage that it gets.
+	// Storage builds the group's endpoints, keyed by "plural" and "plural/subresource". The caller must call Destroy
+	// on each.
 	Storage func(Deps) (map[string]rest.Storage, error)
-	// Definitions are the OpenAPI schemas of the group's types. Those of the groups here are in pkg/generated/openapi.
+	// Definitions returns the OpenAPI schemas of the group's types. The schemas of the built-in groups are in
+	// pkg/generated/openapi.
 	Definitions common.GetOpenAPIDefinitions
 }
 
-// Deps is all that storage and strategies take from the server around them.
+// Deps holds the dependencies that the server passes to storage and strategies.
 type Deps struct {
-	// Scheme knows the group's types.
+	// Scheme has the group's types registered.
 	Scheme *runtime.Scheme
-	// GroupVersion is the name that the group is served under, native or not.
+	// GroupVersion is the group and version as served, after any renaming by --api-group-suffix.
 	GroupVersion schema.GroupVersion
-	// Clock tells the time of conditions and deletions.
+	// Clock provides the timestamps of conditions and deletions.
 	Clock clock.PassiveClock
-	// Authorizer is the one outside question that a strategy may ask.
+	// Authorizer checks permissions. Calling it is the only I/O that a strategy may do.
 	Authorizer authorizer.Authorizer
-	// Rules, Authenticator and Audiences are what reviews answer from: who may do what, who has a token, and whom tokens
-	// are for when the client doesn't say.
+	// The review APIs use these: Rules lists a user's permissions, Authenticator checks a token, and Audiences applies
+	// to a TokenReview that names no audience.
 	Rules         authorizer.RuleResolver
 	Authenticator authenticator.Request
 	Audiences     authenticator.Audiences
-	// TTL is how long transient objects live after their last change, in whole seconds.
+	// TTL is how long expiring objects, such as Events, are kept after their last change. It is used in whole seconds.
 	TTL time.Duration
-	// RESTOptions leads to the storage below.
+	// RESTOptions provides the storage backend of each resource.
 	RESTOptions generic.RESTOptionsGetter
 }

@@ -46,39 +46,38 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// The tests of this file walk every resource with random objects. The seeds are fixed, so that a failure can be seen
-// again; its message names the seed.
+// The tests in this file run random objects of every resource through the codecs. The seeds are fixed and appear in
+// failure messages, so failures are reproducible.
 
-// seeds is how many random objects each test makes of each resource.
-const seeds = 150
+const objectsPerResource = 150
 
-// row is a resource with what its objects need to be encoded.
-type row struct {
+// servedResource is a resource with its served version and its hub version.
+type servedResource struct {
 	resource.Resource
 	gv  schema.GroupVersion
 	hub schema.GroupVersion
 }
 
-// everyResource runs body for each resource of the table.
-func everyResource(t *testing.T, body func(*testing.T, row)) {
+// forEachResource runs body as a parallel subtest for each served resource.
+func forEachResource(t *testing.T, body func(*testing.T, servedResource)) {
 	t.Helper()
 	for _, group := range registry.Groups() {
 		for _, r := range group.Resources {
 			gv := group.GroupVersion()
 			t.Run(schema.GroupResource{Group: gv.Group, Resource: r.Plural}.String(), func(t *testing.T) {
 				t.Parallel()
-				body(t, row{Resource: r, gv: gv, hub: schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}})
+				body(t, servedResource{Resource: r, gv: gv, hub: schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}})
 			})
 		}
 	}
 }
 
-// upstream tells whether kube-apiserver has the group. client-go knows all of those, the scheme that is compared with those alone that are
-// imported above.
-func (r row) upstream() bool { return clientscheme.Scheme.IsGroupRegistered(r.gv.Group) }
+// upstream reports whether kube-apiserver serves the group. It asks client-go's scheme, because legacyscheme has only
+// the groups that this file imports.
+func (r servedResource) upstream() bool { return clientscheme.Scheme.IsGroupRegistered(r.gv.Group) }
 
-// mediaTypes are the formats of the resource.
-func (r row) mediaTypes() []string {
+// mediaTypes returns the encodings that the resource supports.
+func (r servedResource) mediaTypes() []string {
 	types := []string{runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeCBOR}
 	if r.Protobuf() {
 		types = append(types, runtime.ContentTypeProtobuf)
@@ -86,7 +85,7 @@ func (r row) mediaTypes() []string {
 	return types
 }
 
-// newScheme is the scheme of everything that is served.
+// newScheme returns a scheme with all served groups.
 func newScheme(t *testing.T) *scheme.Scheme {
 	t.Helper()
 	var groups []resource.Group
@@ -100,15 +99,15 @@ func newScheme(t *testing.T) *scheme.Scheme {
 	return s
 }
 
-// fuzzerOf makes random values of kube-apiserver's internal types, as its own round-trip tests do.
+// fuzzerOf returns the fuzzer that kube-apiserver's round-trip tests use for its internal types.
 func fuzzerOf(seed int64) *randfill.Filler {
 	funcs := fuzzer.MergeFuzzerFuncs(metafuzzer.Funcs, corefuzzer.Funcs, appsfuzzer.Funcs, certificatesfuzzer.Funcs, rbacfuzzer.Funcs)
 	return fuzzer.FuzzerFor(funcs, rand.NewSource(seed), legacyscheme.Codecs)
 }
 
-// external is a random object as kube-apiserver would answer it: a value of its internal type, converted. Of a kind that it doesn't have
-// it is a value of the one type that there is.
-func (r row) external(t *testing.T, seed int64) runtime.Object {
+// external returns a random object of the served version. For a built-in kind, it fuzzes kube-apiserver's internal
+// type and converts it, so that the result is one that kube-apiserver could return.
+func (r servedResource) external(t *testing.T, seed int64) runtime.Object {
 	t.Helper()
 	if !r.upstream() {
 		obj := r.New()
@@ -129,8 +128,8 @@ func (r row) external(t *testing.T, seed int64) runtime.Object {
 	return obj
 }
 
-// random is external as an object of the hub.
-func (r row) random(t *testing.T, seed int64) runtime.Object {
+// random returns the result of external, normalized and converted to the hub type.
+func (r servedResource) random(t *testing.T, seed int64) runtime.Object {
 	t.Helper()
 	obj := r.external(t, seed)
 	if r.Normalize != nil {
@@ -138,19 +137,19 @@ func (r row) random(t *testing.T, seed int64) runtime.Object {
 			t.Fatal(err)
 		}
 	}
-	if reflect.TypeOf(obj) != reflect.TypeOf(r.New()) { // clients see another type than that of the hub
+	if reflect.TypeOf(obj) != reflect.TypeOf(r.New()) { // the served type differs from the hub type
 		hub, err := newScheme(t).ConvertToVersion(obj, r.hub)
 		if err != nil {
 			t.Fatal(err)
 		}
 		obj = hub
 	}
-	// A hub object does not name its type.
+	// Hub objects have an empty apiVersion and kind.
 	obj.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	return obj
 }
 
-// info is the serializer of a media type.
+// info returns the serializer for a media type.
 func info(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType string) runtime.SerializerInfo {
 	t.Helper()
 	found, ok := runtime.SerializerInfoForMediaType(negotiated.SupportedMediaTypes(), mediaType)
@@ -163,8 +162,8 @@ func info(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType strin
 func TestRoundTrip(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t)
-	everyResource(t, func(t *testing.T, r row) {
-		for seed := range int64(seeds) {
+	forEachResource(t, func(t *testing.T, r servedResource) {
+		for seed := range int64(objectsPerResource) {
 			want := r.random(t, seed)
 			before := want.DeepCopyObject()
 			for _, mediaType := range r.mediaTypes() {
@@ -195,9 +194,9 @@ func TestRoundTrip(t *testing.T) {
 func TestRoundTripOfLists(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t)
-	everyResource(t, func(t *testing.T, r row) {
+	forEachResource(t, func(t *testing.T, r servedResource) {
 		if !r.Stored() {
-			return // has no lists
+			return
 		}
 		list := r.NewList()
 		var items []runtime.Object
@@ -226,8 +225,8 @@ func TestRoundTripOfLists(t *testing.T) {
 	})
 }
 
-// storageCodec is what a resource is stored with in a codec factory's world: protobuf of its v1 type.
-func storageCodec(t *testing.T, r row, codecs serializer.CodecFactory) runtime.Codec {
+// storageCodec returns the protobuf storage codec that codecs provides for a resource.
+func storageCodec(t *testing.T, r servedResource, codecs serializer.CodecFactory) runtime.Codec {
 	t.Helper()
 	codec, _, err := serverstorage.NewStorageCodec(serverstorage.StorageCodecConfig{
 		StorageMediaType:  runtime.ContentTypeProtobuf,
@@ -258,16 +257,16 @@ func replaceNilValues(obj runtime.Object) {
 	}
 }
 
-// kube-apiserver reads what is stored here, and what it stores is read here.
+// Pinnace and kube-apiserver store identical bytes, and each can read what the other stored.
 func TestStoredBytes(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t)
-	everyResource(t, func(t *testing.T, r row) {
+	forEachResource(t, func(t *testing.T, r servedResource) {
 		if !r.upstream() {
-			return // is read by nobody else
+			return
 		}
 		ours, theirs := storageCodec(t, r, s.Codecs), storageCodec(t, r, legacyscheme.Codecs)
-		for seed := range int64(seeds) {
+		for seed := range int64(objectsPerResource) {
 			want := r.random(t, seed)
 			replaceNilValues(want)
 			stored, err := runtime.Encode(ours, want)
@@ -279,14 +278,14 @@ func TestStoredBytes(t *testing.T) {
 			}
 			internal, err := runtime.Decode(theirs, stored)
 			if err != nil {
-				t.Fatalf("seed %d: kube-apiserver could not read what is stored: %v", seed, err)
+				t.Fatalf("seed %d: kube-apiserver could not decode the stored bytes: %v", seed, err)
 			}
 			again, err := runtime.Encode(theirs, internal)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if !bytes.Equal(stored, again) {
-				t.Fatalf("seed %d: kube-apiserver would store other bytes (-ours +theirs):\n%s", seed, cmp.Diff(stored, again))
+				t.Fatalf("seed %d: kube-apiserver would store different bytes (-ours +theirs):\n%s", seed, cmp.Diff(stored, again))
 			}
 			got, err := runtime.Decode(ours, again)
 			if err != nil {
@@ -299,19 +298,19 @@ func TestStoredBytes(t *testing.T) {
 	})
 }
 
-// What clients send is incomplete: defaulted and normalized, it is what kube-apiserver makes of the same bytes.
+// Decoding a partial object, with defaulting and normalization, gives the same result as in kube-apiserver.
 func TestDecodedLikeKubeAPIServer(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t)
-	everyResource(t, func(t *testing.T, r row) {
+	forEachResource(t, func(t *testing.T, r servedResource) {
 		if !r.upstream() {
-			return // there's nothing to compare with
+			return
 		}
 		refused := 0
-		for seed := range int64(seeds) {
-			body := sent(t, r, seed)
-			ours, oursErr := answered(t, r, s.Requests, body)
-			theirs, theirsErr := answered(t, r, legacyscheme.Codecs, body)
+		for seed := range int64(objectsPerResource) {
+			body := partialBody(t, r, seed)
+			ours, oursErr := decodeAndEncode(t, r, s.Requests, body)
+			theirs, theirsErr := decodeAndEncode(t, r, legacyscheme.Codecs, body)
 			if fmt.Sprint(oursErr) != fmt.Sprint(theirsErr) {
 				t.Fatalf("seed %d: error is %v, want %v, for %s", seed, oursErr, theirsErr, body)
 			}
@@ -323,15 +322,15 @@ func TestDecodedLikeKubeAPIServer(t *testing.T) {
 				t.Fatalf("seed %d: %s (-kube-apiserver +ours):\n%s", seed, body, diff)
 			}
 		}
-		// A test of refusals alone would show nothing.
-		if refused > seeds/2 {
-			t.Errorf("%d of %d objects were refused", refused, seeds)
+		// The comparison is meaningful only if most objects decode.
+		if refused > objectsPerResource/2 {
+			t.Errorf("%d of %d objects were refused", refused, objectsPerResource)
 		}
 	})
 }
 
-// answered decodes body as the body of a request and returns the JSON and the protobuf that a client gets back.
-func answered(t *testing.T, r row, negotiated runtime.NegotiatedSerializer, body []byte) (map[string]any, error) {
+// decodeAndEncode decodes a request body and returns the JSON and protobuf encodings of the result.
+func decodeAndEncode(t *testing.T, r servedResource, negotiated runtime.NegotiatedSerializer, body []byte) (map[string]any, error) {
 	t.Helper()
 	obj, _, err := negotiated.DecoderToVersion(info(t, negotiated, runtime.ContentTypeJSON).Serializer, r.hub).Decode(body, nil, nil)
 	if err != nil {
@@ -355,8 +354,8 @@ func answered(t *testing.T, r row, negotiated runtime.NegotiatedSerializer, body
 	return out, nil
 }
 
-// sent is a random object in JSON without some of its fields, as a client might send it.
-func sent(t *testing.T, r row, seed int64) []byte {
+// partialBody returns the JSON of a random object with some fields removed.
+func partialBody(t *testing.T, r servedResource, seed int64) []byte {
 	t.Helper()
 	data, err := runtime.Encode(legacyscheme.Codecs.LegacyCodec(r.gv), r.external(t, seed))
 	if err != nil {
@@ -367,7 +366,7 @@ func sent(t *testing.T, r row, seed int64) []byte {
 		t.Fatal(err)
 	}
 	source := rand.New(rand.NewSource(seed))
-	thin(source, body)
+	dropRandomFields(source, body)
 	metadata, ok := body["metadata"].(map[string]any)
 	if !ok {
 		metadata = map[string]any{}
@@ -387,8 +386,8 @@ func sent(t *testing.T, r row, seed int64) []byte {
 	return out
 }
 
-// thin removes some fields at every depth, and makes some empty or null.
-func thin(source *rand.Rand, value any) {
+// dropRandomFields removes random fields at every depth, and sets others to null or {}.
+func dropRandomFields(source *rand.Rand, value any) {
 	switch value := value.(type) {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(value)) {
@@ -400,12 +399,12 @@ func thin(source *rand.Rand, value any) {
 			case isObject && source.Intn(20) == 0:
 				value[key] = map[string]any{}
 			default:
-				thin(source, value[key])
+				dropRandomFields(source, value[key])
 			}
 		}
 	case []any:
 		for _, item := range value {
-			thin(source, item)
+			dropRandomFields(source, item)
 		}
 	}
 }

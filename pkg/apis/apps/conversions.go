@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// RegisterConversions adds DaemonSets of the group extensions, where they came from: v1beta1, and the internal version
-// that kube-apiserver registers beside it. They are known under their own name, whatever the group is served as.
+// RegisterConversions registers the legacy extensions/v1beta1 DaemonSet, and the internal version of extensions that
+// kube-apiserver also registers. Both keep the group name extensions even if apps is renamed.
 func RegisterConversions(scheme *runtime.Scheme, _ schema.GroupVersion) error {
 	old := extensionsv1beta1.SchemeGroupVersion
 	scheme.AddKnownTypes(schema.GroupVersion{Group: old.Group, Version: runtime.APIVersionInternal}, &appsv1.DaemonSet{})
@@ -27,11 +27,11 @@ func RegisterConversions(scheme *runtime.Scheme, _ schema.GroupVersion) error {
 	return nil
 }
 
-// fromExtensions makes a DaemonSet of apps/v1 of one that was written as extensions/v1beta1. That version has the template
-// generation in a field, knows nothing of the annotation, and has defaults of its own: selector and labels are those
-// of the template, and pods are replaced when somebody deletes them. The rest is as in v1.
+// fromExtensions converts an extensions/v1beta1 DaemonSet to apps/v1. The old version stores the template generation
+// in a spec field instead of an annotation. It also has different defaults: the selector and labels come from the
+// template, and the update strategy is OnDelete.
 //
-// Rule: SetDefaults_DaemonSet in pkg/apis/extensions/v1beta1 of k8s.io/kubernetes, and the conversions there.
+// It matches the defaults and conversions of pkg/apis/extensions/v1beta1 in k8s.io/kubernetes.
 func fromExtensions(old *extensionsv1beta1.DaemonSet, ds *appsv1.DaemonSet) {
 	ds.ObjectMeta = old.ObjectMeta
 	ds.Spec = appsv1.DaemonSetSpec{

@@ -20,26 +20,26 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// RegisterValidations adds to scheme the rules that upstream declares with tags on the v1 types, for DaemonSet and its
-// status and for ControllerRevision. They run after the hand-written validation, which marks what they cover; most
-// carry the mark alpha and are compared with it, not enforced. It returns no error in this version.
+// RegisterValidations registers the declarative validation of DaemonSets, their status, and ControllerRevisions. It
+// runs after the hand-written validation. Most of its rules are alpha, so they are only compared with the hand-written
+// errors and not enforced.
 //
-// Rule: RegisterValidations in pkg/apis/apps/v1/zz_generated.validations.go of k8s.io/kubernetes.
+// It matches pkg/apis/apps/v1/zz_generated.validations.go in k8s.io/kubernetes.
 func RegisterValidations(scheme *runtime.Scheme) error {
-	objectmeta.RegisterDeclaredRules[appsv1.ControllerRevision](scheme)
+	objectmeta.RegisterDeclarativeValidation[appsv1.ControllerRevision](scheme)
 	scheme.AddValidationFunc(&appsv1.DaemonSet{}, func(ctx context.Context, op operation.Operation, obj, old any) field.ErrorList {
 		switch op.Request.SubresourcePath() {
 		case "/", "/status":
 			return validateDaemonSetDeclaratively(ctx, op, obj.(*appsv1.DaemonSet), safe.Cast[*appsv1.DaemonSet](old))
 		}
-		// A subresource that is not registered is a defect of the server, not of the request.
+		// An unknown subresource is a bug in the server, not a client error.
 		return field.ErrorList{field.InternalError(nil, fmt.Errorf("no validation found for %T, subresource: %v", obj, op.Request.SubresourcePath()))}
 	})
 	return nil
 }
 
-// validateDaemonSetDeclaratively has rules for metadata and for the pod template. Both leave out, field by field, what an
-// update doesn't change, so that no larger part need be compared first, as upstream does.
+// validateDaemonSetDeclaratively validates the metadata and the pod template. Both validators skip unchanged fields
+// themselves, so upstream's comparison of the enclosing structs is unnecessary.
 func validateDaemonSetDeclaratively(ctx context.Context, op operation.Operation, ds, old *appsv1.DaemonSet) field.ErrorList {
 	oldMeta := safe.Field(old, func(ds *appsv1.DaemonSet) *metav1.ObjectMeta { return &ds.ObjectMeta })
 	oldTemplate := safe.Field(old, func(ds *appsv1.DaemonSet) *corev1.PodTemplateSpec { return &ds.Spec.Template })

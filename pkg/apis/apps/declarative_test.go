@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// schemeWithValidations knows nothing but the two kinds and their declared rules.
+// schemeWithValidations returns a scheme with only the two kinds and their declarative validation.
 func schemeWithValidations(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -57,25 +57,25 @@ func TestRegisterValidations(t *testing.T) {
 		subresources []string
 		violations   int
 	}{
-		"a DaemonSet that is fine":                 {obj: bare(nil)},
+		"valid DaemonSet":                          {obj: bare(nil)},
 		"bad metadata":                             {obj: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), violations: 2},
 		"too many responders":                      {obj: bare(responders(12)), violations: 1},
 		"too many responders and a bad toleration": {obj: bare(both(responders(12), toleration)), violations: 1},
-		"too many responders as before":            {obj: bare(responders(12)), old: bare(responders(12))},
+		"too many responders, unchanged":           {obj: bare(responders(12)), old: bare(responders(12))},
 		"one responder too many after the update":  {obj: bare(responders(11)), old: bare(responders(10)), violations: 1},
-		"a template as before in a changed spec": {
+		"unchanged invalid template in a changed spec": {
 			obj: bare(both(responders(12), func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = 9 })), old: bare(responders(12)),
 		},
-		"metadata that may not change":           {obj: bare(nil), old: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = otherMeta }), violations: 2},
-		"bad metadata as before":                 {obj: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), old: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta })},
-		"the status is held to the same rules":   {obj: bare(responders(12)), old: bare(nil), subresources: []string{"status"}, violations: 1},
-		"another subresource has no rules":       {obj: bare(nil), subresources: []string{"scale"}, violations: 1},
-		"a ControllerRevision that is fine":      {obj: revision(nil)},
+		"immutable metadata changed":             {obj: bare(nil), old: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = otherMeta }), violations: 2},
+		"unchanged invalid metadata":             {obj: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), old: bare(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta })},
+		"/status applies the same rules":         {obj: bare(responders(12)), old: bare(nil), subresources: []string{"status"}, violations: 1},
+		"unknown subresource":                    {obj: bare(nil), subresources: []string{"scale"}, violations: 1},
+		"valid ControllerRevision":               {obj: revision(nil)},
 		"a ControllerRevision with bad metadata": {obj: revision(func(r *appsv1.ControllerRevision) { r.ObjectMeta = badMeta }), violations: 2},
-		"a ControllerRevision as before": {
+		"unchanged invalid ControllerRevision": {
 			obj: revision(func(r *appsv1.ControllerRevision) { r.ObjectMeta = badMeta }), old: revision(func(r *appsv1.ControllerRevision) { r.ObjectMeta = badMeta }),
 		},
-		"metadata of a ControllerRevision that may not change": {
+		"immutable ControllerRevision metadata changed": {
 			obj: revision(nil), old: revision(func(r *appsv1.ControllerRevision) { r.ObjectMeta = otherMeta }), violations: 2,
 		},
 		"a ControllerRevision has no subresources": {obj: revision(nil), subresources: []string{"status"}, violations: 1},
@@ -88,7 +88,7 @@ func TestRegisterValidations(t *testing.T) {
 				got = schemeWithValidations(t).ValidateUpdate(t.Context(), nil, test.obj, test.old, test.subresources...)
 				want = legacyscheme.Scheme.ValidateUpdate(t.Context(), nil, test.obj, test.old, test.subresources...)
 			}
-			if diff := cmp.Diff(marks(want), marks(got)); diff != "" {
+			if diff := cmp.Diff(describe(want), describe(got)); diff != "" {
 				t.Errorf("not upstream's errors (-upstream +got):\n%s", diff)
 			}
 			if len(got) != test.violations {

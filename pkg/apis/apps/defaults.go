@@ -10,14 +10,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// defaultRevisionHistoryLimit is how many old ControllerRevisions of a DaemonSet are kept unless it says otherwise.
+// defaultRevisionHistoryLimit is the default number of old ControllerRevisions to keep.
 const defaultRevisionHistoryLimit int32 = 10
 
-// SetDefaults_DaemonSet fills the unset fields of a DaemonSet that has just been decoded, in place: update strategy
-// RollingUpdate with maxUnavailable 1 and maxSurge 0, revisionHistoryLimit 10, and all defaults of the pod template.
-// Under any other update strategy rollingUpdate is left alone.
+// SetDefaults_DaemonSet defaults the update strategy to RollingUpdate with maxUnavailable 1 and maxSurge 0,
+// revisionHistoryLimit to 10, and the pod template. Other update strategies get no rollingUpdate defaults.
 //
-// Rule: SetObjectDefaults_DaemonSet in pkg/apis/apps/v1 of k8s.io/kubernetes.
+// It matches SetObjectDefaults_DaemonSet in pkg/apis/apps/v1 of k8s.io/kubernetes.
 func SetDefaults_DaemonSet(ds *appsv1.DaemonSet) {
 	setUpdateStrategyDefaults(&ds.Spec.UpdateStrategy)
 	if ds.Spec.RevisionHistoryLimit == nil {

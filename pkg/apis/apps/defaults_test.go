@@ -53,7 +53,7 @@ func TestSetDefaults_DaemonSet(t *testing.T) {
 			want:   appsv1.DaemonSetUpdateStrategy{Type: "Sometimes"},
 			limit:  10,
 		},
-		"no history is a wish": {
+		"revisionHistoryLimit 0 is kept": {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](0) },
 			want:   appsv1.DaemonSetUpdateStrategy{Type: "RollingUpdate", RollingUpdate: &appsv1.RollingUpdateDaemonSet{MaxUnavailable: count(1), MaxSurge: count(0)}},
 		},

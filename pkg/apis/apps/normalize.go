@@ -11,23 +11,23 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// NewDaemonSet returns what NormalizeDaemonSet makes of an empty object. It is what clients see of a bookmark.
+// NewDaemonSet returns an empty, normalized DaemonSet. Watch bookmarks use it.
 func NewDaemonSet() *appsv1.DaemonSet {
 	ds := &appsv1.DaemonSet{}
 	SetTemplateGeneration(ds, 0)
 	return ds
 }
 
-// NormalizeDaemonSet does to ds what clients of kube-apiserver see of its conversion from v1 to the internal type and
-// back (pkg/apis/apps/v1/conversion.go of k8s.io/kubernetes):
+// NormalizeDaemonSet reproduces the visible effects of kube-apiserver's conversion from v1 to its internal type and
+// back (pkg/apis/apps/v1/conversion.go in k8s.io/kubernetes):
 //
-//   - the annotation deprecated.daemonset.template.generation is there, in canonical form: "0" when it was absent;
-//   - updateStrategy.rollingUpdate, where there is one, has both of its values: 0 for one that was absent;
-//   - the pod template went through upstream's internal type.
+//   - The deprecated.daemonset.template.generation annotation is put in canonical form, and defaults to "0".
+//   - If updateStrategy.rollingUpdate is set, its unset values become 0.
+//   - The pod template is normalized.
 //
-// An annotation that is not a decimal int64 is an error, the one of strconv.ParseInt, as upstream answers it; ds is
-// then unchanged. The function writes to ds alone, never to maps or structs that ds refers to, since a patched object
-// may share them with the watch cache. Doing it twice changes nothing more.
+// If the annotation is not a decimal int64, it returns the error of strconv.ParseInt, as upstream does, and leaves ds
+// unchanged. It never modifies the maps or structs that ds points to, because a patched object may share them with the
+// watch cache. It is idempotent.
 func NormalizeDaemonSet(ds *appsv1.DaemonSet) error {
 	var generation int64
 	if value, ok := ds.Annotations[appsv1.DeprecatedTemplateGeneration]; ok {
@@ -45,7 +45,7 @@ func NormalizeDaemonSet(ds *appsv1.DaemonSet) error {
 	return nil
 }
 
-// normalizeRollingUpdate fills what is absent: upstream's internal type holds both values by value.
+// normalizeRollingUpdate sets unset values to 0, because they are not pointers in upstream's internal type.
 func normalizeRollingUpdate(strategy *appsv1.DaemonSetUpdateStrategy) {
 	rolling := strategy.RollingUpdate
 	if rolling == nil || (rolling.MaxUnavailable != nil && rolling.MaxSurge != nil) {

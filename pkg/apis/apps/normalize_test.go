@@ -28,29 +28,29 @@ func TestNormalizeDaemonSet(t *testing.T) {
 		wantStrategy    appsv1.DaemonSetUpdateStrategy
 		wantErr         string
 	}{
-		"no annotations: the generation is 0":      {wantAnnotations: generation("0")},
-		"other annotations stay":                   {annotations: map[string]string{"a": "b"}, wantAnnotations: map[string]string{"a": "b", appsv1.DeprecatedTemplateGeneration: "0"}},
-		"a generation stays":                       {annotations: generation("9"), wantAnnotations: generation("9")},
-		"a negative one is left to the strategy":   {annotations: generation("-5"), wantAnnotations: generation("-5")},
-		"a sign and leading zeros go":              {annotations: generation("+007"), wantAnnotations: generation("7")},
-		"the largest one stays":                    {annotations: generation("9223372036854775807"), wantAnnotations: generation("9223372036854775807")},
-		"one too large is an error":                {annotations: generation("9223372036854775808"), wantErr: `strconv.ParseInt: parsing "9223372036854775808": value out of range`},
-		"a word is an error":                       {annotations: generation("abc"), wantErr: `strconv.ParseInt: parsing "abc": invalid syntax`},
-		"nothing is an error":                      {annotations: generation(""), wantErr: `strconv.ParseInt: parsing "": invalid syntax`},
-		"a blank is an error":                      {annotations: generation(" 1"), wantErr: `strconv.ParseInt: parsing " 1": invalid syntax`},
-		"another base is an error":                 {annotations: generation("0x1"), wantErr: `strconv.ParseInt: parsing "0x1": invalid syntax`},
-		"a rolling update that is absent stays so": {strategy: onDelete(nil), wantAnnotations: generation("0"), wantStrategy: onDelete(nil)},
+		"no annotations: the generation is 0":       {wantAnnotations: generation("0")},
+		"other annotations stay":                    {annotations: map[string]string{"a": "b"}, wantAnnotations: map[string]string{"a": "b", appsv1.DeprecatedTemplateGeneration: "0"}},
+		"a generation stays":                        {annotations: generation("9"), wantAnnotations: generation("9")},
+		"a negative one is left to the strategy":    {annotations: generation("-5"), wantAnnotations: generation("-5")},
+		"a plus sign and leading zeros are removed": {annotations: generation("+007"), wantAnnotations: generation("7")},
+		"the largest one stays":                     {annotations: generation("9223372036854775807"), wantAnnotations: generation("9223372036854775807")},
+		"one too large is an error":                 {annotations: generation("9223372036854775808"), wantErr: `strconv.ParseInt: parsing "9223372036854775808": value out of range`},
+		"a word is an error":                        {annotations: generation("abc"), wantErr: `strconv.ParseInt: parsing "abc": invalid syntax`},
+		"an empty value is an error":                {annotations: generation(""), wantErr: `strconv.ParseInt: parsing "": invalid syntax`},
+		"whitespace is an error":                    {annotations: generation(" 1"), wantErr: `strconv.ParseInt: parsing " 1": invalid syntax`},
+		"hexadecimal is an error":                   {annotations: generation("0x1"), wantErr: `strconv.ParseInt: parsing "0x1": invalid syntax`},
+		"unset rollingUpdate stays unset":           {strategy: onDelete(nil), wantAnnotations: generation("0"), wantStrategy: onDelete(nil)},
 		"an empty rolling update gets zeros": {
 			strategy:        onDelete(&appsv1.RollingUpdateDaemonSet{}),
 			wantAnnotations: generation("0"),
 			wantStrategy:    onDelete(&appsv1.RollingUpdateDaemonSet{MaxUnavailable: count(0), MaxSurge: count(0)}),
 		},
-		"half a rolling update gets one zero": {
+		"unset maxUnavailable becomes 0": {
 			strategy:        onDelete(&appsv1.RollingUpdateDaemonSet{MaxSurge: percent("150%")}),
 			wantAnnotations: generation("0"),
 			wantStrategy:    onDelete(&appsv1.RollingUpdateDaemonSet{MaxUnavailable: count(0), MaxSurge: percent("150%")}),
 		},
-		"the other half gets one zero": {
+		"unset maxSurge becomes 0": {
 			strategy:        onDelete(&appsv1.RollingUpdateDaemonSet{MaxUnavailable: count(-4)}),
 			wantAnnotations: generation("0"),
 			wantStrategy:    onDelete(&appsv1.RollingUpdateDaemonSet{MaxUnavailable: count(-4), MaxSurge: count(0)}),
@@ -59,10 +59,10 @@ func TestNormalizeDaemonSet(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			input := bare(func(ds *appsv1.DaemonSet) { ds.Annotations, ds.Spec.UpdateStrategy = test.annotations, test.strategy })
-			got, before := *input, input.DeepCopy() // got shares everything below the struct with input
+			got, before := *input, input.DeepCopy() // got is a shallow copy of input
 			err := apps.NormalizeDaemonSet(&got)
 			if !reflect.DeepEqual(before, input) {
-				t.Errorf("memory of others was changed:\n%s", cmp.Diff(before, input))
+				t.Errorf("shared memory was modified:\n%s", cmp.Diff(before, input))
 			}
 			want, upstreamErr := roundTrip(before)
 			if test.wantErr != "" {
@@ -70,7 +70,7 @@ func TestNormalizeDaemonSet(t *testing.T) {
 					t.Errorf("error %v (upstream: %v), want %q", err, upstreamErr, test.wantErr)
 				}
 				if !reflect.DeepEqual(before, &got) {
-					t.Errorf("an object in error was changed:\n%s", cmp.Diff(before, &got))
+					t.Errorf("the object was modified despite the error:\n%s", cmp.Diff(before, &got))
 				}
 				return
 			}
@@ -88,13 +88,13 @@ func TestNormalizeDaemonSet(t *testing.T) {
 			}
 			again := got
 			if err := apps.NormalizeDaemonSet(&again); err != nil || !reflect.DeepEqual(&got, &again) {
-				t.Errorf("a second time (error %v) changes more:\n%s", err, cmp.Diff(&got, &again))
+				t.Errorf("normalization is not idempotent (error %v):\n%s", err, cmp.Diff(&got, &again))
 			}
 		})
 	}
 }
 
-// roundTrip is what kube-apiserver does to an object on the way in and out.
+// roundTrip converts ds to kube-apiserver's internal type and back.
 func roundTrip(ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	inside, out := &upstream.DaemonSet{}, &appsv1.DaemonSet{}
 	if err := upstreamv1.Convert_v1_DaemonSet_To_apps_DaemonSet(ds.DeepCopy(), inside, nil); err != nil {
@@ -103,7 +103,7 @@ func roundTrip(ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	return out, upstreamv1.Convert_apps_DaemonSet_To_v1_DaemonSet(inside, out, nil)
 }
 
-// The bookmark that ends the initial events of a watch is an empty object, and shows as one on its way out.
+// A watch bookmark is an empty object, and gets the annotation like any other.
 func TestNormalizeDaemonSetOfBookmark(t *testing.T) {
 	t.Parallel()
 	got := &appsv1.DaemonSet{}
@@ -116,8 +116,8 @@ func TestNormalizeDaemonSetOfBookmark(t *testing.T) {
 	}
 }
 
-// What is normalized already must not cost memory: most of what is decoded was read from here before.
-func TestNormalizeDaemonSetAllocatesNothingInVain(t *testing.T) {
+// Most decoded objects are already normalized, so that case must not allocate.
+func TestNormalizedDaemonSetNeedsNoAllocations(t *testing.T) {
 	ds := daemonSet(t, func(ds *appsv1.DaemonSet) { ds.Annotations = generation("3") })
 	allocations := testing.AllocsPerRun(100, func() {
 		if err := apps.NormalizeDaemonSet(ds); err != nil {
@@ -125,6 +125,6 @@ func TestNormalizeDaemonSetAllocatesNothingInVain(t *testing.T) {
 		}
 	})
 	if allocations != 0 {
-		t.Errorf("%v allocations to find a normalized object normal", allocations)
+		t.Errorf("got %v allocations for a normalized object, want 0", allocations)
 	}
 }

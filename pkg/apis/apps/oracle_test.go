@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// daemonSet returns the shortest DaemonSet that is valid, defaulted and normalized after change.
+// daemonSet applies change to a minimal valid DaemonSet, and then defaults and normalizes it.
 func daemonSet(t *testing.T, change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	t.Helper()
 	ds := bare(change)
@@ -34,7 +34,7 @@ func daemonSet(t *testing.T, change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	return ds
 }
 
-// bare returns the same as a client sends it.
+// bare is like daemonSet without defaulting and normalization.
 func bare(change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	ds := &appsv1.DaemonSet{
 		ObjectMeta: metav1.ObjectMeta{Name: "d", Namespace: "t", ResourceVersion: "1"},
@@ -52,7 +52,7 @@ func bare(change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	return ds
 }
 
-// rolling returns a change of both values of the rolling update; nil leaves one absent.
+// rolling returns a function that sets a RollingUpdate strategy with the given values, which may be nil.
 func rolling(maxUnavailable, maxSurge *intstr.IntOrString) func(*appsv1.DaemonSet) {
 	return func(ds *appsv1.DaemonSet) {
 		ds.Spec.UpdateStrategy.Type = appsv1.RollingUpdateDaemonSetStrategyType
@@ -66,7 +66,7 @@ func generation(n string) map[string]string {
 	return map[string]string{appsv1.DeprecatedTemplateGeneration: n}
 }
 
-// internal is what kube-apiserver works on.
+// internal converts an object to kube-apiserver's internal type.
 func internal(t *testing.T, ds *appsv1.DaemonSet) *upstream.DaemonSet {
 	t.Helper()
 	out := &upstream.DaemonSet{}
@@ -76,7 +76,7 @@ func internal(t *testing.T, ds *appsv1.DaemonSet) *upstream.DaemonSet {
 	return out
 }
 
-// upstreamErrors are the oracle's errors for a creation (old is nil) or an update.
+// upstreamErrors returns upstream's errors for an update, or for a create if old is nil.
 func upstreamErrors(t *testing.T, ds, old *appsv1.DaemonSet) field.ErrorList {
 	t.Helper()
 	current := internal(t, ds)
@@ -89,7 +89,6 @@ func upstreamErrors(t *testing.T, ds, old *appsv1.DaemonSet) field.ErrorList {
 	return upstreamvalidation.ValidateDaemonSetUpdate(current, former, options)
 }
 
-// messages are errors as clients see them.
 func messages(errs field.ErrorList) []string {
 	var out []string
 	for _, err := range errs {
@@ -98,8 +97,8 @@ func messages(errs field.ErrorList) []string {
 	return out
 }
 
-// marks are all that distinguishes errors, but for the Go type of the bad value.
-func marks(errs field.ErrorList) []string {
+// describe formats errors with their declarative validation flags. It omits only the Go type of the bad value.
+func describe(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {
 		out = append(out, fmt.Sprintf("%s %s origin=%q covered=%t level=%s", err.Type, err.Error(), err.Origin, err.CoveredByDeclarative, err.ValidationStabilityLevel))
@@ -107,13 +106,13 @@ func marks(errs field.ErrorList) []string {
 	return out
 }
 
-// checkErrors wants exactly these messages from us, and the same errors from upstream.
+// checkErrors checks that got has the messages in want and equals upstream's errors.
 func checkErrors(t *testing.T, want []string, got, upstream field.ErrorList) {
 	t.Helper()
 	if diff := cmp.Diff(want, messages(got)); diff != "" {
 		t.Errorf("errors (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(marks(upstream), marks(got)); diff != "" {
+	if diff := cmp.Diff(describe(upstream), describe(got)); diff != "" {
 		t.Errorf("not upstream's errors (-upstream +got):\n%s", diff)
 	}
 }

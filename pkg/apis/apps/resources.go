@@ -7,8 +7,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// DaemonSet runs one pod on every node that its template fits. Clients write spec and a controller writes status
-// through /status. Its pods and revisions are deleted with it unless the client says otherwise.
+// DaemonSet runs one pod on every eligible node. Clients write the spec, and a controller writes /status. By default,
+// deleting it also deletes its pods and revisions.
 //
 // +pinnace:resource=daemonsets
 // +pinnace:scope=Namespaced
@@ -24,8 +24,8 @@ import (
 // +pinnace:subresource=status,resetFields=spec
 type DaemonSet = appsv1.DaemonSet
 
-// ControllerRevision is a snapshot of a controller's state, here of a DaemonSet's template, that a rollout can be
-// undone to. Its data is written once; only the revision number changes.
+// ControllerRevision is a snapshot of a DaemonSet's template that a rollout can be rolled back to. Its data is
+// immutable, but its revision number can change.
 //
 // +pinnace:resource=controllerrevisions
 // +pinnace:scope=Namespaced

@@ -13,15 +13,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// kube-apiserver keeps the template generation of a DaemonSet in a field of its internal type, spec.templateGeneration,
-// that v1 shows as an annotation. Here v1 is the hub, so the annotation is where it lives; the functions below are
-// the only ones that know the way.
+// kube-apiserver keeps a DaemonSet's template generation in spec.templateGeneration of its internal type, and v1 shows
+// it as an annotation. Pinnace's hub type is v1, so the annotation is the only copy. Access it only through the
+// functions in this file.
 
-// hidden marks a selfLink that stands in for the annotation; see HideTemplateGeneration.
-const hidden = appsv1.DeprecatedTemplateGeneration + "="
+// hiddenPrefix marks a selfLink that temporarily holds the annotation; see HideTemplateGeneration.
+const hiddenPrefix = appsv1.DeprecatedTemplateGeneration + "="
 
-// TemplateGeneration returns how often the template of ds has changed, counted from 1. It is 0 for an object that has
-// no (readable) count.
+// TemplateGeneration returns the counter that starts at 1 and increases with each change to the pod template. It is
+// stored in the deprecated.daemonset.template.generation annotation, and is 0 if that is missing or invalid.
 func TemplateGeneration(ds *appsv1.DaemonSet) int64 {
 	value, ok := ds.Annotations[appsv1.DeprecatedTemplateGeneration]
 	if !ok {
@@ -34,7 +34,7 @@ func TemplateGeneration(ds *appsv1.DaemonSet) int64 {
 	return generation
 }
 
-// SetTemplateGeneration sets the count. The map of annotations is replaced, not written to: it may be shared.
+// SetTemplateGeneration sets the template generation. It copies the annotations map, which may be shared.
 func SetTemplateGeneration(ds *appsv1.DaemonSet, generation int64) {
 	value := strconv.FormatInt(generation, 10)
 	if old, ok := ds.Annotations[appsv1.DeprecatedTemplateGeneration]; ok && old == value {
@@ -50,9 +50,8 @@ func withTemplateGeneration(annotations map[string]string, value string) map[str
 	return all
 }
 
-// WithoutTemplateGeneration returns ds with the metadata of upstream's internal type, which has no annotation for the
-// template generation: it is what kube-apiserver shows when it is asked for metadata alone. ds is not changed; the
-// result shares everything else with it.
+// WithoutTemplateGeneration returns ds without the template generation annotation, as kube-apiserver shows it in
+// metadata-only responses. It does not modify ds; the result shares all other fields with it.
 func WithoutTemplateGeneration(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	if _, ok := ds.Annotations[appsv1.DeprecatedTemplateGeneration]; !ok {
 		return ds
@@ -63,20 +62,20 @@ func WithoutTemplateGeneration(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return &view
 }
 
-// HideTemplateGeneration moves the count from the annotations to selfLink, but only where the annotations would
-// otherwise be too large: kube-apiserver doesn't count this one against the limit of 256 KiB, and the library
-// validates metadata on its own, out of reach of a strategy. RevealTemplateGeneration undoes it once the object is
-// found valid; nothing between the two reads selfLink, and no storage keeps it.
+// HideTemplateGeneration moves the annotation into selfLink if the annotations exceed the 256 KiB limit.
+// kube-apiserver does not count this annotation toward the limit, but k8s.io/apiserver's metadata validation would,
+// and a strategy cannot change that. Call RevealTemplateGeneration after validation. Nothing reads selfLink in
+// between, and it is never stored.
 func HideTemplateGeneration(ds *appsv1.DaemonSet) {
 	value, ok := ds.Annotations[appsv1.DeprecatedTemplateGeneration]
 	if !ok || apimachineryvalidation.ValidateAnnotationsSize(ds.Annotations) == nil {
 		return
 	}
 	ds.Annotations = WithoutTemplateGeneration(ds).Annotations
-	ds.SetSelfLink(hidden + value + ";" + ds.GetSelfLink())
+	ds.SetSelfLink(hiddenPrefix + value + ";" + ds.GetSelfLink())
 }
 
-// RevealTemplateGeneration undoes HideTemplateGeneration, to the letter. It does nothing where nothing is hidden.
+// RevealTemplateGeneration exactly reverses HideTemplateGeneration. It does nothing if the annotation was not moved.
 func RevealTemplateGeneration(ds *appsv1.DaemonSet) {
 	value, selfLink, ok := hiddenTemplateGeneration(ds)
 	if !ok {
@@ -86,21 +85,21 @@ func RevealTemplateGeneration(ds *appsv1.DaemonSet) {
 	ds.SetSelfLink(selfLink)
 }
 
-// hiddenTemplateGeneration takes apart the selfLink of an object whose count is hidden. An object that has the
-// annotation hides nothing, so that a selfLink sent by a client isn't mistaken for ours.
+// hiddenTemplateGeneration splits a selfLink written by HideTemplateGeneration into the annotation's value and the
+// original selfLink. It returns false if the annotation is present, so that a client cannot forge such a selfLink.
 func hiddenTemplateGeneration(ds *appsv1.DaemonSet) (value, selfLink string, ok bool) {
 	if _, has := ds.Annotations[appsv1.DeprecatedTemplateGeneration]; has {
 		return "", "", false
 	}
-	rest, ok := strings.CutPrefix(ds.GetSelfLink(), hidden)
+	rest, ok := strings.CutPrefix(ds.GetSelfLink(), hiddenPrefix)
 	if !ok {
 		return "", "", false
 	}
 	return strings.Cut(rest, ";")
 }
 
-// internalMetadata returns the metadata that upstream's validation sees. The annotation itself is always valid, so it
-// matters only where it makes all of them together too large.
+// internalMetadata returns the metadata as upstream's validation sees it. The template generation annotation is always
+// valid, so it has to be removed only if the annotations exceed the size limit.
 func internalMetadata(ds *appsv1.DaemonSet) *metav1.ObjectMeta {
 	if apimachineryvalidation.ValidateAnnotationsSize(ds.Annotations) == nil {
 		return &ds.ObjectMeta

@@ -15,10 +15,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// limit is what all annotations of an object may have in bytes, keys and values.
+// limit is the maximum total size of an object's annotation keys and values, in bytes.
 const limit = 256 << 10
 
-// filled returns annotations of exactly size bytes that have nothing to do with us.
+// filled returns a filler annotation of exactly size bytes.
 func filled(size int) map[string]string {
 	return map[string]string{"filler": strings.Repeat("x", size-len("filler"))}
 }
@@ -37,15 +37,15 @@ func TestTemplateGeneration(t *testing.T) {
 		selfLink    string
 		want        int64
 	}{
-		"absent":                             {},
-		"a number":                           {annotations: generation("12"), want: 12},
-		"a negative number":                  {annotations: generation("-2"), want: -2},
-		"garbage":                            {annotations: generation("x")},
-		"out of range":                       {annotations: generation("99999999999999999999")},
-		"hidden":                             {selfLink: "deprecated.daemonset.template.generation=7;/apis/x", want: 7},
-		"hidden and in the annotation":       {annotations: generation("3"), selfLink: "deprecated.daemonset.template.generation=7;", want: 3},
-		"a selfLink of the client":           {selfLink: "/apis/apps/v1/daemonsets/x"},
-		"a selfLink that only looks like it": {selfLink: "deprecated.daemonset.template.generation=seven"},
+		"absent":                       {},
+		"a number":                     {annotations: generation("12"), want: 12},
+		"a negative number":            {annotations: generation("-2"), want: -2},
+		"garbage":                      {annotations: generation("x")},
+		"out of range":                 {annotations: generation("99999999999999999999")},
+		"hidden":                       {selfLink: "deprecated.daemonset.template.generation=7;/apis/x", want: 7},
+		"hidden and in the annotation": {annotations: generation("3"), selfLink: "deprecated.daemonset.template.generation=7;", want: 3},
+		"selfLink sent by a client":    {selfLink: "/apis/apps/v1/daemonsets/x"},
+		"malformed hidden value":       {selfLink: "deprecated.daemonset.template.generation=seven"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -63,12 +63,12 @@ func TestSetTemplateGeneration(t *testing.T) {
 		annotations map[string]string
 		want        map[string]string
 	}{
-		"no annotations":      {want: generation("4")},
-		"others stay":         {annotations: map[string]string{"a": "b"}, want: with(map[string]string{"a": "b"}, "4")},
-		"an old one goes":     {annotations: generation("3"), want: generation("4")},
-		"garbage goes":        {annotations: generation("x"), want: generation("4")},
-		"the same one stays":  {annotations: generation("4"), want: generation("4")},
-		"a plus sign is lost": {annotations: generation("+4"), want: generation("4")},
+		"no annotations":               {want: generation("4")},
+		"others stay":                  {annotations: map[string]string{"a": "b"}, want: with(map[string]string{"a": "b"}, "4")},
+		"an old value is replaced":     {annotations: generation("3"), want: generation("4")},
+		"an invalid value is replaced": {annotations: generation("x"), want: generation("4")},
+		"the same one stays":           {annotations: generation("4"), want: generation("4")},
+		"a plus sign is lost":          {annotations: generation("+4"), want: generation("4")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -79,7 +79,7 @@ func TestSetTemplateGeneration(t *testing.T) {
 				t.Errorf("annotations (-want +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(test.annotations, shared); diff != "" {
-				t.Errorf("the map of others was changed (-before +after):\n%s", diff)
+				t.Errorf("the shared map was modified (-before +after):\n%s", diff)
 			}
 		})
 	}
@@ -113,12 +113,12 @@ func TestHideTemplateGeneration(t *testing.T) {
 		selfLink    string
 		wantHidden  bool
 	}{
-		"small annotations hide nothing":                 {annotations: generation("5")},
-		"an object without the annotation hides nothing": {annotations: filled(limit + 1)},
-		"at the limit with it, nothing is hidden":        {annotations: with(filled(limit-len(appsv1.DeprecatedTemplateGeneration)-1), "5")},
-		"one byte more hides it":                         {annotations: with(filled(limit-len(appsv1.DeprecatedTemplateGeneration)), "5"), wantHidden: true},
-		"at the limit without it, it is hidden":          {annotations: with(filled(limit), "5"), wantHidden: true},
-		"a selfLink of the client outlives the hiding":   {annotations: with(filled(limit), "5"), selfLink: "a;b", wantHidden: true},
+		"small annotations hide nothing":                   {annotations: generation("5")},
+		"an object without the annotation hides nothing":   {annotations: filled(limit + 1)},
+		"not hidden if the total is at the limit":          {annotations: with(filled(limit-len(appsv1.DeprecatedTemplateGeneration)-1), "5")},
+		"hidden if the total is one byte over the limit":   {annotations: with(filled(limit-len(appsv1.DeprecatedTemplateGeneration)), "5"), wantHidden: true},
+		"hidden if the other annotations are at the limit": {annotations: with(filled(limit), "5"), wantHidden: true},
+		"the client's selfLink is preserved":               {annotations: with(filled(limit), "5"), selfLink: "a;b", wantHidden: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -137,12 +137,12 @@ func TestHideTemplateGeneration(t *testing.T) {
 				t.Errorf("generation is %d while hidden, want %d", got, want)
 			}
 			if len(test.annotations) != len(shared) {
-				t.Error("the map of others was changed")
+				t.Error("the shared map was modified")
 			}
 
 			apps.RevealTemplateGeneration(ds)
 			if !reflect.DeepEqual(before, ds) {
-				t.Error("hiding and revealing it doesn't give the object back")
+				t.Error("hiding and revealing changed the object")
 			}
 		})
 	}
@@ -156,6 +156,6 @@ func TestRevealTemplateGenerationOfClientsSelfLink(t *testing.T) {
 	before := ds.DeepCopy()
 	apps.RevealTemplateGeneration(ds)
 	if diff := cmp.Diff(before, ds); diff != "" {
-		t.Errorf("a selfLink of a client was taken for ours (-before +after):\n%s", diff)
+		t.Errorf("a client's selfLink was treated as a hidden annotation (-before +after):\n%s", diff)
 	}
 }

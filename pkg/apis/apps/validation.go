@@ -21,24 +21,23 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// The rules of this file, their messages and their order are those of pkg/apis/apps/validation/validation.go of
-// k8s.io/kubernetes. Objects are expected in normalized form.
+// The rules, messages and error order in this file match pkg/apis/apps/validation/validation.go in k8s.io/kubernetes.
+// Objects must be normalized first.
 
-// ValidateDaemonSetName returns why name is no name for a DaemonSet. With prefix it is what a name will be generated
-// from, and may end in dashes.
+// ValidateDaemonSetName validates a DaemonSet's name or, if prefix is true, its generateName.
 func ValidateDaemonSetName(name string, prefix bool) []string {
 	return apimachineryvalidation.NameIsDNSSubdomain(name, prefix)
 }
 
-// ValidateDaemonSet returns what is wrong with a DaemonSet that is to be created.
+// ValidateDaemonSet validates a new DaemonSet.
 func ValidateDaemonSet(ds *appsv1.DaemonSet) field.ErrorList {
 	template := podtemplate.Of(&ds.Spec.Template)
 	errs := objectmeta.Validate(internalMetadata(ds), true, ValidateDaemonSetName, field.NewPath("metadata"))
 	return append(errs, validateDaemonSetSpec(ds, template, template.Options(nil))...)
 }
 
-// ValidateDaemonSetUpdate returns what is wrong with ds as the replacement of old. What old has wrong already is let
-// pass where upstream lets it pass. The template generation must have been brought up to date.
+// ValidateDaemonSetUpdate validates an update. Like upstream, it tolerates some errors that old already has. The
+// caller must have updated the template generation of ds.
 func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 	template := podtemplate.Of(&ds.Spec.Template)
 	options := template.Options(podtemplate.Of(&old.Spec.Template))
@@ -51,7 +50,8 @@ func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 	return append(errs, validateDaemonSetSpec(ds, template, options)...)
 }
 
-// validateDaemonSetSpecChange keeps the template generation in step with the template, and the selector as it is.
+// validateDaemonSetSpecChange requires an unchanged selector, and a template generation that increases exactly when
+// the template changes.
 func validateDaemonSetSpecChange(ds, old *appsv1.DaemonSet) field.ErrorList {
 	var errs field.ErrorList
 	spec := field.NewPath("spec")
@@ -77,7 +77,7 @@ func validateDaemonSetSpec(ds *appsv1.DaemonSet, template *podtemplate.Template,
 
 	errs := validateDaemonSetSelector(spec, path, options)
 	errs = append(errs, template.Validate(templatePath, options)...)
-	// The template's own validation knows the policies that exist; a DaemonSet takes only one of them.
+	// Pod template validation accepts every known policy, but a DaemonSet supports only Always.
 	if policy := spec.Template.Spec.RestartPolicy; policy != corev1.RestartPolicyAlways {
 		errs = append(errs, field.NotSupported(templatePath.Child("spec", "restartPolicy"), policy, []corev1.RestartPolicy{corev1.RestartPolicyAlways}))
 	}
@@ -87,14 +87,14 @@ func validateDaemonSetSpec(ds *appsv1.DaemonSet, template *podtemplate.Template,
 	errs = append(errs, notNegative(spec.MinReadySeconds, path.Child("minReadySeconds"))...)
 	errs = append(errs, notNegative(TemplateGeneration(ds), path.Child("templateGeneration"))...)
 	errs = append(errs, validateUpdateStrategy(&spec.UpdateStrategy, path.Child("updateStrategy"))...)
-	if spec.RevisionHistoryLimit != nil { // zero is fine: no history
+	if spec.RevisionHistoryLimit != nil { // 0 is valid and keeps no history
 		errs = append(errs, notNegative(*spec.RevisionHistoryLimit, path.Child("revisionHistoryLimit"))...)
 	}
 	return errs
 }
 
-// validateDaemonSetSelector wants a selector that is well formed, that matches the template, and that isn't empty. A
-// missing one matches nothing, so it is reported as not matching, not as missing.
+// validateDaemonSetSelector requires a valid, non-empty selector that matches the template's labels. A nil selector
+// matches nothing, so it is reported as a mismatch.
 func validateDaemonSetSelector(spec *appsv1.DaemonSetSpec, path *field.Path, options podtemplate.Options) field.ErrorList {
 	tolerances := metav1validation.LabelSelectorValidationOptions{AllowInvalidLabelValueInSelector: options.AllowInvalidLabelValueInSelector}
 	errs := metav1validation.ValidateLabelSelector(spec.Selector, tolerances, path.Child("selector"))
@@ -109,7 +109,7 @@ func validateDaemonSetSelector(spec *appsv1.DaemonSetSpec, path *field.Path, opt
 	return errs
 }
 
-// validateUpdateStrategy looks into rollingUpdate only where it is in use.
+// validateUpdateStrategy validates rollingUpdate only if the type is RollingUpdate.
 func validateUpdateStrategy(strategy *appsv1.DaemonSetUpdateStrategy, path *field.Path) field.ErrorList {
 	switch strategy.Type {
 	case appsv1.OnDeleteDaemonSetStrategyType:
@@ -121,43 +121,43 @@ func validateUpdateStrategy(strategy *appsv1.DaemonSetUpdateStrategy, path *fiel
 		return validateRollingUpdate(strategy.RollingUpdate, path.Child("rollingUpdate"))
 	default:
 		valid := []appsv1.DaemonSetUpdateStrategyType{appsv1.RollingUpdateDaemonSetStrategyType, appsv1.OnDeleteDaemonSetStrategyType}
-		return field.ErrorList{field.NotSupported(path, quoted(strategy), valid)}
+		return field.ErrorList{field.NotSupported(path, toInternalStrategy(strategy), valid)}
 	}
 }
 
-// quotedStrategy is an update strategy as an error shows it: the names and the shape of upstream's internal type.
-type quotedStrategy struct {
+// internalStrategy mirrors upstream's internal type, so that error messages print the same JSON.
+type internalStrategy struct {
 	Type          appsv1.DaemonSetUpdateStrategyType
-	RollingUpdate *quotedRollingUpdate
+	RollingUpdate *internalRollingUpdate
 }
 
-type quotedRollingUpdate struct {
+type internalRollingUpdate struct {
 	MaxUnavailable, MaxSurge intstr.IntOrString
 }
 
-func quoted(strategy *appsv1.DaemonSetUpdateStrategy) quotedStrategy {
-	quote := quotedStrategy{Type: strategy.Type}
+func toInternalStrategy(strategy *appsv1.DaemonSetUpdateStrategy) internalStrategy {
+	internal := internalStrategy{Type: strategy.Type}
 	if rolling := strategy.RollingUpdate; rolling != nil {
-		quote.RollingUpdate = &quotedRollingUpdate{}
-		quote.RollingUpdate.MaxUnavailable, quote.RollingUpdate.MaxSurge = valuesOf(rolling)
+		internal.RollingUpdate = &internalRollingUpdate{}
+		internal.RollingUpdate.MaxUnavailable, internal.RollingUpdate.MaxSurge = valuesOf(rolling)
 	}
-	return quote
+	return internal
 }
 
-// valuesOf returns both values of a rolling update, 0 for one that is absent.
+// valuesOf returns maxUnavailable and maxSurge, with 0 for an unset value.
 func valuesOf(rolling *appsv1.RollingUpdateDaemonSet) (maxUnavailable, maxSurge intstr.IntOrString) {
 	return ptr.Deref(rolling.MaxUnavailable, intstr.IntOrString{}), ptr.Deref(rolling.MaxSurge, intstr.IntOrString{})
 }
 
-// validateRollingUpdate wants exactly one of the two values beyond zero.
+// validateRollingUpdate requires exactly one of maxUnavailable and maxSurge to be non-zero.
 func validateRollingUpdate(rolling *appsv1.RollingUpdateDaemonSet, path *field.Path) field.ErrorList {
 	maxUnavailable, maxSurge := valuesOf(rolling)
 	unavailablePath, surgePath := path.Child("maxUnavailable"), path.Child("maxSurge")
 
 	errs := validateCountOrPercent(maxUnavailable, unavailablePath)
 	errs = append(errs, validateCountOrPercent(maxSurge, surgePath)...)
-	errs = append(errs, validateAtMostAll(maxUnavailable, unavailablePath)...)
-	errs = append(errs, validateAtMostAll(maxSurge, surgePath)...)
+	errs = append(errs, validateAtMost100Percent(maxUnavailable, unavailablePath)...)
+	errs = append(errs, validateAtMost100Percent(maxSurge, surgePath)...)
 
 	hasUnavailable, hasSurge := magnitude(maxUnavailable) != 0, magnitude(maxSurge) != 0
 	switch {
@@ -179,28 +179,28 @@ func validateCountOrPercent(value intstr.IntOrString, path *field.Path) field.Er
 			errs = append(errs, field.Invalid(path, value, reason))
 		}
 		return errs
-	default: // protobuf can carry any number as the type; the two percent signs are upstream's
+	default: // protobuf can carry any type number; the doubled percent sign matches upstream
 		return field.ErrorList{field.Invalid(path, value, "must be an integer or percentage (e.g '5%%')")}
 	}
 }
 
-func validateAtMostAll(value intstr.IntOrString, path *field.Path) field.ErrorList {
+func validateAtMost100Percent(value intstr.IntOrString, path *field.Path) field.ErrorList {
 	if percent, ok := percentage(value); ok && percent > 100 {
 		return field.ErrorList{field.Invalid(path, value, "must not be greater than 100%")}
 	}
 	return nil
 }
 
-// percentage returns the number before the sign of a valid percentage. One too large for an int is the largest int.
+// percentage returns the numeric part of a valid percentage. An overflow yields the largest int.
 func percentage(value intstr.IntOrString) (int, bool) {
 	if value.Type != intstr.String || len(validation.IsValidPercent(value.StrVal)) != 0 {
 		return 0, false
 	}
-	percent, _ := strconv.Atoi(value.StrVal[:len(value.StrVal)-1]) // its only error is a number out of range
+	percent, _ := strconv.Atoi(value.StrVal[:len(value.StrVal)-1]) // can only fail with an overflow
 	return percent, true
 }
 
-// magnitude is what decides whether a value is beyond zero: the percentage, or the number.
+// magnitude returns the percentage or the integer in value, for comparison with zero.
 func magnitude(value intstr.IntOrString) int {
 	if percent, ok := percentage(value); ok {
 		return percent
@@ -208,8 +208,8 @@ func magnitude(value intstr.IntOrString) int {
 	return value.IntValue()
 }
 
-// ValidateDaemonSetStatusUpdate returns what is wrong with the metadata and status of ds as the replacement of old's.
-// Numbers are checked for their sign alone, conditions not at all.
+// ValidateDaemonSetStatusUpdate validates an update through /status. It checks the metadata and that counters are not
+// negative, but not the conditions.
 func ValidateDaemonSetStatusUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 	path := field.NewPath("status")
 	errs := objectmeta.ValidateUpdate(internalMetadata(ds), internalMetadata(old), field.NewPath("metadata"))
@@ -232,7 +232,7 @@ func validateDaemonSetStatus(status *appsv1.DaemonSetStatus, path *field.Path) f
 	return errs
 }
 
-// validateCollisionCount lets the count only grow: names of ControllerRevisions are made from it.
+// validateCollisionCount forbids a decrease, because ControllerRevision names are derived from the count.
 func validateCollisionCount(count, old *int32, path *field.Path) field.ErrorList {
 	if old == nil {
 		return nil

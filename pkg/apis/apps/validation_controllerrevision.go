@@ -14,21 +14,20 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// ValidateControllerRevisionName returns why name is no name for a ControllerRevision. With prefix it is what a name
-// will be generated from, and may end in dashes.
+// ValidateControllerRevisionName validates a ControllerRevision's name or, if prefix is true, its generateName.
 func ValidateControllerRevisionName(name string, prefix bool) []string {
 	return apimachineryvalidation.NameIsDNSSubdomain(name, prefix)
 }
 
-// ValidateControllerRevision returns what is wrong with a ControllerRevision that is to be created. data must be a
-// JSON object; what is in it is the business of the controller that wrote it.
+// ValidateControllerRevision validates a new ControllerRevision. Its data must be a JSON object, whose content is not
+// checked.
 func ValidateControllerRevision(revision *appsv1.ControllerRevision) field.ErrorList {
 	errs := validateControllerRevision(revision)
 	return append(errs, validateRevisionData(revision.Data, field.NewPath("data"))...)
 }
 
-// ValidateControllerRevisionUpdate returns what is wrong with revision as the replacement of old: data never changes,
-// and is not looked into again. The number may change.
+// ValidateControllerRevisionUpdate validates an update. The revision number can change. The data is immutable and is
+// not validated again.
 func ValidateControllerRevisionUpdate(revision, old *appsv1.ControllerRevision) field.ErrorList {
 	errs := objectmeta.ValidateUpdate(&revision.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 	errs = append(errs, validateControllerRevision(revision)...)
@@ -40,8 +39,7 @@ func validateControllerRevision(revision *appsv1.ControllerRevision) field.Error
 	return append(errs, notNegative(revision.Revision, field.NewPath("revision"))...)
 }
 
-// validateRevisionData refuses absent and null data, bytes that aren't JSON (they can come in protobuf), and JSON that
-// isn't an object.
+// validateRevisionData requires a JSON object. A protobuf request can carry bytes that are not JSON at all.
 func validateRevisionData(data runtime.RawExtension, path *field.Path) field.ErrorList {
 	if data.Raw == nil {
 		return field.ErrorList{field.Required(path, "data is mandatory")}

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// revision returns a ControllerRevision that is valid after change.
+// revision returns a valid ControllerRevision with change applied.
 func revision(change func(*appsv1.ControllerRevision)) *appsv1.ControllerRevision {
 	r := &appsv1.ControllerRevision{
 		ObjectMeta: metav1.ObjectMeta{Name: "r", Namespace: "t", ResourceVersion: "1"},
@@ -50,21 +50,21 @@ func TestValidateControllerRevision(t *testing.T) {
 		change func(*appsv1.ControllerRevision)
 		want   []string
 	}{
-		"an object":                 {},
-		"an empty object":           {change: raw(`{}`)},
-		"an object of another kind": {change: raw(` {"apiVersion":"x/y","kind":"Z"} `)},
-		"a key twice":               {change: raw(`{"a":1,"a":2}`)},
-		"no data":                   {change: func(r *appsv1.ControllerRevision) { r.Data = runtime.RawExtension{} }, want: []string{"data: Required value: data is mandatory"}},
-		"data in memory only":       {change: func(r *appsv1.ControllerRevision) { r.Data = runtime.RawExtension{Object: &appsv1.DaemonSet{}} }, want: []string{"data: Required value: data is mandatory"}},
-		"null":                      {change: raw(`null`), want: []string{"data: Required value: data is mandatory"}},
-		"a number":                  {change: raw(`5`), want: []string{"data: Required value: data must be a valid JSON object"}},
-		"a string":                  {change: raw(`"x"`), want: []string{"data: Required value: data must be a valid JSON object"}},
-		"a list":                    {change: raw(`[{}]`), want: []string{"data: Required value: data must be a valid JSON object"}},
-		"bytes that aren't JSON":    {change: raw(`{`), want: []string{`data: Invalid value: "<value omitted>": error parsing data: unexpected end of JSON input`}},
-		"no bytes at all":           {change: raw(``), want: []string{`data: Invalid value: "<value omitted>": error parsing data: unexpected end of JSON input`}},
-		"two objects":               {change: raw(`{}{}`), want: []string{`data: Invalid value: "<value omitted>": error parsing data: invalid character '{' after top-level value`}},
-		"revision 0":                {change: func(r *appsv1.ControllerRevision) { r.Revision = 0 }},
-		"a negative revision":       {change: func(r *appsv1.ControllerRevision) { r.Revision = -1 }, want: []string{"revision: Invalid value: -1: must be greater than or equal to 0"}},
+		"an object":                    {},
+		"an empty object":              {change: raw(`{}`)},
+		"an object of another kind":    {change: raw(` {"apiVersion":"x/y","kind":"Z"} `)},
+		"a key twice":                  {change: raw(`{"a":1,"a":2}`)},
+		"no data":                      {change: func(r *appsv1.ControllerRevision) { r.Data = runtime.RawExtension{} }, want: []string{"data: Required value: data is mandatory"}},
+		"data.Object without data.Raw": {change: func(r *appsv1.ControllerRevision) { r.Data = runtime.RawExtension{Object: &appsv1.DaemonSet{}} }, want: []string{"data: Required value: data is mandatory"}},
+		"null":                         {change: raw(`null`), want: []string{"data: Required value: data is mandatory"}},
+		"a number":                     {change: raw(`5`), want: []string{"data: Required value: data must be a valid JSON object"}},
+		"a string":                     {change: raw(`"x"`), want: []string{"data: Required value: data must be a valid JSON object"}},
+		"a list":                       {change: raw(`[{}]`), want: []string{"data: Required value: data must be a valid JSON object"}},
+		"bytes that aren't JSON":       {change: raw(`{`), want: []string{`data: Invalid value: "<value omitted>": error parsing data: unexpected end of JSON input`}},
+		"no bytes at all":              {change: raw(``), want: []string{`data: Invalid value: "<value omitted>": error parsing data: unexpected end of JSON input`}},
+		"two objects":                  {change: raw(`{}{}`), want: []string{`data: Invalid value: "<value omitted>": error parsing data: invalid character '{' after top-level value`}},
+		"revision 0":                   {change: func(r *appsv1.ControllerRevision) { r.Revision = 0 }},
+		"a negative revision":          {change: func(r *appsv1.ControllerRevision) { r.Revision = -1 }, want: []string{"revision: Invalid value: -1: must be greater than or equal to 0"}},
 		"everything wrong, in order": {
 			change: func(r *appsv1.ControllerRevision) { r.Namespace, r.Revision, r.Data = "", -1, runtime.RawExtension{} },
 			want: []string{
@@ -88,18 +88,18 @@ func TestValidateControllerRevisionUpdate(t *testing.T) {
 		old, change func(*appsv1.ControllerRevision)
 		want        []string
 	}{
-		"nothing changed":      {},
-		"another number":       {change: func(r *appsv1.ControllerRevision) { r.Revision = 9 }},
-		"a smaller number":     {change: func(r *appsv1.ControllerRevision) { r.Revision = 0 }},
-		"a negative number":    {change: func(r *appsv1.ControllerRevision) { r.Revision = -9 }, want: []string{"revision: Invalid value: -9: must be greater than or equal to 0"}},
-		"old data that is bad": {old: raw(`5`), change: raw(`5`)},
-		"other data":           {change: raw(`{"a":2}`), want: []string{`data: Invalid value: {"a":2}: field is immutable`}},
-		"the same data spaced": {change: raw(`{ "a":1}`), want: []string{`data: Invalid value: {"a":1}: field is immutable`}},
+		"nothing changed":          {},
+		"another number":           {change: func(r *appsv1.ControllerRevision) { r.Revision = 9 }},
+		"a smaller number":         {change: func(r *appsv1.ControllerRevision) { r.Revision = 0 }},
+		"a negative number":        {change: func(r *appsv1.ControllerRevision) { r.Revision = -9 }, want: []string{"revision: Invalid value: -9: must be greater than or equal to 0"}},
+		"old data that is bad":     {old: raw(`5`), change: raw(`5`)},
+		"other data":               {change: raw(`{"a":2}`), want: []string{`data: Invalid value: {"a":2}: field is immutable`}},
+		"whitespace added to data": {change: raw(`{ "a":1}`), want: []string{`data: Invalid value: {"a":1}: field is immutable`}},
 		"no data": {
 			change: func(r *appsv1.ControllerRevision) { r.Data = runtime.RawExtension{} },
 			want:   []string{`data: Invalid value: null: field is immutable`},
 		},
-		"another name is refused in metadata alone": {
+		"name changed": {
 			change: func(r *appsv1.ControllerRevision) { r.Name = "other" },
 			want:   []string{"metadata.name: Invalid value: \"other\": field is immutable"},
 		},
@@ -120,11 +120,11 @@ func TestValidateControllerRevisionUpdate(t *testing.T) {
 	}
 }
 
-// ControllerRevision has no normalizer. This is why: upstream's internal type holds data as v1 does.
+// ControllerRevision needs no normalizer, because conversion to upstream's internal type and back does not change it.
 func TestControllerRevisionNeedsNoNormalization(t *testing.T) {
 	t.Parallel()
 	for name, body := range map[string]string{
-		"an object keeps keys, order and blanks": `{"metadata":{"name":"r"},"data":{"b":1, "a": {"c":null}},"revision":3}`,
+		"key order and whitespace are preserved": `{"metadata":{"name":"r"},"data":{"b":1, "a": {"c":null}},"revision":3}`,
 		"null is no data":                        `{"metadata":{"name":"r"},"data":null,"revision":3}`,
 		"a number stays until it is validated":   `{"metadata":{"name":"r"},"data":5,"revision":3}`,
 		"no data":                                `{"metadata":{"name":"r"},"revision":3}`,
@@ -140,7 +140,7 @@ func TestControllerRevisionNeedsNoNormalization(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("upstream's round trip can be seen (-before +after):\n%s", diff)
+				t.Errorf("upstream's round trip changed the object (-before +after):\n%s", diff)
 			}
 		})
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// Texts that many answers share.
 const (
 	notMatching    = "spec.template.metadata.labels: Invalid value: {\"app\":\"x\"}: `selector` does not match template `labels`"
 	notMatchingNil = "spec.template.metadata.labels: Invalid value: null: `selector` does not match template `labels`"
@@ -40,7 +39,7 @@ func TestValidateDaemonSet(t *testing.T) {
 		change func(*appsv1.DaemonSet)
 		want   []string
 	}{
-		"the shortest one passes": {},
+		"minimal DaemonSet": {},
 		"a selector with expressions that match passes": {change: func(ds *appsv1.DaemonSet) {
 			ds.Spec.Selector = expressions(metav1.LabelSelectorRequirement{Key: "app", Operator: "In", Values: []string{"x", "y"}})
 		}},
@@ -52,13 +51,13 @@ func TestValidateDaemonSet(t *testing.T) {
 			change: func(ds *appsv1.DaemonSet) { ds.Namespace = "" },
 			want:   []string{"metadata.namespace: Required value"},
 		},
-		"a name that is no DNS subdomain": {
+		"name is not a DNS subdomain": {
 			change: func(ds *appsv1.DaemonSet) { ds.Name = "Big_One" },
 			want: []string{"metadata.name: Invalid value: \"Big_One\": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', " +
 				"and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is " +
 				"'[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')"},
 		},
-		"a finalizer of nobody": {
+		"unqualified finalizer": {
 			change: func(ds *appsv1.DaemonSet) { ds.Finalizers = []string{"x"} },
 			want:   []string{"metadata.finalizers[0]: Invalid value: \"x\": name is neither a standard finalizer name nor is it fully qualified"},
 		},
@@ -78,11 +77,11 @@ func TestValidateDaemonSet(t *testing.T) {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Labels = nil },
 			want:   []string{notMatchingNil},
 		},
-		"a selector value that no label can have": {
+		"invalid label value in the selector": {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec.Selector.MatchLabels["app"] = "-bad-" },
 			want:   []string{"spec.selector.matchLabels: Invalid value: \"-bad-\": " + badLabelValue},
 		},
-		"a value that no label can have in both places": {
+		"invalid label value in the selector and the template": {
 			change: func(ds *appsv1.DaemonSet) {
 				ds.Spec.Selector.MatchLabels["app"], ds.Spec.Template.Labels["app"] = "-bad-", "-bad-"
 			},
@@ -91,7 +90,7 @@ func TestValidateDaemonSet(t *testing.T) {
 				"spec.template.labels: Invalid value: \"-bad-\": " + badLabelValue,
 			},
 		},
-		"a selector expression with a value that no label can have": {
+		"invalid label value in a selector expression": {
 			change: func(ds *appsv1.DaemonSet) {
 				ds.Spec.Selector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: "b", Operator: "NotIn", Values: []string{"-bad-"}}}
 			},
@@ -103,7 +102,7 @@ func TestValidateDaemonSet(t *testing.T) {
 			},
 			want: []string{"spec.selector.matchExpressions[0].values: Required value: must be specified when `operator` is 'In' or 'NotIn'"},
 		},
-		"an operator that isn't": {
+		"unknown operator": {
 			change: func(ds *appsv1.DaemonSet) {
 				ds.Spec.Selector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: "b", Operator: "Like"}}
 			},
@@ -113,13 +112,13 @@ func TestValidateDaemonSet(t *testing.T) {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers = nil },
 			want:   []string{"spec.template.spec.containers: Required value"},
 		},
-		"two ports of one name": {
+		"duplicate port names": {
 			change: func(ds *appsv1.DaemonSet) {
 				ds.Spec.Template.Spec.Containers[0].Ports = []corev1.ContainerPort{{Name: "x", ContainerPort: 1}, {Name: "x", ContainerPort: 2}}
 			},
 			want: []string{"spec.template.spec.containers[0].ports[1].name: Duplicate value: \"x\""},
 		},
-		"a host port that isn't the container's on the host network": {
+		"hostPort differs from containerPort with hostNetwork": {
 			change: func(ds *appsv1.DaemonSet) {
 				ds.Spec.Template.Spec.HostNetwork = true
 				ds.Spec.Template.Spec.Containers[0].Ports = []corev1.ContainerPort{{ContainerPort: 8080, HostPort: 54323}}
@@ -138,7 +137,7 @@ func TestValidateDaemonSet(t *testing.T) {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.RestartPolicy = corev1.RestartPolicyNever },
 			want:   []string{"spec.template.spec.restartPolicy: Unsupported value: \"Never\": supported values: \"Always\""},
 		},
-		"a restart policy that isn't is refused twice": {
+		"an unknown restart policy returns two errors": {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.RestartPolicy = "Maybe" },
 			want: []string{
 				"spec.template.spec.restartPolicy: Unsupported value: \"Maybe\": supported values: \"Always\", \"OnFailure\", \"Never\"",
@@ -160,11 +159,11 @@ func TestValidateDaemonSet(t *testing.T) {
 				"spec.revisionHistoryLimit: Invalid value: -2: must be greater than or equal to 0",
 			},
 		},
-		"no history passes": {change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](0) }},
-		"annotations at the limit but for the template generation pass": {change: func(ds *appsv1.DaemonSet) {
+		"revisionHistoryLimit 0": {change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](0) }},
+		"the template generation does not count toward the annotation size limit": {change: func(ds *appsv1.DaemonSet) {
 			ds.Annotations = filled(limit)
 		}},
-		"annotations beyond the limit without it": {
+		"other annotations over the size limit": {
 			change: func(ds *appsv1.DaemonSet) { ds.Annotations = filled(limit + 1) },
 			want:   []string{"metadata.annotations: Too long: may not be more than 262144 bytes"},
 		},
@@ -189,26 +188,26 @@ func TestValidateUpdateStrategy(t *testing.T) {
 		change func(*appsv1.DaemonSet)
 		want   []string
 	}{
-		"one unavailable":         {change: rolling(count(1), count(0))},
-		"percents unavailable":    {change: rolling(percent("100%"), percent("0%"))},
-		"a surge":                 {change: rolling(count(0), percent("10%"))},
-		"no surge in percent":     {change: rolling(count(1), percent("0%"))},
-		"a huge number":           {change: rolling(count(2147483647), count(0))},
-		"both zero":               {change: rolling(count(0), count(0)), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
-		"both zero percent":       {change: rolling(percent("0%"), percent("0%")), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
-		"both beyond zero":        {change: rolling(count(1), count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
-		"the default counts":      {change: rolling(nil, count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
-		"the default counts in %": {change: rolling(nil, percent("25%")), want: []string{rollingAt + "maxSurge: Invalid value: \"25%\": may not be set when maxUnavailable is non-zero"}},
-		"a negative number":       {change: rolling(count(-1), count(0)), want: []string{rollingAt + "maxUnavailable: Invalid value: -1: must be greater than or equal to 0"}},
+		"one unavailable":      {change: rolling(count(1), count(0))},
+		"percents unavailable": {change: rolling(percent("100%"), percent("0%"))},
+		"a surge":              {change: rolling(count(0), percent("10%"))},
+		"no surge in percent":  {change: rolling(count(1), percent("0%"))},
+		"a huge number":        {change: rolling(count(2147483647), count(0))},
+		"both zero":            {change: rolling(count(0), count(0)), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
+		"both zero percent":    {change: rolling(percent("0%"), percent("0%")), want: []string{rollingAt + "maxUnavailable: Required value: cannot be 0 when maxSurge is 0"}},
+		"both non-zero":        {change: rolling(count(1), count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
+		"maxSurge conflicts with the default maxUnavailable":              {change: rolling(nil, count(1)), want: []string{rollingAt + "maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"}},
+		"a maxSurge percentage conflicts with the default maxUnavailable": {change: rolling(nil, percent("25%")), want: []string{rollingAt + "maxSurge: Invalid value: \"25%\": may not be set when maxUnavailable is non-zero"}},
+		"a negative number": {change: rolling(count(-1), count(0)), want: []string{rollingAt + "maxUnavailable: Invalid value: -1: must be greater than or equal to 0"}},
 		"a negative percentage": {change: rolling(percent("-1%"), count(1)), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"-1%\": " + badPercent,
 		}},
-		"more than all, twice": {change: rolling(percent("101%"), percent("150%")), want: []string{
+		"both over 100%": {change: rolling(percent("101%"), percent("150%")), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"101%\": must not be greater than 100%",
 			rollingAt + "maxSurge: Invalid value: \"150%\": must not be greater than 100%",
 			rollingAt + "maxSurge: Invalid value: \"150%\": may not be set when maxUnavailable is non-zero",
 		}},
-		"a percentage beyond every number": {change: rolling(percent("99999999999999999999%"), count(0)), want: []string{
+		"percentage overflows an int": {change: rolling(percent("99999999999999999999%"), count(0)), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: \"99999999999999999999%\": must not be greater than 100%",
 		}},
 		"a number in quotes counts as a number, and isn't valid": {change: rolling(percent("5"), count(1)), want: []string{
@@ -223,7 +222,7 @@ func TestValidateUpdateStrategy(t *testing.T) {
 		"neither a number nor a string": {change: rolling(&noType, count(1)), want: []string{
 			rollingAt + "maxUnavailable: Invalid value: intstr.IntOrString{Type:7, IntVal:0, StrVal:\"x\"}: must be an integer or percentage (e.g '5%%')",
 		}},
-		"OnDelete doesn't look at the numbers": {change: func(ds *appsv1.DaemonSet) {
+		"OnDelete ignores rollingUpdate": {change: func(ds *appsv1.DaemonSet) {
 			rolling(percent("150%"), count(-4))(ds)
 			ds.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType
 		}},
@@ -246,7 +245,7 @@ func TestValidateUpdateStrategy(t *testing.T) {
 		})
 	}
 
-	t.Run("RollingUpdate without numbers, which defaults keep out", func(t *testing.T) {
+	t.Run("RollingUpdate without rollingUpdate, bypassing defaults", func(t *testing.T) {
 		t.Parallel()
 		ds := daemonSet(t, nil)
 		ds.Spec.UpdateStrategy.RollingUpdate = nil
@@ -291,7 +290,7 @@ func TestValidateDaemonSetUpdate(t *testing.T) {
 			old: image("img:1", "2"), change: image("img:2", "1"),
 			want: []string{"spec.templateGeneration: Invalid value: 1: must not be decremented"},
 		},
-		"the generation after the largest is the smallest": {
+		"template generation overflow": {
 			old: image("img:1", "9223372036854775807"), change: image("img:2", "-9223372036854775808"),
 			want: []string{
 				"spec.templateGeneration: Invalid value: -9223372036854775808: must not be decremented",
@@ -344,7 +343,7 @@ func TestValidateDaemonSetUpdate(t *testing.T) {
 			change: func(ds *appsv1.DaemonSet) { ds.ResourceVersion = "" },
 			want:   []string{"metadata.resourceVersion: Invalid value: \"\": must be specified for an update"},
 		},
-		"annotations at the limit but for the template generation pass": {
+		"the template generation does not count toward the annotation size limit": {
 			change: func(ds *appsv1.DaemonSet) { ds.Annotations = filled(limit) },
 		},
 		"annotations beyond the limit": {
@@ -374,7 +373,7 @@ func TestValidateDaemonSetStatusUpdate(t *testing.T) {
 		want        []string
 	}{
 		"empty": {},
-		"more ready than wanted, observed before it was, odd conditions": {
+		"inconsistent counters and invalid conditions are accepted": {
 			change: status(appsv1.DaemonSetStatus{
 				CurrentNumberScheduled: 2, DesiredNumberScheduled: 3, NumberReady: 5, ObservedGeneration: 77, CollisionCount: ptr.To[int32](3),
 				Conditions: []appsv1.DaemonSetCondition{{Type: "X", Status: "True"}, {Type: "X", Status: "maybe"}},
@@ -397,28 +396,28 @@ func TestValidateDaemonSetStatusUpdate(t *testing.T) {
 				"status.collisionCount: Invalid value: -9: must be greater than or equal to 0",
 			},
 		},
-		"collisions grow": {
+		"collisionCount increases": {
 			old: status(appsv1.DaemonSetStatus{CollisionCount: ptr.To[int32](3)}), change: status(appsv1.DaemonSetStatus{CollisionCount: ptr.To[int32](4)}),
 		},
-		"collisions stay": {
+		"collisionCount is unchanged": {
 			old: status(appsv1.DaemonSetStatus{CollisionCount: ptr.To[int32](3)}), change: status(appsv1.DaemonSetStatus{CollisionCount: ptr.To[int32](3)}),
 		},
-		"collisions shrink": {
+		"collisionCount decreases": {
 			old: status(appsv1.DaemonSetStatus{CollisionCount: ptr.To[int32](3)}), change: status(appsv1.DaemonSetStatus{CollisionCount: ptr.To[int32](2)}),
 			want: []string{"status.collisionCount: Invalid value: 2: cannot be decremented"},
 		},
-		"collisions are forgotten": {
+		"collisionCount is removed": {
 			old:  status(appsv1.DaemonSetStatus{CollisionCount: ptr.To[int32](3)}),
 			want: []string{"status.collisionCount: Invalid value: 0: cannot be decremented"},
 		},
-		"the spec isn't looked at": {
+		"the spec is not validated": {
 			change: func(ds *appsv1.DaemonSet) { ds.Spec = appsv1.DaemonSetSpec{} },
 		},
-		"metadata is looked at": {
+		"metadata is validated": {
 			change: func(ds *appsv1.DaemonSet) { ds.Name = "other" },
 			want:   []string{"metadata.name: Invalid value: \"other\": field is immutable"},
 		},
-		"annotations at the limit but for the template generation pass": {
+		"the template generation does not count toward the annotation size limit": {
 			change: func(ds *appsv1.DaemonSet) { ds.Annotations = filled(limit) },
 		},
 	} {
@@ -447,10 +446,10 @@ func TestNames(t *testing.T) {
 			"DaemonSet": apps.ValidateDaemonSetName, "ControllerRevision": apps.ValidateControllerRevisionName,
 		} {
 			if got := len(validate(name, false)) == 0; got != want.name {
-				t.Errorf("%s: %q is a name: %t, want %t", kind, name, got, want.name)
+				t.Errorf("%s: name %q valid = %t, want %t", kind, name, got, want.name)
 			}
 			if got := len(validate(name, true)) == 0; got != want.prefix {
-				t.Errorf("%s: %q is a prefix: %t, want %t", kind, name, got, want.prefix)
+				t.Errorf("%s: prefix %q valid = %t, want %t", kind, name, got, want.prefix)
 			}
 		}
 	}

@@ -15,7 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// RegisterConversions adds the questions of old versions. They're refused for their version, whatever they ask, so that nothing is taken from them.
+// RegisterConversions registers the alpha and beta review types. Requests in those versions are always rejected, so
+// the conversions copy nothing.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	alpha, beta := schema.GroupVersion{Group: gv.Group, Version: "v1alpha1"}, schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	return errors.Join(

@@ -13,14 +13,14 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 )
 
-// TokenReview asks whose a token is.
+// TokenReview authenticates a bearer token.
 //
 // +pinnace:resource=tokenreviews
 // +pinnace:scope=Cluster
 // +pinnace:review
 type TokenReview = authenticationv1.TokenReview
 
-// SelfSubjectReview asks who the server takes the one who asks for.
+// SelfSubjectReview returns the authenticated user.
 //
 // +pinnace:resource=selfsubjectreviews
 // +pinnace:scope=Cluster

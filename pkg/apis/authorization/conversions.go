@@ -14,7 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// RegisterConversions adds the questions of v1beta1. They're refused for their version, whatever they ask, so that nothing is taken from them.
+// RegisterConversions registers the v1beta1 review types. Requests in that version are always rejected, so the
+// conversions copy nothing.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	return errors.Join(

@@ -7,29 +7,29 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 )
 
-// SubjectAccessReview asks whether somebody may do something.
+// SubjectAccessReview checks whether a user or group can perform an action.
 //
 // +pinnace:resource=subjectaccessreviews
 // +pinnace:scope=Cluster
 // +pinnace:review
 type SubjectAccessReview = authorizationv1.SubjectAccessReview
 
-// SelfSubjectAccessReview asks whether the one who asks may do something.
+// SelfSubjectAccessReview checks whether the authenticated user can perform an action.
 //
 // +pinnace:resource=selfsubjectaccessreviews
 // +pinnace:scope=Cluster
 // +pinnace:review
 type SelfSubjectAccessReview = authorizationv1.SelfSubjectAccessReview
 
-// LocalSubjectAccessReview asks whether somebody may do something in the namespace of the request, so that a role of that
-// namespace is enough to ask.
+// LocalSubjectAccessReview is a SubjectAccessReview limited to one namespace, so a Role can grant permission to create
+// it.
 //
 // +pinnace:resource=localsubjectaccessreviews
 // +pinnace:scope=Namespaced
 // +pinnace:review
 type LocalSubjectAccessReview = authorizationv1.LocalSubjectAccessReview
 
-// SelfSubjectRulesReview asks for all that the one who asks may do in a namespace.
+// SelfSubjectRulesReview lists the authenticated user's permissions in a namespace.
 //
 // +pinnace:resource=selfsubjectrulesreviews
 // +pinnace:scope=Cluster

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// ValidateSubjectAccessReview returns what is wrong with a question about anybody.
-// Rules: pkg/apis/authorization/validation of k8s.io/kubernetes.
+// ValidateSubjectAccessReview validates a SubjectAccessReview. It matches pkg/apis/authorization/validation in
+// k8s.io/kubernetes.
 func ValidateSubjectAccessReview(review *authorizationv1.SubjectAccessReview) field.ErrorList {
 	errs := validateSpec(&review.Spec)
 	if !isEmpty(review.ObjectMeta) {
@@ -23,7 +23,7 @@ func ValidateSubjectAccessReview(review *authorizationv1.SubjectAccessReview) fi
 	return errs
 }
 
-// ValidateSelfSubjectAccessReview returns what is wrong with a question about the one who asks.
+// ValidateSelfSubjectAccessReview validates a SelfSubjectAccessReview.
 func ValidateSelfSubjectAccessReview(review *authorizationv1.SelfSubjectAccessReview) field.ErrorList {
 	errs := validateAction(review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes, nil)
 	if !isEmpty(review.ObjectMeta) {
@@ -32,7 +32,7 @@ func ValidateSelfSubjectAccessReview(review *authorizationv1.SelfSubjectAccessRe
 	return errs
 }
 
-// ValidateLocalSubjectAccessReview returns what is wrong with a question about a namespace.
+// ValidateLocalSubjectAccessReview validates a LocalSubjectAccessReview.
 func ValidateLocalSubjectAccessReview(review *authorizationv1.LocalSubjectAccessReview) field.ErrorList {
 	errs := validateSpec(&review.Spec)
 	meta := review.ObjectMeta
@@ -49,7 +49,7 @@ func ValidateLocalSubjectAccessReview(review *authorizationv1.LocalSubjectAccess
 	return errs
 }
 
-// internal is a path as errors show it: kube-apiserver's internal type has no names for JSON.
+// internal mirrors kube-apiserver's internal type, which has no JSON tags, so that error messages print the same JSON.
 func internal(path *authorizationv1.NonResourceAttributes) any {
 	if path == nil {
 		return path
@@ -58,14 +58,14 @@ func internal(path *authorizationv1.NonResourceAttributes) any {
 }
 
 func isEmpty(meta metav1.ObjectMeta) bool {
-	// The endpoint has noted who sends it.
+	// The request handler sets managedFields.
 	meta.ManagedFields = nil
 	return apiequality.Semantic.DeepEqual(metav1.ObjectMeta{}, meta)
 }
 
-// mostErrors is how many there are when no further requirement of a selector is looked at. Each would take more memory than the requirement, and clients
-// aren't told of more.
-const mostErrors = 3000
+// maxErrors stops the validation of selector requirements. An error takes more memory than its requirement, and a
+// response includes no more than this many.
+const maxErrors = 3000
 
 func validateSpec(spec *authorizationv1.SubjectAccessReviewSpec) field.ErrorList {
 	var errs field.ErrorList
@@ -75,13 +75,14 @@ func validateSpec(spec *authorizationv1.SubjectAccessReviewSpec) field.ErrorList
 	return validateAction(spec.ResourceAttributes, spec.NonResourceAttributes, errs)
 }
 
-// validateAction validates what is asked about. The errors of the one who would do it have their place in the middle.
-func validateAction(resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes, who field.ErrorList) field.ErrorList {
+// validateAction validates the resource or non-resource attributes. subjectErrs are inserted where upstream's error
+// order has them.
+func validateAction(resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes, subjectErrs field.ErrorList) field.ErrorList {
 	var errs field.ErrorList
 	if (resource == nil) == (path == nil) {
 		errs = append(errs, field.Invalid(field.NewPath("spec"), internal(path), "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
 	}
-	errs = append(errs, who...)
+	errs = append(errs, subjectErrs...)
 	if resource == nil {
 		return errs
 	}
@@ -90,10 +91,10 @@ func validateAction(resource *authorizationv1.ResourceAttributes, path *authoriz
 		at := at.Child("fieldSelector")
 		errs = append(errs, validateForms(selector.RawSelector, len(selector.Requirements), at)...)
 		for i, requirement := range selector.Requirements {
-			if len(errs) >= mostErrors {
+			if len(errs) >= maxErrors {
 				break
 			}
-			// Clients may be newer, and know operators that this server doesn't.
+			// A newer client may use operators that this server does not know.
 			options := metav1validation.FieldSelectorValidationOptions{AllowUnknownOperatorInRequirement: true}
 			errs = append(errs, metav1validation.ValidateFieldSelectorRequirement(requirement, options, at.Child("requirements").Index(i))...)
 		}
@@ -102,7 +103,7 @@ func validateAction(resource *authorizationv1.ResourceAttributes, path *authoriz
 		at := at.Child("labelSelector")
 		errs = append(errs, validateForms(selector.RawSelector, len(selector.Requirements), at)...)
 		for i, requirement := range selector.Requirements {
-			if len(errs) >= mostErrors {
+			if len(errs) >= maxErrors {
 				break
 			}
 			options := metav1validation.LabelSelectorValidationOptions{AllowUnknownOperatorInRequirement: true}
@@ -112,7 +113,7 @@ func validateAction(resource *authorizationv1.ResourceAttributes, path *authoriz
 	return errs
 }
 
-// validateForms returns an error unless a selector is given in exactly one of its two forms.
+// validateForms requires exactly one of rawSelector and requirements.
 func validateForms(raw string, requirements int, at *field.Path) field.ErrorList {
 	switch {
 	case raw != "" && requirements > 0:

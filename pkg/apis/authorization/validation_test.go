@@ -18,7 +18,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/authorization"
 )
 
-// texts are errors as clients see them.
 func texts(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {
@@ -27,7 +26,7 @@ func texts(errs field.ErrorList) []string {
 	return out
 }
 
-func TestValidationIsUpstreams(t *testing.T) {
+func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	refused := 0
 	for seed := range int64(3000) {
@@ -75,6 +74,6 @@ func TestValidationIsUpstreams(t *testing.T) {
 		}
 	}
 	if refused == 0 || refused == 3000 {
-		t.Errorf("%d of 3000 were refused", refused)
+		t.Errorf("%d of 3000 reviews were rejected, want a mix of accepted and rejected", refused)
 	}
 }

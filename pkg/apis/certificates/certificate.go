@@ -13,9 +13,9 @@ import (
 // certificateBlockType is the label of RFC 7468, section 5.
 const certificateBlockType = "CERTIFICATE"
 
-// checkCertificate returns why data can't be the status.certificate of a CertificateSigningRequest, nil if it can.
-// Empty data is a certificate not issued yet. Otherwise there is at least one PEM block; each is labelled CERTIFICATE,
-// has no headers and holds DER certificates (RFC 5280, section 4). Text around the blocks is free (RFC 7468, section 5.2).
+// checkCertificate validates status.certificate. It is either empty or has at least one PEM block. Each block must
+// have the label CERTIFICATE, no headers, and DER certificates as its content. Text around the blocks is allowed (RFC
+// 7468, section 5.2).
 func checkCertificate(data []byte) error {
 	if len(data) == 0 {
 		return nil

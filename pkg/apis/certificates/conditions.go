@@ -16,11 +16,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// exclusionOrigin marks the hand-written refusal of Approved beside Denied. The declarative rule of the same origin
-// replaces it in answers; see RegisterValidations.
+// exclusionOrigin tags the hand-written error for a CSR that is both Approved and Denied. The declarative error with
+// the same origin replaces it in responses; see RegisterValidations.
 const exclusionOrigin = "zeroOrOneOf"
 
-// validateConditions returns, condition by condition, what is wrong with each of them and with it after the earlier ones.
+// validateConditions validates each condition, and checks it against the earlier ones for duplicates and conflicts.
 func validateConditions(conditions []certificatesv1.CertificateSigningRequestCondition, tolerated tolerances, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	seen := sets.New[certificatesv1.RequestConditionType]()
@@ -42,14 +42,13 @@ func validateConditions(conditions []certificatesv1.CertificateSigningRequestCon
 	return errs
 }
 
-// validateConditionStatus returns what is wrong with the status of one condition. A verdict has no other status than
-// True: it is there or it is not.
+// validateConditionStatus validates a condition's status. Approved, Denied and Failed allow only True.
 func validateConditionStatus(condition certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
 	if condition.Status == "" {
 		return field.ErrorList{field.Required(path, "")}
 	}
 	allowed := []corev1.ConditionStatus{corev1.ConditionFalse, corev1.ConditionTrue, corev1.ConditionUnknown}
-	if slices.Contains(verdicts(), condition.Type) {
+	if slices.Contains(permanentTypes(), condition.Type) {
 		allowed = []corev1.ConditionStatus{corev1.ConditionTrue}
 	}
 	if !slices.Contains(allowed, condition.Status) {
@@ -58,8 +57,8 @@ func validateConditionStatus(condition certificatesv1.CertificateSigningRequestC
 	return nil
 }
 
-// verdicts returns the condition types that stay once they are there.
-func verdicts() []certificatesv1.RequestConditionType {
+// permanentTypes returns the condition types that cannot be removed.
+func permanentTypes() []certificatesv1.RequestConditionType {
 	return append(approvals(), certificatesv1.CertificateFailed)
 }
 
@@ -68,7 +67,7 @@ func approvals() []certificatesv1.RequestConditionType {
 	return []certificatesv1.RequestConditionType{certificatesv1.CertificateApproved, certificatesv1.CertificateDenied}
 }
 
-// exclusive returns the condition type that can't stand beside the given one, false if any can.
+// exclusive returns the condition type that is mutually exclusive with the given one, if there is one.
 func exclusive(conditionType certificatesv1.RequestConditionType) (certificatesv1.RequestConditionType, bool) {
 	switch conditionType {
 	case certificatesv1.CertificateApproved:
@@ -79,28 +78,29 @@ func exclusive(conditionType certificatesv1.RequestConditionType) (certificatesv
 	return "", false
 }
 
-// validateVerdictsKept refuses to drop a verdict.
-func validateVerdictsKept(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
+// validatePermanentKept forbids removing an Approved, Denied or Failed condition.
+func validatePermanentKept(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	for _, verdict := range verdicts() {
-		if len(conditionsOfType(newConditions, verdict)) < len(conditionsOfType(oldConditions, verdict)) {
-			errs = append(errs, field.Forbidden(path, fmt.Sprintf("updates may not remove a condition of type %q", verdict)))
+	for _, conditionType := range permanentTypes() {
+		if len(conditionsOfType(newConditions, conditionType)) < len(conditionsOfType(oldConditions, conditionType)) {
+			errs = append(errs, field.Forbidden(path, fmt.Sprintf("updates may not remove a condition of type %q", conditionType)))
 		}
 	}
 	return errs
 }
 
-// validateApprovalsKept refuses to add or change an approval. Dropping one is refused by validateVerdictsKept.
+// validateApprovalsKept forbids adding or changing an Approved or Denied condition. validatePermanentKept covers
+// removal.
 func validateApprovalsKept(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for _, approval := range approvals() {
-		was, is := conditionsOfType(oldConditions, approval), conditionsOfType(newConditions, approval)
+		before, after := conditionsOfType(oldConditions, approval), conditionsOfType(newConditions, approval)
 		switch {
-		case len(is) < len(was):
-		case len(is) > len(was):
+		case len(after) < len(before):
+		case len(after) > len(before):
 			errs = append(errs, field.Forbidden(path, fmt.Sprintf("updates may not add a condition of type %q", approval)))
-		case !equality.Semantic.DeepEqual(was, is):
-			changes := diff.Diff(untagged(was), untagged(is))
+		case !equality.Semantic.DeepEqual(before, after):
+			changes := diff.Diff(untagged(before), untagged(after))
 			errs = append(errs, field.Forbidden(path, fmt.Sprintf("updates may not modify a condition of type %q\n%v", approval, changes)))
 		}
 	}
@@ -131,8 +131,8 @@ func hasDuplicateConditionType(conditions []certificatesv1.CertificateSigningReq
 	return seen.Len() < len(conditions)
 }
 
-// untaggedCondition is a condition without JSON names. kube-apiserver compares conditions of its internal type, which
-// has none, so the differences that a client reads are between fields named as in Go, empty ones included.
+// untaggedCondition mirrors kube-apiserver's internal type, which has no JSON tags. The diff in an error message
+// therefore uses Go field names and includes empty fields, as upstream's does.
 type untaggedCondition struct {
 	Type               certificatesv1.RequestConditionType
 	Status             corev1.ConditionStatus

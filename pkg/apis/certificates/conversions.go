@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// RegisterConversions adds v1beta1, under the name that the group is served as.
+// RegisterConversions registers v1beta1 under the served group name.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	if err := oldversion.Register(scheme, old, fromV1beta1); err != nil {
@@ -27,10 +27,10 @@ func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	return nil
 }
 
-// fromV1beta1 makes a request of v1 of one that was written as v1beta1. That version has defaults where v1 has none: the
-// usages of a TLS key, a signer, and True for conditions.
+// fromV1beta1 converts a v1beta1 CSR to v1. Unlike v1, v1beta1 has defaults for spec.usages, spec.signerName and the
+// status of a condition.
 //
-// Rule: defaults.go in pkg/apis/certificates/v1beta1 of k8s.io/kubernetes, and the conversions there.
+// It matches the defaults and conversions of pkg/apis/certificates/v1beta1 in k8s.io/kubernetes.
 func fromV1beta1(old *certificatesv1beta1.CertificateSigningRequest, csr *certificatesv1.CertificateSigningRequest) {
 	csr.ObjectMeta = old.ObjectMeta
 	csr.Spec = certificatesv1.CertificateSigningRequestSpec{
@@ -77,8 +77,8 @@ func conditionFromV1beta1(old certificatesv1beta1.CertificateSigningRequestCondi
 	}
 }
 
-// guessedSigner returns whom a request was meant for that names no signer, as those before Kubernetes 1.18 didn't: one
-// of those for kubelets where the request is what a kubelet asks for.
+// guessedSigner returns the default signerName of v1beta1, for clients older than Kubernetes 1.18: a kubelet signer if
+// the CSR looks like a kubelet's, and otherwise kubernetes.io/legacy-unknown.
 func guessedSigner(spec *certificatesv1.CertificateSigningRequestSpec) string {
 	request, err := ParseRequest(spec.Request)
 	if err != nil ||
@@ -87,7 +87,7 @@ func guessedSigner(spec *certificatesv1.CertificateSigningRequestSpec) string {
 		len(request.EmailAddresses)+len(request.URIs) > 0 {
 		return certificatesv1beta1.LegacyUnknownSignerName
 	}
-	usages := sets.New(spec.Usages...).Delete(certificatesv1.UsageKeyEncipherment) // RSA keys may have it
+	usages := sets.New(spec.Usages...).Delete(certificatesv1.UsageKeyEncipherment) // optional, for RSA keys
 	named := len(request.DNSNames)+len(request.IPAddresses) > 0
 	switch {
 	case !named && usages.Equal(sets.New(certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth)):

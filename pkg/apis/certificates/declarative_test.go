@@ -31,23 +31,23 @@ func TestRegisterValidations(t *testing.T) {
 		validate func(ctx context.Context) field.ErrorList
 		want     []string
 	}{
-		"both approvals on creation": {
+		"Approved and Denied on create": {
 			validate: func(ctx context.Context) field.ErrorList { return scheme.Validate(ctx, nil, both) },
 			want:     atMostOne,
 		},
-		"both approvals through /approval": {
+		"Approved and Denied through /approval": {
 			validate: func(ctx context.Context) field.ErrorList {
 				return scheme.ValidateUpdate(ctx, nil, both, gen.CSR("robot"), "approval")
 			},
 			want: atMostOne,
 		},
-		"the other approval through /status": {
+		"Approved added to Denied through /status": {
 			validate: func(ctx context.Context) field.ErrorList {
 				return scheme.ValidateUpdate(ctx, nil, both, gen.CSR("robot", gen.Denied()), "status")
 			},
 			want: atMostOne,
 		},
-		"both approvals are stored already": {
+		"Approved and Denied are already stored": {
 			validate: func(ctx context.Context) field.ErrorList {
 				return scheme.ValidateUpdate(ctx, nil, gen.CSR("robot", gen.Approved(), gen.Denied(), gen.Failed()), both, "status")
 			},
@@ -57,13 +57,13 @@ func TestRegisterValidations(t *testing.T) {
 				return scheme.ValidateUpdate(ctx, nil, gen.CSR("robot", gen.Approved()), gen.CSR("robot"), "approval")
 			},
 		},
-		"an endpoint that the kind does not have": {
+		"unknown subresource": {
 			validate: func(ctx context.Context) field.ErrorList { return scheme.Validate(ctx, nil, both, "scale") },
 			want:     []string{"<nil>: Internal error: no validation found for *v1.CertificateSigningRequest, subresource: /scale"},
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if d := cmp.Diff(tt.want, messages(tt.validate(t.Context()))); d != "" {
 				t.Errorf("errors (-want +got):\n%s", d)
@@ -71,15 +71,16 @@ func TestRegisterValidations(t *testing.T) {
 		})
 	}
 
-	// The rule is in force, and takes the place of the hand-written one: same type, field and origin.
-	declared := scheme.Validate(t.Context(), nil, both)
+	// The declarative rule is enforced, and its error replaces the hand-written one with the same type, field and
+	// origin.
+	declarative := scheme.Validate(t.Context(), nil, both)
 	written := certificates.Validation{}.Create(both)
-	if left := validate.FilterCoveredHandwrittenErrors(t.Context(), written, declared, true); len(written) != 1 || len(left) != 0 {
-		t.Errorf("%d hand-written errors, %d of them left beside the declared one; want 1 and 0", len(written), len(left))
+	if left := validate.FilterCoveredHandwrittenErrors(t.Context(), written, declarative, true); len(written) != 1 || len(left) != 0 {
+		t.Errorf("got %d hand-written errors, and %d after filtering; want 1 and 0", len(written), len(left))
 	}
 }
 
-// schemeWithRules returns a scheme with the hub type and our declared rules.
+// schemeWithRules returns a scheme with the v1 types and their declarative validation.
 func schemeWithRules(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	scheme := runtime.NewScheme()

@@ -24,32 +24,32 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
-// validators are the two validations of one endpoint.
+// validators holds Pinnace's and upstream's validation for one endpoint.
 type validators struct {
 	ours   func(newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList
 	theirs func(newCSR, oldCSR *upstream.CertificateSigningRequest) field.ErrorList
-	// subresources is the endpoint as the declared rules are asked for it.
+	// subresources identifies the endpoint for declarative validation.
 	subresources []string
 }
 
 func validatorsOf(e endpoint) validators {
-	remembering := certificates.NewValidation()
+	validation := certificates.NewValidation()
 	switch e {
 	case statusEndpoint:
 		return validators{
-			ours:         remembering.StatusUpdate,
+			ours:         validation.StatusUpdate,
 			theirs:       upstreamvalidation.ValidateCertificateSigningRequestStatusUpdate,
 			subresources: []string{"status"},
 		}
 	case approvalEndpoint:
 		return validators{
-			ours:         remembering.ApprovalUpdate,
+			ours:         validation.ApprovalUpdate,
 			theirs:       upstreamvalidation.ValidateCertificateSigningRequestApprovalUpdate,
 			subresources: []string{"approval"},
 		}
 	default:
 		return validators{
-			ours:   remembering.Update,
+			ours:   validation.Update,
 			theirs: upstreamvalidation.ValidateCertificateSigningRequestUpdate,
 		}
 	}
@@ -58,23 +58,23 @@ func validatorsOf(e endpoint) validators {
 func TestCreationIsValidatedAsUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := schemeWithRules(t)
-	seen, remembering := newSightings(), certificates.NewValidation()
-	random := rand.New(rand.NewPCG(1, 1)) // a fixed seed: every run sees the same objects
+	seen, validation := newSeenErrors(), certificates.NewValidation()
+	random := rand.New(rand.NewPCG(1, 1))
 
 	for i := range 1200 {
 		csr := gen.RandomCSR(random)
 		theirs := upstreamvalidation.ValidateCertificateSigningRequestCreate(internal(t, csr))
-		ours := remembering.Create(csr.DeepCopy())
+		ours := validation.Create(csr.DeepCopy())
 		seen.add(theirs)
-		theirsDeclared := legacyscheme.Scheme.Validate(t.Context(), nil, csr.DeepCopy())
-		oursDeclared := scheme.Validate(t.Context(), nil, csr.DeepCopy())
-		seen.add(theirsDeclared)
+		theirsDeclarative := legacyscheme.Scheme.Validate(t.Context(), nil, csr.DeepCopy())
+		oursDeclarative := scheme.Validate(t.Context(), nil, csr.DeepCopy())
+		seen.add(theirsDeclarative)
 
-		if d := cmp.Diff(visible(theirs), visible(ours)); d != "" {
+		if d := cmp.Diff(describe(theirs), describe(ours)); d != "" {
 			t.Fatalf("object %d (-upstream +ours):\n%s", i, d)
 		}
-		if d := cmp.Diff(visible(theirsDeclared), visible(oursDeclared)); d != "" {
-			t.Fatalf("declared rules on object %d (-upstream +ours):\n%s", i, d)
+		if d := cmp.Diff(describe(theirsDeclarative), describe(oursDeclarative)); d != "" {
+			t.Fatalf("declarative validation of object %d (-upstream +ours):\n%s", i, d)
 		}
 	}
 	seen.require(t,
@@ -96,8 +96,8 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 		t.Run(string(through), func(t *testing.T) {
 			t.Parallel()
 			validators := validatorsOf(through)
-			seen := newSightings()
-			random := rand.New(rand.NewPCG(2, uint64(seed))) // a fixed seed: every run sees the same objects
+			seen := newSeenErrors()
+			random := rand.New(rand.NewPCG(2, uint64(seed)))
 
 			for i := range 1200 {
 				oldCSR := gen.RandomCSR(random)
@@ -105,15 +105,15 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 				theirs := validators.theirs(internal(t, newCSR), internal(t, oldCSR))
 				ours := validators.ours(newCSR.DeepCopy(), oldCSR.DeepCopy())
 				seen.add(theirs)
-				theirsDeclared := legacyscheme.Scheme.ValidateUpdate(t.Context(), nil, newCSR.DeepCopy(), oldCSR.DeepCopy(), validators.subresources...)
-				oursDeclared := scheme.ValidateUpdate(t.Context(), nil, newCSR.DeepCopy(), oldCSR.DeepCopy(), validators.subresources...)
-				seen.add(theirsDeclared)
+				theirsDeclarative := legacyscheme.Scheme.ValidateUpdate(t.Context(), nil, newCSR.DeepCopy(), oldCSR.DeepCopy(), validators.subresources...)
+				oursDeclarative := scheme.ValidateUpdate(t.Context(), nil, newCSR.DeepCopy(), oldCSR.DeepCopy(), validators.subresources...)
+				seen.add(theirsDeclarative)
 
-				if d := cmp.Diff(visible(theirs), visible(ours)); d != "" {
+				if d := cmp.Diff(describe(theirs), describe(ours)); d != "" {
 					t.Fatalf("update %d (-upstream +ours):\n%s", i, d)
 				}
-				if d := cmp.Diff(visible(theirsDeclared), visible(oursDeclared)); d != "" {
-					t.Fatalf("declared rules on update %d (-upstream +ours):\n%s", i, d)
+				if d := cmp.Diff(describe(theirsDeclarative), describe(oursDeclarative)); d != "" {
+					t.Fatalf("declarative validation of update %d (-upstream +ours):\n%s", i, d)
 				}
 			}
 
@@ -133,13 +133,13 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 	}
 }
 
-// In this mode, which upstream keeps for tests, all declared rules are in force, the alpha ones on metadata too.
-func TestDeclaredRulesInForceAreUpstreams(t *testing.T) {
+// This test-only upstream mode enforces all declarative rules, including the alpha rules for metadata.
+func TestEnforcedDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := schemeWithRules(t)
 	ctx := validate.WithAllDeclarativeEnforcedForTest(t.Context())
 	filtered := func(s *runtime.Scheme, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) []string {
-		return visible(validate.FilterEnforcedDeclarativeErrors(ctx, s.ValidateUpdate(ctx, nil, newCSR, oldCSR, "status"), true))
+		return describe(validate.FilterEnforcedDeclarativeErrors(ctx, s.ValidateUpdate(ctx, nil, newCSR, oldCSR, "status"), true))
 	}
 	random := rand.New(rand.NewPCG(3, 1))
 	for i := range 300 {
@@ -152,7 +152,7 @@ func TestDeclaredRulesInForceAreUpstreams(t *testing.T) {
 	}
 }
 
-// internal returns csr as kube-apiserver holds it.
+// internal converts an object to kube-apiserver's internal type.
 func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upstream.CertificateSigningRequest {
 	t.Helper()
 	converted := &upstream.CertificateSigningRequest{}
@@ -162,9 +162,9 @@ func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upst
 	return converted
 }
 
-// visible returns all of errors that reaches a client or decides what does: the text, and the marks by which
-// hand-written and declared errors are merged. encoding/asn1 writes addresses into some texts, which differ each time.
-func visible(errs field.ErrorList) []string {
+// describe formats errors with the flags that control how hand-written and declarative errors are merged. It masks the
+// memory addresses that encoding/asn1 puts in some messages.
+func describe(errs field.ErrorList) []string {
 	address := regexp.MustCompile(`0x[0-9a-f]{6,}`)
 	var shown []string
 	for _, err := range errs {
@@ -174,18 +174,18 @@ func visible(errs field.ErrorList) []string {
 	return shown
 }
 
-// sightings remember which errors upstream gave, so that a comparison that never meets a rule fails.
-type sightings struct{ texts map[string]bool }
+// seenErrors records upstream's errors, so that a test can check that its random input triggers every rule.
+type seenErrors struct{ texts map[string]bool }
 
-func newSightings() sightings { return sightings{texts: map[string]bool{}} }
+func newSeenErrors() seenErrors { return seenErrors{texts: map[string]bool{}} }
 
-func (s sightings) add(errs field.ErrorList) {
+func (s seenErrors) add(errs field.ErrorList) {
 	for _, err := range errs {
 		s.texts[err.Error()] = true
 	}
 }
 
-func (s sightings) require(t *testing.T, fragments ...string) {
+func (s seenErrors) require(t *testing.T, fragments ...string) {
 	t.Helper()
 next:
 	for _, fragment := range fragments {
@@ -194,6 +194,6 @@ next:
 				continue next
 			}
 		}
-		t.Errorf("no object brought about %q: the comparison says nothing about it", fragment)
+		t.Errorf("no random input made upstream return %q", fragment)
 	}
 }

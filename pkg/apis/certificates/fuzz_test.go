@@ -42,8 +42,8 @@ func FuzzRequest(f *testing.F) {
 				Request: request, SignerName: "example.com/robot", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth},
 			},
 		}
-		want := visible(upstreamvalidation.ValidateCertificateSigningRequestCreate(internal(t, csr)))
-		if diff := cmp.Diff(want, visible(certificates.Validation{}.Create(csr))); diff != "" {
+		want := describe(upstreamvalidation.ValidateCertificateSigningRequestCreate(internal(t, csr)))
+		if diff := cmp.Diff(want, describe(certificates.Validation{}.Create(csr))); diff != "" {
 			t.Errorf("(-kube-apiserver +ours):\n%s", diff)
 		}
 	})
@@ -59,8 +59,8 @@ func FuzzCertificate(f *testing.F) {
 		}
 		after := before.DeepCopy()
 		after.Status.Certificate = certificate
-		want := visible(upstreamvalidation.ValidateCertificateSigningRequestStatusUpdate(internal(t, after), internal(t, before)))
-		if diff := cmp.Diff(want, visible(certificates.Validation{}.StatusUpdate(after, before))); diff != "" {
+		want := describe(upstreamvalidation.ValidateCertificateSigningRequestStatusUpdate(internal(t, after), internal(t, before)))
+		if diff := cmp.Diff(want, describe(certificates.Validation{}.StatusUpdate(after, before))); diff != "" {
 			t.Errorf("(-kube-apiserver +ours):\n%s", diff)
 		}
 	})

@@ -18,13 +18,13 @@ import (
 // refuses it.
 const requestBlockType = "CERTIFICATE REQUEST"
 
-// mostBits is how long an RSA key may be. openssl takes no longer ones either, and the time to check a signature grows with the square: a key that
-// fits into a request would take hours, and nothing could stop that. kube-apiserver has no limit.
-const mostBits = 16384
+// maxRSABits limits the size of RSA keys, as OpenSSL does. Verifying a signature takes quadratic time and cannot be
+// canceled, so the largest key that fits in a request would take hours. kube-apiserver has no such limit.
+const maxRSABits = 16384
 
-// ParseRequest returns the PKCS#10 request (RFC 2986) in the first PEM block of data, which is what spec.request of a
-// CertificateSigningRequest holds. Text around the block, its headers and further blocks are ignored. The signature
-// is not checked. Error texts are part of the API: they reach clients as the detail of spec.request.
+// ParseRequest parses the PKCS #10 request (RFC 2986) in the first PEM block of data, such as a CSR's spec.request. It
+// ignores surrounding text, PEM headers and further blocks, and does not verify the signature. Its error messages are
+// part of the API, because validation returns them to clients.
 func ParseRequest(data []byte) (*x509.CertificateRequest, error) {
 	block, _ := pem.Decode(data)
 	if block == nil || block.Type != requestBlockType {
@@ -34,13 +34,13 @@ func ParseRequest(data []byte) (*x509.CertificateRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	if key, ok := request.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() > mostBits {
-		return nil, fmt.Errorf("an RSA key can have at most %d bits, and this one has %d", mostBits, key.N.BitLen())
+	if key, ok := request.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() > maxRSABits {
+		return nil, fmt.Errorf("an RSA key can have at most %d bits, and this one has %d", maxRSABits, key.N.BitLen())
 	}
 	return request, nil
 }
 
-// checkRequest returns why data is not a request that its own key has signed, nil if it is.
+// checkRequest parses a PKCS #10 request, verifies its signature, and caches a success.
 func (v Validation) checkRequest(data []byte) error {
 	request, err := ParseRequest(data)
 	if err != nil {
@@ -49,16 +49,16 @@ func (v Validation) checkRequest(data []byte) error {
 	if err := csrsignature.Check(request); err != nil {
 		return err
 	}
-	if v.signed != nil {
-		v.signed.Add(sha256.Sum256(data), nil)
+	if v.verified != nil {
+		v.verified.Add(sha256.Sum256(data), nil)
 	}
 	return nil
 }
 
-// checkRequestAgain does the same unless it's known that it is one.
-func (v Validation) checkRequestAgain(data []byte) error {
-	if v.signed != nil {
-		if _, ok := v.signed.Get(sha256.Sum256(data)); ok {
+// checkRequestCached is like checkRequest, but skips a request that was already verified.
+func (v Validation) checkRequestCached(data []byte) error {
+	if v.verified != nil {
+		if _, ok := v.verified.Get(sha256.Sum256(data)); ok {
 			return nil
 		}
 	}

@@ -64,7 +64,7 @@ func TestValidateRequestEncoding(t *testing.T) {
 		"one PEM block":                      {request: valid},
 		"two spaces at the end of each line": {request: bytes.ReplaceAll(valid, []byte("\n"), []byte("  \n"))},
 		"two spaces before each line":        {request: indent(valid), want: wrongBlock},
-		"lines end as in Windows":            {request: bytes.ReplaceAll(valid, []byte("\n"), []byte("\r\n"))},
+		"CRLF line endings":                  {request: bytes.ReplaceAll(valid, []byte("\n"), []byte("\r\n"))},
 		"no newline at the end":              {request: bytes.TrimSuffix(valid, []byte("\n"))},
 		"text after the block":               {request: slices.Concat(valid, []byte("text\n"))},
 		"text of openssl before the block":   {request: testdata(t, "p256-text.csr")},
@@ -77,10 +77,10 @@ func TestValidateRequestEncoding(t *testing.T) {
 			request: slices.Concat(pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: []byte("key")}), valid),
 			want:    wrongBlock,
 		},
-		"bare DER":             {request: der, want: wrongBlock},
-		"nothing":              {request: nil, want: wrongBlock},
-		"a certificate":        {request: gen.RobotCertificate(), want: wrongBlock},
-		"the label of keytool": {request: testdata(t, "p256-newhdr.csr"), want: wrongBlock},
+		"bare DER":                          {request: der, want: wrongBlock},
+		"nothing":                           {request: nil, want: wrongBlock},
+		"a certificate":                     {request: gen.RobotCertificate(), want: wrongBlock},
+		"the PEM label that keytool writes": {request: testdata(t, "p256-newhdr.csr"), want: wrongBlock},
 		"the last byte of the signature is flipped": {
 			request: flipLastByte(valid), want: "x509: ECDSA verification failure",
 		},
@@ -91,8 +91,8 @@ func TestValidateRequestEncoding(t *testing.T) {
 			request: encode(der[:len(der)-10]), want: "asn1: syntax error: data truncated",
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			checkRequestDetail(t, tt.request, tt.want)
 		})
@@ -127,24 +127,24 @@ func TestValidateRequestKeys(t *testing.T) {
 			request: testdata(t, "rsa512.csr"),
 			want:    "crypto/rsa: 512-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)",
 		},
-		"RSA 16384":                    {request: unsigned(t, 16384), want: "crypto/rsa: verification error"},
-		"RSA with more bits than that": {request: unsigned(t, 16385), want: "an RSA key can have at most 16384 bits, and this one has 16385"},
-		"RSA that would take an hour":  {request: unsigned(t, 4<<20), want: "an RSA key can have at most 16384 bits, and this one has 4194304"},
-		"secp256k1":                    {request: testdata(t, "secp256k1.csr"), want: "x509: unsupported elliptic curve"},
+		"RSA 16384": {request: unsigned(t, 16384), want: "crypto/rsa: verification error"},
+		"RSA 16385": {request: unsigned(t, 16385), want: "an RSA key can have at most 16384 bits, and this one has 16385"},
+		"RSA key that would take an hour to verify": {request: unsigned(t, 4<<20), want: "an RSA key can have at most 16384 bits, and this one has 4194304"},
+		"secp256k1": {request: testdata(t, "secp256k1.csr"), want: "x509: unsupported elliptic curve"},
 		"Ed448": {
 			request: testdata(t, "ed448.csr"),
 			want:    "x509: cannot verify signature: algorithm unimplemented",
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			checkRequestDetail(t, tt.request, tt.want)
 		})
 	}
 }
 
-// checkRequestDetail validates a CertificateSigningRequest around request and compares the whole answer.
+// checkRequestDetail validates a CSR with the given spec.request on create and update, and checks the error's detail.
 func checkRequestDetail(t *testing.T, request []byte, detail string) {
 	t.Helper()
 	var want []string
@@ -157,9 +157,9 @@ func checkRequestDetail(t *testing.T, request []byte, detail string) {
 	}
 	csr := gen.CSR("robot", gen.WithRequest(request))
 
-	remembering := certificates.NewValidation()
+	validation := certificates.NewValidation()
 	old := stored(csr)
-	for when, errs := range map[string]field.ErrorList{"new": remembering.Create(csr), "changed": remembering.Update(old, old), "changed again": remembering.Update(old, old)} {
+	for when, errs := range map[string]field.ErrorList{"new": validation.Create(csr), "changed": validation.Update(old, old), "changed again": validation.Update(old, old)} {
 		if d := cmp.Diff(want, messages(errs)); d != "" {
 			t.Errorf("%s: errors (-want +got):\n%s", when, d)
 		}
@@ -169,7 +169,7 @@ func checkRequestDetail(t *testing.T, request []byte, detail string) {
 	}
 }
 
-// Who approves a request, and who signs it, changes an object whose signature is known to be right.
+// Approving and signing update a CSR whose signature was already verified.
 func TestASignatureIsCheckedOnce(t *testing.T) {
 	csr := stored(gen.CSR("robot"))
 	allocations := func(v certificates.Validation) float64 {
@@ -180,7 +180,7 @@ func TestASignatureIsCheckedOnce(t *testing.T) {
 		})
 	}
 	if each, later := allocations(certificates.Validation{}), allocations(certificates.NewValidation()); later > each*2/3 {
-		t.Errorf("an update allocates %v times, and %v times when the signature has to be checked", later, each)
+		t.Errorf("got %v allocations per update with the cache and %v without, want at least a third fewer", later, each)
 	}
 }
 
@@ -234,7 +234,8 @@ func sign(t *testing.T, key crypto.Signer) []byte {
 	return encode(der)
 }
 
-// unsigned returns a request with an RSA key of a length, which takes too long to make, and zeros for a signature.
+// unsigned returns a request with a fake RSA key of the given size and an all-zero signature. Generating a real key
+// would take too long.
 func unsigned(t *testing.T, bits int) []byte {
 	t.Helper()
 	modulus := new(big.Int).Lsh(big.NewInt(1), uint(bits-1))
@@ -281,7 +282,7 @@ func encode(der []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 }
 
-// flipLastByte returns the request with another last byte of the signature.
+// flipLastByte corrupts the request's signature.
 func flipLastByte(request []byte) []byte {
 	der := decode(request)
 	der[len(der)-1] ^= 0xff

@@ -7,12 +7,11 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 )
 
-// CertificateSigningRequest asks a signer for an X.509 certificate. What is asked is in spec and does not change
-// after creation: who asks is taken from the request, never from the body. The answer is in status and has two
-// ways in, so that two parties can be told apart: an approver writes conditions through /approval, a signer
-// writes the certificate through /status.
+// CertificateSigningRequest requests an X.509 certificate from a signer. Its spec is immutable, and the server fills
+// in the requestor from the authenticated user. Two subresources write the status, so that they can be authorized
+// separately: approvers set conditions through /approval, and signers set the certificate through /status.
 //
-// Upstream serves no table at /approval, so a client that asks for one is answered with the object; so do we.
+// As upstream, /approval does not serve tables and returns the object instead.
 //
 // +pinnace:resource=certificatesigningrequests
 // +pinnace:scope=Cluster

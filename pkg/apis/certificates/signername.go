@@ -11,21 +11,22 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// LegacyUnknownSignerName is the signer of requests that named none under certificates.k8s.io/v1beta1. v1 refuses it
-// in new requests and tolerates it in stored ones.
+// LegacyUnknownSignerName is the default signer of certificates.k8s.io/v1beta1. v1 rejects it in new CSRs and
+// tolerates it in stored ones.
 const LegacyUnknownSignerName = "kubernetes.io/legacy-unknown"
 
 const (
 	maxSignerDomainLength = validation.DNS1123SubdomainMaxLength
-	// A signer's path leaves room for "<namespace>.<name>": a label, a dot, a subdomain.
+	// The path is long enough for "<namespace>.<name>".
 	maxSignerPathLength = validation.DNS1123LabelMaxLength + 1 + validation.DNS1123SubdomainMaxLength
 	maxSignerNameLength = maxSignerDomainLength + 1 + maxSignerPathLength
 )
 
-// ValidateSignerName returns what is wrong with the name of a signer, which has the form "domain/path". The domain is
-// two or more DNS labels (RFC 1123), at most 253 bytes; the path is DNS subdomains separated by dots; the whole is at
-// most 571 bytes. Of a domain or a path only the first wrong label is reported.
-// Rule: ValidateSignerName in pkg/apis/core/validation/names.go of k8s.io/kubernetes.
+// ValidateSignerName validates a name of the form "domain/path", of at most 571 bytes. The domain has two or more DNS
+// labels (RFC 1123) and at most 253 bytes. The path consists of dot-separated DNS subdomains. Only the first invalid
+// label of each part is reported.
+//
+// It matches ValidateSignerName in pkg/apis/core/validation/names.go of k8s.io/kubernetes.
 func ValidateSignerName(name string, path *field.Path) field.ErrorList {
 	if name == "" {
 		return field.ErrorList{field.Required(path, "")}
@@ -55,8 +56,8 @@ func validateSignerDomain(domain string, path *field.Path) field.ErrorList {
 	return errs
 }
 
-// firstBadLabel returns what check says against the first dot-separated label of segment that it refuses. Messages
-// about further labels could not be told from it: they carry the same field and value.
+// firstBadLabel returns the errors of check for the first invalid dot-separated label of segment. Errors for later
+// labels would have the same field and value.
 func firstBadLabel(segment string, check func(string) []string, path *field.Path) field.ErrorList {
 	for label := range strings.SplitSeq(segment, ".") {
 		problems := check(label)

@@ -31,14 +31,14 @@ func TestValidateSignerName(t *testing.T) {
 		name string
 		want []string
 	}{
-		"an empty name is missing": {
+		"empty name": {
 			name: "", want: []string{`spec.signerName: Required value`},
 		},
 		"domain and path are enough":                   {name: "example.com/robot"},
-		"a signer of Kubernetes that nobody runs":      {name: "kubernetes.io/nonexistent"},
+		"unknown kubernetes.io signer":                 {name: "kubernetes.io/nonexistent"},
 		"the path may have labels":                     {name: "example.com/ns.name"},
 		"the legacy signer has a well-formed name":     {name: certificates.LegacyUnknownSignerName},
-		"571 bytes are the most":                       {name: longest},
+		"maximum length of 571 bytes":                  {name: longest},
 		"a domain of 253 bytes":                        {name: strings.Repeat("a.", 126) + "a/x"},
 		"digits and dashes inside are good in a label": {name: "1-0.example.com/0-1"},
 		"no slash": {
@@ -73,14 +73,14 @@ func TestValidateSignerName(t *testing.T) {
 			name: "example.com/",
 			want: []string{`spec.signerName: Invalid value: "": validating label "": ` + subdomainRule},
 		},
-		"an empty domain is wrong twice": {
+		"an empty domain returns two errors": {
 			name: "/robot",
 			want: []string{
 				`spec.signerName: Invalid value: "": validating label "": ` + labelRule,
 				`spec.signerName: Invalid value: "": should be a domain with at least two segments separated by dots`,
 			},
 		},
-		"only the first wrong label of each side is told": {
+		"only the first invalid label of each part is reported": {
 			name: "A..B/C..D",
 			want: []string{
 				`spec.signerName: Invalid value: "A..B": validating label "A": ` + labelRule,
@@ -91,7 +91,7 @@ func TestValidateSignerName(t *testing.T) {
 			name: strings.Repeat("a", 64) + ".io/x",
 			want: []string{`spec.signerName: Invalid value: "` + strings.Repeat("a", 64) + `.io": validating label "` + strings.Repeat("a", 64) + `": must be no more than 63 characters`},
 		},
-		"everything that is wrong with one label is told": {
+		"all errors of one label are reported": {
 			name: strings.Repeat("A", 64) + ".io/x",
 			want: []string{
 				`spec.signerName: Invalid value: "` + strings.Repeat("A", 64) + `.io": validating label "` + strings.Repeat("A", 64) + `": must be no more than 63 characters`,
@@ -111,8 +111,8 @@ func TestValidateSignerName(t *testing.T) {
 			want: []string{`spec.signerName: Too long: may not be more than 571 bytes`},
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			path := field.NewPath("spec", "signerName")
 
@@ -122,13 +122,12 @@ func TestValidateSignerName(t *testing.T) {
 				t.Errorf("errors (-want +got):\n%s", d)
 			}
 			if d := cmp.Diff(upstreamcore.ValidateSignerName(path, tt.name), got); d != "" {
-				t.Errorf("kube-apiserver says otherwise (-upstream +ours):\n%s", d)
+				t.Errorf("errors (-upstream +ours):\n%s", d)
 			}
 		})
 	}
 }
 
-// messages returns errors as clients read them, nil for none.
 func messages(errs field.ErrorList) []string {
 	var texts []string
 	for _, err := range errs {

@@ -5,8 +5,8 @@ package certificates
 
 import certificatesv1 "k8s.io/api/certificates/v1"
 
-// tolerances are the faults that an update may carry on because the stored object has them: rules are younger than
-// some objects, and whoever edits a label did not make the fault. The zero value tolerates nothing.
+// tolerances lists the validation errors that an update may keep because the stored object already has them. An object
+// can predate a rule, and that must not block unrelated changes. The zero value tolerates nothing.
 type tolerances struct {
 	// legacySignerName allows "kubernetes.io/legacy-unknown".
 	legacySignerName bool
@@ -18,13 +18,13 @@ type tolerances struct {
 	emptyConditionType bool
 	// duplicateConditionTypes allows two conditions of one type.
 	duplicateConditionTypes bool
-	// bothApprovedAndDenied allows the two side by side.
+	// bothApprovedAndDenied allows a CSR to have both conditions.
 	bothApprovedAndDenied bool
 	// arbitraryCertificate allows anything in status.certificate.
 	arbitraryCertificate bool
 }
 
-// tolerancesFor returns what is tolerated in changes of oldCSR.
+// tolerancesFor returns the tolerances for an update of oldCSR.
 func tolerancesFor(oldCSR *certificatesv1.CertificateSigningRequest) tolerances {
 	conditions := oldCSR.Status.Conditions
 	return tolerances{

@@ -13,49 +13,50 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// minExpirationSeconds is the shortest validity that may be asked for, ten minutes (KEP-2784).
+// minExpirationSeconds is the minimum of spec.expirationSeconds (KEP-2784).
 const minExpirationSeconds = 600
 
-// Validation says what is wrong with requests. The zero value is ready; that of NewValidation checks a signature when an object is created, and not with each change.
-// Rules: pkg/apis/certificates/validation/validation.go of k8s.io/kubernetes, as applied to v1.
+// Validation validates CSRs. The zero value is usable, but verifies the signature of spec.request on every update;
+// NewValidation adds a cache. It matches pkg/apis/certificates/validation/validation.go in k8s.io/kubernetes for v1.
 type Validation struct {
-	// signed has the hashes of requests whose signature is right, if it isn't nil. Each change of an object is validated as a whole, and the
-	// signature takes most of that.
-	signed *lru.Cache
+	// verified caches the hashes of requests with a valid signature, and may be nil. Every update validates the whole
+	// object, and signature verification is most of that cost.
+	verified *lru.Cache
 }
 
-// rememberedRequests is for how many requests that is known, in 200 bytes each.
-const rememberedRequests = 10_000
+// verifiedCacheSize is the number of cached hashes. Each takes about 200 bytes.
+const verifiedCacheSize = 10_000
 
-// NewValidation returns a Validation for all changes of the same objects.
-func NewValidation() Validation { return Validation{lru.New(rememberedRequests)} }
+// NewValidation returns a Validation that caches verified signatures. Share it among all CSR endpoints.
+func NewValidation() Validation { return Validation{lru.New(verifiedCacheSize)} }
 
-// Create returns what is wrong with a request that is to be created: its metadata, spec and status, in this order.
+// Create validates a new CSR's metadata, spec and status, in that order.
 func (v Validation) Create(csr *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return validate(csr, tolerances{}, v.checkRequest)
 }
 
-// Update returns what is wrong with a change through the main endpoint, which may neither add or change an approval nor touch the certificate.
-// The new object is validated as a whole; what is wrong with the stored one already is tolerated.
+// Update validates an update through the main endpoint, which cannot add or change the Approved and Denied conditions
+// or the certificate. It validates the whole object, but tolerates some errors that oldCSR already has.
 func (v Validation) Update(newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return v.validateUpdate(newCSR, oldCSR, permissions{})
 }
 
-// StatusUpdate returns what is wrong with a change through /status, which may set the certificate once, and any condition but an approval.
+// StatusUpdate validates an update through /status, which can set the certificate once, and any condition except
+// Approved and Denied.
 func (v Validation) StatusUpdate(newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return v.validateUpdate(newCSR, oldCSR, permissions{setCertificate: true})
 }
 
-// ApprovalUpdate returns what is wrong with a change through /approval, which may set any condition, approvals among them, and not the certificate.
+// ApprovalUpdate validates an update through /approval, which can set any condition but not the certificate.
 func (v Validation) ApprovalUpdate(newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return v.validateUpdate(newCSR, oldCSR, permissions{setApprovals: true})
 }
 
-// permissions are the changes that an endpoint exists for.
+// permissions lists the restricted changes that an endpoint may make.
 type permissions struct {
-	// setApprovals allows to add and change the conditions Approved and Denied.
+	// setApprovals allows adding and changing the Approved and Denied conditions.
 	setApprovals bool
-	// setCertificate allows to set status.certificate where there is none.
+	// setCertificate allows setting an empty status.certificate.
 	setCertificate bool
 }
 
@@ -74,14 +75,14 @@ func validate(csr *certificatesv1.CertificateSigningRequest, tolerated tolerance
 	errs = append(errs, validateConditions(csr.Status.Conditions, tolerated, status.Child("conditions"))...)
 	if !tolerated.arbitraryCertificate {
 		if err := checkCertificate(csr.Status.Certificate); err != nil {
-			// The value is left out: it is long, and what it holds may not even be a certificate.
+			// Omit the value, which is long and may not be a certificate.
 			errs = append(errs, field.Invalid(status.Child("certificate"), "<certificate data>", err.Error()))
 		}
 	}
 	return errs
 }
 
-// anyName allows every name. That it must fit into a URL path is checked for all kinds by the registry.
+// anyName accepts every name. The generic registry checks that it is a valid URL path segment.
 func anyName(string, bool) []string { return nil }
 
 func validateRequestedSigner(name string, tolerated tolerances, path *field.Path) field.ErrorList {
@@ -95,8 +96,8 @@ func (v Validation) validateUpdate(newCSR, oldCSR *certificatesv1.CertificateSig
 	status := field.NewPath("status")
 	newConditions, oldConditions := newCSR.Status.Conditions, oldCSR.Status.Conditions
 
-	errs := validate(newCSR, tolerancesFor(oldCSR), v.checkRequestAgain)
-	errs = append(errs, validateVerdictsKept(newConditions, oldConditions, status.Child("conditions"))...)
+	errs := validate(newCSR, tolerancesFor(oldCSR), v.checkRequestCached)
+	errs = append(errs, validatePermanentKept(newConditions, oldConditions, status.Child("conditions"))...)
 	if !permitted.setApprovals {
 		errs = append(errs, validateApprovalsKept(newConditions, oldConditions, status.Child("conditions"))...)
 	}

@@ -36,16 +36,16 @@ func TestValidateCertificateSigningRequest(t *testing.T) {
 	}{
 		"a request, a signer and a usage are enough": {csr: gen.CSR("robot")},
 
-		"a name may be anything":            {csr: gen.CSR("CSR_FOR_octo 2026-04-23 16:10:18.32 +0000 UTC m=+120.76")},
-		"a name may be of any length":       {csr: gen.CSR(strings.Repeat("n", 5000))},
-		"slashes are the registry's matter": {csr: gen.CSR("a/b")},
+		"a name may be anything":                   {csr: gen.CSR("CSR_FOR_octo 2026-04-23 16:10:18.32 +0000 UTC m=+120.76")},
+		"a name may be of any length":              {csr: gen.CSR(strings.Repeat("n", 5000))},
+		"slashes are left to the generic registry": {csr: gen.CSR("a/b")},
 		"a name prefix may be anything": {csr: gen.CSR("Node CSR_x", func(csr *certificatesv1.CertificateSigningRequest) {
 			csr.GenerateName = "Node CSR_"
 		})},
-		"a name is there": {
+		"a name is required": {
 			csr: gen.CSR(""), want: []string{`metadata.name: Required value: name or generateName is required`},
 		},
-		"requests belong to no namespace": {
+		"a namespace is forbidden": {
 			csr:  gen.CSR("robot", func(csr *certificatesv1.CertificateSigningRequest) { csr.Namespace = "t" }),
 			want: []string{`metadata.namespace: Forbidden: not allowed on this type`},
 		},
@@ -54,7 +54,7 @@ func TestValidateCertificateSigningRequest(t *testing.T) {
 			want: []string{`metadata.finalizers[0]: Invalid value: "hold": name is neither a standard finalizer name nor is it fully qualified`},
 		},
 
-		"the signer is named": {
+		"signerName is required": {
 			csr: gen.CSR("robot", gen.WithSigner("")), want: []string{`spec.signerName: Required value`},
 		},
 		"the signer's name is qualified": {
@@ -63,16 +63,16 @@ func TestValidateCertificateSigningRequest(t *testing.T) {
 				`spec.signerName: Invalid value: "example.com": must be a fully qualified domain and path of the form 'example.com/signer-name'`,
 			},
 		},
-		"the signer of v1beta1 is refused": {
+		"the legacy signer is rejected": {
 			csr:  gen.CSR("robot", gen.WithSigner("kubernetes.io/legacy-unknown")),
 			want: []string{`spec.signerName: Invalid value: "kubernetes.io/legacy-unknown": the legacy signerName is not allowed via this API version`},
 		},
 
-		"599 seconds are too short":                    {csr: gen.CSR("robot", gen.WithExpirationSeconds(599)), want: []string{tooShort(599)}},
-		"600 seconds are enough":                       {csr: gen.CSR("robot", gen.WithExpirationSeconds(600))},
-		"no seconds are too short":                     {csr: gen.CSR("robot", gen.WithExpirationSeconds(0)), want: []string{tooShort(0)}},
-		"nor may they be negative":                     {csr: gen.CSR("robot", gen.WithExpirationSeconds(-1)), want: []string{tooShort(-1)}},
-		"the most that a number holds is not too long": {csr: gen.CSR("robot", gen.WithExpirationSeconds(math.MaxInt32))},
+		"599 seconds are too short":  {csr: gen.CSR("robot", gen.WithExpirationSeconds(599)), want: []string{tooShort(599)}},
+		"600 seconds are enough":     {csr: gen.CSR("robot", gen.WithExpirationSeconds(600))},
+		"0 seconds are too short":    {csr: gen.CSR("robot", gen.WithExpirationSeconds(0)), want: []string{tooShort(0)}},
+		"negative expirationSeconds": {csr: gen.CSR("robot", gen.WithExpirationSeconds(-1)), want: []string{tooShort(-1)}},
+		"maximum expirationSeconds":  {csr: gen.CSR("robot", gen.WithExpirationSeconds(math.MaxInt32))},
 
 		"all known usages": {csr: gen.CSR("robot", gen.WithUsages(
 			"signing", "digital signature", "content commitment", "key encipherment", "key agreement", "data encipherment",
@@ -80,15 +80,15 @@ func TestValidateCertificateSigningRequest(t *testing.T) {
 			"email protection", "s/mime", "ipsec end system", "ipsec tunnel", "ipsec user", "timestamping", "ocsp signing",
 			"microsoft sgc", "netscape sgc"))},
 		"no usages": {csr: gen.CSR("robot", gen.WithUsages()), want: []string{`spec.usages: Required value`}},
-		"usages are spelled as they are": {
+		"usages are case-sensitive": {
 			csr:  gen.CSR("robot", gen.WithUsages("client auth", "Client Auth")),
 			want: []string{`spec.usages[1]: Unsupported value: "Client Auth": ` + usageRule},
 		},
-		"a usage is named once": {
+		"duplicate usages": {
 			csr:  gen.CSR("robot", gen.WithUsages("any", "any", "client auth", "any")),
 			want: []string{`spec.usages[1]: Duplicate value: "any"`, `spec.usages[3]: Duplicate value: "any"`},
 		},
-		"unknown usages come before those named twice": {
+		"unknown usages are reported before duplicates": {
 			csr: gen.CSR("robot", gen.WithUsages("", "")),
 			want: []string{
 				`spec.usages[0]: Unsupported value: "": ` + usageRule,
@@ -97,7 +97,7 @@ func TestValidateCertificateSigningRequest(t *testing.T) {
 			},
 		},
 
-		"all that is wrong is told, in the order of the fields": {
+		"all errors are reported in field order": {
 			csr: gen.CSR("", gen.WithRequest([]byte("x")), gen.WithUsages(), gen.WithSigner(""), gen.WithExpirationSeconds(1),
 				gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{}), gen.WithCertificate([]byte("x"))),
 			want: []string{
@@ -112,8 +112,8 @@ func TestValidateCertificateSigningRequest(t *testing.T) {
 			},
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			before := tt.csr.DeepCopy()
 
@@ -133,7 +133,7 @@ func tooShort(seconds int32) string {
 	return fmt.Sprintf("spec.expirationSeconds: Invalid value: %d: may not specify a duration less than 600 seconds (10 minutes)", seconds)
 }
 
-// What a number is is decided while decoding, before any rule of ours.
+// The decoder rejects values that are not an int32 before validation runs.
 func TestExpirationSecondsAsJSON(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
@@ -146,26 +146,26 @@ func TestExpirationSecondsAsJSON(t *testing.T) {
 		json string
 		// want is the decoded value, nil for none.
 		want *int32
-		// refused is a part of the decoder's error, "" for none.
-		refused string
+		// wantErr is a substring of the expected decoding error, or "".
+		wantErr string
 	}{
-		"null is none":                            {json: "null"},
-		"the most that fits into 32 bits":         {json: "2147483647", want: new(int32(math.MaxInt32))},
-		"one more than that":                      {json: "2147483648", refused: "cannot unmarshal number 2147483648 into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32"},
-		"a number in quotes is text":              {json: `"600"`, refused: "cannot unmarshal string into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32"},
-		"a number with a point is not an integer": {json: "600.0", refused: "cannot unmarshal number 600.0 into"},
-		"nor is one with an exponent":             {json: "6e2", refused: "cannot unmarshal number 6e2 into"},
+		"null is unset":                           {json: "null"},
+		"maximum int32":                           {json: "2147483647", want: new(int32(math.MaxInt32))},
+		"int32 overflow":                          {json: "2147483648", wantErr: "cannot unmarshal number 2147483648 into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32"},
+		"a number in quotes is text":              {json: `"600"`, wantErr: "cannot unmarshal string into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32"},
+		"a number with a point is not an integer": {json: "600.0", wantErr: "cannot unmarshal number 600.0 into"},
+		"an exponent is not allowed":              {json: "6e2", wantErr: "cannot unmarshal number 6e2 into"},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			body := fmt.Sprintf(`{"apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest", "spec": {"expirationSeconds": %s}}`, tt.json)
 
 			obj, _, err := decoder.Decode([]byte(body), nil, nil)
 
-			if tt.refused != "" {
-				if err == nil || !strings.Contains(err.Error(), tt.refused) {
-					t.Fatalf("error %v, want %s", err, tt.refused)
+			if tt.wantErr != "" {
+				if err == nil || !strings.Contains(err.Error(), tt.wantErr) {
+					t.Fatalf("error %v, want %s", err, tt.wantErr)
 				}
 				return
 			}
@@ -180,7 +180,7 @@ func TestExpirationSecondsAsJSON(t *testing.T) {
 	}
 }
 
-// endpoint is one of the three ways to change a stored request.
+// endpoint names an endpoint that updates CSRs.
 type endpoint string
 
 const (
@@ -212,7 +212,7 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 		"nothing changes": {
 			through: everywhere, old: gen.CSR("robot", gen.Approved()), new: gen.CSR("robot", gen.Approved()),
 		},
-		"metadata is checked for what it was, and after everything else": {
+		"metadata update errors come last": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.Denied()),
 			new:     gen.CSR("other", func(csr *certificatesv1.CertificateSigningRequest) { csr.Finalizers = []string{"hold"} }),
@@ -224,32 +224,32 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 			},
 		},
 
-		"approvers approve": {
+		"/approval can approve": {
 			through: []endpoint{approvalEndpoint}, old: gen.CSR("robot"), new: gen.CSR("robot", gen.Approved()),
 		},
-		"approvers deny": {
+		"/approval can deny": {
 			through: []endpoint{approvalEndpoint}, old: gen.CSR("robot"), new: gen.CSR("robot", gen.Denied()),
 		},
-		"approvers may say that signing failed": {
+		"/approval can add Failed": {
 			through: []endpoint{approvalEndpoint}, old: gen.CSR("robot"), new: gen.CSR("robot", gen.Failed()),
 		},
-		"approvers may change an approval": {
+		"/approval can change an approval": {
 			through: []endpoint{approvalEndpoint},
 			old:     gen.CSR("robot", gen.Approved()),
-			new:     gen.CSR("robot", gen.Approved(), because("reviewed")),
+			new:     gen.CSR("robot", gen.Approved(), withReason("reviewed")),
 		},
-		"nobody else approves": {
+		"other endpoints cannot approve": {
 			through: []endpoint{mainEndpoint, statusEndpoint},
 			old:     gen.CSR("robot"), new: gen.CSR("robot", gen.Approved()), want: []string{added("Approved")},
 		},
-		"nobody else denies": {
+		"other endpoints cannot deny": {
 			through: []endpoint{mainEndpoint, statusEndpoint},
 			old:     gen.CSR("robot"), new: gen.CSR("robot", gen.Denied()), want: []string{added("Denied")},
 		},
-		"nobody else changes an approval": {
+		"other endpoints cannot change an approval": {
 			through: []endpoint{mainEndpoint, statusEndpoint},
 			old:     gen.CSR("robot", gen.Approved()),
-			new:     gen.CSR("robot", gen.Approved(), because("reviewed")),
+			new:     gen.CSR("robot", gen.Approved(), withReason("reviewed")),
 			want: []string{`status.conditions: Forbidden: updates may not modify a condition of type "Approved"` + "\n" +
 				"@@ -2,7 +2,7 @@\n" +
 				"  {\n" +
@@ -261,19 +261,19 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 				"   \"LastUpdateTime\": null,\n" +
 				"   \"LastTransitionTime\": null\n"},
 		},
-		"verdicts stay": {
+		"Approved, Denied and Failed cannot be removed": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.Approved(), gen.Denied(), gen.Failed()),
 			new:     gen.CSR("robot"),
 			want:    []string{removed("Approved"), removed("Denied"), removed("Failed")},
 		},
-		"one of two conditions of a type is not dropped": {
+		"a duplicate Failed condition cannot be removed": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.Failed(), gen.Failed()),
 			new:     gen.CSR("robot", gen.Failed()),
 			want:    []string{removed("Failed")},
 		},
-		"a list with another condition drops the approval": {
+		"Approved cannot be replaced by Failed": {
 			through: []endpoint{statusEndpoint, approvalEndpoint},
 			old:     gen.CSR("robot", gen.Approved()), new: gen.CSR("robot", gen.Failed()), want: []string{removed("Approved")},
 		},
@@ -289,13 +289,13 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 			through: []endpoint{approvalEndpoint},
 			old:     gen.CSR("robot", gen.Denied()), new: gen.CSR("robot", gen.Approved()), want: []string{removed("Denied")},
 		},
-		"each approval after the opposite one is told": {
+		"each conflicting condition is reported": {
 			through: []endpoint{approvalEndpoint},
 			old:     gen.CSR("robot"),
 			new:     gen.CSR("robot", gen.Approved(), gen.Denied(), gen.Approved()),
 			want:    []string{exclusive("Denied"), exclusive("Approved"), `status.conditions[2].type: Duplicate value: "Approved"`},
 		},
-		"a request that is both stays both": {
+		"stored Approved and Denied are tolerated": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.Approved(), gen.Denied()),
 			new:     gen.CSR("robot", gen.Approved(), gen.Denied()),
@@ -307,7 +307,7 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 			new:     gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: "Approved"})),
 			want:    []string{`status.conditions[0].status: Required value`},
 		},
-		"a verdict is true": {
+		"Approved and Failed must be True": {
 			through: []endpoint{approvalEndpoint},
 			old:     gen.CSR("robot"),
 			new: gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: "Approved", Status: "False"}),
@@ -317,20 +317,20 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 				`status.conditions[1].status: Unsupported value: "Unknown": supported values: "True"`,
 			},
 		},
-		"a verdict is True with a capital": {
+		"the status is case-sensitive": {
 			through: []endpoint{approvalEndpoint},
 			old:     gen.CSR("robot"),
 			new:     gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: "Denied", Status: "true"})),
 			want:    []string{`status.conditions[0].status: Unsupported value: "true": supported values: "True"`},
 		},
-		"other conditions have three statuses": {
+		"other conditions can be True, False or Unknown": {
 			through: []endpoint{statusEndpoint, approvalEndpoint},
 			old:     gen.CSR("robot"),
 			new: gen.CSR("robot", gen.WithCondition(weird), gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: "Odd", Status: "Unknown"}),
 				gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: "Strange", Status: "maybe"})),
 			want: []string{`status.conditions[2].status: Unsupported value: "maybe": supported values: "False", "True", "Unknown"`},
 		},
-		"other conditions are dropped at will": {
+		"other conditions can be removed": {
 			through: everywhere, old: gen.CSR("robot", gen.WithCondition(weird)), new: gen.CSR("robot"),
 		},
 		"a condition has a type": {
@@ -338,16 +338,16 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 			old:     gen.CSR("robot"), new: gen.CSR("robot", gen.WithCondition(untyped)),
 			want: []string{`status.conditions[0].type: Required value`},
 		},
-		"a stored condition without a type allows one": {
+		"an empty type is tolerated if one is stored": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithCondition(untyped)), new: gen.CSR("robot", gen.WithCondition(weird), gen.WithCondition(untyped)),
 		},
-		"a type occurs once": {
+		"duplicate types are rejected": {
 			through: []endpoint{approvalEndpoint},
 			old:     gen.CSR("robot"), new: gen.CSR("robot", gen.Approved(), gen.Approved()),
 			want: []string{`status.conditions[1].type: Duplicate value: "Approved"`},
 		},
-		"a stored type that occurs twice allows more": {
+		"duplicate types are tolerated if one is stored": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithCondition(weird), gen.WithCondition(weird)),
 			new:     gen.CSR("robot", gen.WithCondition(weird), gen.WithCondition(weird), gen.Failed(), gen.Failed()),
@@ -356,11 +356,11 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 		"signers set the certificate": {
 			through: []endpoint{statusEndpoint}, old: gen.CSR("robot"), new: gen.CSR("robot", gen.WithCertificate(gen.RobotCertificate())),
 		},
-		"approval is no condition for a certificate": {
+		"a certificate does not require approval": {
 			through: []endpoint{statusEndpoint},
 			old:     gen.CSR("robot", gen.Denied()), new: gen.CSR("robot", gen.Denied(), gen.WithCertificate(gen.RobotCertificate())),
 		},
-		"nobody else sets the certificate": {
+		"other endpoints cannot set the certificate": {
 			through: []endpoint{mainEndpoint, approvalEndpoint},
 			old:     gen.CSR("robot"), new: gen.CSR("robot", gen.WithCertificate(gen.RobotCertificate())),
 			want: []string{`status.certificate: Forbidden: updates may not set certificate content`},
@@ -371,29 +371,29 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 			new:     gen.CSR("robot", gen.WithCertificate(gen.RobotAuthority())),
 			want:    []string{`status.certificate: Forbidden: updates may not modify existing certificate content`},
 		},
-		"a certificate is not taken back": {
+		"a certificate cannot be removed": {
 			through: []endpoint{statusEndpoint},
 			old:     gen.CSR("robot", gen.WithCertificate(gen.RobotCertificate())), new: gen.CSR("robot"),
 			want: []string{`status.certificate: Forbidden: updates may not modify existing certificate content`},
 		},
-		"no certificate is an empty one": {
+		"a nil certificate equals an empty one": {
 			through: everywhere, old: gen.CSR("robot"), new: gen.CSR("robot", gen.WithCertificate([]byte{})),
 		},
-		"a stored certificate of no form is left alone": {
+		"a stored invalid certificate is tolerated": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithCertificate([]byte("x"))), new: gen.CSR("robot", gen.WithCertificate([]byte("x"))),
 		},
-		"a stored certificate of no form is not replaced by another one": {
+		"a stored invalid certificate cannot be replaced": {
 			through: []endpoint{statusEndpoint},
 			old:     gen.CSR("robot", gen.WithCertificate([]byte("x"))), new: gen.CSR("robot", gen.WithCertificate([]byte("y"))),
 			want: []string{`status.certificate: Forbidden: updates may not modify existing certificate content`},
 		},
 
-		"the signer of v1beta1 is kept": {
+		"a stored legacy signer is tolerated": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithSigner("kubernetes.io/legacy-unknown")), new: gen.CSR("robot", gen.WithSigner("kubernetes.io/legacy-unknown")),
 		},
-		"the signer of v1beta1 is not taken up": {
+		"changing to the legacy signer is rejected": {
 			through: everywhere,
 			old:     gen.CSR("robot"), new: gen.CSR("robot", gen.WithSigner("kubernetes.io/legacy-unknown")),
 			want: []string{`spec.signerName: Invalid value: "kubernetes.io/legacy-unknown": the legacy signerName is not allowed via this API version`},
@@ -402,39 +402,39 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithUsages("flying")), new: gen.CSR("robot", gen.WithUsages("flying", "diving")),
 		},
-		"unknown usages do not excuse those named twice": {
+		"stored unknown usages do not allow duplicates": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithUsages("flying")), new: gen.CSR("robot", gen.WithUsages("flying", "flying")),
 			want: []string{`spec.usages[1]: Duplicate value: "flying"`},
 		},
-		"usages named twice are kept": {
+		"stored duplicate usages are tolerated": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithUsages("any", "any")), new: gen.CSR("robot", gen.WithUsages("any", "any", "any")),
 		},
-		"usages named twice do not excuse unknown ones": {
+		"stored duplicate usages do not allow unknown ones": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithUsages("any", "any")), new: gen.CSR("robot", gen.WithUsages("flying")),
 			want: []string{`spec.usages[0]: Unsupported value: "flying": ` + usageRule},
 		},
-		"what can't be a request is refused even where it is stored": {
+		"a stored invalid request is rejected": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithRequest([]byte("x"))), new: gen.CSR("robot", gen.WithRequest([]byte("x"))),
 			want: []string{`spec.request: Invalid value: "eA==": PEM block type must be CERTIFICATE REQUEST`},
 		},
-		"so is too short a validity": {
+		"a stored short expirationSeconds is rejected": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithExpirationSeconds(1)), new: gen.CSR("robot", gen.WithExpirationSeconds(1)),
 			want: []string{tooShort(1)},
 		},
-		"so is a signer without a domain": {
+		"a stored invalid signerName is rejected": {
 			through: everywhere,
 			old:     gen.CSR("robot", gen.WithSigner("a")), new: gen.CSR("robot", gen.WithSigner("a")),
 			want: []string{`spec.signerName: Invalid value: "a": must be a fully qualified domain and path of the form 'example.com/signer-name'`},
 		},
 	}
-	for sentence, tt := range tests {
+	for name, tt := range tests {
 		for _, through := range tt.through {
-			t.Run(fmt.Sprintf("%s: %s", through, sentence), func(t *testing.T) {
+			t.Run(fmt.Sprintf("%s: %s", through, name), func(t *testing.T) {
 				t.Parallel()
 				oldCSR, newCSR := stored(tt.old), stored(tt.new)
 				oldBefore, newBefore := oldCSR.DeepCopy(), newCSR.DeepCopy()
@@ -452,15 +452,15 @@ func TestValidateCertificateSigningRequestUpdate(t *testing.T) {
 	}
 }
 
-// stored returns a copy of csr with what every stored object has.
+// stored returns a copy of csr with a UID and a resourceVersion.
 func stored(csr *certificatesv1.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	csr = csr.DeepCopy()
 	csr.UID, csr.ResourceVersion = "1f0a2a3c", "7"
 	return csr
 }
 
-// because gives the last condition a reason.
-func because(reason string) gen.CSROption {
+// withReason sets the reason of the last condition.
+func withReason(reason string) gen.CSROption {
 	return func(csr *certificatesv1.CertificateSigningRequest) {
 		csr.Status.Conditions[len(csr.Status.Conditions)-1].Reason = reason
 	}
@@ -491,8 +491,8 @@ func TestValidateCertificate(t *testing.T) {
 		"an empty block":                   {certificate: certificateBlock(), want: `found CERTIFICATE PEM block containing 0 certificates`},
 		"a certificate that was cut short": {certificate: certificateBlock(decode(leaf)[:100]), want: `x509: malformed certificate`},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var want []string
 			if tt.want != "" {
@@ -512,10 +512,10 @@ func TestValidateCertificate(t *testing.T) {
 func TestModifiedApprovalShowsEveryField(t *testing.T) {
 	t.Parallel()
 	oldCSR := stored(gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{
-		Type: "Denied", Status: "True", Reason: "r1", Message: "m1", LastUpdateTime: moment(1), LastTransitionTime: moment(2),
+		Type: "Denied", Status: "True", Reason: "r1", Message: "m1", LastUpdateTime: atSecond(1), LastTransitionTime: atSecond(2),
 	})))
 	newCSR := stored(gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{
-		Type: "Denied", Status: "True", Reason: "r2", Message: "m2", LastUpdateTime: moment(3), LastTransitionTime: moment(4),
+		Type: "Denied", Status: "True", Reason: "r2", Message: "m2", LastUpdateTime: atSecond(3), LastTransitionTime: atSecond(4),
 	})))
 	want := []string{`status.conditions: Forbidden: updates may not modify a condition of type "Denied"` + "\n" +
 		"@@ -2,9 +2,9 @@\n" +
@@ -540,12 +540,11 @@ func TestModifiedApprovalShowsEveryField(t *testing.T) {
 	}
 }
 
-// moment returns a second of 2026.
-func moment(second int) metav1.Time {
+func atSecond(second int) metav1.Time {
 	return metav1.Date(2026, 1, 1, 0, 0, second, 0, time.UTC)
 }
 
-// certificateBlock returns one PEM block CERTIFICATE that holds the given DER one after another.
+// certificateBlock returns one CERTIFICATE PEM block with the concatenation of der.
 func certificateBlock(der ...[]byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: slices.Concat(der...)})
 }

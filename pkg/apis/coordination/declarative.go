@@ -10,9 +10,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// RegisterValidations adds the declared rules of the group's kinds to the scheme: those of their metadata. It returns no error; the
-// signature is that of every group's RegisterValidations.
+// RegisterValidations registers the group's declarative validation, which covers only metadata.
 func RegisterValidations(scheme *runtime.Scheme) error {
-	objectmeta.RegisterDeclaredRules[coordinationv1.Lease](scheme)
+	objectmeta.RegisterDeclarativeValidation[coordinationv1.Lease](scheme)
 	return nil
 }

@@ -7,7 +7,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 )
 
-// Lease is held by one of several processes at a time, which renews it while it lives. Whoever finds it expired may take it.
+// Lease is a lock that one process holds at a time and renews periodically. Another process can acquire it after it
+// expires.
 //
 // +pinnace:resource=leases
 // +pinnace:scope=Namespaced

@@ -12,15 +12,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// The rules of this file are those of pkg/apis/coordination/validation in k8s.io/kubernetes. Finalizers need no domain here.
+// The rules in this file match pkg/apis/coordination/validation in k8s.io/kubernetes. Unlike other built-in kinds,
+// Leases allow unqualified finalizer names.
 
-// ValidateLease returns what is wrong with a new Lease.
+// ValidateLease validates a new Lease.
 func ValidateLease(lease *coordinationv1.Lease) field.ErrorList {
 	errs := apivalidation.ValidateObjectMeta(&lease.ObjectMeta, true, apivalidation.NameIsDNSSubdomain, field.NewPath("metadata"))
 	return append(errs, validateSpec(&lease.Spec, field.NewPath("spec"))...)
 }
 
-// ValidateLeaseUpdate returns what is wrong with lease as the replacement of old.
+// ValidateLeaseUpdate validates an update of a Lease.
 func ValidateLeaseUpdate(lease, old *coordinationv1.Lease) field.ErrorList {
 	errs := apivalidation.ValidateObjectMetaUpdate(&lease.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 	return append(errs, validateSpec(&lease.Spec, field.NewPath("spec"))...)
@@ -43,7 +44,8 @@ func validateSpec(spec *coordinationv1.LeaseSpec, path *field.Path) field.ErrorL
 	return errs
 }
 
-// validateStrategy wants the one strategy of Kubernetes, or a name that has a domain. Upstream names the field twice in the path.
+// validateStrategy requires OldestEmulationVersion or a domain-qualified name. As upstream, errors have the path
+// spec.strategy.strategy.
 func validateStrategy(strategy coordinationv1.CoordinatedLeaseStrategy, path *field.Path) field.ErrorList {
 	path = path.Child("strategy")
 	known := []coordinationv1.CoordinatedLeaseStrategy{coordinationv1.OldestEmulationVersion}

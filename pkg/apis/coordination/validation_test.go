@@ -59,33 +59,33 @@ func random(source *rand.Rand) *coordinationv1.Lease {
 	}
 }
 
-func TestValidationIsUpstreams(t *testing.T) {
+func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
 	if err := coordination.Install(scheme, coordinationv1.SchemeGroupVersion); err != nil {
 		t.Fatal(err)
 	}
-	source := rand.New(rand.NewPCG(1, 1)) // a fixed seed: every run sees the same Leases
-	right, wrong := 0, 0
+	source := rand.New(rand.NewPCG(1, 1))
+	validCases, invalidCases := 0, 0
 	for range 5000 {
 		lease, old := random(source), random(source)
 		for name, c := range map[string]struct{ want, got field.ErrorList }{
-			"created":           {upstream.ValidateLease(internal(t, lease)), coordination.ValidateLease(lease)},
-			"changed":           {upstream.ValidateLeaseUpdate(internal(t, lease), internal(t, old)), coordination.ValidateLeaseUpdate(lease, old)},
-			"created, declared": {legacyscheme.Scheme.Validate(t.Context(), nil, lease), scheme.Validate(t.Context(), nil, lease)},
-			"changed, declared": {legacyscheme.Scheme.ValidateUpdate(t.Context(), nil, lease, old), scheme.ValidateUpdate(t.Context(), nil, lease, old)},
+			"created":              {upstream.ValidateLease(internal(t, lease)), coordination.ValidateLease(lease)},
+			"changed":              {upstream.ValidateLeaseUpdate(internal(t, lease), internal(t, old)), coordination.ValidateLeaseUpdate(lease, old)},
+			"created, declarative": {legacyscheme.Scheme.Validate(t.Context(), nil, lease), scheme.Validate(t.Context(), nil, lease)},
+			"changed, declarative": {legacyscheme.Scheme.ValidateUpdate(t.Context(), nil, lease, old), scheme.ValidateUpdate(t.Context(), nil, lease, old)},
 		} {
 			if diff := cmp.Diff(texts(c.want), texts(c.got)); diff != "" {
 				t.Fatalf("%s: %+v in place of %+v (-upstream +got):\n%s", name, lease, old, diff)
 			}
 			if len(c.got) == 0 {
-				right++
+				validCases++
 			} else {
-				wrong++
+				invalidCases++
 			}
 		}
 	}
-	if min(right, wrong) < 200 {
-		t.Errorf("%d were right and %d wrong: one half isn't tested", right, wrong)
+	if min(validCases, invalidCases) < 200 {
+		t.Errorf("%d valid and %d invalid cases, want more of the rarer kind", validCases, invalidCases)
 	}
 }

@@ -18,12 +18,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// RegisterValidations adds the group's declarative validations to the scheme. It returns no error; the
-// signature is that of every group's RegisterValidations.
+// RegisterValidations registers the group's declarative validation.
 func RegisterValidations(scheme *runtime.Scheme) error {
-	objectmeta.RegisterDeclaredRules[corev1.Namespace](scheme, "/finalize", "/status")
-	objectmeta.RegisterDeclaredRules[corev1.Event](scheme)
-	objectmeta.RegisterDeclaredRules[corev1.ConfigMap](scheme)
+	objectmeta.RegisterDeclarativeValidation[corev1.Namespace](scheme, "/finalize", "/status")
+	objectmeta.RegisterDeclarativeValidation[corev1.Event](scheme)
+	objectmeta.RegisterDeclarativeValidation[corev1.ConfigMap](scheme)
 	scheme.AddValidationFunc(&corev1.Secret{}, func(ctx context.Context, op operation.Operation, obj, old any) field.ErrorList {
 		return validateSecretDeclaratively(ctx, op, obj.(*corev1.Secret), safe.Cast[*corev1.Secret](old))
 	})

@@ -36,17 +36,17 @@ func TestDeclarativeRulesOfNamespace(t *testing.T) {
 		ns.OwnerReferences = []metav1.OwnerReference{{}}
 	}
 	tests := map[string]struct {
-		ns, old *corev1.Namespace // no old one: creation
+		ns, old *corev1.Namespace // old is nil on create
 		wantAny bool
 	}{
-		"a plain one is created":                          {ns: build()},
-		"a negative generation":                           {ns: build(generation(-1)), wantAny: true},
-		"an owner without a name":                         {ns: build(owner), wantAny: true},
-		"nothing changes":                                 {ns: build(), old: build()},
-		"metadata doesn't change, wrong as it is":         {ns: build(generation(-1), phase("x")), old: build(generation(-1))},
-		"metadata changes, the wrong part of it does not": {ns: build(generation(-1), func(ns *corev1.Namespace) { ns.Labels = map[string]string{"a": "b"} }), old: build(generation(-1))},
-		"the generation becomes negative":                 {ns: build(generation(-1)), old: build(), wantAny: true},
-		"another uid":                                     {ns: build(func(ns *corev1.Namespace) { ns.UID = "v" }), old: build(), wantAny: true},
+		"valid namespace":                      {ns: build()},
+		"a negative generation":                {ns: build(generation(-1)), wantAny: true},
+		"an owner without a name":              {ns: build(owner), wantAny: true},
+		"nothing changes":                      {ns: build(), old: build()},
+		"unchanged invalid metadata":           {ns: build(generation(-1), phase("x")), old: build(generation(-1))},
+		"unrelated change to invalid metadata": {ns: build(generation(-1), func(ns *corev1.Namespace) { ns.Labels = map[string]string{"a": "b"} }), old: build(generation(-1))},
+		"the generation becomes negative":      {ns: build(generation(-1)), old: build(), wantAny: true},
+		"another uid":                          {ns: build(func(ns *corev1.Namespace) { ns.UID = "v" }), old: build(), wantAny: true},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -5,15 +5,15 @@ package core
 
 import corev1 "k8s.io/api/core/v1"
 
-// SetDefaults_Namespace labels a namespace with its own name, so that selectors can pick it by name (KEP-2161).
-// A namespace that is still to be named by generateName gets the label from the strategy's Canonicalize.
+// SetDefaults_Namespace labels a namespace with its name, so that label selectors can match it (KEP-2161). With
+// generateName, the strategy's Canonicalize sets the label later.
 func SetDefaults_Namespace(ns *corev1.Namespace) {
 	if ns.Name != "" {
 		LabelWithName(ns)
 	}
 }
 
-// SetDefaults_NamespaceStatus makes a namespace without a phase active: those stored before there were phases.
+// SetDefaults_NamespaceStatus defaults the phase to Active.
 func SetDefaults_NamespaceStatus(status *corev1.NamespaceStatus) {
 	if status.Phase == "" {
 		status.Phase = corev1.NamespaceActive
@@ -34,7 +34,7 @@ func SetDefaults_Secret(secret *corev1.Secret) {
 	}
 }
 
-// LabelWithName sets the label kubernetes.io/metadata.name, whatever value it had.
+// LabelWithName sets the kubernetes.io/metadata.name label, overwriting any existing value.
 func LabelWithName(ns *corev1.Namespace) {
 	if ns.Labels == nil {
 		ns.Labels = map[string]string{}

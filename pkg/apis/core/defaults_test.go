@@ -27,7 +27,7 @@ func TestDefaultsOfNamespace(t *testing.T) {
 				Status:     corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
 			},
 		},
-		"another value of the label: set right, other labels stay": {
+		"a wrong name label is corrected and other labels are kept": {
 			in: corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "foo", Labels: map[string]string{"kubernetes.io/metadata.name": "bar", "a": "b"}}},
 			want: corev1.Namespace{
 				ObjectMeta: metav1.ObjectMeta{Name: "foo", Labels: map[string]string{"kubernetes.io/metadata.name": "foo", "a": "b"}},

@@ -22,7 +22,7 @@ func internal(t *testing.T, ns *corev1.Namespace) *internalcore.Namespace {
 	return out
 }
 
-// rendered is all of an error that validation uses further on.
+// rendered holds the comparable parts of a field.Error.
 type rendered struct {
 	Text, Origin   string
 	Covered, Alpha bool

@@ -7,13 +7,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Namespace is the scope that names of namespaced objects are unique in. Deleting one takes two steps: the first
-// request marks it as terminating, and it goes when a controller has emptied it and, through /finalize, taken the
-// last finalizer out of spec. That is why deletion is a hook, why an update may end in a deletion, and why there
-// is no deletion of a collection.
+// Namespace is a scope for object names. Deletion has two phases. A delete request marks the namespace as terminating.
+// The namespace controller then empties it and removes the last spec finalizer through /finalize, which deletes it.
+// That is why it has delete hooks and no deletecollection verb.
 //
-// Stored namespaces also match the label "name", as upstream's do; no client can select by it, for the API knows
-// it by metadata.name only. Upstream serves no GET and no table at /finalize.
+// As upstream, stored namespaces also match the field "name", although clients can select only by metadata.name, and
+// /finalize serves neither GET nor tables.
 //
 // +pinnace:resource=namespaces
 // +pinnace:scope=Cluster
@@ -30,8 +29,8 @@ import (
 // +pinnace:subresource=finalize,resetFields=status,get=false,table=false
 type Namespace = corev1.Namespace
 
-// Event tells people what has happened to an object. It is gone an hour later, or whenever --event-ttl says. The group
-// events.k8s.io serves the same objects with other fields.
+// Event reports something that happened to an object. It expires after --event-ttl, one hour by default. The
+// events.k8s.io group serves the same objects with different field names.
 //
 // +pinnace:resource=events
 // +pinnace:scope=Namespaced

@@ -14,10 +14,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// The rules of this file are ValidateNamespace* of pkg/apis/core/validation in k8s.io/kubernetes.
+// The rules in this file match ValidateNamespace* in pkg/apis/core/validation of k8s.io/kubernetes.
 
-// ValidateNamespace returns what is wrong with a namespace as a whole. Its finalizers in spec are all reported at
-// spec.finalizers, without an index.
+// ValidateNamespace validates a Namespace. Errors in spec.finalizers have no index in their path.
 func ValidateNamespace(ns *corev1.Namespace) field.ErrorList {
 	errs := objectmeta.Validate(&ns.ObjectMeta, false, apivalidation.ValidateNamespaceName, field.NewPath("metadata"))
 	for _, name := range ns.Spec.Finalizers {
@@ -26,14 +25,13 @@ func ValidateNamespace(ns *corev1.Namespace) field.ErrorList {
 	return errs
 }
 
-// ValidateNamespaceUpdate returns what is wrong with the change from old to ns by the main endpoint, beside
-// ValidateNamespace of the new one.
+// ValidateNamespaceUpdate validates a metadata change through the main endpoint. Callers also run ValidateNamespace.
 func ValidateNamespaceUpdate(ns, old *corev1.Namespace) field.ErrorList {
 	return objectmeta.ValidateUpdate(&ns.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 }
 
-// ValidateNamespaceStatusUpdate returns what is wrong with a change by /status: a namespace is Active as long as
-// nobody deletes it, and Terminating from then on.
+// ValidateNamespaceStatusUpdate validates an update through /status. The phase must be Terminating if
+// deletionTimestamp is set, and Active otherwise.
 func ValidateNamespaceStatusUpdate(ns, old *corev1.Namespace) field.ErrorList {
 	errs := objectmeta.ValidateUpdate(&ns.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 	phase, path := ns.Status.Phase, field.NewPath("status", "Phase") // upper case in upstream's messages too
@@ -46,8 +44,7 @@ func ValidateNamespaceStatusUpdate(ns, old *corev1.Namespace) field.ErrorList {
 	return errs
 }
 
-// ValidateNamespaceFinalizeUpdate returns what is wrong with a change by /finalize. Here the finalizers in spec are
-// reported with their index.
+// ValidateNamespaceFinalizeUpdate validates an update through /finalize. Errors in spec.finalizers include the index.
 func ValidateNamespaceFinalizeUpdate(ns, old *corev1.Namespace) field.ErrorList {
 	errs := objectmeta.ValidateUpdate(&ns.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 	path := field.NewPath("spec", "finalizers")
@@ -57,7 +54,7 @@ func ValidateNamespaceFinalizeUpdate(ns, old *corev1.Namespace) field.ErrorList 
 	return errs
 }
 
-// validateFinalizerName wants a qualified name that has a domain, unless it's one of Kubernetes' own.
+// validateFinalizerName requires a domain-qualified name or a standard Kubernetes finalizer.
 func validateFinalizerName(name string, path *field.Path) field.ErrorList {
 	errs := apivalidation.ValidateFinalizerName(name, path)
 	if !strings.Contains(name, "/") && !standardFinalizer(name) {

@@ -14,20 +14,22 @@ import (
 )
 
 const (
-	// maxEventWord is how many bytes fields of an Event may have that are meant for machines, maxEventMessage is for people.
+	// maxEventWord limits an Event's machine-readable fields, such as reason, and maxEventMessage its message, in
+	// bytes.
 	maxEventWord    = 128
 	maxEventMessage = 1024
 )
 
-// ValidateEvent returns what is wrong with an Event, new or changed, for clients of any group. controllerField is what their group calls
-// the field of the reporting controller. An Event without eventTime is one of the old kind, of which little is asked.
+// ValidateEvent applies the rules that both API groups share, on create and update. controllerField is the name of the
+// reporting controller field in the request's group. For a legacy Event without eventTime, only the namespace is
+// checked.
 //
-// Rule: legacyValidateEvent in pkg/apis/core/validation/events.go of k8s.io/kubernetes.
+// It matches legacyValidateEvent in pkg/apis/core/validation/events.go of k8s.io/kubernetes.
 func ValidateEvent(event *corev1.Event, controllerField string) field.ErrorList {
 	involved := event.InvolvedObject.Namespace
 	matches := involved == event.Namespace
 	if !IsSet(event.EventTime.Time) {
-		// What is in no namespace is told of in the default one. Old clients do so.
+		// Legacy clients put Events about cluster-scoped objects in the default namespace.
 		matches = matches || involved == "" && event.Namespace == metav1.NamespaceDefault
 		return mismatch(involved, matches)
 	}
@@ -52,7 +54,8 @@ func ValidateEvent(event *corev1.Event, controllerField string) field.ErrorList 
 	return append(errs, limit("message", event.Message, maxEventMessage)...)
 }
 
-// IsSet tells whether a client sent a time. One that sent the first moment of the year 1 did: it has a location, unlike Go's zero value.
+// IsSet reports whether a client sent a timestamp. Unlike IsZero, it is true for a decoded 0001-01-01T00:00:00Z, which
+// has a location.
 func IsSet(moment time.Time) bool { return moment != time.Time{} }
 
 func mismatch(involved string, matches bool) field.ErrorList {

@@ -58,7 +58,7 @@ func TestValidateNamespace(t *testing.T) {
 			ns:   build(func(ns *corev1.Namespace) { ns.Name = "" }),
 			want: []string{`metadata.name: Required value: name or generateName is required`},
 		},
-		"a name that is no label": {
+		"name is not a DNS label": {
 			ns:   build(func(ns *corev1.Namespace) { ns.Name = "a.b" }),
 			want: []string{`metadata.name: Invalid value: "a.b": must not contain dots`},
 		},
@@ -81,7 +81,7 @@ func TestValidateNamespace(t *testing.T) {
 			ns:   build(finalizers("kubernetes", "mine")),
 			want: []string{`spec.finalizers: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified`},
 		},
-		"an empty finalizer: three complaints": {
+		"an empty finalizer returns three errors": {
 			ns: build(finalizers("")),
 			want: []string{
 				`spec.finalizers: Invalid value: "": name part must be non-empty`,
@@ -93,7 +93,7 @@ func TestValidateNamespace(t *testing.T) {
 			ns:   build(finalizers("a/b/c")),
 			want: []string{"spec.finalizers: Invalid value: \"a/b/c\": a valid label key must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]') with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')"},
 		},
-		"any phase: it's overwritten anyway": {ns: build(phase("Odd"))},
+		"the phase is not validated": {ns: build(phase("Odd"))},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -121,7 +121,7 @@ func TestValidateNamespaceChanges(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		ns, old *corev1.Namespace
-		// the errors of the main endpoint's rule for the change, of /status and of /finalize
+		// The expected errors of the main endpoint, /status and /finalize.
 		main, status, finalize []string
 	}{
 		"nothing": {ns: build(), old: build()},
@@ -137,17 +137,17 @@ func TestValidateNamespaceChanges(t *testing.T) {
 			status:   []string{`metadata.resourceVersion: Invalid value: "": must be specified for an update`},
 			finalize: []string{`metadata.resourceVersion: Invalid value: "": must be specified for an update`},
 		},
-		"a finalizer added to one that is deleted": {
+		"finalizer added while terminating": {
 			ns: build(deleted, phase("Terminating"), func(ns *corev1.Namespace) { ns.Finalizers = []string{"a.io/b"} }), old: build(deleted, phase("Terminating")),
 			main:     []string{"metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{\"a.io/b\"}"},
 			status:   []string{"metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{\"a.io/b\"}"},
 			finalize: []string{"metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{\"a.io/b\"}"},
 		},
-		"terminating, though nobody deletes it": {
+		"Terminating without a deletionTimestamp": {
 			ns: build(phase("Terminating")), old: build(),
 			status: []string{"status.Phase: Invalid value: \"Terminating\": may only be 'Active' if `deletionTimestamp` is empty"},
 		},
-		"active, though it's deleted": {
+		"Active with a deletionTimestamp": {
 			ns: build(deleted), old: build(deleted),
 			status: []string{"status.Phase: Invalid value: \"Active\": may only be 'Terminating' if `deletionTimestamp` is not empty"},
 		},

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// RegisterConversions adds the ways between the two types of an Event, and between those of their lists.
+// RegisterConversions registers the conversions between events.k8s.io and core/v1, for Events and their lists.
 func RegisterConversions(scheme *runtime.Scheme, _ schema.GroupVersion) error {
 	for _, c := range []struct {
 		from, to any
@@ -45,9 +45,8 @@ func RegisterConversions(scheme *runtime.Scheme, _ schema.GroupVersion) error {
 	return nil
 }
 
-// toHub writes to event what client says. The two share memory afterwards, as with every conversion.
-//
-// Rule: pkg/apis/events/v1/conversion.go of k8s.io/kubernetes.
+// toHub converts an events.k8s.io Event to core/v1. The result shares memory with the input. It matches
+// pkg/apis/events/v1/conversion.go in k8s.io/kubernetes.
 func toHub(client *eventsv1.Event, event *corev1.Event) {
 	event.ObjectMeta = client.ObjectMeta
 	event.InvolvedObject = client.Regarding
@@ -66,7 +65,7 @@ func toHub(client *eventsv1.Event, event *corev1.Event) {
 	event.ReportingInstance = client.ReportingInstance
 }
 
-// fromHub is the way back.
+// fromHub is the inverse of toHub.
 func fromHub(event *corev1.Event, client *eventsv1.Event) {
 	client.ObjectMeta = event.ObjectMeta
 	client.Regarding = event.InvolvedObject
@@ -85,7 +84,7 @@ func fromHub(event *corev1.Event, client *eventsv1.Event) {
 	client.ReportingInstance = event.ReportingInstance
 }
 
-// convertAll keeps nil apart from an empty list: clients see the difference.
+// convertAll preserves the difference between nil and empty lists, which is visible to clients.
 func convertAll[From, To any](items []From, convert func(*From, *To)) []To {
 	if items == nil {
 		return nil
@@ -97,9 +96,8 @@ func convertAll[From, To any](items []From, convert func(*From, *To)) []To {
 	return out
 }
 
-// EventLabel names the field of the stored Event that clients of this group mean by a label. They can't select by source.
-//
-// Rule: AddFieldLabelConversionsForEvent in pkg/apis/events/v1 of k8s.io/kubernetes.
+// EventLabel converts a field selector of events.k8s.io to the field names of the stored core/v1 Event. This group
+// cannot select by source. It matches AddFieldLabelConversionsForEvent in pkg/apis/events/v1 of k8s.io/kubernetes.
 func EventLabel(label, value string) (string, string, error) {
 	switch label {
 	case "reason", "type", "metadata.namespace", "metadata.name":

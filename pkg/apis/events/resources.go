@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Event is stored as that of the core group.
+// Event is stored as a core/v1 Event.
 //
 // +pinnace:resource=events
 // +pinnace:scope=Namespaced

@@ -16,13 +16,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// The rules of this file are the strict ones of pkg/apis/core/validation/events.go in k8s.io/kubernetes. Errors name the fields as the
-// core group does.
+// The rules in this file match the strict validation in pkg/apis/core/validation/events.go of k8s.io/kubernetes.
+// Errors use the field names of core/v1.
 
-// reportingController is a field's name in this group.
+// reportingController is this group's name for the core/v1 field reportingComponent.
 const reportingController = "reportingController"
 
-// Messages print these values as JSON of kube-apiserver's internal types, whose fields have no JSON names.
+// These types mirror kube-apiserver's internal types, which have no JSON tags, so that error messages print the same
+// JSON.
 type (
 	objectReference struct {
 		Kind            string
@@ -39,7 +40,7 @@ type (
 	}
 )
 
-// ValidateEvent returns what is wrong with an Event that a client of this group wants to create.
+// ValidateEvent validates an Event that is created through events.k8s.io.
 func ValidateEvent(event *corev1.Event) field.ErrorList {
 	errs := core.ValidateEvent(event, reportingController)
 	errs = append(errs, objectmeta.Validate(&event.ObjectMeta, true, apivalidation.NameIsDNSSubdomain, field.NewPath("metadata"))...)
@@ -66,7 +67,7 @@ func ValidateEvent(event *corev1.Event) field.ErrorList {
 	return errs
 }
 
-// ValidateEventUpdate returns what is wrong with event as the replacement of old: all but the series stays as it is.
+// ValidateEventUpdate validates an update through events.k8s.io, which can change only the series and metadata.
 func ValidateEventUpdate(event, old *corev1.Event) field.ErrorList {
 	errs := core.ValidateEvent(event, reportingController)
 	errs = append(errs, objectmeta.ValidateUpdate(&event.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
@@ -83,9 +84,10 @@ func ValidateEventUpdate(event, old *corev1.Event) field.ErrorList {
 	immutable("firstTimestamp", event.FirstTimestamp, old.FirstTimestamp)
 	immutable("lastTimestamp", event.LastTimestamp, old.LastTimestamp)
 	immutable("count", event.Count, old.Count)
-	immutable("reason", event.Reason, old.Reason) // upstream tells it twice
+	immutable("reason", event.Reason, old.Reason) // upstream reports it twice
 	immutable("type", event.Type, old.Type)
-	// Clients that write nanoseconds in protobuf don't get them back: kubernetes/kubernetes#111928.
+	// Compare microseconds, because protobuf clients can send nanoseconds that are not preserved
+	// (kubernetes/kubernetes#111928).
 	if event.EventTime.Truncate(time.Microsecond).UTC() != old.EventTime.Truncate(time.Microsecond).UTC() {
 		immutable("eventTime", event.EventTime, old.EventTime)
 	}

@@ -39,7 +39,7 @@ func internal(t *testing.T, event *corev1.Event) *internalcore.Event {
 	return out
 }
 
-// rendered is all of an error that validation uses further on.
+// rendered holds the comparable parts of a field.Error.
 type rendered struct {
 	Text, Origin   string
 	Covered, Alpha bool
@@ -55,12 +55,12 @@ func render(errs field.ErrorList) []rendered {
 
 func pick[T any](source *rand.Rand, values ...T) T { return values[source.IntN(len(values))] }
 
-// mutate changes some fields of an Event to values that are right, wrong, or at a limit.
+// mutate sets random fields of an Event to valid, invalid or boundary values.
 func mutate(source *rand.Rand, event *corev1.Event) {
 	namespaces := []string{"", "default", "kube-system", "other", "Odd_"}
 	words := []string{"", "word", strings.Repeat("w", 128), strings.Repeat("w", 129), "example.com/word", "a b"}
 	moment, later := time.Unix(1700000000, 1000), time.Unix(1700000000, 1500) // the same microsecond
-	sent := time.Time{}.Local()                                               // the year 1, as it is decoded
+	sent := time.Time{}.Local()                                               // a decoded 0001-01-01T00:00:00Z
 	reference := func() corev1.ObjectReference {
 		return corev1.ObjectReference{Kind: pick(source, "", "Pod"), Namespace: pick(source, namespaces...), Name: pick(source, "", "n"), UID: pick[types.UID](source, "", "u")}
 	}
@@ -114,11 +114,11 @@ func valid() *corev1.Event {
 	}
 }
 
-// Whatever is wrong with an Event is said as kube-apiserver says it, by either group, when it's created and when it's changed.
-func TestValidationIsUpstreams(t *testing.T) {
+// For random Events, the create and update errors of both API groups match kube-apiserver's.
+func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
-	source := rand.New(rand.NewPCG(1, 1)) // a fixed seed: every run sees the same Events
-	right, wrong := 0, 0
+	source := rand.New(rand.NewPCG(1, 1))
+	validCases, invalidCases := 0, 0
 	for i := range 20000 {
 		old := valid()
 		if i%2 == 0 {
@@ -140,18 +140,18 @@ func TestValidationIsUpstreams(t *testing.T) {
 				t.Fatalf("%s: %+v in place of %+v (-upstream +got):\n%s", name, event, old, diff)
 			}
 			if len(c.got) == 0 {
-				right++
+				validCases++
 			} else {
-				wrong++
+				invalidCases++
 			}
 		}
 	}
-	if min(right, wrong) < 1000 {
-		t.Errorf("%d were right and %d wrong: one half isn't tested", right, wrong)
+	if min(validCases, invalidCases) < 1000 {
+		t.Errorf("%d valid and %d invalid cases, want more of the rarer kind", validCases, invalidCases)
 	}
 }
 
-func TestDeclaredRulesAreUpstreams(t *testing.T) {
+func TestDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
 	if err := events.Install(scheme, eventsv1.SchemeGroupVersion); err != nil {
@@ -160,13 +160,13 @@ func TestDeclaredRulesAreUpstreams(t *testing.T) {
 	bad := &eventsv1.Event{ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"a b": "c"}}}
 	good := &eventsv1.Event{ObjectMeta: metav1.ObjectMeta{Name: "n"}}
 	for name, check := range map[string]func(*runtime.Scheme) field.ErrorList{
-		"created":    func(s *runtime.Scheme) field.ErrorList { return s.Validate(t.Context(), nil, bad) },
-		"made worse": func(s *runtime.Scheme) field.ErrorList { return s.ValidateUpdate(t.Context(), nil, bad, good) },
-		"left as it is": func(s *runtime.Scheme) field.ErrorList {
+		"created":            func(s *runtime.Scheme) field.ErrorList { return s.Validate(t.Context(), nil, bad) },
+		"updated to invalid": func(s *runtime.Scheme) field.ErrorList { return s.ValidateUpdate(t.Context(), nil, bad, good) },
+		"unchanged invalid": func(s *runtime.Scheme) field.ErrorList {
 			return s.ValidateUpdate(t.Context(), nil, bad, bad.DeepCopy())
 		},
-		"an odd subresource":  func(s *runtime.Scheme) field.ErrorList { return s.Validate(t.Context(), nil, good, "status") },
-		"nothing wrong in it": func(s *runtime.Scheme) field.ErrorList { return s.Validate(t.Context(), nil, good) },
+		"unknown subresource": func(s *runtime.Scheme) field.ErrorList { return s.Validate(t.Context(), nil, good, "status") },
+		"valid":               func(s *runtime.Scheme) field.ErrorList { return s.Validate(t.Context(), nil, good) },
 	} {
 		if diff := cmp.Diff(render(check(legacyscheme.Scheme)), render(check(scheme))); diff != "" {
 			t.Errorf("%s (-upstream +got):\n%s", name, diff)

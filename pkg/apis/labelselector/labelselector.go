@@ -12,20 +12,20 @@ import (
 )
 
 const (
-	// mostInvalid is how many wrong values a list may have.
-	mostInvalid = 100
-	// longest is more than any key or value has, in bytes.
-	longest = 400
-	// separators are what can't be in a key or a value.
+	// maxInvalidValues is the maximum number of invalid values in one set.
+	maxInvalidValues = 100
+	// maxTokenBytes exceeds the length of any valid label key or value.
+	maxTokenBytes = 400
+	// separators are the characters that end a key or value.
 	separators = " \t\r\n=!(),<>"
 )
 
-// Check returns an error for a selector that has a list of more than 100 values which are none, or a word of more than 400 bytes. labels.Parse refuses both as
-// well, but would tell of all of it, at great cost.
+// Check rejects a selector that has a set with more than 100 invalid values, or a token longer than 400 bytes.
+// labels.Parse rejects those too, but building its error message is very expensive.
 func Check(selector string) error {
-	selector, _, _ = strings.Cut(selector, "\x00") // labels.Parse takes it for the end
+	selector, _, _ = strings.Cut(selector, "\x00") // labels.Parse stops at a NUL byte
 	for word := range strings.FieldsFuncSeq(selector, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
-		if len(word) > longest {
+		if len(word) > maxTokenBytes {
 			return fmt.Errorf("unable to parse requirement: a token of %d bytes is too long for a label key or value", len(word))
 		}
 	}
@@ -40,8 +40,8 @@ func Check(selector string) error {
 			if len(validation.IsValidLabelValue(strings.TrimSpace(value))) == 0 {
 				continue
 			}
-			if invalid++; invalid > mostInvalid {
-				return fmt.Errorf("unable to parse requirement: more than %d invalid label values in a set", mostInvalid)
+			if invalid++; invalid > maxInvalidValues {
+				return fmt.Errorf("unable to parse requirement: more than %d invalid label values in a set", maxInvalidValues)
 			}
 		}
 		selector = rest

@@ -26,20 +26,20 @@ func TestCheck(t *testing.T) {
 		selector string
 		fails    bool
 	}{
-		"nothing":                           {"", false},
-		"many values":                       {"a in " + list(20_000, "v%d"), false},
-		"many values that are none":         {"a in " + list(101, "-%d"), true},
-		"as many as can be told of":         {"a in " + list(100, "-%d"), false},
-		"many after a good list":            {"a in (b),c notin " + list(101, "d/%d"), true},
-		"a few in each of many lists":       {strings.TrimSuffix(strings.Repeat("a in "+list(60, "-%d")+",", 2), ","), false},
-		"many after the end":                {"a\x00 in " + list(101, "-%d"), false},
-		"many keys":                         {strings.Trim(list(2000, "example.com/%d"), "()"), false},
-		"a word that is too long":           {"a=" + strings.Repeat("b", 401), true},
-		"a key that is as long as can be":   {strings.Repeat("a", 253) + "/" + strings.Repeat("b", 63), false},
-		"a list without an end":             {"a in (" + strings.Repeat("-,", 2000), true},
-		"a parenthesis that begins no list": {"a)(b", false},
-		"many in what another list is in":   {"a in (b" + list(101, "-%d") + ")", true},
-		"many empty values":                 {"a in (" + strings.Repeat(" ,", 2000) + ")", false},
+		"nothing":                                 {"", false},
+		"many values":                             {"a in " + list(20_000, "v%d"), false},
+		"too many invalid values":                 {"a in " + list(101, "-%d"), true},
+		"invalid values at the limit":             {"a in " + list(100, "-%d"), false},
+		"too many invalid values in a second set": {"a in (b),c notin " + list(101, "d/%d"), true},
+		"the limit applies to each set":           {strings.TrimSuffix(strings.Repeat("a in "+list(60, "-%d")+",", 2), ","), false},
+		"invalid values after a NUL byte":         {"a\x00 in " + list(101, "-%d"), false},
+		"many keys":                               {strings.Trim(list(2000, "example.com/%d"), "()"), false},
+		"a word that is too long":                 {"a=" + strings.Repeat("b", 401), true},
+		"key of maximum length":                   {strings.Repeat("a", 253) + "/" + strings.Repeat("b", 63), false},
+		"unclosed set":                            {"a in (" + strings.Repeat("-,", 2000), true},
+		"stray parentheses":                       {"a)(b", false},
+		"too many invalid values in a nested set": {"a in (b" + list(101, "-%d") + ")", true},
+		"many empty values":                       {"a in (" + strings.Repeat(" ,", 2000) + ")", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -48,7 +48,7 @@ func TestCheck(t *testing.T) {
 				t.Errorf("error: %v", err)
 			}
 			if _, parsed := labels.Parse(test.selector); err != nil && parsed == nil {
-				t.Error("it's a good selector")
+				t.Error("Check rejected a selector that labels.Parse accepts")
 			}
 		})
 	}
@@ -63,7 +63,7 @@ func FuzzCheck(f *testing.F) {
 		}
 		selector = strings.ReplaceAll(selector, "-", strings.Repeat("-,", times)+"-")
 		if _, err := labels.Parse(selector); err == nil && labelselector.Check(selector) != nil {
-			t.Errorf("%q is a good selector", selector)
+			t.Errorf("Check rejected %q, which labels.Parse accepts", selector)
 		}
 	})
 }

@@ -22,15 +22,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// Validate returns what is wrong with the metadata of an object that is to be stored. name decides which names
-// the kind allows. Rule: ValidateObjectMeta in pkg/apis/core/validation of k8s.io/kubernetes.
+// Validate validates the metadata of a new object, using name to validate its name. It matches ValidateObjectMeta in
+// pkg/apis/core/validation of k8s.io/kubernetes.
 func Validate(meta *metav1.ObjectMeta, namespaced bool, name validation.ValidateNameFunc, path *field.Path) field.ErrorList {
 	errs := validation.ValidateObjectMeta(meta, namespaced, name, path)
 	return append(errs, validateFinalizers(meta.Finalizers, path.Child("finalizers"))...)
 }
 
-// ValidateUpdate returns what is wrong with a change of metadata from oldMeta to newMeta.
-// Rule: ValidateObjectMetaUpdate in pkg/apis/core/validation of k8s.io/kubernetes.
+// ValidateUpdate validates a metadata update. It matches ValidateObjectMetaUpdate in pkg/apis/core/validation of
+// k8s.io/kubernetes.
 func ValidateUpdate(newMeta, oldMeta *metav1.ObjectMeta, path *field.Path) field.ErrorList {
 	errs := validation.ValidateObjectMetaUpdate(newMeta, oldMeta, path)
 	return append(errs, validateFinalizers(newMeta.Finalizers, path.Child("finalizers"))...)
@@ -46,7 +46,7 @@ func validateFinalizers(finalizers []string, path *field.Path) field.ErrorList {
 	return errs
 }
 
-// standardFinalizer tells whether name is one of the unqualified finalizers that Kubernetes itself uses.
+// standardFinalizer reports whether name is one of the unqualified finalizers that Kubernetes itself uses.
 func standardFinalizer(name string) bool {
 	switch name {
 	case string(corev1.FinalizerKubernetes), metav1.FinalizerOrphanDependents, metav1.FinalizerDeleteDependents:
@@ -62,12 +62,12 @@ type Object[T any] interface {
 	metav1.ObjectMetaAccessor
 }
 
-// RegisterDeclaredRules adds to the scheme the declared rules of a kind that has none but those of its metadata. They are of alpha stage:
-// they're compared with the rules by hand and counted, never enforced. subresources are those that objects are validated at, "/status",
-// beside the main endpoint.
+// RegisterDeclarativeValidation registers declarative validation for a kind that has rules only for its metadata. The
+// rules are alpha: k8s.io/apiserver compares their errors with the hand-written ones and counts mismatches, but does
+// not enforce them. subresources lists the paths besides the main endpoint that validate objects, such as "/status".
 //
-// Rules: zz_generated.validations.go in pkg/apis/<group>/v1 of k8s.io/kubernetes.
-func RegisterDeclaredRules[T any, O Object[T]](scheme *runtime.Scheme, subresources ...string) {
+// It matches pkg/apis/<group>/v1/zz_generated.validations.go in k8s.io/kubernetes.
+func RegisterDeclarativeValidation[T any, O Object[T]](scheme *runtime.Scheme, subresources ...string) {
 	scheme.AddValidationFunc(O(new(T)), func(ctx context.Context, op operation.Operation, obj, old any) field.ErrorList {
 		if path := op.Request.SubresourcePath(); path != "/" && !slices.Contains(subresources, path) {
 			return field.ErrorList{field.InternalError(nil, fmt.Errorf("no validation found for %T, subresource: %v", obj, path))}
@@ -75,7 +75,7 @@ func RegisterDeclaredRules[T any, O Object[T]](scheme *runtime.Scheme, subresour
 		meta := func(obj O) *metav1.ObjectMeta { return obj.GetObjectMeta().(*metav1.ObjectMeta) }
 		oldMeta := safe.Field(safe.Cast[*T](old), func(old *T) *metav1.ObjectMeta { return meta(old) })
 		if op.Type == operation.Update && oldMeta != nil && equality.Semantic.DeepEqual(meta(obj.(O)), oldMeta) {
-			return nil // what is stored already isn't judged again
+			return nil // unchanged metadata is not validated again
 		}
 		return metavalidation.Validate_ObjectMeta(ctx, op, field.NewPath("metadata"), meta(obj.(O)), oldMeta)
 	})

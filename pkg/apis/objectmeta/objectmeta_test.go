@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// metas are the inputs of both tests; what upstream answers to each is the expectation.
+// metas returns the test inputs. The expected errors come from upstream.
 func metas() map[string]*metav1.ObjectMeta {
 	return map[string]*metav1.ObjectMeta{
 		"nothing set":                      {},
@@ -34,7 +34,7 @@ func metas() map[string]*metav1.ObjectMeta {
 	}
 }
 
-// texts are the messages of a list, in order; nil and empty lists are the same to a client.
+// texts formats errors in order, treating nil and empty lists alike.
 func texts(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {
@@ -51,7 +51,7 @@ func TestValidate(t *testing.T) {
 			got := objectmeta.Validate(meta, namespaced, apimachineryvalidation.NameIsDNSSubdomain, path)
 			want := upstream.ValidateObjectMeta(meta, namespaced, apimachineryvalidation.NameIsDNSSubdomain, path)
 			if diff := cmp.Diff(texts(want), texts(got)); diff != "" {
-				t.Errorf("%s (namespaced: %t): not what upstream says (-want +got):\n%s", name, namespaced, diff)
+				t.Errorf("%s (namespaced: %t): errors (-upstream +got):\n%s", name, namespaced, diff)
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func TestValidateUpdate(t *testing.T) {
 			got := objectmeta.ValidateUpdate(newMeta.DeepCopy(), oldMeta.DeepCopy(), path)
 			want := upstream.ValidateObjectMetaUpdate(newMeta.DeepCopy(), oldMeta.DeepCopy(), path)
 			if diff := cmp.Diff(texts(want), texts(got)); diff != "" {
-				t.Errorf("from %s to %s: not what upstream says (-want +got):\n%s", oldName, newName, diff)
+				t.Errorf("from %s to %s: errors (-upstream +got):\n%s", oldName, newName, diff)
 			}
 		}
 	}

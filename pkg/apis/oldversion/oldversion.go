@@ -18,13 +18,12 @@ type object[T any] interface {
 	runtime.Object
 }
 
-// Register makes scheme decode the kind that is named like the type Old in version gv. convert writes to its second
-// argument, which is empty, what the first is in the hub, defaults of the old version included: nothing looks at an
-// object of an old version before it is converted.
+// Register lets scheme decode the kind Old in version gv. convert fills an empty Hub from an Old. It must also apply
+// the old version's defaults, because objects are converted before anything else sees them.
 //
-// There is no way back. Of all that converts, only field managers ask for one, to learn what an old version in
-// managedFields owned, and they forget what it owned when they are told that the version isn't there. With
-// kube-apiserver they forget it a step later, for want of a schema.
+// Conversion back to Old fails with a "not registered" error. Only the field manager attempts it, for managedFields
+// entries in the old version, and it then drops those entries. kube-apiserver drops them too, because it has no schema
+// for the version.
 func Register[Old, Hub any, O object[Old], H object[Hub]](scheme *runtime.Scheme, gv schema.GroupVersion, convert func(*Old, *Hub)) error {
 	scheme.AddKnownTypes(gv, O(new(Old)))
 	err := scheme.AddConversionFunc((*Old)(nil), (*Hub)(nil), func(in, out any, _ conversion.Scope) error {

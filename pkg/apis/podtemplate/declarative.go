@@ -12,14 +12,13 @@ import (
 	upstream "k8s.io/kubernetes/pkg/apis/core/v1"
 )
 
-// ValidateDeclaratively returns the violations of the rules that upstream declares with tags on the v1 types of a pod
-// template, each marked with its stability; whoever runs declarative validation drops those that are not enforced.
-// old is nil on creation.
+// ValidateDeclaratively runs upstream's declarative validation of a pod template. Each error is marked with its
+// stability level, and the caller drops those that are not enforced. old is nil on create.
 //
-// Rule: Validate_PodTemplateSpec in pkg/apis/core/v1/zz_generated.validations.go of k8s.io/kubernetes.
+// It wraps Validate_PodTemplateSpec in pkg/apis/core/v1 of k8s.io/kubernetes.
 func ValidateDeclaratively(ctx context.Context, op operation.Operation, path *field.Path, t, old *corev1.PodTemplateSpec) field.ErrorList {
 	if old != nil && op.Type == operation.Update && sameEncoding(t, old) {
-		return nil // what hasn't changed isn't validated again; upstream finds out the slow way
+		return nil // upstream also skips an unchanged template, but compares more slowly
 	}
 	return upstream.Validate_PodTemplateSpec(ctx, op, path, t, old)
 }

@@ -9,23 +9,21 @@ import (
 	upstream "k8s.io/kubernetes/pkg/apis/core/v1"
 )
 
-// SetDefaults fills the unset fields of a template that has just been decoded, in place.
+// SetDefaults applies the pod template defaults in place.
 //
-// A template is defaulted in the same way in every kind that holds one, PodTemplate among them, whose function calls
-// nothing but the template's part (compare SetObjectDefaults_PodTemplate in pkg/apis/core/v1 with
-// SetObjectDefaults_DaemonSet in pkg/apis/apps/v1 of k8s.io/kubernetes).
+// It uses upstream's defaulter for the PodTemplate kind, which defaults only the template. Every kind that embeds a
+// template, including DaemonSet, gets the same defaults.
 func SetDefaults(t *corev1.PodTemplateSpec) {
 	wrapper := corev1.PodTemplate{Template: *t}
 	upstream.SetObjectDefaults_PodTemplate(&wrapper)
 	*t = wrapper.Template
 }
 
-// Normalize does to t what clients of kube-apiserver see of its conversion of a template from v1 to the internal type
-// and back. Afterwards every further conversion succeeds and changes nothing. Memory that t refers to is not written
-// to, it may belong to others.
+// Normalize converts t to kube-apiserver's internal type and back, so that further conversions succeed and change
+// nothing. It does not modify the memory that t points to, which may be shared.
 //
-// The round trip is always made: it costs two copies of a struct. In v1.37 it changes nothing at all, since what it
-// used to do was moved to defaults (serviceAccount) and to DropDisabledFields (annotations of init containers).
+// In v1.37 the round trip changes nothing: the serviceAccount alias is now handled by defaulting, and the init
+// container annotations by DropDisabledFields. It still runs, because it costs only two struct copies.
 func Normalize(t *corev1.PodTemplateSpec) error {
 	var internal core.PodTemplateSpec
 	if err := upstream.Convert_v1_PodTemplateSpec_To_core_PodTemplateSpec(t, &internal, nil); err != nil {

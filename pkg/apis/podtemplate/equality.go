@@ -11,17 +11,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Equal tells whether two templates mean the same: whether Semantic.DeepEqual of k8s.io/apimachinery finds them equal,
-// for which an empty list is an absent one and 1Gi is 1073741824.
+// Equal reports whether two templates are equal according to Semantic.DeepEqual, which treats empty lists as absent
+// and compares quantities by value.
 //
-// Every update compares templates several times, and most find no difference. That walk by reflection is the largest
-// part of what a strategy costs, so equality is first looked for in the encoding, which takes a tenth of the time.
+// Every update compares templates several times, and they are usually equal. Reflection dominates the cost of the
+// strategy, so Equal first compares the protobuf encodings, which takes a tenth of the time.
 func Equal(a, b *corev1.PodTemplateSpec) bool {
 	return sameEncoding(a, b) || apiequality.Semantic.DeepEqual(a, b)
 }
 
-// sameEncoding tells whether both templates are the same in protobuf; then they are Equal. The reverse isn't true: the
-// encoding of a quantity depends on how it was written.
+// sameEncoding reports whether the templates have the same protobuf encoding, which implies Equal. The reverse does
+// not hold, because equal quantities can be encoded differently.
 func sameEncoding(a, b *corev1.PodTemplateSpec) bool {
 	if !exactInProtobuf(a) || !exactInProtobuf(b) {
 		return false
@@ -36,21 +36,21 @@ func sameEncoding(a, b *corev1.PodTemplateSpec) bool {
 	return errA == nil && errB == nil && bytes.Equal(buffer[:size], buffer[size:])
 }
 
-// exactInProtobuf is false for a template that has a moment in it: the encoding drops fractions of a second. Only
-// metadata has any, and that of a template is filled by mistake.
+// exactInProtobuf returns false if the template contains a timestamp, because protobuf drops fractional seconds. Only
+// metadata has timestamps, and templates rarely set them.
 func exactInProtobuf(t *corev1.PodTemplateSpec) bool {
-	if hasMoments(&t.ObjectMeta) {
+	if hasTimestamps(&t.ObjectMeta) {
 		return false
 	}
 	for i := range t.Spec.Volumes {
 		ephemeral := t.Spec.Volumes[i].Ephemeral
-		if ephemeral != nil && ephemeral.VolumeClaimTemplate != nil && hasMoments(&ephemeral.VolumeClaimTemplate.ObjectMeta) {
+		if ephemeral != nil && ephemeral.VolumeClaimTemplate != nil && hasTimestamps(&ephemeral.VolumeClaimTemplate.ObjectMeta) {
 			return false
 		}
 	}
 	return true
 }
 
-func hasMoments(meta *metav1.ObjectMeta) bool {
+func hasTimestamps(meta *metav1.ObjectMeta) bool {
 	return !meta.CreationTimestamp.IsZero() || meta.DeletionTimestamp != nil || len(meta.ManagedFields) != 0
 }

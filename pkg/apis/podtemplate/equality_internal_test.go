@@ -35,24 +35,24 @@ func TestEqual(t *testing.T) {
 	for name, test := range map[string]struct {
 		a, b corev1.PodTemplateSpec
 		want bool
-		// same is whether the encoding already tells.
+		// same is the expected result of sameEncoding.
 		same bool
 	}{
-		"nothing":                                   {want: true, same: true},
-		"the same":                                  {a: cpu("1"), b: cpu("1"), want: true, same: true},
-		"another label":                             {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}}},
-		"another value":                             {a: cpu("1"), b: cpu("2")},
-		"empty and absent":                          {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{Volumes: []corev1.Volume{}, NodeSelector: map[string]string{}}}, want: true, same: true},
-		"false and absent":                          {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostUsers: ptr.To(false)}}},
-		"an empty struct and no struct":             {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{SecurityContext: &corev1.PodSecurityContext{}}}},
-		"a quantity written in another way":         {a: cpu("1Ki"), b: cpu("1024"), want: true},
-		"a quantity written in thousandths":         {a: cpu("1"), b: cpu("1000m"), want: true, same: true},
-		"another fraction of a second":              {a: created(now), b: created(now.Add(time.Millisecond))},
-		"the same moment":                           {a: created(now), b: created(now), want: true},
-		"another fraction of a second in a claim":   {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now.Add(1))))},
-		"the same moment in a claim":                {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now))), want: true},
-		"the same claim without a moment":           {a: claim(nil), b: claim(nil), want: true, same: true},
-		"the same fields managed, perhaps for long": {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, b: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, want: true},
+		"nothing":                                 {want: true, same: true},
+		"the same":                                {a: cpu("1"), b: cpu("1"), want: true, same: true},
+		"another label":                           {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}}},
+		"another value":                           {a: cpu("1"), b: cpu("2")},
+		"empty and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{Volumes: []corev1.Volume{}, NodeSelector: map[string]string{}}}, want: true, same: true},
+		"false and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostUsers: ptr.To(false)}}},
+		"an empty struct and no struct":           {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{SecurityContext: &corev1.PodSecurityContext{}}}},
+		"a quantity written in another way":       {a: cpu("1Ki"), b: cpu("1024"), want: true},
+		"a quantity written in thousandths":       {a: cpu("1"), b: cpu("1000m"), want: true, same: true},
+		"another fraction of a second":            {a: created(now), b: created(now.Add(time.Millisecond))},
+		"the same timestamp":                      {a: created(now), b: created(now), want: true},
+		"another fraction of a second in a claim": {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now.Add(1))))},
+		"the same timestamp in a claim":           {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now))), want: true},
+		"the same claim without a timestamp":      {a: claim(nil), b: claim(nil), want: true, same: true},
+		"managedFields can contain timestamps":    {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, b: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -66,14 +66,14 @@ func TestEqual(t *testing.T) {
 				t.Errorf("same encoding: %t, want %t", got, test.same)
 			}
 			if got := apiequality.Semantic.DeepEqual(&test.a, &test.b); got != test.want {
-				t.Errorf("the library says %t, want %t", got, test.want)
+				t.Errorf("Semantic.DeepEqual = %t, want %t", got, test.want)
 			}
 		})
 	}
 }
 
-// exactInProtobuf knows where a template can hold a moment. This is all there is.
-func TestMomentsOfATemplate(t *testing.T) {
+// exactInProtobuf must cover every timestamp field of a template. This test fails if upstream adds one.
+func TestTimestampFieldsOfTemplate(t *testing.T) {
 	t.Parallel()
 	want := []string{
 		".ObjectMeta.CreationTimestamp",
@@ -83,18 +83,18 @@ func TestMomentsOfATemplate(t *testing.T) {
 		".Spec.Volumes.VolumeSource.Ephemeral.VolumeClaimTemplate.ObjectMeta.DeletionTimestamp",
 		".Spec.Volumes.VolumeSource.Ephemeral.VolumeClaimTemplate.ObjectMeta.ManagedFields.Time",
 	}
-	got := moments(reflect.TypeFor[corev1.PodTemplateSpec](), "")
+	got := timestampPaths(reflect.TypeFor[corev1.PodTemplateSpec](), "")
 	slices.Sort(got)
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("moments (-want +got):\n%s", diff)
+		t.Errorf("timestamp fields (-want +got):\n%s", diff)
 	}
 }
 
-// moments returns the paths below a type that lead to a time.
-func moments(of reflect.Type, path string) []string {
+// timestampPaths returns the paths of all timestamp fields in a type.
+func timestampPaths(of reflect.Type, path string) []string {
 	switch of.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
-		return moments(of.Elem(), path)
+		return timestampPaths(of.Elem(), path)
 	case reflect.Struct:
 		if of == reflect.TypeFor[metav1.Time]() || of == reflect.TypeFor[metav1.MicroTime]() || of == reflect.TypeFor[time.Time]() {
 			return []string{path}
@@ -104,7 +104,7 @@ func moments(of reflect.Type, path string) []string {
 		}
 		var all []string
 		for i := range of.NumField() {
-			all = append(all, moments(of.Field(i).Type, path+"."+of.Field(i).Name)...)
+			all = append(all, timestampPaths(of.Field(i).Type, path+"."+of.Field(i).Name)...)
 		}
 		return all
 	}

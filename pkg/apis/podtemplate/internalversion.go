@@ -30,8 +30,8 @@ import (
 	upstreamrbac "k8s.io/kubernetes/pkg/apis/rbac/v1"
 )
 
-// NewInternal returns an empty object of the type that kube-apiserver has for the internal version of hub's kind; nil for a
-// kind that isn't known here. Its fields are other ones than those of v1 for whoever writes JSON: most have no JSON name.
+// NewInternal returns an empty object of kube-apiserver's internal type for hub's kind, or nil for an unknown kind.
+// Its JSON form differs from v1, because most of its fields have no JSON tags.
 func NewInternal(hub runtime.Object) runtime.Object {
 	switch hub.(type) {
 	case *appsv1.DaemonSet:
@@ -76,7 +76,7 @@ func NewInternal(hub runtime.Object) runtime.Object {
 	return nil
 }
 
-// FromInternal writes to hub, which is empty, what clients see of internal, an object from NewInternal(hub).
+// FromInternal converts internal, which must come from NewInternal(hub), into the empty object hub.
 func FromInternal(internal, hub runtime.Object) error {
 	switch in := internal.(type) {
 	case *apps.DaemonSet:

@@ -35,10 +35,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// fuzzed is the number of random templates.
-const fuzzed = 150
+const randomTemplates = 150
 
-// valid returns a template that nothing is wrong with and that is not defaulted.
+// valid returns a valid template without defaults, with change applied.
 func valid(change func(*corev1.PodTemplateSpec)) *corev1.PodTemplateSpec {
 	t := &corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "x"}},
@@ -50,20 +49,20 @@ func valid(change func(*corev1.PodTemplateSpec)) *corev1.PodTemplateSpec {
 	return t
 }
 
-// templates returns named templates by hand, and random ones from a fixed seed. The maps of all have at most one key,
-// since upstream reports on maps in random order.
+// templates returns the hand-written templates and seeded random ones, by name. Their maps have at most one key,
+// because upstream reports map errors in random order.
 func templates(t *testing.T) map[string]*corev1.PodTemplateSpec {
 	t.Helper()
 	all := byHand()
 	source := rand.NewSource(20260117)
 	filler := fuzzer.FuzzerFor(fuzzer.MergeFuzzerFuncs(metafuzzer.Funcs, corefuzzer.Funcs), source, legacyscheme.Codecs)
-	for i := range fuzzed {
+	for i := range randomTemplates {
 		internal, v1 := &core.PodTemplateSpec{}, &corev1.PodTemplateSpec{}
 		filler.Fill(internal)
 		if err := upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internal, v1, nil); err != nil {
 			t.Fatal(err)
 		}
-		thinMaps(reflect.ValueOf(v1))
+		truncateMaps(reflect.ValueOf(v1))
 		all[fmt.Sprintf("random template %d", i)] = v1
 	}
 	return all
@@ -120,7 +119,7 @@ func byHand() map[string]*corev1.PodTemplateSpec {
 		"ephemeral containers": valid(func(t *corev1.PodTemplateSpec) {
 			t.Spec.EphemeralContainers = []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "e", Image: "img"}}}
 		}),
-		"toleration that makes no sense": valid(func(t *corev1.PodTemplateSpec) {
+		"invalid toleration": valid(func(t *corev1.PodTemplateSpec) {
 			t.Spec.Tolerations = []corev1.Toleration{{Key: "-", Operator: "Maybe", Effect: "NoWhere"}}
 		}),
 	}
@@ -130,7 +129,7 @@ func byHand() map[string]*corev1.PodTemplateSpec {
 	return all
 }
 
-// byHandDefaulted adds each template as the server sees it after defaulting.
+// byHandDefaulted returns a defaulted copy of each template.
 func byHandDefaulted(all map[string]*corev1.PodTemplateSpec) map[string]*corev1.PodTemplateSpec {
 	defaulted := map[string]*corev1.PodTemplateSpec{}
 	for name, t := range all {
@@ -141,22 +140,22 @@ func byHandDefaulted(all map[string]*corev1.PodTemplateSpec) map[string]*corev1.
 	return defaulted
 }
 
-// thinMaps leaves one key in every map below v.
-func thinMaps(v reflect.Value) {
+// truncateMaps leaves at most one key in every map reachable from v.
+func truncateMaps(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
 		if !v.IsNil() {
-			thinMaps(v.Elem())
+			truncateMaps(v.Elem())
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
 			if v.Type().Field(i).IsExported() {
-				thinMaps(v.Field(i))
+				truncateMaps(v.Field(i))
 			}
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			thinMaps(v.Index(i))
+			truncateMaps(v.Index(i))
 		}
 	case reflect.Map:
 		keys := v.MapKeys()
@@ -176,7 +175,7 @@ func internalOf(t *testing.T, v1 *corev1.PodTemplateSpec) *core.PodTemplateSpec 
 	return internal
 }
 
-// texts are errors as clients see them, and the marks that decide whether they do.
+// texts formats errors with their declarative validation flags.
 func texts(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {
@@ -201,7 +200,7 @@ func TestNormalize(t *testing.T) {
 	t.Parallel()
 	for name, template := range templates(t) {
 		got, want, before := template.DeepCopy(), &corev1.PodTemplateSpec{}, template.DeepCopy()
-		shared := *got // a holder of the same maps and slices
+		shared := *got // a shallow copy
 		if err := podtemplate.Normalize(got); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -212,31 +211,31 @@ func TestNormalize(t *testing.T) {
 			t.Errorf("%s: not upstream's round trip (-want +got):\n%s", name, cmp.Diff(want, got))
 		}
 		if !reflect.DeepEqual(before, &shared) {
-			t.Errorf("%s: memory of others was changed:\n%s", name, cmp.Diff(before, &shared))
+			t.Errorf("%s: shared memory was modified:\n%s", name, cmp.Diff(before, &shared))
 		}
 		again := got.DeepCopy()
 		if err := podtemplate.Normalize(again); err != nil || !reflect.DeepEqual(got, again) {
-			t.Errorf("%s: a second time (error %v) changes more:\n%s", name, err, cmp.Diff(got, again))
+			t.Errorf("%s: normalization is not idempotent (error %v):\n%s", name, err, cmp.Diff(got, again))
 		}
 	}
 }
 
-// pairs calls check with every template as a new one, as the replacement of itself, and of a few others in turn.
+// pairs calls check for every template as a create, as a no-op update, and as an update from several other templates.
 func pairs(t *testing.T, check func(name string, template, old *corev1.PodTemplateSpec)) {
 	t.Helper()
 	all, olds := templates(t), slices.Sorted(maps.Keys(byHand()))
 	olds = append(olds, "random template 0", "random template 1")
 	for i, name := range slices.Sorted(maps.Keys(all)) {
 		check(name, all[name], nil)
-		check(name+" as it was", all[name], all[name])
+		check(name+" unchanged", all[name], all[name])
 		for j := range 6 {
 			old := olds[(6*i+j)%len(olds)]
-			check(name+" for "+old, all[name], all[old])
+			check(name+" replacing "+old, all[name], all[old])
 		}
 	}
 }
 
-// view is podtemplate.Of for a template that may be absent.
+// view is like podtemplate.Of, but accepts nil.
 func view(t *corev1.PodTemplateSpec) *podtemplate.Template {
 	if t == nil {
 		return nil
@@ -244,7 +243,7 @@ func view(t *corev1.PodTemplateSpec) *podtemplate.Template {
 	return podtemplate.Of(t)
 }
 
-// internalOrNil is internalOf for a template that may be absent.
+// internalOrNil is like internalOf, but accepts nil and copies its input.
 func internalOrNil(t *testing.T, v1 *corev1.PodTemplateSpec) *core.PodTemplateSpec {
 	t.Helper()
 	if v1 == nil {
@@ -271,7 +270,7 @@ func TestDropDisabledFields(t *testing.T) {
 		}
 	})
 	if dropped == 0 {
-		t.Error("no template lost anything: the test shows nothing")
+		t.Error("no test case had a field to drop")
 	}
 }
 
@@ -287,9 +286,9 @@ func TestDropDisabledFieldsOfOneTemplate(t *testing.T) {
 		old       *corev1.PodTemplateSpec
 		wantGroup bool
 	}{
-		"a field of a feature that is off is dropped":        {},
-		"it stays where the old template has it already":     {old: with(nil), wantGroup: true},
-		"it is dropped where the old template hasn't got it": {old: valid(nil)},
+		"a disabled field is dropped on create":                    {},
+		"a disabled field is kept if the old template has it":      {old: with(nil), wantGroup: true},
+		"a disabled field is dropped if the old template lacks it": {old: valid(nil)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -332,11 +331,11 @@ func TestValidate(t *testing.T) {
 		}
 	})
 	if valids == 0 || invalids == 0 {
-		t.Errorf("%d valid and %d invalid templates: the test shows little", valids, invalids)
+		t.Errorf("%d valid and %d invalid templates, want some of each", valids, invalids)
 	}
 }
 
-// The test above compares with upstream; this one knows some answers.
+// Unlike TestValidate, which compares with upstream, this test checks literal errors.
 func TestValidateOneTemplate(t *testing.T) {
 	t.Parallel()
 	all := byHand()
@@ -406,7 +405,7 @@ func TestWarnings(t *testing.T) {
 		`spec.template.spec.containers[0].env[1]: hides previous definition of "A", which may be dropped when using apply`,
 	} {
 		if !seen[want] {
-			t.Errorf("nobody was warned with %q", want)
+			t.Errorf("no template produced the warning %q", want)
 		}
 	}
 }
@@ -426,7 +425,7 @@ func TestValidateDeclaratively(t *testing.T) {
 		}
 	})
 	if violations == 0 {
-		t.Error("no template violated a declared rule: the test shows nothing")
+		t.Error("no template violated a declarative rule")
 	}
 }
 
@@ -439,13 +438,13 @@ func TestEqualOfRandomTemplates(t *testing.T) {
 		}
 		got, want := podtemplate.Equal(template, old.DeepCopy()), apiequality.Semantic.DeepEqual(template, old)
 		if got != want {
-			t.Errorf("%s: equal: %t, the library says %t", name, got, want)
+			t.Errorf("%s: Equal = %t, but Semantic.DeepEqual = %t", name, got, want)
 		}
 		if got {
 			equal++
 		}
 	})
-	if equal < fuzzed {
+	if equal < randomTemplates {
 		t.Errorf("only %d templates were equal", equal)
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"k8s.io/kubernetes/pkg/capabilities"
 )
 
-// AllowPrivileged says whether templates may have privileged containers, as the flag --allow-privileged of
-// kube-apiserver does. Upstream keeps that for the process: the first call counts, and one that says something else
-// fails. Without a call before the first validation they are refused.
+// AllowPrivileged sets whether templates may have privileged containers, like kube-apiserver's --allow-privileged.
+// Upstream's setting is process-wide and can be set only once, so a later call with a different value fails. If
+// validation runs before the first call, privileged containers are rejected.
 func AllowPrivileged(allow bool) error {
 	capabilities.Setup(allow, 0)
 	if got := capabilities.Get().AllowPrivileged; got != allow {

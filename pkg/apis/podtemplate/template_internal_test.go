@@ -14,7 +14,7 @@ import (
 	core "k8s.io/kubernetes/pkg/apis/core"
 )
 
-// No template is without an internal form in this version, so the failure is made by hand.
+// Conversion cannot fail in this Kubernetes version, so the test injects the error.
 func TestTemplateWithoutInternalForm(t *testing.T) {
 	t.Parallel()
 	v1 := &corev1.PodTemplateSpec{Spec: corev1.PodSpec{NodeName: "kept"}}
@@ -30,8 +30,8 @@ func TestTemplateWithoutInternalForm(t *testing.T) {
 	}
 }
 
-// Performance and doc.go rely on it: a conversion copies one struct and shares what is below. If an upgrade breaks
-// this test nothing is wrong, but the comments are, and creates and updates cost more.
+// Conversion is a shallow copy, as doc.go states. If an upgrade breaks this test, the code is still correct but
+// slower, and the comments need updating.
 func TestConversionSharesMemory(t *testing.T) {
 	t.Parallel()
 	v1 := &corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "a"}}}}

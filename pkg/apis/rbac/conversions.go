@@ -14,10 +14,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
 )
 
-// allAuthenticated is the group of everybody who has a name.
+// allAuthenticated is the group of all authenticated users.
 const allAuthenticated = "system:authenticated"
 
-// RegisterConversions adds v1alpha1, under the name that the group is served as.
+// RegisterConversions registers v1alpha1 under the served group name.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1alpha1"}
 	return errors.Join(
@@ -50,10 +50,10 @@ func rulesFromV1alpha1(old []rbacv1alpha1.PolicyRule) []rbacv1.PolicyRule {
 	return rules
 }
 
-// subjectsFromV1alpha1 makes subjects of v1 of such as have a version where v1 has a group. The version of a known kind says
-// nothing. The user "*" was allAuthenticated.
+// subjectsFromV1alpha1 converts subjects, which have an apiVersion in v1alpha1 and an apiGroup in v1. The apiVersion
+// of a known kind is ignored, and the user "*" becomes the group system:authenticated.
 //
-// Rule: Convert_v1alpha1_Subject_To_rbac_Subject in pkg/apis/rbac/v1alpha1 of k8s.io/kubernetes.
+// It matches Convert_v1alpha1_Subject_To_rbac_Subject in pkg/apis/rbac/v1alpha1 of k8s.io/kubernetes.
 func subjectsFromV1alpha1(old []rbacv1alpha1.Subject) []rbacv1.Subject {
 	if old == nil {
 		return nil

@@ -10,19 +10,18 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/operation"
-	declared "k8s.io/apimachinery/pkg/api/validate"
+	declarative "k8s.io/apimachinery/pkg/api/validate"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// RegisterValidations registers what the +k8s: tags of k8s.io/api/rbac/v1 declare: the rules of all object metadata, that
-// rules have verbs, that roles and subjects have names, and that a binding keeps its role. The registry runs them after the
-// hand-written validation and lets a beta rule replace the hand-written error of the same type, field and origin. It returns
-// no error; the signature is that of every group's RegisterValidations.
+// RegisterValidations registers the group's declarative validation. It checks metadata, requires verbs in rules and
+// names in subjects and roleRef, and makes roleRef immutable. It runs after the hand-written validation, and an error
+// from a beta rule replaces the hand-written error with the same type, field and origin.
 //
-// Rules: pkg/apis/rbac/v1/zz_generated.validations.go of k8s.io/kubernetes.
+// It matches pkg/apis/rbac/v1/zz_generated.validations.go in k8s.io/kubernetes.
 func RegisterValidations(scheme *runtime.Scheme) error {
 	for _, kind := range []runtime.Object{&rbacv1.Role{}, &rbacv1.RoleBinding{}, &rbacv1.ClusterRole{}, &rbacv1.ClusterRoleBinding{}} {
 		scheme.AddValidationFunc(kind, func(ctx context.Context, op operation.Operation, obj, old any) field.ErrorList {
@@ -35,7 +34,7 @@ func RegisterValidations(scheme *runtime.Scheme) error {
 	return nil
 }
 
-// parts are what there are declared rules for. Each kind has some of them.
+// parts holds the fields that have declarative rules. Each kind has a subset of them.
 type parts struct {
 	meta     *metav1.ObjectMeta
 	rules    []rbacv1.PolicyRule
@@ -43,7 +42,7 @@ type parts struct {
 	role     *rbacv1.RoleRef
 }
 
-// partsOf returns none for nil, which is the old object when one is created.
+// partsOf extracts the parts of obj. They are empty for nil, which is the old object on create.
 func partsOf(obj any) parts {
 	switch obj := obj.(type) {
 	case *rbacv1.Role:
@@ -58,7 +57,7 @@ func partsOf(obj any) parts {
 	return parts{}
 }
 
-// validateDeclaratively passes over the parts that an update leaves as they are.
+// validateDeclaratively validates the parts, skipping those that an update leaves unchanged.
 func validateDeclaratively(ctx context.Context, op operation.Operation, obj, old parts) field.ErrorList {
 	changed := func(part, oldPart any) bool {
 		return op.Type != operation.Update || !equality.Semantic.DeepEqual(part, oldPart)
@@ -70,13 +69,13 @@ func validateDeclaratively(ctx context.Context, op operation.Operation, obj, old
 	if changed(obj.rules, old.rules) {
 		for i := range obj.rules {
 			path := field.NewPath("rules").Index(i).Child("verbs")
-			errs = append(errs, declared.RequiredSlice(ctx, op, path, obj.rules[i].Verbs, nil).MarkBeta().MarkShortCircuit()...)
+			errs = append(errs, declarative.RequiredSlice(ctx, op, path, obj.rules[i].Verbs, nil).MarkBeta().MarkShortCircuit()...)
 		}
 	}
 	if changed(obj.subjects, old.subjects) {
 		for i := range obj.subjects {
 			path := field.NewPath("subjects").Index(i).Child("name")
-			errs = append(errs, declared.RequiredValue(ctx, op, path, &obj.subjects[i].Name, nil).MarkBeta().MarkShortCircuit()...)
+			errs = append(errs, declarative.RequiredValue(ctx, op, path, &obj.subjects[i].Name, nil).MarkBeta().MarkShortCircuit()...)
 		}
 	}
 	if obj.role != nil && changed(obj.role, old.role) {
@@ -85,11 +84,11 @@ func validateDeclaratively(ctx context.Context, op operation.Operation, obj, old
 	return errs
 }
 
-// validateRoleDeclaratively looks no further when the role of a binding is another one than before.
+// validateRoleDeclaratively validates roleRef. If it changed, only the immutability error is returned.
 func validateRoleDeclaratively(ctx context.Context, op operation.Operation, role, old *rbacv1.RoleRef) field.ErrorList {
 	path := field.NewPath("roleRef")
-	if errs := declared.Immutable(ctx, op, path, role, old).MarkAlpha().MarkShortCircuit(); len(errs) > 0 {
+	if errs := declarative.Immutable(ctx, op, path, role, old).MarkAlpha().MarkShortCircuit(); len(errs) > 0 {
 		return errs
 	}
-	return declared.RequiredValue(ctx, op, path.Child("name"), &role.Name, nil).MarkBeta().MarkShortCircuit()
+	return declarative.RequiredValue(ctx, op, path.Child("name"), &role.Name, nil).MarkBeta().MarkShortCircuit()
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 )
 
-// declared are the errors of a scheme's declared rules.
-func declared(t *testing.T, scheme *runtime.Scheme, obj, old runtime.Object, subresources ...string) field.ErrorList {
+// declarative runs a scheme's declarative validation. old is nil on create.
+func declarative(t *testing.T, scheme *runtime.Scheme, obj, old runtime.Object, subresources ...string) field.ErrorList {
 	t.Helper()
 	if old == nil {
 		return scheme.Validate(t.Context(), nil, obj, subresources...)
@@ -24,7 +24,7 @@ func declared(t *testing.T, scheme *runtime.Scheme, obj, old runtime.Object, sub
 	return scheme.ValidateUpdate(t.Context(), nil, obj, old, subresources...)
 }
 
-func TestDeclaredRulesAreUpstreams(t *testing.T) {
+func TestDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
 	if err := rbac.Install(scheme, rbacv1.SchemeGroupVersion); err != nil {
@@ -32,12 +32,12 @@ func TestDeclaredRulesAreUpstreams(t *testing.T) {
 	}
 	random(t, func(t *testing.T, obj, old runtime.Object) {
 		for _, subresources := range [][]string{nil, {"status"}} {
-			if diff := cmp.Diff(marks(declared(t, legacyscheme.Scheme, obj, old, subresources...)), marks(declared(t, scheme, obj, old, subresources...))); diff != "" {
-				t.Errorf("of %v: not upstream's errors (-upstream +got):\n%s", subresources, diff)
+			if diff := cmp.Diff(describe(declarative(t, legacyscheme.Scheme, obj, old, subresources...)), describe(declarative(t, scheme, obj, old, subresources...))); diff != "" {
+				t.Errorf("subresources %v: errors (-upstream +got):\n%s", subresources, diff)
 			}
 		}
-		if old != nil && len(declared(t, scheme, obj, obj.DeepCopyObject())) > 0 {
-			t.Error("what stays as it is is judged again")
+		if old != nil && len(declarative(t, scheme, obj, obj.DeepCopyObject())) > 0 {
+			t.Error("an unchanged object was validated again")
 		}
 	})
 }

@@ -5,20 +5,20 @@ package rbac
 
 import rbacv1 "k8s.io/api/rbac/v1"
 
-// The rules of this file are those of pkg/apis/rbac/v1/defaults.go in k8s.io/kubernetes.
+// The defaults in this file match pkg/apis/rbac/v1/defaults.go in k8s.io/kubernetes.
 
-// SetDefaults_RoleBinding takes a role without an API group for one of this group.
+// SetDefaults_RoleBinding defaults roleRef.apiGroup to rbac.authorization.k8s.io.
 func SetDefaults_RoleBinding(binding *rbacv1.RoleBinding) {
 	setRoleGroup(&binding.RoleRef.APIGroup)
 }
 
-// SetDefaults_ClusterRoleBinding takes a role without an API group for one of this group.
+// SetDefaults_ClusterRoleBinding defaults roleRef.apiGroup to rbac.authorization.k8s.io.
 func SetDefaults_ClusterRoleBinding(binding *rbacv1.ClusterRoleBinding) {
 	setRoleGroup(&binding.RoleRef.APIGroup)
 }
 
-// SetDefaults_Subject takes users and groups without an API group for those of this group. Service accounts are of the core
-// group, whose name is empty.
+// SetDefaults_Subject defaults the apiGroup of users and groups to rbac.authorization.k8s.io. Service accounts keep
+// the empty name of the core group.
 func SetDefaults_Subject(subject *rbacv1.Subject) {
 	if subject.APIGroup == "" && (subject.Kind == rbacv1.UserKind || subject.Kind == rbacv1.GroupKind) {
 		subject.APIGroup = rbacv1.GroupName

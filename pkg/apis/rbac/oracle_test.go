@@ -26,7 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 )
 
-// internal is what kube-apiserver works on.
+// internal converts an object to kube-apiserver's internal type.
 func internal(t *testing.T, obj runtime.Object) runtime.Object {
 	t.Helper()
 	out, err := legacyscheme.Scheme.ConvertToVersion(obj, schema.GroupVersion{Group: rbacv1.GroupName, Version: runtime.APIVersionInternal})
@@ -36,7 +36,7 @@ func internal(t *testing.T, obj runtime.Object) runtime.Object {
 	return out
 }
 
-// validate returns our errors for a creation (old is nil) or an update.
+// validate returns Pinnace's errors for an update, or for a create if old is nil.
 func validate(obj, old runtime.Object) field.ErrorList {
 	switch obj := obj.(type) {
 	case *rbacv1.Role:
@@ -48,7 +48,7 @@ func validate(obj, old runtime.Object) field.ErrorList {
 	case *rbacv1.ClusterRoleBinding:
 		return errorsOf(rbac.ValidateClusterRoleBinding, rbac.ValidateClusterRoleBindingUpdate, obj, old)
 	}
-	return field.ErrorList{field.InternalError(nil, fmt.Errorf("%T is no kind of the group", obj))}
+	return field.ErrorList{field.InternalError(nil, fmt.Errorf("%T is not an RBAC kind", obj))}
 }
 
 func errorsOf[T runtime.Object](create func(T) field.ErrorList, update func(obj, old T) field.ErrorList, obj T, old runtime.Object) field.ErrorList {
@@ -58,7 +58,7 @@ func errorsOf[T runtime.Object](create func(T) field.ErrorList, update func(obj,
 	return update(obj, old.(T))
 }
 
-// upstreamErrors are the oracle's errors for the same.
+// upstreamErrors returns upstream's errors for an update, or for a create if old is nil.
 func upstreamErrors(t *testing.T, obj, old runtime.Object) field.ErrorList {
 	t.Helper()
 	strategy := map[reflect.Type]rest.RESTCreateUpdateStrategy{
@@ -73,7 +73,6 @@ func upstreamErrors(t *testing.T, obj, old runtime.Object) field.ErrorList {
 	return strategy.ValidateUpdate(t.Context(), internal(t, obj), internal(t, old))
 }
 
-// messages are errors as clients see them.
 func messages(errs field.ErrorList) []string {
 	var out []string
 	for _, err := range errs {
@@ -82,8 +81,8 @@ func messages(errs field.ErrorList) []string {
 	return out
 }
 
-// marks are all that distinguishes errors, but for the Go type of the bad value.
-func marks(errs field.ErrorList) []string {
+// describe formats errors with their declarative validation flags. It omits only the Go type of the bad value.
+func describe(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {
 		out = append(out, fmt.Sprintf("%s %s origin=%q covered=%t short=%t level=%s",
@@ -92,24 +91,24 @@ func marks(errs field.ErrorList) []string {
 	return out
 }
 
-// checkErrors wants exactly these messages from us, and the same errors from upstream.
+// checkErrors checks that got has the messages in want and equals upstream's errors.
 func checkErrors(t *testing.T, want []string, got, upstream field.ErrorList) {
 	t.Helper()
 	if diff := cmp.Diff(want, messages(got)); diff != "" {
 		t.Errorf("errors (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(marks(upstream), marks(got)); diff != "" {
+	if diff := cmp.Diff(describe(upstream), describe(got)); diff != "" {
 		t.Errorf("not upstream's errors (-upstream +got):\n%s", diff)
 	}
 }
 
-// random runs body with many pairs of random objects of each kind. Half of the old ones are nil, which stands for a creation.
+// random runs body with many random objects of each kind. Half of the calls are creates, where old is nil.
 func random(t *testing.T, body func(t *testing.T, obj, old runtime.Object)) {
 	t.Helper()
 	for _, kind := range gen.RBACKinds() {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			source := rand.New(rand.NewPCG(1, 1)) // a fixed seed: every run sees the same objects
+			source := rand.New(rand.NewPCG(1, 1))
 			for i := range 2000 {
 				var old runtime.Object
 				if i%2 == 0 {

@@ -7,15 +7,15 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 )
 
-// Role says what may be done in its namespace by those that a RoleBinding names.
+// Role is a set of permissions in one namespace, which a RoleBinding can grant.
 //
 // +pinnace:resource=roles
 // +pinnace:scope=Namespaced
 // +pinnace:decodedVersion=v1beta1
 type Role = rbacv1.Role
 
-// RoleBinding gives the rights of a Role, or of a ClusterRole, to users, groups and service accounts in its namespace. The
-// role never changes: who may change subjects need not have the rights of another role.
+// RoleBinding grants a Role or ClusterRole to users, groups and service accounts within its namespace. roleRef is
+// immutable, so that permission to edit the subjects does not allow granting a different role.
 //
 // +pinnace:resource=rolebindings
 // +pinnace:scope=Namespaced
@@ -23,16 +23,15 @@ type Role = rbacv1.Role
 // +pinnace:columns
 type RoleBinding = rbacv1.RoleBinding
 
-// ClusterRole says what may be done in the cluster, or in the namespaces in which a RoleBinding names it. The rules of one
-// with an aggregationRule are written by a controller.
+// ClusterRole is a set of permissions that can be granted cluster-wide, or in one namespace by a RoleBinding. If it
+// has an aggregationRule, a controller writes its rules.
 //
 // +pinnace:resource=clusterroles
 // +pinnace:scope=Cluster
 // +pinnace:decodedVersion=v1beta1
 type ClusterRole = rbacv1.ClusterRole
 
-// ClusterRoleBinding gives the rights of a ClusterRole to users, groups and service accounts, everywhere. The role never
-// changes.
+// ClusterRoleBinding grants a ClusterRole to users, groups and service accounts cluster-wide. roleRef is immutable.
 //
 // +pinnace:resource=clusterrolebindings
 // +pinnace:scope=Cluster

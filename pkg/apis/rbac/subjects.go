@@ -9,10 +9,9 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 )
 
-// SubjectNames returns the names of users, groups and service accounts as tables show them, each joined with commas. A
-// service account is shown as "namespace/name"; subjects of other kinds are left out.
-//
-// Rule: SubjectsStrings in pkg/apis/rbac of k8s.io/kubernetes.
+// SubjectNames returns comma-separated lists of users, groups and service accounts for table output. A service account
+// is shown as "namespace/name", and other kinds are omitted. It matches SubjectsStrings in pkg/apis/rbac of
+// k8s.io/kubernetes.
 func SubjectNames(subjects []rbacv1.Subject) (users, groups, serviceAccounts string) {
 	names := map[string][]string{}
 	for _, subject := range subjects {

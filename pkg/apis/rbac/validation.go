@@ -16,33 +16,32 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// The rules of this file are those of pkg/apis/rbac/validation in k8s.io/kubernetes. Errors that are marked as covered give
-// way to those of declarative.go.
+// The rules in this file match pkg/apis/rbac/validation in k8s.io/kubernetes. Errors marked with
+// MarkCoveredByDeclarative are replaced by those of declarative.go where its rule is enforced.
 
-// ValidateName returns why name is no name for a role or a binding. All that a URL can hold is one, "system:masters" for
-// instance.
+// ValidateName validates the name of a role or binding. Any URL path segment is valid, such as "system:masters".
 func ValidateName(name string, _ bool) []string {
 	return content.IsPathSegmentName(name)
 }
 
-// ValidateRole returns what is wrong with a Role.
+// ValidateRole validates a Role.
 func ValidateRole(role *rbacv1.Role) field.ErrorList {
 	errs := objectmeta.Validate(&role.ObjectMeta, true, ValidateName, field.NewPath("metadata"))
 	return append(errs, validateRules(role.Rules, true)...)
 }
 
-// ValidateRoleUpdate returns what is wrong with role as the replacement of old.
+// ValidateRoleUpdate validates an update of a Role.
 func ValidateRoleUpdate(role, old *rbacv1.Role) field.ErrorList {
 	return append(ValidateRole(role), objectmeta.ValidateUpdate(&role.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
 }
 
-// ValidateClusterRole returns what is wrong with a ClusterRole that is to be created.
+// ValidateClusterRole validates a new ClusterRole.
 func ValidateClusterRole(role *rbacv1.ClusterRole) field.ErrorList {
 	return validateClusterRole(role, metav1validation.LabelSelectorValidationOptions{})
 }
 
-// ValidateClusterRoleUpdate returns what is wrong with role as the replacement of old. If anything was wrong with
-// an old selector, expressions of the new ones aren't told which of their values are no label's.
+// ValidateClusterRoleUpdate validates an update of a ClusterRole. If a stored aggregation selector is invalid, it
+// omits the errors for individual label values in the new selectors' expressions.
 func ValidateClusterRoleUpdate(role, old *rbacv1.ClusterRole) field.ErrorList {
 	var options metav1validation.LabelSelectorValidationOptions
 	if old.AggregationRule != nil {
@@ -74,7 +73,7 @@ func validateClusterRole(role *rbacv1.ClusterRole, options metav1validation.Labe
 	return errs
 }
 
-// validateRules wants each rule to be about resources, or about URLs that are none. Those are not to be had in a namespace.
+// validateRules requires each rule to list either resources or non-resource URLs. Namespaced rules cannot list URLs.
 func validateRules(rules []rbacv1.PolicyRule, namespaced bool) field.ErrorList {
 	var errs field.ErrorList
 	for i, rule := range rules {
@@ -101,28 +100,28 @@ func validateRules(rules []rbacv1.PolicyRule, namespaced bool) field.ErrorList {
 	return errs
 }
 
-// ValidateRoleBinding returns what is wrong with a RoleBinding.
+// ValidateRoleBinding validates a RoleBinding.
 func ValidateRoleBinding(binding *rbacv1.RoleBinding) field.ErrorList {
 	errs := objectmeta.Validate(&binding.ObjectMeta, true, ValidateName, field.NewPath("metadata"))
 	errs = append(errs, validateRoleRef(binding.RoleRef, "Role", "ClusterRole")...)
 	return append(errs, validateSubjects(binding.Subjects, true)...)
 }
 
-// ValidateRoleBindingUpdate returns what is wrong with binding as the replacement of old.
+// ValidateRoleBindingUpdate validates an update of a RoleBinding.
 func ValidateRoleBindingUpdate(binding, old *rbacv1.RoleBinding) field.ErrorList {
 	errs := ValidateRoleBinding(binding)
 	errs = append(errs, objectmeta.ValidateUpdate(&binding.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
 	return append(errs, validateSameRole(binding.RoleRef, old.RoleRef).MarkAlpha()...)
 }
 
-// ValidateClusterRoleBinding returns what is wrong with a ClusterRoleBinding.
+// ValidateClusterRoleBinding validates a ClusterRoleBinding.
 func ValidateClusterRoleBinding(binding *rbacv1.ClusterRoleBinding) field.ErrorList {
 	errs := objectmeta.Validate(&binding.ObjectMeta, false, ValidateName, field.NewPath("metadata"))
 	errs = append(errs, validateRoleRef(binding.RoleRef, "ClusterRole")...)
 	return append(errs, validateSubjects(binding.Subjects, false)...)
 }
 
-// ValidateClusterRoleBindingUpdate returns what is wrong with binding as the replacement of old.
+// ValidateClusterRoleBindingUpdate validates an update of a ClusterRoleBinding.
 func ValidateClusterRoleBindingUpdate(binding, old *rbacv1.ClusterRoleBinding) field.ErrorList {
 	errs := ValidateClusterRoleBinding(binding)
 	errs = append(errs, objectmeta.ValidateUpdate(&binding.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
@@ -144,12 +143,13 @@ func validateRoleRef(role rbacv1.RoleRef, kinds ...string) field.ErrorList {
 	return append(errs, validateReferredName(path.Child("name"), role.Name, ValidateName)...)
 }
 
-// shownRoleRef is a reference as messages show it: with the names that fields have in kube-apiserver's internal type.
-type shownRoleRef struct{ APIGroup, Kind, Name string }
+// internalRoleRef mirrors kube-apiserver's internal type, which has no JSON tags, so that error messages print the
+// same JSON.
+type internalRoleRef struct{ APIGroup, Kind, Name string }
 
-// validateSameRole keeps a binding with its role.
+// validateSameRole checks that roleRef is unchanged.
 func validateSameRole(role, old rbacv1.RoleRef) field.ErrorList {
-	errs := apivalidation.ValidateImmutableField(shownRoleRef(role), shownRoleRef(old), field.NewPath("roleRef"))
+	errs := apivalidation.ValidateImmutableField(internalRoleRef(role), internalRoleRef(old), field.NewPath("roleRef"))
 	return errs.WithOrigin("immutable").MarkCoveredByDeclarative()
 }
 
@@ -176,7 +176,7 @@ func validateSubjects(subjects []rbacv1.Subject, namespaced bool) field.ErrorLis
 		if subject.APIGroup != group {
 			errs = append(errs, field.NotSupported(path.Child("apiGroup"), subject.APIGroup, []string{group}))
 		}
-		// A RoleBinding lends its own namespace to a service account that names none.
+		// In a RoleBinding, a service account's namespace defaults to that of the binding.
 		if subject.Kind == rbacv1.ServiceAccountKind && !namespaced && subject.Namespace == "" {
 			errs = append(errs, field.Required(path.Child("namespace"), ""))
 		}

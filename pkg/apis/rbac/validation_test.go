@@ -32,7 +32,7 @@ func labelled(key, value string) metav1.LabelSelector {
 	return metav1.LabelSelector{MatchLabels: map[string]string{key: value}}
 }
 
-func among(key, value string) metav1.LabelSelector {
+func valueIn(key, value string) metav1.LabelSelector {
 	return metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: key, Operator: "In", Values: []string{value}}}}
 }
 
@@ -59,13 +59,13 @@ func TestValidation(t *testing.T) {
 		obj, old runtime.Object // old is nil on creation
 		want     []string
 	}{
-		"a Role":                      {obj: roleOf(get)},
-		"a Role without rules":        {obj: roleOf()},
-		"a Role for a URL":            {obj: roleOf(url), want: []string{`rules[0].nonResourceURLs: Invalid value: ["/healthz"]: namespaced rules cannot apply to non-resource URLs`}},
-		"a ClusterRole":               {obj: clusterRoleOf(get, url)},
-		"a name with a slash":         {obj: &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "a/b"}}, want: []string{`metadata.name: Invalid value: "a/b": may not contain '/'`}},
-		"a name that is no DNS label": {obj: &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "system:Masters of the universe"}}},
-		"a rule without anything": {obj: clusterRoleOf(rbacv1.PolicyRule{}), want: []string{
+		"a Role":                  {obj: roleOf(get)},
+		"a Role without rules":    {obj: roleOf()},
+		"a Role for a URL":        {obj: roleOf(url), want: []string{`rules[0].nonResourceURLs: Invalid value: ["/healthz"]: namespaced rules cannot apply to non-resource URLs`}},
+		"a ClusterRole":           {obj: clusterRoleOf(get, url)},
+		"a name with a slash":     {obj: &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "a/b"}}, want: []string{`metadata.name: Invalid value: "a/b": may not contain '/'`}},
+		"name is not a DNS label": {obj: &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "system:Masters of the universe"}}},
+		"empty rule": {obj: clusterRoleOf(rbacv1.PolicyRule{}), want: []string{
 			"rules[0].verbs: Required value: verbs must contain at least one value",
 			"rules[0].apiGroups: Required value: resource rules must supply at least one api group",
 			"rules[0].resources: Required value: resource rules must supply at least one resource",
@@ -73,10 +73,10 @@ func TestValidation(t *testing.T) {
 		"a rule for a URL and a resource": {obj: clusterRoleOf(get, both), want: []string{
 			`rules[1].nonResourceURLs: Invalid value: ["/healthz"]: rules cannot apply to both regular resources and non-resource URLs`,
 		}},
-		"aggregation":               {obj: aggregated(labelled("a", "b"))},
-		"aggregation of nothing":    {obj: aggregated(), want: []string{"aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil"}},
-		"aggregation of everything": {obj: aggregated(metav1.LabelSelector{})},
-		"aggregation by no label's name": {obj: aggregated(labelled("a b", "c")), want: []string{
+		"aggregation":                        {obj: aggregated(labelled("a", "b"))},
+		"aggregation without selectors":      {obj: aggregated(), want: []string{"aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil"}},
+		"aggregation with an empty selector": {obj: aggregated(metav1.LabelSelector{})},
+		"aggregation with an invalid label key": {obj: aggregated(labelled("a b", "c")), want: []string{
 			`aggregationRule.clusterRoleSelectors[0].matchLabels: Invalid value: "a b": name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')`,
 			`aggregationRule.clusterRoleSelectors[0]: Invalid value: null: invalid label selector.`,
 		}},
@@ -85,26 +85,26 @@ func TestValidation(t *testing.T) {
 		"a ClusterRoleBinding to a Role":        {obj: clusterBinding(to("Role", "r")), want: []string{`roleRef.kind: Unsupported value: "Role": supported values: "ClusterRole"`}},
 		"a ClusterRoleBinding":                  {obj: clusterBinding(to("ClusterRole", "r"), ada)},
 		"a service account without a namespace": {obj: clusterBinding(to("ClusterRole", "r"), robot), want: []string{"subjects[0].namespace: Required value"}},
-		"a binding to nothing": {obj: binding(rbacv1.RoleRef{}), want: []string{
+		"empty roleRef": {obj: binding(rbacv1.RoleRef{}), want: []string{
 			`roleRef.apiGroup: Unsupported value: "": supported values: "rbac.authorization.k8s.io"`,
 			`roleRef.kind: Unsupported value: "": supported values: "Role", "ClusterRole"`,
 			"roleRef.name: Required value",
 		}},
-		"subjects of no kind, no group, no name": {obj: binding(to("Role", "r"), rbacv1.Subject{}, rbacv1.Subject{Kind: "Group", APIGroup: "apps"}), want: []string{
+		"subjects with a missing kind, a wrong group and no names": {obj: binding(to("Role", "r"), rbacv1.Subject{}, rbacv1.Subject{Kind: "Group", APIGroup: "apps"}), want: []string{
 			"subjects[0].name: Required value",
 			`subjects[0].kind: Unsupported value: "": supported values: "ServiceAccount", "User", "Group"`,
 			"subjects[1].name: Required value",
 			`subjects[1].apiGroup: Unsupported value: "apps": supported values: "rbac.authorization.k8s.io"`,
 		}},
-		"other rules":    {obj: roleOf(get), old: roleOf()},
-		"other subjects": {obj: binding(to("Role", "r"), ada), old: binding(to("Role", "r"), robot)},
-		"another role": {obj: binding(to("Role", "r"), ada), old: binding(to("Role", "other"), ada), want: []string{
+		"rules changed":    {obj: roleOf(get), old: roleOf()},
+		"subjects changed": {obj: binding(to("Role", "r"), ada), old: binding(to("Role", "r"), robot)},
+		"RoleBinding roleRef changed": {obj: binding(to("Role", "r"), ada), old: binding(to("Role", "other"), ada), want: []string{
 			`roleRef: Invalid value: {"APIGroup":"rbac.authorization.k8s.io","Kind":"Role","Name":"r"}: field is immutable`,
 		}},
-		"another ClusterRole": {obj: clusterBinding(to("ClusterRole", "r")), old: clusterBinding(to("ClusterRole", "other")), want: []string{
+		"ClusterRoleBinding roleRef changed": {obj: clusterBinding(to("ClusterRole", "r")), old: clusterBinding(to("ClusterRole", "other")), want: []string{
 			`roleRef: Invalid value: {"APIGroup":"rbac.authorization.k8s.io","Kind":"ClusterRole","Name":"r"}: field is immutable`,
 		}},
-		"a bad value in a selector as before": {obj: aggregated(among("a", "-b")), old: aggregated(among("a", "-b")), want: []string{
+		"unchanged invalid selector value": {obj: aggregated(valueIn("a", "-b")), old: aggregated(valueIn("a", "-b")), want: []string{
 			`aggregationRule.clusterRoleSelectors[0]: Invalid value: null: invalid label selector.`,
 		}},
 	} {
@@ -115,10 +115,10 @@ func TestValidation(t *testing.T) {
 	}
 }
 
-func TestValidationIsUpstreams(t *testing.T) {
+func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	random(t, func(t *testing.T, obj, old runtime.Object) {
-		if diff := cmp.Diff(marks(upstreamErrors(t, obj, old)), marks(validate(obj, old))); diff != "" {
+		if diff := cmp.Diff(describe(upstreamErrors(t, obj, old)), describe(validate(obj, old))); diff != "" {
 			t.Errorf("not upstream's errors (-upstream +got):\n%s", diff)
 		}
 	})

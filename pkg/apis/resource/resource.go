@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package resource defines the resource table, which describes each served resource as plain data. registry-gen
-// generates its rows from the declarations in pkg/apis/<group>; the scheme, the server and tests read them.
+// Package resource describes API groups and their resources as plain data. registry-gen generates these descriptions
+// from the declarations in pkg/apis/<group>, and the scheme, the server and tests read them.
 package resource
 
 import (
@@ -12,8 +12,8 @@ import (
 
 // Group is an API group.
 type Group struct {
-	// Name is the native name of the group, "" for the core group. A server may serve the group under
-	// another name; whatever depends on the name takes it from the GroupVersion it is given.
+	// Name is the group's native name, or "" for the core group. A server can rename the group, so code that needs the
+	// served name must use the GroupVersion passed to it.
 	Name string
 	// Version is the hub version. It has every kind, and strategies, admission plugins and caches see only its Go types.
 	Version string
@@ -24,7 +24,7 @@ type Group struct {
 	// Install registers the group's types, defaults, validations and field labels under gv and under
 	// the internal version of gv's group. It also registers the other Versions, and their conversions to and from the hub.
 	Install func(scheme *runtime.Scheme, gv schema.GroupVersion) error
-	// StandaloneOnly tells that the group isn't served behind a kube-apiserver: there it is the cluster's.
+	// StandaloneOnly excludes the group in aggregated mode, where the host cluster serves it.
 	StandaloneOnly bool
 	// Resources are the group's resources in the order of their declarations.
 	Resources []Resource
@@ -35,50 +35,50 @@ func (g Group) GroupVersion() schema.GroupVersion {
 	return schema.GroupVersion{Group: g.Name, Version: g.Version}
 }
 
-// Resource is one row of the table.
+// Resource describes one resource of a group.
 type Resource struct {
 	// Kind is the kind as clients write it; the list kind is Kind + "List".
 	Kind string
 	// Plural and Singular are the lower-case names in URLs and in discovery.
 	Plural, Singular string
-	// Namespaced tells the scope.
+	// Namespaced is false for a cluster-scoped resource.
 	Namespaced bool
-	// ShortNames and Categories are the names that kubectl resolves, nil for none.
+	// ShortNames and Categories are the aliases and group names that kubectl accepts, such as "ds" and "all".
 	ShortNames, Categories []string
-	// Verbs are the verbs of discovery, in alphabetical order.
+	// Verbs are the verbs listed in discovery, in alphabetical order.
 	Verbs []string
-	// ResetFields are the paths (dots between field names) that the main endpoint resets.
+	// ResetFields are the dot-separated paths of the fields whose changes the main endpoint ignores, such as "status".
 	ResetFields []string
-	// SelectableFields are the field labels beside metadata.name and metadata.namespace.
+	// SelectableFields are the fields that field selectors can use, besides metadata.name and metadata.namespace.
 	SelectableFields []string
-	// Subresources are the endpoints below an object.
+	// Subresources are the resource's additional endpoints, such as status.
 	Subresources []Subresource
 	// StoredAs is the version that is written to etcd, if it is not the group's. Install registers the hub's Go type under it.
 	StoredAs string
-	// Transient tells that objects go away some time after their last change, and are read from etcd and not from a watch cache.
+	// Transient objects expire some time after their last change, and are read from etcd without a watch cache.
 	Transient bool
-	// New and NewList return empty objects of the hub version. NewList is nil where
-	// none are stored.
+	// New and NewList return empty objects of the hub version. NewList is nil if the resource is not stored.
 	New, NewList func() runtime.Object
-	// Normalize brings an object that was just decoded or patched into the form that the hub keeps;
-	// nil where every decoded object has it. It may replace, never modify, memory that obj shares with others.
+	// Normalize puts a decoded or patched object in canonical form, and may be nil. It can replace the object's maps,
+	// slices and pointers, but must not modify what they refer to, which may be shared.
 	Normalize func(obj runtime.Object) error
 }
 
-// Subresource is an endpoint below an object.
+// Subresource describes an endpoint under an object's URL.
 type Subresource struct {
 	// Name is the last segment of the URL.
 	Name string
-	// Verbs are the verbs of discovery, in alphabetical order.
+	// Verbs are the verbs listed in discovery, in alphabetical order.
 	Verbs []string
-	// ResetFields are the paths that the endpoint resets.
+	// ResetFields are the paths of the fields whose changes the endpoint ignores.
 	ResetFields []string
 }
 
-// Stored tells whether objects are stored: otherwise a POST is a question, and its answer is all there is.
+// Stored reports whether the resource is kept in etcd. A review resource is not: its POST only returns a result.
 func (r Resource) Stored() bool { return r.NewList != nil }
 
-// Protobuf tells whether objects have that form, as those of k8s.io/api do. Others are stored as JSON, and clients aren't offered it.
+// Protobuf reports whether the resource has a protobuf encoding, as the k8s.io/api types do. Other resources are
+// stored as JSON, and are not served as protobuf.
 func (r Resource) Protobuf() bool {
 	_, ok := r.New().(runtime.ProtobufMarshaller)
 	return ok

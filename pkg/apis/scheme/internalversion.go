@@ -13,20 +13,20 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
-// A body may claim to be of version __internal. kube-apiserver decodes it into its internal type, whose fields have other names
-// in JSON than those of v1: metadata is at the top, "name" and "labels" beside "Spec" and "Status". Here such a body is decoded
-// a second time, into that type, and what comes of it is converted to the hub.
+// A request body can specify the version __internal. kube-apiserver decodes it into its internal type, whose JSON form
+// differs from v1: metadata fields such as "name" are at the top level, next to "Spec" and "Status". To match, Pinnace
+// decodes such a body again into that type and converts the result to the hub.
 
-// internalTypes are kube-apiserver's internal types of the kinds of a scheme.
+// internalTypes holds kube-apiserver's internal types for the kinds of a scheme.
 type internalTypes struct {
 	*runtime.Scheme
-	// decoders decode into them, by the decoder into the hub that does the same work.
+	// decoders maps each decoder of the hub scheme to the equivalent decoder for internal types.
 	decoders map[runtime.Decoder]runtime.Decoder
-	// kinds are their kinds, by the type of the hub.
+	// kinds maps each hub type to its internal GroupVersionKind.
 	kinds map[reflect.Type]schema.GroupVersionKind
 }
 
-// newInternalTypes returns those of hub, whose codecs were made with options.
+// newInternalTypes returns the internal types for hub. options must be those that codecs was created with.
 func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, options []serializer.CodecFactoryOptionsMutator) internalTypes {
 	types := internalTypes{Scheme: runtime.NewScheme(), decoders: map[runtime.Decoder]runtime.Decoder{}, kinds: map[reflect.Type]schema.GroupVersionKind{}}
 	for gvk, goType := range hub.AllKnownTypes() {
@@ -36,7 +36,7 @@ func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, optio
 		}
 		if internal := podtemplate.NewInternal(obj); internal != nil {
 			types.AddKnownTypeWithName(gvk, internal)
-			// Of two groups kube-apiserver has registered the kind in the first.
+			// If a type is in two groups, kube-apiserver uses the one that sorts first.
 			if known, ok := types.kinds[goType]; !ok || gvk.Group < known.Group {
 				types.kinds[goType] = gvk
 			}
@@ -50,8 +50,9 @@ func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, optio
 	return types
 }
 
-// kindOf returns the kind of an object without one that is decoded into an object of the hub: kube-apiserver takes it from the type that it
-// decodes into, which is the internal one. That is so for patched objects alone; others have the kind of the request. It may be nil.
+// kindOf returns the default kind for a body that has none and is decoded into a hub object, or nil. kube-apiserver
+// takes it from the target type, which is the internal one. This applies only to patched objects; other bodies default
+// to the request's kind.
 func (t internalTypes) kindOf(into runtime.Object) *schema.GroupVersionKind {
 	if into == nil {
 		return nil
@@ -62,8 +63,8 @@ func (t internalTypes) kindOf(into runtime.Object) *schema.GroupVersionKind {
 	return nil
 }
 
-// have tells whether gvk is the internal version of the kind of into, an object of the hub.
-func (t internalTypes) have(gvk *schema.GroupVersionKind, into runtime.Object) bool {
+// matches reports whether gvk is the internal version of the kind of the hub object into.
+func (t internalTypes) matches(gvk *schema.GroupVersionKind, into runtime.Object) bool {
 	if gvk == nil || gvk.Version != runtime.APIVersionInternal || into == nil {
 		return false
 	}
@@ -71,8 +72,8 @@ func (t internalTypes) have(gvk *schema.GroupVersionKind, into runtime.Object) b
 	return internal != nil && t.AllKnownTypes()[*gvk] == reflect.TypeOf(internal).Elem()
 }
 
-// decodeInternal decodes data, which is of a kind that has an internal type, into an object of the hub. A strict decoding error
-// comes with a usable object.
+// decodeInternal decodes data in the internal version and converts it into a hub object. After a strict decoding
+// error, into is still usable.
 func decodeInternal(decoder runtime.Decoder, data []byte, gvk *schema.GroupVersionKind, into runtime.Object) error {
 	internal, _, strict := decoder.Decode(data, gvk, nil)
 	if strict != nil && !runtime.IsStrictDecodingError(strict) {

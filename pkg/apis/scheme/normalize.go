@@ -14,13 +14,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kubegroups"
 )
 
-// kube-apiserver converts every object of a request from its v1 type to an internal type and back. Here one Go type
-// is both, so nothing is converted; what the round trip would change in an object that clients can see is done by
-// the normalizer of its type. There are three ways into the hub, and each has its guard below: the bytes of a request are
-// decoded (requestCodecs), a patched or applied object of v1 is converted (convertor), and stored bytes are decoded
-// (storageCodecs).
+// kube-apiserver converts every request object from v1 to an internal type and back. Pinnace uses one Go type for
+// both, so each type has a normalizer that reproduces the visible effects of that round trip. Normalizers run wherever
+// an object becomes a hub object: when a request is decoded (requestCodecs), when a patched or applied object is
+// converted (convertor), and when stored bytes are decoded (storageCodecs).
 
-// normalizers are the normalizers by the pointer type of the hub.
+// normalizers maps each hub pointer type to its normalizer.
 type normalizers map[reflect.Type]func(runtime.Object) error
 
 func (n normalizers) normalize(obj runtime.Object) error {
@@ -45,18 +44,18 @@ func (c requestCodecs) DecoderToVersion(decoder runtime.Decoder, gv runtime.Grou
 type normalizingDecoder struct {
 	runtime.Decoder
 	codecs requestCodecs
-	// internal decodes into kube-apiserver's internal types. It is nil for decoders that no request is read with.
+	// internal decodes into kube-apiserver's internal types. It is nil for decoders that are not used for requests.
 	internal runtime.Decoder
 }
 
-// Decode decodes and normalizes. A strict decoding error comes with a usable object (the caller decides whether it
-// is an error at all), so such an object is normalized as well.
+// Decode decodes and normalizes an object. It also normalizes the object returned with a strict decoding error,
+// because the caller may ignore that error.
 func (d normalizingDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	if defaults == nil && d.internal != nil {
 		defaults = d.codecs.internal.kindOf(into)
 	}
 	obj, gvk, err := d.Decoder.Decode(data, defaults, into)
-	if d.internal != nil && d.codecs.internal.have(gvk, into) {
+	if d.internal != nil && d.codecs.internal.matches(gvk, into) {
 		obj, err = into, decodeInternal(d.internal, data, gvk, into)
 	}
 	if err != nil && !runtime.IsStrictDecodingError(err) {
@@ -65,7 +64,7 @@ func (d normalizingDecoder) Decode(data []byte, defaults *schema.GroupVersionKin
 	if normalizeErr := d.codecs.normalizers.normalize(obj); normalizeErr != nil {
 		return nil, gvk, normalizeErr
 	}
-	// As objects of the hub, and those from storage: an update compares with one.
+	// Clear apiVersion and kind, because an update compares this object with a stored one, which has neither.
 	obj.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	return obj, gvk, err
 }
@@ -90,8 +89,8 @@ func (c convertor) ConvertToVersion(in runtime.Object, gv runtime.GroupVersioner
 	return out, nil
 }
 
-// shallow copies an object but not what it points to. One Go type is several versions, so that a conversion without a copy
-// writes the kind into the object that it was given: an unchanged one would no longer be equal to itself.
+// shallow returns a shallow copy of obj. All versions share one Go type, so an unsafe conversion would otherwise set
+// apiVersion and kind on the caller's object, and a no-op update would look like a change.
 func shallow(obj runtime.Object) runtime.Object {
 	from := reflect.ValueOf(obj)
 	if from.Kind() != reflect.Pointer || from.IsNil() {
@@ -102,15 +101,15 @@ func shallow(obj runtime.Object) runtime.Object {
 	return to.Interface().(runtime.Object)
 }
 
-// storageCodecs are codecs whose decoders normalize, since what is stored may come from a kube-apiserver that knew fewer fields,
-// and leave no kind in an object. Conversion to the internal version would remove the kind, but an object that is decoded into
-// one of its own type isn't converted: items of a list would show it.
+// storageCodecs are codecs whose decoders normalize, because a stored object may have been written by an older
+// kube-apiserver. They also clear apiVersion and kind. Conversion to the internal version would do that, but decoding
+// into the same Go type skips conversion, and list items would then show both fields.
 type storageCodecs struct {
 	serializer.CodecFactory
 	normalizers normalizers
 }
 
-// DecoderToVersion returns a decoder into gv that normalizes and leaves no kind.
+// DecoderToVersion returns a decoder into gv that normalizes objects and clears their apiVersion and kind.
 func (c storageCodecs) DecoderToVersion(decoder runtime.Decoder, gv runtime.GroupVersioner) runtime.Decoder {
 	return storageDecoder{Decoder: c.CodecFactory.DecoderToVersion(decoder, gv), normalizers: c.normalizers}
 }
@@ -120,7 +119,7 @@ type storageDecoder struct {
 	normalizers normalizers
 }
 
-// Decode decodes, normalizes and removes the kind.
+// Decode implements runtime.Decoder.
 func (d storageDecoder) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	obj, gvk, err := d.Decoder.Decode(data, defaults, into)
 	if runtime.IsNotRegisteredError(err) && gvk != nil && !kubegroups.Contains(gvk.Group) {

@@ -23,8 +23,8 @@ var (
 	appsHub = schema.GroupVersion{Group: "apps", Version: runtime.APIVersionInternal}
 )
 
-// half is a DaemonSet that normalization changes: its annotation is not canonical and one value of rollingUpdate is absent.
-func half() *appsv1.DaemonSet {
+// unnormalized returns a DaemonSet with a non-canonical template generation and an unset maxSurge.
+func unnormalized() *appsv1.DaemonSet {
 	one := intstr.FromInt32(1)
 	return &appsv1.DaemonSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSet"},
@@ -35,8 +35,8 @@ func half() *appsv1.DaemonSet {
 	}
 }
 
-// visible is what normalization decides about a DaemonSet.
-func visible(obj runtime.Object) string {
+// summarize returns the fields of a DaemonSet that normalization changes.
+func summarize(obj runtime.Object) string {
 	ds, ok := obj.(*appsv1.DaemonSet)
 	if !ok {
 		return "no DaemonSet"
@@ -53,12 +53,10 @@ const (
 	untouched  = "generation +07, no surge"
 )
 
-// encodings are the media types of requests.
 func encodings() []string {
 	return []string{runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeProtobuf, runtime.ContentTypeCBOR}
 }
 
-// serializer returns the serializer of a media type.
 func serializer(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType string) runtime.SerializerInfo {
 	t.Helper()
 	info, ok := runtime.SerializerInfoForMediaType(negotiated.SupportedMediaTypes(), mediaType)
@@ -68,7 +66,7 @@ func serializer(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType
 	return info
 }
 
-// encoded is obj as it is, without conversion.
+// encoded serializes obj without conversion.
 func encoded(t *testing.T, s *scheme.Scheme, mediaType string, obj runtime.Object) []byte {
 	t.Helper()
 	data, err := runtime.Encode(serializer(t, s.Codecs, mediaType).Serializer, obj)
@@ -86,22 +84,22 @@ func TestRequestsAreNormalized(t *testing.T) {
 			negotiated runtime.NegotiatedSerializer
 			want       string
 		}{
-			"a request":     {negotiated: s.Requests, want: normalized},
-			"anything else": {negotiated: s.Codecs, want: untouched},
+			"a request":    {negotiated: s.Requests, want: normalized},
+			"plain codecs": {negotiated: s.Codecs, want: untouched},
 		} {
 			t.Run(name+" in "+mediaType, func(t *testing.T) {
 				t.Parallel()
-				data := encoded(t, s, mediaType, half())
+				data := encoded(t, s, mediaType, unnormalized())
 				decoder := test.negotiated.DecoderToVersion(serializer(t, test.negotiated, mediaType).Serializer, appsHub)
 				got, gvk, err := decoder.Decode(data, nil, nil)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if visible(got) != test.want {
-					t.Errorf("got %s, want %s", visible(got), test.want)
+				if summarize(got) != test.want {
+					t.Errorf("got %s, want %s", summarize(got), test.want)
 				}
 				if want := appsV1.WithKind("DaemonSet"); *gvk != want {
-					t.Errorf("type of the data is %s, want %s", gvk, want)
+					t.Errorf("decoded kind = %s, want %s", gvk, want)
 				}
 
 				into := &appsv1.DaemonSet{}
@@ -109,22 +107,22 @@ func TestRequestsAreNormalized(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if got != runtime.Object(into) || visible(into) != test.want {
-					t.Errorf("decoded into an object: got %s, want %s", visible(into), test.want)
+				if got != runtime.Object(into) || summarize(into) != test.want {
+					t.Errorf("decoded into an object: got %s, want %s", summarize(into), test.want)
 				}
 				if kind := into.GroupVersionKind(); test.want == normalized && !kind.Empty() {
-					t.Errorf("the object says that it is %s, and what it is compared with doesn't", kind)
+					t.Errorf("the decoded object has the kind %s, want none", kind)
 				}
 			})
 		}
 	}
 }
 
-// An update converts the object that is stored to v1, and compares with it afterwards.
+// An update converts the stored object to v1 and later compares against the original, which must be unchanged.
 func TestConversionLeavesItsArgumentAsItIs(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
-	for name, convertor := range map[string]runtime.ObjectConvertor{"with a copy": s.Convertor, "without": s.UnsafeConvertor} {
+	for name, convertor := range map[string]runtime.ObjectConvertor{"safe": s.Convertor, "without": s.UnsafeConvertor} {
 		live := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "x"}}
 		converted, err := convertor.ConvertToVersion(live, appsV1)
 		if err != nil {
@@ -155,14 +153,14 @@ func TestStrictErrorComesWithANormalizedObject(t *testing.T) {
 			if !runtime.IsStrictDecodingError(err) || !strings.Contains(err.Error(), `unknown field "spec.odd"`) {
 				t.Errorf("error is %v, want a strict one that names the field", err)
 			}
-			if visible(got) != normalized {
-				t.Errorf("got %s, want %s", visible(got), normalized)
+			if summarize(got) != normalized {
+				t.Errorf("got %s, want %s", summarize(got), normalized)
 			}
 		})
 	}
 }
 
-// What can't be normalized is what kube-apiserver can't convert: the caller gets the error and no object.
+// A normalization error corresponds to a conversion error in kube-apiserver, so no object is returned.
 func TestNormalizationErrorReachesTheCaller(t *testing.T) {
 	t.Parallel()
 	const (
@@ -192,13 +190,13 @@ func TestNormalizationErrorReachesTheCaller(t *testing.T) {
 				t.Errorf("error is %v, want %s", err, want)
 			}
 			if got != nil {
-				t.Errorf("an object comes with the error: %v", got)
+				t.Errorf("got an object along with the error: %v", got)
 			}
 		})
 	}
 }
 
-func TestDecodingErrorIsTheLibrarys(t *testing.T) {
+func TestDecodingErrorIsPassedThrough(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	for name, body := range map[string]string{
@@ -211,7 +209,7 @@ func TestDecodingErrorIsTheLibrarys(t *testing.T) {
 			decode := func(negotiated runtime.NegotiatedSerializer) (runtime.Object, *schema.GroupVersionKind, string) {
 				obj, gvk, err := negotiated.DecoderToVersion(serializer(t, negotiated, runtime.ContentTypeJSON).Serializer, appsHub).Decode([]byte(body), nil, nil)
 				if err == nil {
-					t.Fatal("it is decoded")
+					t.Fatal("decoding succeeded, want an error")
 				}
 				return obj, gvk, err.Error()
 			}
@@ -221,13 +219,13 @@ func TestDecodingErrorIsTheLibrarys(t *testing.T) {
 				t.Errorf("error is %s, want %s", got, want)
 			}
 			if diff := cmp.Diff(wantKind, gotKind); diff != "" {
-				t.Errorf("type of the data (-want +got):\n%s", diff)
+				t.Errorf("decoded kind (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-// Objects without a normalizer go through both guards unchanged.
+// Objects without a normalizer are decoded and converted unchanged.
 func TestOtherObjectsAreLeftAlone(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -265,34 +263,34 @@ func TestConvertorsNormalizeOnlyIntoTheHub(t *testing.T) {
 		} {
 			t.Run(name+" to "+target, func(t *testing.T) {
 				t.Parallel()
-				in := half()
+				in := unnormalized()
 				got, err := convertor.ConvertToVersion(in, test.gv)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if visible(got) != test.want {
-					t.Errorf("got %s, want %s", visible(got), test.want)
+				if summarize(got) != test.want {
+					t.Errorf("got %s, want %s", summarize(got), test.want)
 				}
 				// A safe convertor must leave its argument alone; an unsafe one may return it.
-				if name == "safe" && visible(in) != untouched {
-					t.Errorf("the argument was changed: %s", visible(in))
+				if name == "safe" && summarize(in) != untouched {
+					t.Errorf("the argument was changed: %s", summarize(in))
 				}
 			})
 		}
 	}
 }
 
-func TestConversionErrorIsTheLibrarys(t *testing.T) {
+func TestConversionErrorIsPassedThrough(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	target := schema.GroupVersion{Group: "apps", Version: "v9"}
-	_, want := s.Scheme.ConvertToVersion(half(), target)
-	got, err := s.Convertor.ConvertToVersion(half(), target)
+	_, want := s.Scheme.ConvertToVersion(unnormalized(), target)
+	got, err := s.Convertor.ConvertToVersion(unnormalized(), target)
 	if err == nil || want == nil || err.Error() != want.Error() {
 		t.Errorf("error is %v, want %v", err, want)
 	}
 	if got != nil {
-		t.Errorf("an object comes with the error: %v", got)
+		t.Errorf("got an object along with the error: %v", got)
 	}
 }
 
@@ -300,7 +298,7 @@ func TestStoredObjects(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{CBOR: true})
 	for _, mediaType := range encodings() {
-		for name, into := range map[string]*appsv1.DaemonSet{"a new object": nil, "one of its type": {}} {
+		for name, into := range map[string]*appsv1.DaemonSet{"a new object": nil, "an existing object": {}} {
 			t.Run(mediaType+" into "+name, func(t *testing.T) {
 				t.Parallel()
 				decoder := s.Storage.DecoderToVersion(serializer(t, s.Codecs, mediaType).Serializer, appsHub)
@@ -308,25 +306,25 @@ func TestStoredObjects(t *testing.T) {
 				if into != nil {
 					target = into
 				}
-				obj, gvk, err := decoder.Decode(encoded(t, s, mediaType, half()), nil, target)
+				obj, gvk, err := decoder.Decode(encoded(t, s, mediaType, unnormalized()), nil, target)
 				if err != nil {
 					t.Fatal(err)
 				}
 				if kind := obj.GetObjectKind().GroupVersionKind(); !kind.Empty() {
-					t.Errorf("it says that it is %s", kind)
+					t.Errorf("the decoded object has the kind %s, want none", kind)
 				}
 				if want := appsV1.WithKind("DaemonSet"); *gvk != want {
-					t.Errorf("type of the data is %s, want %s", gvk, want)
+					t.Errorf("decoded kind = %s, want %s", gvk, want)
 				}
-				if visible(obj) != normalized {
-					t.Errorf("got %s, want %s", visible(obj), normalized)
+				if summarize(obj) != normalized {
+					t.Errorf("got %s, want %s", summarize(obj), normalized)
 				}
 			})
 		}
 	}
 }
 
-// What kube-apiserver can't convert it can't read, and the store tells clients why.
+// As in kube-apiserver, a stored object that cannot be decoded or normalized is an error.
 func TestStoredObjectsThatAreBroken(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -340,7 +338,7 @@ func TestStoredObjectsThatAreBroken(t *testing.T) {
 			t.Errorf("%s: error is %v, want one with %s", body, err, want)
 		}
 		if obj != nil {
-			t.Errorf("%s: an object comes with the error", body)
+			t.Errorf("%s: got an object along with the error", body)
 		}
 	}
 }

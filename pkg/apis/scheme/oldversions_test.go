@@ -39,8 +39,8 @@ var (
 	csrKind       = schema.GroupKind{Group: "certificates.k8s.io", Kind: "CertificateSigningRequest"}
 )
 
-// Every version of a served kind that kube-apiserver decodes is decoded.
-func TestVersionsAreUpstreams(t *testing.T) {
+// The scheme decodes the same versions of each served kind as kube-apiserver.
+func TestVersionsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	kinds := map[string]bool{}
@@ -63,8 +63,8 @@ func TestVersionsAreUpstreams(t *testing.T) {
 	}
 }
 
-// decodedJSON is what a request with body means to the endpoint of a kind, as JSON of v1, and what the strict decoder has
-// to say about it.
+// decodedJSON decodes body strictly as a request for kind. It returns the result as v1 JSON, with the decoded kind and
+// any error.
 func decodedJSON(t *testing.T, s *runtime.Scheme, negotiated runtime.NegotiatedSerializer, kind schema.GroupKind, body string) string {
 	t.Helper()
 	into, err := s.New(kind.WithVersion(runtime.APIVersionInternal))
@@ -84,7 +84,7 @@ func decodedJSON(t *testing.T, s *runtime.Scheme, negotiated runtime.NegotiatedS
 	return fmt.Sprintf("%s of %s, %v", out, gvk, err)
 }
 
-// compareDecoded compares what the two schemes make of a body.
+// compareDecoded checks that Pinnace and kube-apiserver decode body identically.
 func compareDecoded(t *testing.T, kind schema.GroupKind, body string) {
 	t.Helper()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -94,25 +94,25 @@ func compareDecoded(t *testing.T, kind schema.GroupKind, body string) {
 	}
 }
 
-func TestOldDaemonSetsAreUpstreams(t *testing.T) {
+func TestOldDaemonSetsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	const container = `"containers":[{"name":"c","image":"i","ports":[{"containerPort":80}],"livenessProbe":{"httpGet":{"port":80}}}]`
 	for _, version := range []string{"apps/v1", "apps/v1beta2", "extensions/v1beta1"} {
 		for name, members := range map[string]string{
-			"nothing":               ``,
-			"a template":            `,"spec":{"template":{"metadata":{"labels":{"a":"b"}},"spec":{` + container + `}}}`,
-			"labels of nothing":     `,"spec":{"template":{"metadata":{"labels":{}},"spec":{` + container + `}}}`,
-			"labels, and others":    `,"metadata":{"labels":{"c":"d"}},"spec":{"template":{"metadata":{"labels":{"a":"b"}}}}`,
-			"a selector":            `,"spec":{"selector":{"matchLabels":{"c":"d"}},"template":{"metadata":{"labels":{"a":"b"}}}}`,
-			"a rolling update":      `,"spec":{"updateStrategy":{"type":"RollingUpdate"}}`,
-			"half a rolling update": `,"spec":{"updateStrategy":{"rollingUpdate":{"maxUnavailable":"10%"}}}`,
-			"numbers":               `,"spec":{"minReadySeconds":3,"revisionHistoryLimit":0}`,
-			"a generation":          `,"spec":{"templateGeneration":7}`,
-			"an annotation":         `,"metadata":{"annotations":{"deprecated.daemonset.template.generation":"7"}}`,
-			"both":                  `,"metadata":{"annotations":{"deprecated.daemonset.template.generation":"7"}},"spec":{"templateGeneration":8}`,
-			"not a generation":      `,"metadata":{"annotations":{"deprecated.daemonset.template.generation":"seven"}}`,
-			"unknown fields":        `,"spec":{"paused":true,"template":{"frob":1}}`,
-			"a wrong type":          `,"spec":{"minReadySeconds":"3"}`,
+			"nothing":                              ``,
+			"a template":                           `,"spec":{"template":{"metadata":{"labels":{"a":"b"}},"spec":{` + container + `}}}`,
+			"empty template labels":                `,"spec":{"template":{"metadata":{"labels":{}},"spec":{` + container + `}}}`,
+			"different object and template labels": `,"metadata":{"labels":{"c":"d"}},"spec":{"template":{"metadata":{"labels":{"a":"b"}}}}`,
+			"a selector":                           `,"spec":{"selector":{"matchLabels":{"c":"d"}},"template":{"metadata":{"labels":{"a":"b"}}}}`,
+			"a rolling update":                     `,"spec":{"updateStrategy":{"type":"RollingUpdate"}}`,
+			"partial rolling update":               `,"spec":{"updateStrategy":{"rollingUpdate":{"maxUnavailable":"10%"}}}`,
+			"numbers":                              `,"spec":{"minReadySeconds":3,"revisionHistoryLimit":0}`,
+			"a generation":                         `,"spec":{"templateGeneration":7}`,
+			"an annotation":                        `,"metadata":{"annotations":{"deprecated.daemonset.template.generation":"7"}}`,
+			"both":                                 `,"metadata":{"annotations":{"deprecated.daemonset.template.generation":"7"}},"spec":{"templateGeneration":8}`,
+			"invalid generation":                   `,"metadata":{"annotations":{"deprecated.daemonset.template.generation":"seven"}}`,
+			"unknown fields":                       `,"spec":{"paused":true,"template":{"frob":1}}`,
+			"a wrong type":                         `,"spec":{"minReadySeconds":"3"}`,
 			"a status": `,"status":{"currentNumberScheduled":1,"numberMisscheduled":2,"desiredNumberScheduled":3,"numberReady":4,"observedGeneration":5,` +
 				`"updatedNumberScheduled":6,"numberAvailable":7,"numberUnavailable":8,"collisionCount":9,` +
 				`"conditions":[{"type":"T","status":"True","lastTransitionTime":"2020-01-02T03:04:05Z","reason":"R","message":"M"}]}`,
@@ -126,7 +126,7 @@ func TestOldDaemonSetsAreUpstreams(t *testing.T) {
 	compareDecoded(t, daemonSetKind, `{"apiVersion":"extensions/__internal","kind":"DaemonSet"}`)
 }
 
-func TestOldRevisionsAreUpstreams(t *testing.T) {
+func TestOldRevisionsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"v1", "v1beta1", "v1beta2"} {
 		for _, members := range []string{``, `,"data":{"spec":{"a":1}},"revision":3,"metadata":{"labels":{"a":"b"}}`, `,"data":null,"frob":1`} {
@@ -135,11 +135,11 @@ func TestOldRevisionsAreUpstreams(t *testing.T) {
 	}
 }
 
-func TestOldCertificateSigningRequestsAreUpstreams(t *testing.T) {
+func TestOldCertificateSigningRequestsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	usages := map[string]string{
 		"no usages":                ``,
-		"usages of nothing":        `"usages":[],`,
+		"empty usages":             `"usages":[],`,
 		"a client":                 `"usages":["digital signature","client auth"],`,
 		"a client with an RSA key": `"usages":["digital signature","key encipherment","client auth"],`,
 		"a server":                 `"usages":["digital signature","server auth","digital signature"],`,
@@ -166,7 +166,7 @@ func TestOldCertificateSigningRequestsAreUpstreams(t *testing.T) {
 		`"lastTransitionTime":"2020-01-02T03:04:06Z"},{"type":"Failed","status":"False"}]}}`)
 }
 
-func TestOldRolesAreUpstreams(t *testing.T) {
+func TestOldRolesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	rules := []string{
 		``, `,"rules":[]`, `,"rules":null`, `,"metadata":{"name":"x","labels":{"a":"b"}}`, `,"frob":1`, `,"rules":[{"verbs":"get"}]`,
@@ -191,8 +191,8 @@ func TestOldRolesAreUpstreams(t *testing.T) {
 	}
 }
 
-// The internal types have their metadata at the top, and other names for most fields.
-func TestInternalVersionIsUpstreams(t *testing.T) {
+// In the internal types, metadata fields are at the top level and most fields have different JSON names.
+func TestInternalVersionMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	const metadata = `,"name":"x","namespace":"ns","labels":{"a":"b"},"annotations":{"deprecated.daemonset.template.generation":"seven"}`
 	for name, test := range map[string]struct {
@@ -234,7 +234,7 @@ func TestInternalVersionIsUpstreams(t *testing.T) {
 	}
 }
 
-// kubeletRequests are PEM blocks of requests by what they ask for.
+// kubeletRequests returns PEM requests, by description, that do or do not look like a kubelet's.
 func kubeletRequests(t *testing.T) map[string][]byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -264,8 +264,9 @@ func kubeletRequests(t *testing.T) map[string][]byte {
 	return requests
 }
 
-// Field managers that own fields in an old version lose them, as they do where the version isn't known at all.
-func TestNothingBecomesAnOldVersion(t *testing.T) {
+// Conversion to an old version fails as "not registered", so the field manager drops managedFields entries in that
+// version.
+func TestConversionToOldVersionsFails(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	for old, obj := range map[schema.GroupVersion]runtime.Object{
@@ -274,7 +275,7 @@ func TestNothingBecomesAnOldVersion(t *testing.T) {
 		{Group: rbacv1.GroupName, Version: "v1alpha1"}:     &rbacv1.RoleBinding{},
 	} {
 		if got, err := s.Convertor.ConvertToVersion(obj, old); !runtime.IsNotRegisteredError(err) {
-			t.Errorf("%T becomes %T of %s with the error %v, want one that it is not registered", obj, got, old, err)
+			t.Errorf("converting %T returned %T in %s with the error %v, want a not-registered error", obj, got, old, err)
 		}
 	}
 }

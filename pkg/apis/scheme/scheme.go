@@ -3,6 +3,10 @@
 
 // Package scheme builds a runtime.Scheme and codecs from the declared API groups. There is no global scheme, because
 // one process can run several servers and each can rename its groups.
+//
+// Pass [New] the groups that registry-gen generated, wrapped by [Native] or renamed through [Served]. Each kind has
+// one Go type, the hub, which also acts as its internal version. The codecs and convertors of a [Scheme] normalize
+// objects as they become hub objects; see [resource.Resource].
 package scheme
 
 import (
@@ -18,32 +22,32 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Scheme is all that depends on which groups are served, and under which names. It never changes after New.
+// Scheme holds the types, codecs and convertors of the served groups. It must not be modified after New returns.
 type Scheme struct {
 	*runtime.Scheme
-	// Codecs convert between bytes and objects for whatever is neither a request nor stored.
+	// Codecs encodes and decodes without normalization. Use Requests for request bodies and Storage for etcd.
 	Codecs serializer.CodecFactory
-	// Storage are Codecs for storage: what they decode is normalized and does not say its kind, as it is with objects of the hub.
+	// Storage is the serializer for etcd. It normalizes decoded objects and clears their apiVersion and kind.
 	Storage runtime.StorageSerializer
-	// Requests are Codecs for requests: what they decode is normalized.
+	// Requests is the serializer for API requests. It normalizes decoded objects.
 	Requests runtime.NegotiatedSerializer
-	// Convertor and UnsafeConvertor convert between the versions of an object; what they bring into the hub is
-	// normalized. The unsafe one may return memory of its argument.
+	// Convertor and UnsafeConvertor convert between versions, and normalize objects converted to the internal version.
+	// UnsafeConvertor's result may share memory with its input.
 	Convertor, UnsafeConvertor runtime.ObjectConvertor
 	// ParameterCodec reads query parameters.
 	ParameterCodec runtime.ParameterCodec
 }
 
-// Options say what a Scheme is built for.
+// Options configures a Scheme.
 type Options struct {
-	// CBOR adds the CBOR media types, as the gate CBORServingAndStorage of kube-apiserver does.
+	// CBOR adds the CBOR media types, as kube-apiserver's CBORServingAndStorage feature gate does.
 	CBOR bool
 }
 
 // Served is a group with the name that it is served under.
 type Served struct {
 	resource.Group
-	// As is the served group with the hub version, Group.GroupVersion() for the native name.
+	// As is the served group name and the hub version. It equals Group.GroupVersion() unless the group is renamed.
 	As schema.GroupVersion
 }
 
@@ -56,11 +60,11 @@ func Native(groups []resource.Group) []Served {
 	return served
 }
 
-// New returns the scheme of the served groups. It fails when two groups are served under one name or when the
-// installation of one fails.
+// New returns a scheme with the served groups. It fails if two groups have the same served name, or if a group cannot
+// be installed.
 func New(served []Served, options Options) (*Scheme, error) {
 	scheme := runtime.NewScheme()
-	// The types that requests of every server use, whatever it serves.
+	// Register the options types, such as ListOptions, that every server needs.
 	metav1.AddToGroupVersion(scheme, schema.GroupVersion{Version: "v1"})
 
 	names := map[string]bool{}

@@ -48,7 +48,8 @@ func (s *Scheme) SupportsProtobuf(kind schema.GroupVersionKind) bool {
 	return err == nil && ok
 }
 
-// validateVersions checks an installed group, so that a mistake fails at startup instead of in a request.
+// validateVersions checks the versions of an installed group, so that a misconfiguration fails at startup instead of
+// in a request.
 func validateVersions(scheme *runtime.Scheme, group Served) error {
 	var errs []error
 	listed := map[string]bool{}

@@ -21,17 +21,18 @@ import (
 
 type key struct{}
 
-// With returns a context of a request whose answer shows metadata alone.
+// With marks ctx as belonging to a request for PartialObjectMetadata.
 func With(ctx context.Context) context.Context { return context.WithValue(ctx, key{}, true) }
 
-// In tells whether ctx is from With.
+// In reports whether ctx was marked by With.
 func In(ctx context.Context) bool { return ctx.Value(key{}) != nil }
 
-// Asked tells whether an Accept header may ask for metadata alone. It is cheap and never wrong about a header that does
-// not; one that does has still to be negotiated.
-func Asked(accept string) bool { return strings.Contains(accept, "PartialObjectMetadata") }
+// MayBeRequested reports whether an Accept header mentions PartialObjectMetadata. It is a cheap precheck: false is
+// final, but true must be confirmed by content negotiation.
+func MayBeRequested(accept string) bool { return strings.Contains(accept, "PartialObjectMetadata") }
 
-// Store is a store whose answers to requests in a context from With went through a view. T is the hub type.
+// Store applies a view function to the objects that it returns, if the request's context was marked by With. T is the
+// hub type.
 type Store[T any, P interface {
 	*T
 	runtime.Object
@@ -40,7 +41,7 @@ type Store[T any, P interface {
 	view func(P) P
 }
 
-// New returns a store over another one. view returns the object whose metadata is shown, and leaves its argument alone.
+// New wraps store. view returns the object whose metadata to show, and must not modify its argument.
 func New[T any, P interface {
 	*T
 	runtime.Object
@@ -98,7 +99,8 @@ func (s *Store[T, P]) Watch(ctx context.Context, options *metainternalversion.Li
 	}
 	return newWatch(ctx, out, func(event watch.Event) watch.Event {
 		if shared, ok := event.Object.(runtime.CacheableObject); ok {
-			// The watch cache shares one encoding among watchers; this one has an encoding of its own.
+			// The watch cache shares one encoding among watchers. Unwrap the object, because this watcher needs a
+			// different one.
 			event.Object = shared.GetObject()
 		}
 		event.Object = s.object(ctx, event.Object)
@@ -106,7 +108,7 @@ func (s *Store[T, P]) Watch(ctx context.Context, options *metainternalversion.Li
 	}), nil
 }
 
-// object is the view of an object; anything else, such as a Status or nil, is returned as it is.
+// object applies the view to obj. Other types, such as Status, and nil are returned unchanged.
 func (s *Store[T, P]) object(ctx context.Context, obj runtime.Object) runtime.Object {
 	typed, ok := obj.(P)
 	if !ok || typed == nil || !In(ctx) {
@@ -115,7 +117,7 @@ func (s *Store[T, P]) object(ctx context.Context, obj runtime.Object) runtime.Ob
 	return s.view(typed)
 }
 
-// list puts the view of each item into its place. The items belong to the list: the store has copied them into it.
+// list applies the view to each item in place. That is safe because the store copied the items into the list.
 func (s *Store[T, P]) list(ctx context.Context, list runtime.Object) (runtime.Object, error) {
 	if list == nil || !In(ctx) || !meta.IsListType(list) {
 		return list, nil

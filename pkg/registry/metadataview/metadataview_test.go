@@ -29,7 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/metadataview"
 )
 
-// newStorage opens DaemonSets, which have a view, on a watch cache over a real etcd.
+// newStorage returns DaemonSet storage, which has a metadata view, backed by a watch cache and a real etcd.
 func newStorage(t *testing.T) *storage.Storage {
 	t.Helper()
 	server, config := etcd3testing.NewUnsecuredEtcd3TestClientServer(t)
@@ -39,7 +39,7 @@ func newStorage(t *testing.T) *storage.Storage {
 		t.Fatal(err)
 	}
 	resource := appsv1.Resource("daemonsets")
-	config.EventsHistoryWindow = 75 * time.Second // the least that the watch cache takes
+	config.EventsHistoryWindow = 75 * time.Second // the minimum that the watch cache accepts
 	forResource := config.ForResource(resource)
 	forResource.Codec = serializer.NewCodecFactory(scheme).LegacyCodec(appsv1.SchemeGroupVersion)
 	columns := daemonset.NewColumns(clock.RealClock{})
@@ -81,7 +81,7 @@ func newDaemonSet(name string) *appsv1.DaemonSet {
 	return ds
 }
 
-// check looks at the annotations of one answer.
+// check verifies that obj has the template generation annotation only if the view was not applied.
 func check(t *testing.T, what string, obj runtime.Object, viewed bool) {
 	t.Helper()
 	ds, ok := obj.(*appsv1.DaemonSet)
@@ -104,12 +104,12 @@ func TestStore(t *testing.T) {
 		if viewed {
 			ctx = metadataview.With(plain)
 		}
-		t.Run(name, func(t *testing.T) { everyAnswer(ctx, t, s, name, viewed) })
+		t.Run(name, func(t *testing.T) { checkAllVerbs(ctx, t, s, name, viewed) })
 	}
 }
 
-// everyAnswer gets an answer of every kind about an object called name, and checks each.
-func everyAnswer(ctx context.Context, t *testing.T, s *storage.Storage, name string, viewed bool) {
+// checkAllVerbs runs every verb on an object called name and checks each response.
+func checkAllVerbs(ctx context.Context, t *testing.T, s *storage.Storage, name string, viewed bool) {
 	must := func(obj runtime.Object, err error) runtime.Object {
 		t.Helper()
 		if err != nil {
@@ -140,7 +140,7 @@ func everyAnswer(ctx context.Context, t *testing.T, s *storage.Storage, name str
 	changed.Labels = map[string]string{"changed": "yes"}
 	updated, _, err := s.DaemonSet.Update(ctx, name, rest.DefaultUpdatedObjectInfo(changed), rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{})
 	check(t, "update", must(updated, err), viewed)
-	// A view takes nothing from what is stored.
+	// The view must not affect the stored object.
 	stored := must(s.DaemonSet.Store.Store.Get(ctx, name, &metav1.GetOptions{})).(*appsv1.DaemonSet)
 	if got := apps.TemplateGeneration(stored); got != 1 {
 		t.Errorf("the template generation is %d after an update, want 1", got)
@@ -170,14 +170,14 @@ func everyAnswer(ctx context.Context, t *testing.T, s *storage.Storage, name str
 	check(t, "delete", must(held, err), viewed)
 }
 
-// selecting selects one object by its name.
+// selecting returns list options that select one object by name.
 func selecting(name string) (*metainternalversion.ListOptions, error) {
 	out := &metainternalversion.ListOptions{}
 	err := metainternalversion.Convert_v1_ListOptions_To_internalversion_ListOptions(&metav1.ListOptions{FieldSelector: "metadata.name=" + name}, out, nil)
 	return out, err
 }
 
-func TestAsked(t *testing.T) {
+func TestMayBeRequested(t *testing.T) {
 	t.Parallel()
 	for accept, want := range map[string]bool{
 		"":                 false,
@@ -186,7 +186,7 @@ func TestAsked(t *testing.T) {
 		"application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io":                        true,
 		"application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1": true,
 	} {
-		if got := metadataview.Asked(accept); got != want {
+		if got := metadataview.MayBeRequested(accept); got != want {
 			t.Errorf("%q: got %t", accept, got)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// viewedWatch is a watch whose events went through a view. watch.Filter will not do: its goroutine never ends when the
-// reader stops with an event under way.
+// viewedWatch applies a view to each event. watch.Filter is unsuitable, because its goroutine leaks if the reader
+// stops while an event is in flight.
 type viewedWatch struct {
 	incoming watch.Interface
 	view     func(watch.Event) watch.Event
@@ -20,8 +20,8 @@ type viewedWatch struct {
 	stop     sync.Once
 }
 
-// newWatch returns a watch of what incoming has, which is its own from now on. It ends with ctx as well: the library stops no watch that
-// it can't answer after all.
+// newWatch takes ownership of incoming. The watch also ends when ctx does, because k8s.io/apiserver does not call Stop
+// on a watch that it fails to start serving.
 func newWatch(ctx context.Context, incoming watch.Interface, view func(watch.Event) watch.Event) watch.Interface {
 	ctx, end := context.WithCancel(ctx)
 	w := &viewedWatch{incoming: incoming, view: view, result: make(chan watch.Event), end: end}
@@ -32,7 +32,7 @@ func newWatch(ctx context.Context, incoming watch.Interface, view func(watch.Eve
 // ResultChan is closed when the incoming watch ends or this one is stopped.
 func (w *viewedWatch) ResultChan() <-chan watch.Event { return w.result }
 
-// Stop ends the watch, whether anybody reads it or not.
+// Stop ends the watch, even if an event is waiting to be read.
 func (w *viewedWatch) Stop() {
 	w.stop.Do(func() {
 		w.end()

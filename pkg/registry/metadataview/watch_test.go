@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// incoming is a watch of two events that says how often it was stopped. Its channel stays open when it is: a store needs
-// a while for that.
+// incoming is a fake watch that counts calls to Stop. Stop leaves the channel open, because a real store closes it
+// only later.
 type incoming struct {
 	events  chan watch.Event
 	stopped int
@@ -30,7 +30,7 @@ func newIncoming() *incoming {
 func (i *incoming) ResultChan() <-chan watch.Event { return i.events }
 func (i *incoming) Stop()                          { i.stopped++ }
 
-// seen is a view that puts its mark on an event, and tells of it.
+// seen returns a view that replaces each event's object with a marker and signals on viewed.
 func seen(viewed chan<- struct{}) func(watch.Event) watch.Event {
 	return func(event watch.Event) watch.Event {
 		viewed <- struct{}{}
@@ -39,13 +39,13 @@ func seen(viewed chan<- struct{}) func(watch.Event) watch.Event {
 	}
 }
 
-// These tests look at all goroutines, so they run alone.
+// The tests in this file are not parallel, because goleak inspects all goroutines.
 
-func TestWatchStopsWithAnEventUnderWay(t *testing.T) {
+func TestWatchStopsWithEventInFlight(t *testing.T) {
 	before := goleak.IgnoreCurrent()
 	in, viewed := newIncoming(), make(chan struct{}, 2)
 	w := newWatch(t.Context(), in, seen(viewed))
-	<-viewed // the loop has an event that nobody reads
+	<-viewed // the goroutine now holds an unread event
 	w.Stop()
 	w.Stop()
 	if err := goleak.Find(before); err != nil {
@@ -55,7 +55,7 @@ func TestWatchStopsWithAnEventUnderWay(t *testing.T) {
 		t.Errorf("the incoming watch was stopped %d times", in.stopped)
 	}
 	if event, open := <-w.ResultChan(); open {
-		t.Errorf("%s comes after the end", event.Type)
+		t.Errorf("got a %s event after Stop", event.Type)
 	}
 }
 
@@ -68,9 +68,9 @@ func TestWatchStopsWithoutAnEvent(t *testing.T) {
 	}
 }
 
-// The library stops no watch that it can't answer, as one in YAML: it ends the context.
+// If k8s.io/apiserver cannot serve a watch, for example in YAML, it cancels the context without calling Stop.
 func TestWatchEndsWithItsContext(t *testing.T) {
-	for name, in := range map[string]*incoming{"with an event under way": newIncoming(), "without one": {events: make(chan watch.Event)}} {
+	for name, in := range map[string]*incoming{"with an event in flight": newIncoming(), "without an event": {events: make(chan watch.Event)}} {
 		before := goleak.IgnoreCurrent()
 		ctx, end := context.WithCancel(t.Context())
 		viewed := make(chan struct{}, 2)
@@ -85,7 +85,7 @@ func TestWatchEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestWatchEndsWithTheIncoming(t *testing.T) {
+func TestWatchEndsWithItsSource(t *testing.T) {
 	before := goleak.IgnoreCurrent()
 	in := newIncoming()
 	close(in.events)
@@ -96,7 +96,7 @@ func TestWatchEndsWithTheIncoming(t *testing.T) {
 		case event, open := <-w.ResultChan():
 			if open {
 				if status := event.Object.(*metav1.Status); status.Message != "viewed" {
-					t.Errorf("%s went past the view", event.Type)
+					t.Errorf("the view was not applied to the %s event", event.Type)
 				}
 				got = append(got, event.Type)
 				continue
@@ -109,7 +109,7 @@ func TestWatchEndsWithTheIncoming(t *testing.T) {
 	if len(got) != 2 || got[0] != watch.Added || got[1] != watch.Modified {
 		t.Errorf("got %v", got)
 	}
-	w.Stop() // a reader stops what has ended as well
+	w.Stop() // readers also call Stop on a finished watch
 	if err := goleak.Find(before); err != nil {
 		t.Error(err)
 	}

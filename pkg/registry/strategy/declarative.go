@@ -12,7 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 )
 
-// DeclarativeValidation is rest.DeclarativeValidation with the errors of hand-written validation limited to MostErrors.
+// DeclarativeValidation is rest.DeclarativeValidation with the errors of hand-written validation limited to MaxErrors.
 // Generated strategies embed it.
 type DeclarativeValidation struct{ rest.DeclarativeValidation }
 
@@ -26,5 +26,5 @@ func NewDeclarativeValidation(scheme *runtime.Scheme) DeclarativeValidation {
 func (v DeclarativeValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {
-	return v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, Foremost(errs), kind, config)
+	return v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, TruncateErrors(errs), kind, config)
 }

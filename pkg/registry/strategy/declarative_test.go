@@ -67,6 +67,6 @@ func TestDeclarativeValidation(t *testing.T) {
 		}
 	}
 	if kind := object.Kind + old.Kind; kind != "" {
-		t.Errorf("an object was given the kind %s", kind)
+		t.Errorf("validation set the kind of an object to %s", kind)
 	}
 }

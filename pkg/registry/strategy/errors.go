@@ -5,11 +5,11 @@ package strategy
 
 import "k8s.io/apimachinery/pkg/util/validation/field"
 
-// MostErrors is how many errors of validation a client is told.
-const MostErrors = 3000
+// MaxErrors is the maximum number of hand-written validation errors returned to a client.
+const MaxErrors = 3000
 
-// Foremost returns the first MostErrors of errs. The library compares each with all others (pkg/registry/rest/validate.go of k8s.io/apiserver),
-// which takes more than half a minute for a list of 40,000 wrong ports.
-func Foremost(errs field.ErrorList) field.ErrorList {
-	return errs[:min(len(errs), MostErrors)]
+// TruncateErrors returns the first MaxErrors of errs. k8s.io/apiserver compares every error with every other
+// (pkg/registry/rest/validate.go), which takes over 30 seconds for 40,000 invalid ports.
+func TruncateErrors(errs field.ErrorList) field.ErrorList {
+	return errs[:min(len(errs), MaxErrors)]
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-func TestClientsAreToldTheForemostErrors(t *testing.T) {
+func TestTruncateErrors(t *testing.T) {
 	t.Parallel()
-	for _, test := range []struct{ found, told int }{{0, 0}, {strategy.MostErrors, strategy.MostErrors}, {strategy.MostErrors + 1, strategy.MostErrors}} {
+	for _, test := range []struct{ found, kept int }{{0, 0}, {strategy.MaxErrors, strategy.MaxErrors}, {strategy.MaxErrors + 1, strategy.MaxErrors}} {
 		errs := make(field.ErrorList, test.found)
 		for i := range errs {
 			errs[i] = field.Required(field.NewPath("items").Index(i), "")
 		}
-		got := strategy.Foremost(errs)
-		if len(got) != test.told || test.told > 0 && got[0] != errs[0] {
-			t.Errorf("of %d errors %d are told, want the first %d", test.found, len(got), test.told)
+		got := strategy.TruncateErrors(errs)
+		if len(got) != test.kept || test.kept > 0 && got[0] != errs[0] {
+			t.Errorf("%d errors were truncated to %d, want the first %d", test.found, len(got), test.kept)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func NewGeneratedValidation(scheme *runtime.Scheme, hubVersion string) Generated
 func (v GeneratedValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {
-	// The generated rules skip metadata and other foreign types, so they cannot stand in for any hand-written error.
+	// The generated rules skip metadata and other imported types, so they must not replace any hand-written error.
 	for _, err := range errs {
 		err.CoveredByDeclarative = false
 	}

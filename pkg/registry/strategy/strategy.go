@@ -1,7 +1,18 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package strategy provides default implementations and shared types for the hand-written REST strategies.
+// Package strategy provides the building blocks of hand-written REST strategies.
+//
+// A strategy holds the create and update rules of one resource: it prepares an object, validates it, and returns
+// warnings. Embed [Default] or [Base] and override the methods that the resource needs. registry-gen finds the
+// strategy through its NewStrategy function and generates the storage that calls it.
+//
+// On create, the store calls PrepareForCreate, Validate, WarningsOnCreate and Canonicalize, in that order. An update
+// calls PrepareForUpdate, ValidateUpdate, WarningsOnUpdate and Canonicalize. These methods must not modify the old
+// object, which may be shared with the watch cache, and should do no I/O.
+//
+// [WithGeneration], [WithoutStatus], [OnlyStatus] and [WithConditions] add the usual spec and status behavior to a
+// strategy. A resource that stores nothing embeds [ReviewBase] instead.
 package strategy
 
 import (
@@ -13,51 +24,50 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// Base takes no decision: nothing is prepared, validated, warned about or put into canonical form, an update
-// does not create, and an update without a resourceVersion is allowed. A strategy embeds it and overrides what
-// its resource decides. T is the pointer to the hub type.
+// Base is a strategy that accepts every object unchanged. Embed it and override the methods that a resource needs. T
+// is a pointer to the hub type.
 type Base[T any] struct{}
 
-// PrepareForCreate leaves the object as the client sent it.
+// PrepareForCreate does nothing. Override it to clear or initialize the fields that the server owns.
 func (Base[T]) PrepareForCreate(context.Context, T) {}
 
-// Validate finds nothing wrong.
+// Validate accepts every new object.
 func (Base[T]) Validate(context.Context, T) field.ErrorList { return nil }
 
-// WarningsOnCreate has none.
+// WarningsOnCreate returns no warnings.
 func (Base[T]) WarningsOnCreate(context.Context, T) []string { return nil }
 
-// Canonicalize leaves the validated object as it is.
+// Canonicalize does nothing. Override it to change an object after validation.
 func (Base[T]) Canonicalize(T) {}
 
-// PrepareForUpdate leaves the new object as the client sent it.
+// PrepareForUpdate does nothing. Override it to restore the fields that the client cannot change.
 func (Base[T]) PrepareForUpdate(_ context.Context, _, _ T) {}
 
-// ValidateUpdate finds nothing wrong.
+// ValidateUpdate accepts every update.
 func (Base[T]) ValidateUpdate(_ context.Context, _, _ T) field.ErrorList { return nil }
 
-// WarningsOnUpdate has none.
+// WarningsOnUpdate returns no warnings.
 func (Base[T]) WarningsOnUpdate(_ context.Context, _, _ T) []string { return nil }
 
-// AllowCreateOnUpdate is false: a PUT of an object that does not exist is a 404.
+// AllowCreateOnUpdate returns false, so a PUT of a missing object fails with 404.
 func (Base[T]) AllowCreateOnUpdate(context.Context) bool { return false }
 
-// AllowUnconditionalUpdate is true: a PUT without a resourceVersion replaces whatever is stored.
+// AllowUnconditionalUpdate returns true, so a PUT without a resourceVersion replaces the stored object.
 func (Base[T]) AllowUnconditionalUpdate(context.Context) bool { return true }
 
-// DeclarativeValidationConfig is empty: the declared rules of the resource have no options, and each has to find what the
-// hand-written ones find.
+// DeclarativeValidationConfig returns the default: no options are enabled, and declarative validation is expected to
+// report the same errors as the hand-written validation that it covers.
 func (Base[T]) DeclarativeValidationConfig() rest.DeclarativeValidationConfig {
 	return rest.DeclarativeValidationConfig{}
 }
 
-// DeleteRequest is what a Delete hook is asked to do.
+// DeleteRequest holds the arguments of a Delete hook.
 type DeleteRequest struct {
 	// Name is the object to delete.
 	Name string
-	// Validate is validating admission; it is called with the object that is stored.
+	// Validate runs validating admission. Call it with the stored object.
 	Validate rest.ValidateObjectFunc
-	// Options are the client's, nil when it sent none.
+	// Options are the client's delete options, or nil.
 	Options *metav1.DeleteOptions
 	// Clock gives the deletion timestamp.
 	Clock clock.PassiveClock

@@ -14,17 +14,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// undecided embeds Base as a resource's strategy does, and overrides one decision.
-type undecided struct {
+// labelingStrategy embeds Base and overrides Canonicalize.
+type labelingStrategy struct {
 	strategy.Base[*corev1.Namespace]
 }
 
-// Canonicalize shows that what is overridden is what is called.
-func (undecided) Canonicalize(ns *corev1.Namespace) {
+func (labelingStrategy) Canonicalize(ns *corev1.Namespace) {
 	ns.Labels = map[string]string{"canonical": "yes"}
 }
 
-func TestBaseTakesNoDecision(t *testing.T) {
+func TestBaseDefaults(t *testing.T) {
 	t.Parallel()
 	object := func(label string) *corev1.Namespace {
 		return &corev1.Namespace{
@@ -58,21 +57,21 @@ func TestBaseTakesNoDecision(t *testing.T) {
 		}
 	}
 	if base.AllowCreateOnUpdate(ctx) {
-		t.Error("an update may create")
+		t.Error("AllowCreateOnUpdate = true, want false")
 	}
 	if !base.AllowUnconditionalUpdate(ctx) {
-		t.Error("an update needs a resourceVersion")
+		t.Error("AllowUnconditionalUpdate = false, want true")
 	}
 	if config := base.DeclarativeValidationConfig(); !reflect.ValueOf(config).IsZero() {
-		t.Errorf("declared rules have the configuration %+v", config)
+		t.Errorf("DeclarativeValidationConfig = %+v, want the zero value", config)
 	}
 }
 
 func TestBaseIsOverridden(t *testing.T) {
 	t.Parallel()
 	ns := &corev1.Namespace{}
-	undecided{}.Canonicalize(ns)
+	labelingStrategy{}.Canonicalize(ns)
 	if ns.Labels["canonical"] != "yes" {
-		t.Error("the embedding strategy's decision was not taken")
+		t.Error("the overriding Canonicalize was not called")
 	}
 }

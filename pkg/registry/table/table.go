@@ -1,10 +1,10 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package table converts objects and lists to meta.k8s.io Tables.
+// Package table converts objects and lists to the meta.k8s.io Tables that kubectl get prints.
 //
-// A resource supplies its columns and the cells of a row. Row objects, list metadata and the noHeaders option are handled here,
-// as in pkg/printers of k8s.io/kubernetes.
+// A resource implements [Columns], or builds them from field accessors with [FieldColumns]. [NewConvertor] adds the
+// row objects, list metadata and the noHeaders option, as pkg/printers in k8s.io/kubernetes does.
 package table
 
 import (
@@ -20,36 +20,35 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// Columns states how one kind is shown. T is a pointer to the kind's Go type.
+// Columns defines the table output of one kind. T is a pointer to the kind's Go type.
 type Columns[T runtime.Object] interface {
-	// Definitions returns all columns in order, those of lower priority (kubectl's "-o wide") too: clients choose by
-	// priority. Nobody changes the returned slice.
+	// Definitions returns all columns in order, including those with a non-zero priority, which kubectl shows with "-o
+	// wide". Callers must not modify the result.
 	Definitions() []metav1.TableColumnDefinition
 	// Cells returns one value for each column of one object. Values are strings, int64, bool, or nil.
 	Cells(obj T) []any
 }
 
-// MetadataView may be implemented by Columns of a kind whose rows carry other metadata than the object itself.
+// MetadataView is an optional interface for Columns that changes the metadata included in each row.
 //
-// Rows carry metadata only unless a client asks for includeObject=Object, and kube-apiserver takes it from its
-// internal type. Where that type keeps a thing elsewhere (the template generation of a DaemonSet is a field there, an
-// annotation in v1), it's absent from the row.
+// Unless a client sets includeObject=Object, a row carries only metadata, which kube-apiserver takes from its internal
+// type. That can differ from the served version. For example, a DaemonSet's template generation is an annotation in v1
+// but a spec field in the internal type, so rows omit the annotation.
 type MetadataView[T runtime.Object] interface {
-	// Metadata returns the object whose metadata is shown. It must not change obj, which may be shared with others.
+	// Metadata returns the object whose metadata to show. It must not modify obj, which may be shared.
 	Metadata(obj T) T
 }
 
-// NewConvertor returns the convertor of one kind. It takes a T or a list whose items are of that type; for anything
-// else, or with nil columns, it fails as kube-apiserver fails for a type that has no printer.
+// NewConvertor returns a table convertor that accepts a T or a list of T. For any other type, or if columns is nil,
+// the convertor returns kube-apiserver's error for a type without a printer.
 //
-// Options other than nil and *metav1.TableOptions are an error. NoHeaders leaves the column definitions out.
-// IncludeObject isn't applied here (the request handler does that, and a convertor may be called without options), but
-// decides whether rows hold the object or its MetadataView.
+// Table options must be nil or *metav1.TableOptions. NoHeaders omits the column definitions. IncludeObject only
+// selects between the object and its MetadataView; the request handler removes the rest.
 func NewConvertor[T runtime.Object](columns Columns[T]) rest.TableConvertor {
 	return convertor[T]{columns: columns}
 }
 
-// Age returns how long ago a moment was, in the short form of tables ("5m12s", "3d"), or "<unknown>" for the zero time.
+// Age formats the time since moment as kubectl does, such as "5m12s" or "3d". The zero time is "<unknown>".
 func Age(now clock.PassiveClock, moment metav1.Time) string {
 	if moment.IsZero() {
 		return "<unknown>"
@@ -85,7 +84,7 @@ func (c convertor[T]) ConvertToTable(_ context.Context, obj, tableOptions runtim
 	return table, nil
 }
 
-// rows is never nil without an error: an empty list is a table whose rows are [], not null.
+// rows returns a non-nil slice on success, so that an empty list encodes as [] and not null.
 func (c convertor[T]) rows(obj runtime.Object, include metav1.IncludeObjectPolicy) ([]metav1.TableRow, error) {
 	if c.columns == nil {
 		return nil, noHandler(obj)
@@ -99,7 +98,7 @@ func (c convertor[T]) rows(obj runtime.Object, include metav1.IncludeObjectPolic
 
 	rows := make([]metav1.TableRow, 0, meta.LenList(obj))
 	err := meta.EachListItem(obj, func(item runtime.Object) error {
-		rows = append(rows, c.row(item.(T), include)) // isListOf has looked at the type
+		rows = append(rows, c.row(item.(T), include)) // isListOf checked the type
 		return nil
 	})
 	if err != nil {
@@ -110,14 +109,16 @@ func (c convertor[T]) rows(obj runtime.Object, include metav1.IncludeObjectPolic
 
 func (c convertor[T]) row(obj T, include metav1.IncludeObjectPolicy) metav1.TableRow {
 	shown := obj
-	// All policies but Object come down to metadata: None keeps it on the bookmark that ends the initial events.
+	// The view also applies to includeObject=None, which keeps the metadata of the bookmark that ends the initial
+	// events.
 	if view, ok := c.columns.(MetadataView[T]); ok && include != metav1.IncludeObject {
 		shown = view.Metadata(obj)
 	}
 	return metav1.TableRow{Cells: c.columns.Cells(obj), Object: runtime.RawExtension{Object: shown}}
 }
 
-// isListOf tells whether obj is a list of T by the type of its items, so that an empty list of another kind is refused.
+// isListOf reports whether obj is a list of T. It checks the item type, so it also rejects an empty list of another
+// kind.
 func isListOf[T runtime.Object](obj runtime.Object) bool {
 	items, err := meta.GetItemsPtr(obj)
 	if err != nil {
@@ -127,7 +128,7 @@ func isListOf[T runtime.Object](obj runtime.Object) bool {
 	return item == want || reflect.PointerTo(item) == want
 }
 
-// listMeta is what a table takes over from the list or the object that it shows. selfLink is not part of it.
+// listMeta returns the metadata that a table copies from its list or object. It omits selfLink.
 func listMeta(obj runtime.Object) metav1.ListMeta {
 	if list, err := meta.ListAccessor(obj); err == nil {
 		return metav1.ListMeta{

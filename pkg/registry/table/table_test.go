@@ -39,10 +39,10 @@ func (namespaceColumns) Cells(ns *corev1.Namespace) []any {
 	return []any{ns.Name, string(ns.Status.Phase), "<unknown>"}
 }
 
-// secretiveColumns hides the annotations of an object in its metadata.
-type secretiveColumns struct{ namespaceColumns }
+// redactingColumns has a MetadataView that hides annotations.
+type redactingColumns struct{ namespaceColumns }
 
-func (secretiveColumns) Metadata(ns *corev1.Namespace) *corev1.Namespace {
+func (redactingColumns) Metadata(ns *corev1.Namespace) *corev1.Namespace {
 	shown := *ns
 	shown.Annotations = nil
 	return &shown
@@ -59,7 +59,7 @@ func upstream() rest.TableConvertor {
 	return printerstorage.TableConvertor{TableGenerator: printers.NewTableGenerator().With(printersinternal.AddHandlers)}
 }
 
-// internal is obj in the type that kube-apiserver's convertor takes.
+// internal converts obj to kube-apiserver's internal type.
 func internal(t *testing.T, obj runtime.Object) runtime.Object {
 	t.Helper()
 	var out runtime.Object
@@ -80,7 +80,7 @@ func internal(t *testing.T, obj runtime.Object) runtime.Object {
 	return out
 }
 
-func TestConvertorAnswersAsUpstream(t *testing.T) {
+func TestConvertorMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	left := int64(3)
 	one, two := namespace("one"), namespace("two")
@@ -88,15 +88,15 @@ func TestConvertorAnswersAsUpstream(t *testing.T) {
 		obj     runtime.Object
 		options runtime.Object
 	}{
-		"a single object: its resourceVersion":                {obj: &one, options: &metav1.TableOptions{}},
-		"a list: resourceVersion, continue, remaining":        {obj: &corev1.NamespaceList{ListMeta: metav1.ListMeta{ResourceVersion: "9", Continue: "next", RemainingItemCount: &left, SelfLink: "/x"}, Items: []corev1.Namespace{one, two}}, options: &metav1.TableOptions{}},
-		"an empty list: rows are there, and empty":            {obj: &corev1.NamespaceList{ListMeta: metav1.ListMeta{ResourceVersion: "9"}}, options: &metav1.TableOptions{}},
-		"no headers asked: no column definitions":             {obj: &one, options: &metav1.TableOptions{NoHeaders: true}},
-		"no headers asked of an empty list":                   {obj: &corev1.NamespaceList{}, options: &metav1.TableOptions{NoHeaders: true}},
-		"no options":                                          {obj: &one},
-		"nil options of the right type":                       {obj: &one, options: (*metav1.TableOptions)(nil)},
-		"objects asked: the row holds it":                     {obj: &one, options: &metav1.TableOptions{IncludeObject: metav1.IncludeObject}},
-		"no objects asked: still there, the handler drops it": {obj: &one, options: &metav1.TableOptions{IncludeObject: metav1.IncludeNone}},
+		"a single object: its resourceVersion":         {obj: &one, options: &metav1.TableOptions{}},
+		"a list: resourceVersion, continue, remaining": {obj: &corev1.NamespaceList{ListMeta: metav1.ListMeta{ResourceVersion: "9", Continue: "next", RemainingItemCount: &left, SelfLink: "/x"}, Items: []corev1.Namespace{one, two}}, options: &metav1.TableOptions{}},
+		"an empty list has empty, non-nil rows":        {obj: &corev1.NamespaceList{ListMeta: metav1.ListMeta{ResourceVersion: "9"}}, options: &metav1.TableOptions{}},
+		"noHeaders omits the column definitions":       {obj: &one, options: &metav1.TableOptions{NoHeaders: true}},
+		"noHeaders with an empty list":                 {obj: &corev1.NamespaceList{}, options: &metav1.TableOptions{NoHeaders: true}},
+		"no options":                                   {obj: &one},
+		"nil options of the right type":                {obj: &one, options: (*metav1.TableOptions)(nil)},
+		"includeObject=Object":                         {obj: &one, options: &metav1.TableOptions{IncludeObject: metav1.IncludeObject}},
+		"includeObject=None is left to the handler":    {obj: &one, options: &metav1.TableOptions{IncludeObject: metav1.IncludeNone}},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -121,7 +121,7 @@ func TestConvertorAnswersAsUpstream(t *testing.T) {
 	}
 }
 
-// asJSON shows a table as it goes over the wire, except for the row's object: upstream's is internal and has no JSON names.
+// asJSON encodes a table with each row object reduced to its name, because upstream's internal type has no JSON tags.
 func asJSON(t *testing.T, in *metav1.Table) string {
 	t.Helper()
 	out := in.DeepCopy()
@@ -139,7 +139,7 @@ func asJSON(t *testing.T, in *metav1.Table) string {
 	return string(text)
 }
 
-func TestConvertorRefusesAsUpstream(t *testing.T) {
+func TestConvertorErrorsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	one := namespace("one")
 	tests := map[string]struct {
@@ -149,7 +149,7 @@ func TestConvertorRefusesAsUpstream(t *testing.T) {
 		options  runtime.Object
 		want     string
 	}{
-		"foreign options": {
+		"wrong options type": {
 			columns: namespaceColumns{}, obj: &one, internal: &core.Namespace{}, options: &metav1.ListOptions{},
 			want: "unrecognized type *v1.ListOptions for table options, can't display tabular output",
 		},
@@ -161,7 +161,7 @@ func TestConvertorRefusesAsUpstream(t *testing.T) {
 			columns: namespaceColumns{}, obj: &metav1.PartialObjectMetadataList{}, internal: &metav1.PartialObjectMetadataList{},
 			want: "no table handler registered for this type *v1.PartialObjectMetadataList",
 		},
-		"a list of anything": {
+		"a generic list": {
 			columns: namespaceColumns{}, obj: &metav1.List{}, internal: &metav1.List{},
 			want: "no table handler registered for this type *v1.List",
 		},
@@ -179,7 +179,7 @@ func TestConvertorRefusesAsUpstream(t *testing.T) {
 			}
 			_, err = upstream().ConvertToTable(t.Context(), tc.internal, tc.options)
 			if err == nil || err.Error() != tc.want {
-				t.Errorf("upstream says %v, want %s", err, tc.want)
+				t.Errorf("upstream returned %v, want %s", err, tc.want)
 			}
 		})
 	}
@@ -212,12 +212,12 @@ func TestMetadataView(t *testing.T) {
 		options runtime.Object
 		want    map[string]string
 	}{
-		"the whole object: as it is":                             {secretiveColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeObject}, shown},
-		"metadata: the view":                                     {secretiveColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeMetadata}, hidden},
-		"nothing said, which means metadata: the view":           {secretiveColumns{}, &metav1.TableOptions{}, hidden},
-		"nothing, where a bookmark still has metadata: the view": {secretiveColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeNone}, hidden},
-		"no options, which means metadata: the view":             {secretiveColumns{}, nil, hidden},
-		"columns without a view: metadata as it is":              {namespaceColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeMetadata}, shown},
+		"includeObject=Object bypasses the view": {redactingColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeObject}, shown},
+		"includeObject=Metadata uses the view":   {redactingColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeMetadata}, hidden},
+		"unset includeObject uses the view":      {redactingColumns{}, &metav1.TableOptions{}, hidden},
+		"includeObject=None uses the view":       {redactingColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeNone}, hidden},
+		"nil options use the view":               {redactingColumns{}, nil, hidden},
+		"columns without a view":                 {namespaceColumns{}, &metav1.TableOptions{IncludeObject: metav1.IncludeMetadata}, shown},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -246,7 +246,7 @@ func TestAge(t *testing.T) {
 		ago  time.Duration
 		want string
 	}{
-		"this moment":                         {0, "0s"},
+		"now":                                 {0, "0s"},
 		"a clock that lags within tolerance":  {-time.Second, "0s"},
 		"a clock that lags":                   {-time.Minute, "<invalid>"},
 		"two minutes or less in seconds":      {119 * time.Second, "119s"},
@@ -263,7 +263,7 @@ func TestAge(t *testing.T) {
 			}
 		})
 	}
-	t.Run("no time at all", func(t *testing.T) {
+	t.Run("zero time", func(t *testing.T) {
 		t.Parallel()
 		if got := table.Age(testingclock.NewFakePassiveClock(now), metav1.Time{}); got != "<unknown>" {
 			t.Errorf("got %q", got)

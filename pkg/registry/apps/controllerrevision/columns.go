@@ -14,21 +14,20 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// noController is the cell of a revision that no controller owns.
+// noController is shown for a revision without a controller owner.
 const noController = "<none>"
 
-// Columns shows ControllerRevisions in a table, as printControllerRevision in
-// pkg/printers/internalversion/printers.go of k8s.io/kubernetes does.
+// Columns prints ControllerRevisions with kube-apiserver's columns.
 type Columns struct {
 	clock clock.PassiveClock
 }
 
 var _ table.Columns[*appsv1.ControllerRevision] = Columns{}
 
-// NewColumns returns the columns; now tells the age of an object.
+// NewColumns returns columns that compute ages from the given clock.
 func NewColumns(now clock.PassiveClock) Columns { return Columns{clock: now} }
 
-// Definitions returns the columns. The type of Revision is upstream's: string, though cells hold a number.
+// Definitions implements table.Columns. As upstream, Revision is declared as a string although its cells are numbers.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	return []metav1.TableColumnDefinition{
@@ -39,13 +38,13 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 	}
 }
 
-// Cells returns the row of one ControllerRevision.
+// Cells implements table.Columns.
 func (c Columns) Cells(revision *appsv1.ControllerRevision) []any {
 	return []any{revision.Name, controller(revision), revision.Revision, table.Age(c.clock, revision.CreationTimestamp)}
 }
 
-// controller returns the owner as "daemonset.apps/name". An apiVersion that can't be parsed shows as no controller:
-// upstream fails there, but no such owner gets past validation.
+// controller formats the controller owner, such as "daemonset.apps/name". An unparsable apiVersion is shown as no
+// controller. Upstream returns an error instead, but validation rejects such owners anyway.
 func controller(revision *appsv1.ControllerRevision) string {
 	owner := metav1.GetControllerOfNoCopy(revision)
 	if owner == nil {

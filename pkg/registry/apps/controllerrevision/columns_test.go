@@ -46,23 +46,23 @@ func TestColumns(t *testing.T) {
 			revision: &appsv1.ControllerRevision{},
 			want:     []any{"", "<none>", int64(0), "<unknown>"},
 		},
-		"of a DaemonSet": {
+		"owned by a DaemonSet": {
 			revision: owned(metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: "d", Controller: ptr.To(true)}),
 			want:     []any{"r", "daemonset.apps/d", int64(7), "3h"},
 		},
-		"of a kind of the core group": {
+		"owner in the core group": {
 			revision: owned(metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: "p", Controller: ptr.To(true)}),
 			want:     []any{"r", "pod/p", int64(7), "3h"},
 		},
-		"of nothing but a name": {
+		"owner without a kind": {
 			revision: owned(metav1.OwnerReference{APIVersion: "v1", Name: "p", Controller: ptr.To(true)}),
 			want:     []any{"r", "p", int64(7), "3h"},
 		},
-		"of an owner that isn't its controller": {
+		"owner is not a controller": {
 			revision: owned(metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: "d"}),
 			want:     []any{"r", "<none>", int64(7), "3h"},
 		},
-		"of a version that can't be read": {
+		"owner with an invalid apiVersion": {
 			revision: owned(metav1.OwnerReference{APIVersion: "a/b/c", Kind: "DaemonSet", Name: "d", Controller: ptr.To(true)}),
 			want:     []any{"r", "<none>", int64(7), "3h"},
 		},

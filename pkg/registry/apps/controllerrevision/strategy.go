@@ -13,23 +13,21 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about a ControllerRevision: data is written once, the rest may change. Nothing is set by the server,
-// PUT creates none, and needs no resourceVersion.
-//
-// Rule: pkg/registry/apps/controllerrevision/strategy.go of k8s.io/kubernetes.
+// Strategy implements create and update for ControllerRevisions, whose data is immutable. It matches
+// pkg/registry/apps/controllerrevision in k8s.io/kubernetes.
 type Strategy struct {
 	strategy.Base[*appsv1.ControllerRevision]
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for ControllerRevisions.
 func NewStrategy() Strategy { return Strategy{} }
 
-// Validate returns what is wrong with a ControllerRevision that is to be created.
+// Validate validates a new ControllerRevision.
 func (Strategy) Validate(_ context.Context, revision *appsv1.ControllerRevision) field.ErrorList {
 	return apps.ValidateControllerRevision(revision)
 }
 
-// ValidateUpdate returns what is wrong with revision as the replacement of old.
+// ValidateUpdate validates an update of a ControllerRevision.
 func (Strategy) ValidateUpdate(_ context.Context, revision, old *appsv1.ControllerRevision) field.ErrorList {
 	return apps.ValidateControllerRevisionUpdate(revision, old)
 }

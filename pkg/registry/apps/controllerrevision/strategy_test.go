@@ -40,7 +40,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/controllerrevision"
 )
 
-// adapter is what package storage has around the strategy.
+// adapter wraps the typed strategy in the rest interfaces, as the generated storage package does.
 type adapter struct {
 	rest.DeclarativeValidation
 	controllerrevision.Strategy
@@ -70,7 +70,7 @@ func (a adapter) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) 
 	return a.Strategy.WarningsOnUpdate(ctx, obj.(*appsv1.ControllerRevision), old.(*appsv1.ControllerRevision))
 }
 
-// server is as much of an API server as decides between the body of a request and the storage: ours or upstream's.
+// server runs the steps between a request body and storage, with either Pinnace's code or upstream's.
 type server struct {
 	decoder  runtime.Decoder
 	strategy interface {
@@ -124,8 +124,8 @@ func oracle() server {
 	}
 }
 
-// answer is all that a client, or the storage, can see of what a server did.
-type answer struct {
+// response holds everything that a request returns to the client or writes to storage.
+type response struct {
 	DecodeError string
 	Errors      []string
 	JSON        string
@@ -133,15 +133,15 @@ type answer struct {
 	Cells       []any
 }
 
-// play creates what is in body, or has it replace what is in old.
-func (s server) play(t *testing.T, body, old []byte) answer {
+// handle creates the object in body or, if old is not nil, updates old to it.
+func (s server) handle(t *testing.T, body, old []byte) response {
 	t.Helper()
-	ctx := klog.NewContext(t.Context(), klog.Logger{}) // the library logs what upstream's two kinds of validation disagree about
+	ctx := klog.NewContext(t.Context(), klog.Logger{}) // discard logs about mismatches between declarative and hand-written validation
 	ctx = genericapirequest.WithNamespace(ctx, "t")
 	ctx = genericapirequest.WithRequestInfo(ctx, &genericapirequest.RequestInfo{APIGroup: "apps", APIVersion: "v1", Resource: "controllerrevisions"})
 	obj, err := runtime.Decode(s.decoder, body)
 	if err != nil {
-		return answer{DecodeError: err.Error()}
+		return response{DecodeError: err.Error()}
 	}
 	if old == nil {
 		meta := obj.(metav1.ObjectMetaAccessor).GetObjectMeta()
@@ -153,20 +153,20 @@ func (s server) play(t *testing.T, body, old []byte) answer {
 	} else {
 		stored, decodeErr := runtime.Decode(s.decoder, old)
 		if decodeErr != nil {
-			return answer{DecodeError: decodeErr.Error()}
+			return response{DecodeError: decodeErr.Error()}
 		}
 		err = rest.BeforeUpdate(s.strategy, ctx, obj, stored)
 	}
-	return s.see(t, obj, err)
+	return s.toResponse(t, obj, err)
 }
 
-func (s server) see(t *testing.T, obj runtime.Object, failure error) answer {
+func (s server) toResponse(t *testing.T, obj runtime.Object, failure error) response {
 	t.Helper()
-	var got answer
+	var got response
 	if failure != nil {
 		var status apierrors.APIStatus
 		if !errors.As(failure, &status) || status.Status().Details == nil {
-			return answer{Errors: []string{failure.Error()}}
+			return response{Errors: []string{failure.Error()}}
 		}
 		for _, cause := range status.Status().Details.Causes {
 			got.Errors = append(got.Errors, fmt.Sprintf("%s: %s: %s", cause.Type, cause.Field, cause.Message))
@@ -191,7 +191,7 @@ func (s server) see(t *testing.T, obj runtime.Object, failure error) answer {
 	return got
 }
 
-// bodyWith returns the body of a request with what stands after the name.
+// bodyWith returns a request body with rest appended after the metadata.
 func bodyWith(rest string) []byte {
 	return []byte(`{"apiVersion":"apps/v1","kind":"ControllerRevision","metadata":{"name":"r","namespace":"t","resourceVersion":"1"}` + rest + `}`)
 }
@@ -215,9 +215,9 @@ func TestCreate(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got, want := ours(t).play(t, bodyWith(test.rest), nil), oracle().play(t, bodyWith(test.rest), nil)
+			got, want := ours(t).handle(t, bodyWith(test.rest), nil), oracle().handle(t, bodyWith(test.rest), nil)
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("not upstream's answer (-upstream +got):\n%s", diff)
+				t.Errorf("response (-upstream +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(test.wantErrs, got.Errors); diff != "" {
 				t.Errorf("errors (-want +got):\n%s", diff)
@@ -241,16 +241,16 @@ func TestUpdate(t *testing.T) {
 		old, rest string
 		wantErrs  []string
 	}{
-		"nothing changed": {old: `,"data":{"a":1},"revision":3`, rest: `,"data":{"a":1},"revision":3`},
-		"the number":      {old: `,"data":{"a":1},"revision":3`, rest: `,"data":{"a":1},"revision":1`},
-		"bad data as before": {
+		"nothing changed":         {old: `,"data":{"a":1},"revision":3`, rest: `,"data":{"a":1},"revision":3`},
+		"revision number changed": {old: `,"data":{"a":1},"revision":3`, rest: `,"data":{"a":1},"revision":1`},
+		"invalid data unchanged": {
 			old: `,"data":5,"revision":3`, rest: `,"data":5,"revision":4`,
 		},
-		"other data": {
+		"data changed": {
 			old: `,"data":{"a":1},"revision":3`, rest: `,"data":{"a":2},"revision":3`,
 			wantErrs: []string{`FieldValueInvalid: data: Invalid value: {"a":2}: field is immutable`},
 		},
-		"blanks in data": {
+		"whitespace added to data": {
 			old: `,"data":{"a":1},"revision":3`, rest: `,"data":{"a": 1},"revision":3`,
 			wantErrs: []string{`FieldValueInvalid: data: Invalid value: {"a":1}: field is immutable`},
 		},
@@ -261,9 +261,9 @@ func TestUpdate(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got, want := ours(t).play(t, bodyWith(test.rest), bodyWith(test.old)), oracle().play(t, bodyWith(test.rest), bodyWith(test.old))
+			got, want := ours(t).handle(t, bodyWith(test.rest), bodyWith(test.old)), oracle().handle(t, bodyWith(test.rest), bodyWith(test.old))
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("not upstream's answer (-upstream +got):\n%s", diff)
+				t.Errorf("response (-upstream +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(test.wantErrs, got.Errors); diff != "" {
 				t.Errorf("errors (-want +got):\n%s", diff)
@@ -283,7 +283,8 @@ func TestLikeUpstream(t *testing.T) {
 			internal := &upstreamapps.ControllerRevision{}
 			filler.Fill(internal)
 			revision.ObjectMeta = internal.ObjectMeta
-			// Upstream reports on maps in random order, and on an object that is being deleted in terms of the clock.
+			// Upstream reports map errors in random order, and its errors for a terminating object depend on the
+			// clock.
 			revision.Labels, revision.Annotations, revision.DeletionTimestamp, revision.DeletionGracePeriodSeconds = nil, nil, nil, nil
 		}
 		revision.Name, revision.Namespace, revision.ResourceVersion = []string{"r", "R", "r.s-1"}[random.Intn(3)], "t", "1"
@@ -315,16 +316,16 @@ func TestLikeUpstream(t *testing.T) {
 			former.Name = revision.Name
 			old = encoded(former)
 		}
-		got, want := us.play(t, encoded(revision), old), them.play(t, encoded(revision), old)
+		got, want := us.handle(t, encoded(revision), old), them.handle(t, encoded(revision), old)
 		if !reflect.DeepEqual(want, got) {
-			t.Errorf("object %d: not upstream's answer (-upstream +got):\n%s", i, cmp.Diff(want, got))
+			t.Errorf("object %d: response (-upstream +got):\n%s", i, cmp.Diff(want, got))
 		}
 		if got.JSON != "" {
 			accepted++
 		}
 	}
 	if accepted < 50 || accepted > 550 {
-		t.Errorf("%d of 600 were accepted: the corpus shows little", accepted)
+		t.Errorf("%d of 600 objects were accepted, want a mix of accepted and rejected", accepted)
 	}
 }
 
@@ -332,9 +333,9 @@ func TestUpdatePolicies(t *testing.T) {
 	t.Parallel()
 	strategy := controllerrevision.NewStrategy()
 	if got, want := strategy.AllowCreateOnUpdate(t.Context()), upstream.Strategy.AllowCreateOnUpdate(t.Context()); got != want {
-		t.Errorf("update creates: %t, want %t", got, want)
+		t.Errorf("AllowCreateOnUpdate = %t, want %t", got, want)
 	}
 	if got, want := strategy.AllowUnconditionalUpdate(t.Context()), upstream.Strategy.AllowUnconditionalUpdate(t.Context()); got != want {
-		t.Errorf("update needs no version: %t, want %t", got, want)
+		t.Errorf("AllowUnconditionalUpdate = %t, want %t", got, want)
 	}
 }

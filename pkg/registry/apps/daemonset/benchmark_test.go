@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// The benchmarks take a DaemonSet of two containers through what is ours of a request, on our strategies and on
-// upstream's: decoding with defaults, the strategy with the library's validation around it, and the way back to v1.
-// Encoding, admission and storage are the library's on both sides, and are left out.
+// These benchmarks compare Pinnace with upstream on a two-container DaemonSet. They cover decoding, defaulting, the
+// strategy and conversion back to v1. They omit encoding, admission and storage, which both take from
+// k8s.io/apiserver.
 
 func twoContainers() *appsv1.DaemonSet {
 	ds := minimal()
@@ -45,7 +45,6 @@ func twoContainers() *appsv1.DaemonSet {
 	return ds
 }
 
-// servers are what a benchmark compares.
 func servers(b *testing.B) map[string]server {
 	b.Helper()
 	return map[string]server{"ours": newOurs(b), "upstream": newOracle()}
@@ -88,7 +87,7 @@ func BenchmarkCreate(b *testing.B) {
 	}
 }
 
-// BenchmarkUpdate changes an image, BenchmarkUpdateOfMetadata a label, BenchmarkUpdateOfStatus a counter.
+// BenchmarkUpdate changes a container image.
 func BenchmarkUpdate(b *testing.B) {
 	benchmarkUpdate(b, "", func(ds *appsv1.DaemonSet) {
 		ds.Spec.Template.Spec.Containers[1].Image = "registry.example.com/sidecar:v1.2.4"

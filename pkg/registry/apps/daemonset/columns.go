@@ -16,8 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// Columns shows DaemonSets in a table, as printDaemonSet in pkg/printers/internalversion/printers.go of
-// k8s.io/kubernetes does.
+// Columns prints DaemonSets with kube-apiserver's columns.
 type Columns struct {
 	clock clock.PassiveClock
 }
@@ -25,10 +24,10 @@ type Columns struct {
 var _ table.Columns[*appsv1.DaemonSet] = Columns{}
 var _ table.MetadataView[*appsv1.DaemonSet] = Columns{}
 
-// NewColumns returns the columns; now tells the age of an object.
+// NewColumns returns columns that compute ages from the given clock.
 func NewColumns(now clock.PassiveClock) Columns { return Columns{clock: now} }
 
-// Definitions returns the columns. The last three are for wide output.
+// Definitions implements table.Columns. The last three columns appear only in wide output.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta, status, spec := metav1.ObjectMeta{}.SwaggerDoc(), appsv1.DaemonSetStatus{}.SwaggerDoc(), appsv1.DaemonSetSpec{}.SwaggerDoc()
 	return []metav1.TableColumnDefinition{
@@ -46,7 +45,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 	}
 }
 
-// Cells returns the row of one DaemonSet.
+// Cells implements table.Columns.
 func (c Columns) Cells(ds *appsv1.DaemonSet) []any {
 	status, pod := &ds.Status, &ds.Spec.Template.Spec
 	names, images := make([]string, len(pod.Containers)), make([]string, len(pod.Containers))
@@ -68,8 +67,8 @@ func (c Columns) Cells(ds *appsv1.DaemonSet) []any {
 	}
 }
 
-// Metadata returns ds as a row carries it when only metadata is asked for: without the annotation for the template
-// generation, which upstream's internal type doesn't have there.
+// Metadata implements table.MetadataView. It omits the template generation annotation, because kube-apiserver builds
+// rows from its internal type, which has no such annotation.
 func (Columns) Metadata(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return apps.WithoutTemplateGeneration(ds)
 }

@@ -27,7 +27,7 @@ import (
 	"sigs.k8s.io/randfill"
 )
 
-// minimal is the shortest DaemonSet that is valid, as clients send it.
+// minimal returns the smallest valid DaemonSet, without defaults.
 func minimal() *appsv1.DaemonSet {
 	return &appsv1.DaemonSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSet"},
@@ -42,15 +42,14 @@ func minimal() *appsv1.DaemonSet {
 	}
 }
 
-// mutation is one thing that clients do to a DaemonSet. n is a random number for mutations that want one.
+// mutation changes a DaemonSet. n is a random number that it can use to choose a value.
 type mutation func(ds *appsv1.DaemonSet, n int)
 
-// harmless mutations keep a valid object valid.
-func harmless() []mutation {
-	return slices.Concat(harmlessMetadata(), harmlessSpec(), harmlessTemplate())
+func validMutations() []mutation {
+	return slices.Concat(validMetadataMutations(), validSpecMutations(), validTemplateMutations())
 }
 
-func harmlessMetadata() []mutation {
+func validMetadataMutations() []mutation {
 	return []mutation{
 		func(ds *appsv1.DaemonSet, _ int) { ds.Annotations = map[string]string{"a": "b"} },
 		func(ds *appsv1.DaemonSet, n int) { annotate(ds, fmt.Sprint(n%20-3)) },
@@ -76,7 +75,7 @@ func harmlessMetadata() []mutation {
 	}
 }
 
-func harmlessSpec() []mutation {
+func validSpecMutations() []mutation {
 	return []mutation{
 		func(ds *appsv1.DaemonSet, n int) { ds.Spec.MinReadySeconds = int32(n % 4) },
 		func(ds *appsv1.DaemonSet, n int) { ds.Spec.RevisionHistoryLimit = ptr.To(int32(n % 12)) },
@@ -100,7 +99,7 @@ func harmlessSpec() []mutation {
 	}
 }
 
-func harmlessTemplate() []mutation {
+func validTemplateMutations() []mutation {
 	return []mutation{
 		template(func(t *corev1.PodTemplateSpec, n int) {
 			t.Spec.Containers[0].Image = []string{"img:1", "img:2", "img", "img:latest", "img@sha256:" + strings.Repeat("a", 64)}[n%5]
@@ -149,12 +148,12 @@ func harmlessTemplate() []mutation {
 	}
 }
 
-// harmful mutations break a rule, at least in most objects.
-func harmful() []mutation {
-	return slices.Concat(harmfulOutside(), harmfulStrategy(), harmfulTemplate())
+// invalidMutations returns mutations that make most objects invalid.
+func invalidMutations() []mutation {
+	return slices.Concat(invalidObjectMutations(), invalidStrategyMutations(), invalidTemplateMutations())
 }
 
-func harmfulOutside() []mutation {
+func invalidObjectMutations() []mutation {
 	return []mutation{
 		func(ds *appsv1.DaemonSet, _ int) { annotate(ds, "abc") },
 		func(ds *appsv1.DaemonSet, _ int) { annotate(ds, "") },
@@ -189,7 +188,7 @@ func harmfulOutside() []mutation {
 	}
 }
 
-func harmfulStrategy() []mutation {
+func invalidStrategyMutations() []mutation {
 	return []mutation{
 		func(ds *appsv1.DaemonSet, n int) { strategy(ds, "RollingUpdate", intOrPercent(n), intOrPercent(n/7)) },
 		func(ds *appsv1.DaemonSet, n int) { strategy(ds, "RollingUpdate", nil, intOrPercent(n)) },
@@ -200,7 +199,7 @@ func harmfulStrategy() []mutation {
 	}
 }
 
-func harmfulTemplate() []mutation {
+func invalidTemplateMutations() []mutation {
 	return []mutation{
 		template(func(t *corev1.PodTemplateSpec, _ int) { t.Labels = nil }),
 		template(func(t *corev1.PodTemplateSpec, _ int) { t.Labels = map[string]string{"app": "y"} }),
@@ -236,7 +235,7 @@ func harmfulTemplate() []mutation {
 	}
 }
 
-// template is a mutation of the pod template. A container is there to be changed, whatever happened before.
+// template returns a mutation of the pod template. It first adds a container if an earlier mutation removed them all.
 func template(change func(t *corev1.PodTemplateSpec, n int)) mutation {
 	return func(ds *appsv1.DaemonSet, n int) {
 		if len(ds.Spec.Template.Spec.Containers) == 0 {
@@ -259,7 +258,7 @@ func strategy(ds *appsv1.DaemonSet, kind appsv1.DaemonSetUpdateStrategyType, max
 	}
 }
 
-// intOrPercent returns one of the values that clients try, nil among them.
+// intOrPercent picks from a list of valid and invalid values, including nil.
 func intOrPercent(n int) *intstr.IntOrString {
 	values := []*intstr.IntOrString{
 		nil, ptr.To(intstr.FromInt32(0)), ptr.To(intstr.FromInt32(1)), ptr.To(intstr.FromInt32(-4)), ptr.To(intstr.FromString("0%")), ptr.To(intstr.FromString("25%")),
@@ -268,16 +267,16 @@ func intOrPercent(n int) *intstr.IntOrString {
 	return values[n%len(values)]
 }
 
-// mutated applies up to most of the mutations, at least one.
-func mutated(random *rand.Rand, ds *appsv1.DaemonSet, most int, mutations []mutation) *appsv1.DaemonSet {
-	for range 1 + random.Intn(most) {
+// mutated applies between 1 and limit random mutations to ds.
+func mutated(random *rand.Rand, ds *appsv1.DaemonSet, limit int, mutations []mutation) *appsv1.DaemonSet {
+	for range 1 + random.Intn(limit) {
 		mutations[random.Intn(len(mutations))](ds, random.Intn(1000))
 	}
 	return ds
 }
 
-// fuzzedDaemonSets fills DaemonSets with anything that the internal type can hold. Maps have at most one key, since
-// upstream reports on maps in random order.
+// fuzzedDaemonSets generates random DaemonSets from upstream's internal type. Maps have at most one key, because
+// upstream reports map errors in random order.
 type fuzzedDaemonSets struct{ filler *randfill.Filler }
 
 func newFuzzedDaemonSets(seed int64) fuzzedDaemonSets {
@@ -289,7 +288,7 @@ func (f fuzzedDaemonSets) next(t testing.TB) *appsv1.DaemonSet {
 	t.Helper()
 	internal := &upstreamapps.DaemonSet{}
 	f.filler.Fill(internal)
-	thinMaps(reflect.ValueOf(internal))
+	truncateMaps(reflect.ValueOf(internal))
 	v1, err := legacyscheme.Scheme.ConvertToVersion(internal, appsv1.SchemeGroupVersion)
 	if err != nil {
 		t.Fatal(err)
@@ -300,22 +299,22 @@ func (f fuzzedDaemonSets) next(t testing.TB) *appsv1.DaemonSet {
 	return ds
 }
 
-// thinMaps leaves one key in every map below v.
-func thinMaps(v reflect.Value) {
+// truncateMaps leaves at most one key in every map reachable from v.
+func truncateMaps(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
 		if !v.IsNil() {
-			thinMaps(v.Elem())
+			truncateMaps(v.Elem())
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
 			if v.Type().Field(i).IsExported() {
-				thinMaps(v.Field(i))
+				truncateMaps(v.Field(i))
 			}
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			thinMaps(v.Index(i))
+			truncateMaps(v.Index(i))
 		}
 	case reflect.Map:
 		keys := v.MapKeys()
@@ -326,7 +325,6 @@ func thinMaps(v reflect.Value) {
 	}
 }
 
-// body is what a client sends for ds.
 func body(t testing.TB, ds *appsv1.DaemonSet) []byte {
 	t.Helper()
 	text, err := json.Marshal(ds)

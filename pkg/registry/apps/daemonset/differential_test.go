@@ -16,10 +16,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// tally counts what became of requests, so that a corpus that shows nothing fails.
+// tally counts request outcomes, so that a test can check that its random input covers each of them.
 type tally struct{ accepted, refused, undecodable, warned int }
 
-func (c *tally) add(a answer) {
+func (c *tally) add(a response) {
 	switch {
 	case a.DecodeError != "":
 		c.undecodable++
@@ -37,16 +37,16 @@ func (c *tally) check(t *testing.T, accepted, refused, warned int) {
 	t.Helper()
 	t.Logf("%d accepted, %d refused, %d could not be decoded, %d with warnings", c.accepted, c.refused, c.undecodable, c.warned)
 	if c.accepted < accepted || c.refused < refused || c.warned < warned {
-		t.Errorf("the corpus shows too little: want at least %d accepted, %d refused, %d with warnings", accepted, refused, warned)
+		t.Errorf("too few outcomes covered: want at least %d accepted, %d rejected, %d with warnings", accepted, refused, warned)
 	}
 }
 
-// same plays a request on both servers and wants the same answer.
-func same(t *testing.T, name string, us ours, them oracle, r request) answer {
+// compareServers sends a request to both servers and checks that the responses are equal.
+func compareServers(t *testing.T, name string, us ours, them oracle, r request) response {
 	t.Helper()
-	want, got := play(t.Context(), t, them, r), play(t.Context(), t, us, r)
+	want, got := handle(t.Context(), t, them, r), handle(t.Context(), t, us, r)
 	if !reflect.DeepEqual(want, got) {
-		t.Errorf("%s: not upstream's answer (-upstream +got):\n%s\nbody: %.3000s", name, cmp.Diff(want, got), r.body)
+		t.Errorf("%s: response (-upstream +got):\n%s\nbody: %.3000s", name, cmp.Diff(want, got), r.body)
 	}
 	return got
 }
@@ -61,9 +61,9 @@ func TestDecodeLikeUpstream(t *testing.T) {
 		case 0:
 			ds = fuzz.next(t)
 		case 1:
-			ds = mutated(random, fuzz.next(t), 4, slices.Concat(harmless(), harmful()))
+			ds = mutated(random, fuzz.next(t), 4, slices.Concat(validMutations(), invalidMutations()))
 		case 2:
-			ds = mutated(random, ds, 4, slices.Concat(harmless(), harmful()))
+			ds = mutated(random, ds, 4, slices.Concat(validMutations(), invalidMutations()))
 		}
 		data := body(t, ds)
 		got, gotErr := us.decode(data)
@@ -75,8 +75,8 @@ func TestDecodeLikeUpstream(t *testing.T) {
 			failed++
 			continue
 		}
-		if seen, upstreams := see(t, us, got, nil, nil), see(t, them, want, nil, nil); !reflect.DeepEqual(upstreams, seen) {
-			t.Errorf("object %d: not upstream's object (-upstream +got):\n%s", i, cmp.Diff(upstreams, seen))
+		if seen, upstreams := toResponse(t, us, got, nil, nil), toResponse(t, them, want, nil, nil); !reflect.DeepEqual(upstreams, seen) {
+			t.Errorf("object %d (-upstream +got):\n%s", i, cmp.Diff(upstreams, seen))
 		}
 	}
 	if failed < 5 || failed > 150 {
@@ -88,15 +88,15 @@ func TestCreateLikeUpstream(t *testing.T) {
 	t.Parallel()
 	us, them, random, seen := newOurs(t), newOracle(), rand.New(rand.NewSource(3)), &tally{}
 	for i := range 350 {
-		ds := mutated(random, minimal(), 4, harmless())
+		ds := mutated(random, minimal(), 4, validMutations())
 		if i%2 == 0 {
-			ds = mutated(random, ds, 3, harmful())
+			ds = mutated(random, ds, 3, invalidMutations())
 		}
-		seen.add(same(t, fmt.Sprintf("mutated %d", i), us, them, request{body: body(t, ds)}))
+		seen.add(compareServers(t, fmt.Sprintf("mutated %d", i), us, them, request{body: body(t, ds)}))
 	}
 	fuzz := newFuzzedDaemonSets(4)
 	for i := range 150 {
-		seen.add(same(t, fmt.Sprintf("random %d", i), us, them, request{body: body(t, fuzz.next(t))}))
+		seen.add(compareServers(t, fmt.Sprintf("random %d", i), us, them, request{body: body(t, fuzz.next(t))}))
 	}
 	seen.check(t, 100, 200, 10)
 }
@@ -105,39 +105,40 @@ func TestUpdateLikeUpstream(t *testing.T) {
 	t.Parallel()
 	us, them, random, seen := newOurs(t), newOracle(), rand.New(rand.NewSource(5)), &tally{}
 	for i := range 450 {
-		old := mutated(random, minimal(), 3, harmless())
+		old := mutated(random, minimal(), 3, validMutations())
 		ds := old.DeepCopy()
 		if i%5 != 0 {
-			ds = mutated(random, ds, 2, harmless())
+			ds = mutated(random, ds, 2, validMutations())
 		}
 		if i%3 == 0 {
-			ds = mutated(random, ds, 2, harmful())
+			ds = mutated(random, ds, 2, invalidMutations())
 		}
 		r := request{body: body(t, ds), old: body(t, old), oldIsCreated: true}
 		if i%4 == 0 {
 			r.subresource = "status"
 		}
-		seen.add(same(t, fmt.Sprintf("mutated %d", i), us, them, r))
+		seen.add(compareServers(t, fmt.Sprintf("mutated %d", i), us, them, r))
 	}
 	seen.check(t, 200, 60, 8)
 }
 
-// What is in the storage may break today's rules. Much of it may stay as it is.
+// A stored object may violate current validation rules. Many such violations are tolerated if an update leaves them
+// unchanged.
 func TestUpdateOfInvalidLikeUpstream(t *testing.T) {
 	t.Parallel()
 	us, them, random, seen := newOurs(t), newOracle(), rand.New(rand.NewSource(6)), &tally{}
 	for i := range 300 {
-		old := mutated(random, minimal(), 1+i%3, harmful())
-		ds := mutated(random, old.DeepCopy(), 2, slices.Concat(harmless(), harmful()))
+		old := mutated(random, minimal(), 1+i%3, invalidMutations())
+		ds := mutated(random, old.DeepCopy(), 2, slices.Concat(validMutations(), invalidMutations()))
 		if i%4 == 0 {
 			ds = old.DeepCopy()
 		}
-		seen.add(same(t, fmt.Sprintf("mutated %d", i), us, them, request{body: body(t, ds), old: body(t, old)}))
+		seen.add(compareServers(t, fmt.Sprintf("mutated %d", i), us, them, request{body: body(t, ds), old: body(t, old)}))
 	}
 	fuzz := newFuzzedDaemonSets(7)
 	for i := range 100 {
 		old := fuzz.next(t)
-		ds := mutated(random, old.DeepCopy(), 2, slices.Concat(harmless(), harmful()))
+		ds := mutated(random, old.DeepCopy(), 2, slices.Concat(validMutations(), invalidMutations()))
 		if i%4 == 0 {
 			ds = fuzz.next(t)
 			ds.Name = old.Name
@@ -146,18 +147,18 @@ func TestUpdateOfInvalidLikeUpstream(t *testing.T) {
 		if i%5 == 0 {
 			r.subresource = "status"
 		}
-		seen.add(same(t, fmt.Sprintf("random %d", i), us, them, r))
+		seen.add(compareServers(t, fmt.Sprintf("random %d", i), us, them, r))
 	}
 	seen.check(t, 15, 150, 0)
 }
 
-// An update must leave the stored object alone: it may be in the watch cache.
+// An update must not modify the old object, which may be shared with the watch cache.
 func TestUpdateLeavesOldObjectAlone(t *testing.T) {
 	t.Parallel()
 	us, random := newOurs(t), rand.New(rand.NewSource(8))
 	for i := range 100 {
 		decoded := func(seed int64) runtime.Object {
-			obj, err := us.decode(body(t, mutated(rand.New(rand.NewSource(seed)), minimal(), 4, harmless())))
+			obj, err := us.decode(body(t, mutated(rand.New(rand.NewSource(seed)), minimal(), 4, validMutations())))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -168,7 +169,7 @@ func TestUpdateLeavesOldObjectAlone(t *testing.T) {
 		before := old.DeepCopyObject()
 		for _, subresource := range []string{"", "status"} {
 			ctx := requestContext(t.Context(), &warnings{}, subresource)
-			_ = us.update(ctx, subresource, ds.DeepCopyObject(), old) // the error isn't the subject
+			_ = us.update(ctx, subresource, ds.DeepCopyObject(), old) // only side effects matter here
 			if !reflect.DeepEqual(before, old) {
 				t.Errorf("update %d of %q changed the old object:\n%s", i, subresource, cmp.Diff(before, old))
 			}
@@ -176,7 +177,8 @@ func TestUpdateLeavesOldObjectAlone(t *testing.T) {
 	}
 }
 
-// The annotation never gets into what upstream's validation and metadata-only answers see.
+// WithoutTemplateGeneration yields the metadata of upstream's internal type, which has no template generation
+// annotation.
 func TestMetadataLikeUpstream(t *testing.T) {
 	t.Parallel()
 	us, them, fuzz := newOurs(t), newOracle(), newFuzzedDaemonSets(9)

@@ -35,26 +35,22 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/daemonset"
 )
 
-// namespace is where all DaemonSets of these tests live.
 const namespace = "t"
 
 var hub = schema.GroupVersion{Group: "apps", Version: runtime.APIVersionInternal}
 
-// server is as much of an API server as decides about a DaemonSet between the body of a request and the storage.
-// There are two: ours, and upstream's with its internal types.
+// server runs the steps between a request body and storage. ours uses Pinnace's code, and oracle uses upstream's.
 type server interface {
-	// decode reads a body as a request handler does: decoded, defaulted, in the hub.
+	// decode decodes and defaults a body and converts it to the hub type, as a request handler does.
 	decode(body []byte) (runtime.Object, error)
-	// create and update are the strategies', with all that the library does around them.
+	// create and update run the strategy through rest.BeforeCreate and rest.BeforeUpdate.
 	create(ctx context.Context, obj runtime.Object) error
 	update(ctx context.Context, subresource string, obj, old runtime.Object) error
-	// encode is v1 on its way to the client.
 	encode(obj runtime.Object) (*appsv1.DaemonSet, error)
-	// cells are the row of a table.
 	cells(obj runtime.Object) ([]any, error)
 }
 
-// ours runs what this repository has, on its v1 hub.
+// ours implements server with Pinnace's strategies.
 type ours struct {
 	scheme *runtime.Scheme
 	codecs serializer.CodecFactory
@@ -78,14 +74,14 @@ func (s ours) decode(body []byte) (runtime.Object, error) {
 }
 
 func (s ours) create(ctx context.Context, obj runtime.Object) error {
-	return rest.BeforeCreate(adapter{DeclarativeValidation: rest.DeclarativeValidation{Scheme: s.scheme}, decisions: daemonset.NewStrategy()}, ctx, obj)
+	return rest.BeforeCreate(adapter{DeclarativeValidation: rest.DeclarativeValidation{Scheme: s.scheme}, typedStrategy: daemonset.NewStrategy()}, ctx, obj)
 }
 
 func (s ours) update(ctx context.Context, subresource string, obj, old runtime.Object) error {
 	main := daemonset.NewStrategy()
-	a := adapter{DeclarativeValidation: rest.DeclarativeValidation{Scheme: s.scheme}, decisions: main}
+	a := adapter{DeclarativeValidation: rest.DeclarativeValidation{Scheme: s.scheme}, typedStrategy: main}
 	if subresource == "status" {
-		a.decisions = daemonset.NewStatusStrategy(main)
+		a.typedStrategy = daemonset.NewStatusStrategy(main)
 	}
 	return rest.BeforeUpdate(a, ctx, obj, old)
 }
@@ -98,8 +94,8 @@ func (ours) cells(obj runtime.Object) ([]any, error) {
 	return daemonset.NewColumns(clock.RealClock{}).Cells(obj.(*appsv1.DaemonSet)), nil
 }
 
-// decisions are what the strategies of the resource and of its status have in common.
-type decisions interface {
+// typedStrategy is implemented by the main strategy and the status strategy.
+type typedStrategy interface {
 	PrepareForCreate(ctx context.Context, ds *appsv1.DaemonSet)
 	Validate(ctx context.Context, ds *appsv1.DaemonSet) field.ErrorList
 	WarningsOnCreate(ctx context.Context, ds *appsv1.DaemonSet) []string
@@ -111,35 +107,37 @@ type decisions interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 }
 
-// adapter is what package storage has for each endpoint.
+// adapter wraps a typed strategy in the rest interfaces, as the generated storage package does.
 type adapter struct {
 	rest.DeclarativeValidation
-	decisions
+	typedStrategy
 }
 
-func (adapter) NamespaceScoped() bool             { return true }
-func (adapter) GenerateName(base string) string   { return names.SimpleNameGenerator.GenerateName(base) }
-func (a adapter) Canonicalize(obj runtime.Object) { a.decisions.Canonicalize(obj.(*appsv1.DaemonSet)) }
+func (adapter) NamespaceScoped() bool           { return true }
+func (adapter) GenerateName(base string) string { return names.SimpleNameGenerator.GenerateName(base) }
+func (a adapter) Canonicalize(obj runtime.Object) {
+	a.typedStrategy.Canonicalize(obj.(*appsv1.DaemonSet))
+}
 func (a adapter) PrepareForCreate(ctx context.Context, obj runtime.Object) {
-	a.decisions.PrepareForCreate(ctx, obj.(*appsv1.DaemonSet))
+	a.typedStrategy.PrepareForCreate(ctx, obj.(*appsv1.DaemonSet))
 }
 func (a adapter) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return a.decisions.Validate(ctx, obj.(*appsv1.DaemonSet))
+	return a.typedStrategy.Validate(ctx, obj.(*appsv1.DaemonSet))
 }
 func (a adapter) WarningsOnCreate(ctx context.Context, obj runtime.Object) []string {
-	return a.decisions.WarningsOnCreate(ctx, obj.(*appsv1.DaemonSet))
+	return a.typedStrategy.WarningsOnCreate(ctx, obj.(*appsv1.DaemonSet))
 }
 func (a adapter) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	a.decisions.PrepareForUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
+	a.typedStrategy.PrepareForUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
 }
 func (a adapter) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return a.decisions.ValidateUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
+	return a.typedStrategy.ValidateUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
 }
 func (a adapter) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return a.decisions.WarningsOnUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
+	return a.typedStrategy.WarningsOnUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
 }
 
-// oracle runs what kube-apiserver has.
+// oracle implements server with kube-apiserver's strategies.
 type oracle struct {
 	tables *printers.HumanReadableGenerator
 }
@@ -181,8 +179,8 @@ func (s oracle) cells(obj runtime.Object) ([]any, error) {
 	return table.Rows[0].Cells, nil
 }
 
-// answer is all that a client, or the storage, can see of what a server did.
-type answer struct {
+// response holds everything that a request returns to the client or writes to storage.
+type response struct {
 	DecodeError string
 	Status      *metav1.Status
 	Warnings    []string
@@ -191,20 +189,20 @@ type answer struct {
 	Cells       []any
 }
 
-// request is the body of a create, or of an update where old is the body that made what is stored.
+// request is a create or, if old is set, an update of the object that old decodes to.
 type request struct {
 	body, old   []byte
 	subresource string
-	// oldIsCreated has old go through a create, or else it is in the storage as it is.
+	// oldIsCreated runs old through the create strategy first. Otherwise old is treated as already stored.
 	oldIsCreated bool
 }
 
-// play returns the answer of a server to a request.
-func play(ctx context.Context, t testing.TB, s server, r request) answer {
+// handle returns a server's response to a request.
+func handle(ctx context.Context, t testing.TB, s server, r request) response {
 	t.Helper()
 	obj, err := s.decode(r.body)
 	if err != nil {
-		return answer{DecodeError: err.Error()}
+		return response{DecodeError: err.Error()}
 	}
 	recorder := &warnings{}
 	ctx = requestContext(ctx, recorder, r.subresource)
@@ -215,27 +213,27 @@ func play(ctx context.Context, t testing.TB, s server, r request) answer {
 		var old runtime.Object
 		old, err = s.decode(r.old)
 		if err != nil {
-			return answer{DecodeError: "old: " + err.Error()}
+			return response{DecodeError: "old: " + err.Error()}
 		}
 		fillSystemFields(old)
 		if r.oldIsCreated {
 			if err := s.create(requestContext(ctx, &warnings{}, ""), old); err != nil {
-				return answer{DecodeError: "old: " + err.Error()}
+				return response{DecodeError: "old: " + err.Error()}
 			}
 		}
 		err = s.update(ctx, r.subresource, obj, old)
 	}
-	return see(t, s, obj, err, recorder.texts)
+	return toResponse(t, s, obj, err, recorder.texts)
 }
 
-// see turns the outcome of a request into what can be seen of it.
-func see(t testing.TB, s server, obj runtime.Object, failure error, warnings []string) answer {
+// toResponse converts the result of a request to a comparable response.
+func toResponse(t testing.TB, s server, obj runtime.Object, failure error, warnings []string) response {
 	t.Helper()
-	got := answer{Warnings: warnings}
+	got := response{Warnings: warnings}
 	if failure != nil {
 		var status apierrors.APIStatus
 		if !errors.As(failure, &status) {
-			t.Fatalf("not an answer to a client: %v", failure)
+			t.Fatalf("not an API status error: %v", failure)
 		}
 		found := status.Status()
 		got.Status = &found
@@ -260,7 +258,7 @@ func see(t testing.TB, s server, obj runtime.Object, failure error, warnings []s
 }
 
 func requestContext(ctx context.Context, recorder warning.Recorder, subresource string) context.Context {
-	ctx = klog.NewContext(ctx, klog.Logger{}) // the library logs what upstream's two kinds of validation disagree about
+	ctx = klog.NewContext(ctx, klog.Logger{}) // discard logs about mismatches between declarative and hand-written validation
 	ctx = genericapirequest.WithNamespace(ctx, namespace)
 	ctx = genericapirequest.WithRequestInfo(ctx, &genericapirequest.RequestInfo{
 		IsResourceRequest: true, APIGroup: "apps", APIVersion: "v1", Resource: "daemonsets", Subresource: subresource, Namespace: namespace,
@@ -268,22 +266,20 @@ func requestContext(ctx context.Context, recorder warning.Recorder, subresource 
 	return warning.WithWarningRecorder(ctx, recorder)
 }
 
-// born is when the objects of these tests were created: so long ago that their age shows in years.
-var born = metav1.NewTime(time.Date(2000, time.March, 1, 12, 0, 0, 0, time.UTC))
+// creationTime is old enough that the Age column shows years and does not change during a test.
+var creationTime = metav1.NewTime(time.Date(2000, time.March, 1, 12, 0, 0, 0, time.UTC))
 
-// fillSystemFields does what the store does before a create, with values that are the same for both servers.
+// fillSystemFields sets the fields that the store sets on create, to the same values for both servers.
 func fillSystemFields(obj runtime.Object) {
 	meta := obj.(metav1.ObjectMetaAccessor).GetObjectMeta()
-	meta.SetCreationTimestamp(born)
+	meta.SetCreationTimestamp(creationTime)
 	meta.SetUID("3c5f6f2e-0d5e-4f6c-9d8a-000000000001")
 }
 
-// warnings records what a client is warned of.
 type warnings struct{ texts []string }
 
 func (w *warnings) AddWarning(_, text string) { w.texts = append(w.texts, text) }
 
-// v1 is our object by its type, and upstreamMeta the metadata of upstream's.
 func v1(obj runtime.Object) *appsv1.DaemonSet { return obj.(*appsv1.DaemonSet) }
 
 func upstreamMeta(obj runtime.Object) metav1.ObjectMeta {

@@ -12,27 +12,27 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// StatusStrategy decides about writes through /status: the spec stays as it is, metadata may change with the status.
+// StatusStrategy implements updates to /status, which can change the status and metadata but not the spec.
 type StatusStrategy struct {
 	Strategy
 }
 
-// NewStatusStrategy returns the strategy of /status beside that of the whole object.
+// NewStatusStrategy returns the strategy for /status.
 func NewStatusStrategy(strategy Strategy) StatusStrategy { return StatusStrategy{Strategy: strategy} }
 
-// PrepareForUpdate keeps the old spec, and with it the template generation.
+// PrepareForUpdate restores the stored spec and template generation.
 func (StatusStrategy) PrepareForUpdate(_ context.Context, ds, old *appsv1.DaemonSet) {
 	ds.Spec = old.Spec
 	apps.SetTemplateGeneration(ds, apps.TemplateGeneration(old))
 	apps.HideTemplateGeneration(ds)
 }
 
-// ValidateUpdate returns what is wrong with the metadata and status of ds as the replacement of old's.
+// ValidateUpdate validates the updated metadata and status.
 func (StatusStrategy) ValidateUpdate(_ context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
 	return apps.ValidateDaemonSetStatusUpdate(ds, old)
 }
 
-// WarningsOnUpdate has none: the writer of a status can't mend the template.
+// WarningsOnUpdate returns no warnings, because a status update cannot fix the pod template.
 func (StatusStrategy) WarningsOnUpdate(context.Context, *appsv1.DaemonSet, *appsv1.DaemonSet) []string {
 	return nil
 }

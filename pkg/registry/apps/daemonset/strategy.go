@@ -17,20 +17,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about a DaemonSet as a whole: clients write its spec, and its status stays as it is. PUT creates
-// none, and needs no resourceVersion. A client may choose the template generation on creation only; pkg/apis/apps tells
-// where it is kept.
-//
-// Rule: pkg/registry/apps/daemonset/strategy.go of k8s.io/kubernetes.
+// Strategy implements create and update for DaemonSets. Clients can set the template generation only on create;
+// apps.TemplateGeneration describes how it is stored. It matches pkg/registry/apps/daemonset in k8s.io/kubernetes.
 type Strategy struct {
 	strategy.Base[*appsv1.DaemonSet]
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for DaemonSets.
 func NewStrategy() Strategy { return Strategy{} }
 
-// PrepareForCreate empties the status and starts both generations, the object's at 1, the template's at 1 unless the
-// client asks for more.
+// PrepareForCreate clears the status, sets metadata.generation to 1 and the template generation to at least 1, and
+// drops pod fields whose feature gates are disabled.
 func (Strategy) PrepareForCreate(_ context.Context, ds *appsv1.DaemonSet) {
 	ds.Status = appsv1.DaemonSetStatus{}
 	ds.Generation = 1
@@ -39,28 +36,28 @@ func (Strategy) PrepareForCreate(_ context.Context, ds *appsv1.DaemonSet) {
 	apps.HideTemplateGeneration(ds)
 }
 
-// Validate returns what is wrong with a DaemonSet that is to be created.
+// Validate validates a new DaemonSet.
 func (Strategy) Validate(_ context.Context, ds *appsv1.DaemonSet) field.ErrorList {
 	return apps.ValidateDaemonSet(ds)
 }
 
-// WarningsOnCreate returns what is unwise in the pod template.
+// WarningsOnCreate returns warnings about the pod template.
 func (Strategy) WarningsOnCreate(ctx context.Context, ds *appsv1.DaemonSet) []string {
 	return podtemplate.Of(&ds.Spec.Template).Warnings(ctx, field.NewPath("spec", "template"), nil)
 }
 
-// Canonicalize puts the template generation back where storage keeps it.
+// Canonicalize restores the template generation annotation, which may have been hidden during validation.
 func (Strategy) Canonicalize(ds *appsv1.DaemonSet) {
 	apps.RevealTemplateGeneration(ds)
 }
 
-// PrepareForUpdate keeps the old status, and counts: a changed template raises both generations by one, a change in
-// the rest of the spec raises that of the object.
+// PrepareForUpdate restores the stored status. It increments metadata.generation if the spec changed, and also the
+// template generation if the pod template changed.
 func (Strategy) PrepareForUpdate(_ context.Context, ds, old *appsv1.DaemonSet) {
 	podtemplate.Of(&ds.Spec.Template).DropDisabledFields(podtemplate.Of(&old.Spec.Template))
 	ds.Status = old.Status
 
-	templateGeneration := apps.TemplateGeneration(old) // whatever the client has sent
+	templateGeneration := apps.TemplateGeneration(old) // ignore the client's value
 	switch {
 	case !podtemplate.Equal(&ds.Spec.Template, &old.Spec.Template):
 		templateGeneration++
@@ -72,8 +69,8 @@ func (Strategy) PrepareForUpdate(_ context.Context, ds, old *appsv1.DaemonSet) {
 	apps.HideTemplateGeneration(ds)
 }
 
-// specChangedBesidesTemplate compares what is left of two specs whose templates are known to be the same: comparing
-// templates is most of what an update costs.
+// specChangedBesidesTemplate compares two specs except for their pod templates. The caller has already compared those,
+// which is the most expensive part of an update.
 func specChangedBesidesTemplate(spec, old *appsv1.DaemonSetSpec) bool {
 	return spec.MinReadySeconds != old.MinReadySeconds ||
 		spec.UpdateStrategy.Type != old.UpdateStrategy.Type ||
@@ -82,7 +79,7 @@ func specChangedBesidesTemplate(spec, old *appsv1.DaemonSetSpec) bool {
 		!apiequality.Semantic.DeepEqual(spec.Selector, old.Selector)
 }
 
-// rollingUpdateChanged takes an absent value for 0: upstream's internal type can't tell them apart.
+// rollingUpdateChanged treats an unset value as 0, as upstream's internal type does.
 func rollingUpdateChanged(rolling, old *appsv1.RollingUpdateDaemonSet) bool {
 	if rolling == nil || old == nil {
 		return rolling != old
@@ -92,12 +89,12 @@ func rollingUpdateChanged(rolling, old *appsv1.RollingUpdateDaemonSet) bool {
 		ptr.Deref(rolling.MaxSurge, zero) != ptr.Deref(old.MaxSurge, zero)
 }
 
-// ValidateUpdate returns what is wrong with ds as the replacement of old.
+// ValidateUpdate validates an update of a DaemonSet.
 func (Strategy) ValidateUpdate(_ context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
 	return apps.ValidateDaemonSetUpdate(ds, old)
 }
 
-// WarningsOnUpdate returns what is unwise in the pod template, if that has changed.
+// WarningsOnUpdate returns warnings about the pod template if it changed.
 func (Strategy) WarningsOnUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) []string {
 	if apps.TemplateGeneration(ds) == apps.TemplateGeneration(old) {
 		return nil

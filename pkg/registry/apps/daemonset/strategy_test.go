@@ -26,17 +26,17 @@ import (
 
 func TestUpdatePolicies(t *testing.T) {
 	t.Parallel()
-	for name, s := range map[string]decisions{"main": daemonset.NewStrategy(), "status": daemonset.NewStatusStrategy(daemonset.NewStrategy())} {
+	for name, s := range map[string]typedStrategy{"main": daemonset.NewStrategy(), "status": daemonset.NewStatusStrategy(daemonset.NewStrategy())} {
 		if got, want := s.AllowCreateOnUpdate(t.Context()), upstream.Strategy.AllowCreateOnUpdate(t.Context()); got != want {
-			t.Errorf("%s: update creates: %t, want %t", name, got, want)
+			t.Errorf("%s: AllowCreateOnUpdate = %t, want %t", name, got, want)
 		}
 		if got, want := s.AllowUnconditionalUpdate(t.Context()), upstream.Strategy.AllowUnconditionalUpdate(t.Context()); got != want {
-			t.Errorf("%s: update needs no version: %t, want %t", name, got, want)
+			t.Errorf("%s: AllowUnconditionalUpdate = %t, want %t", name, got, want)
 		}
 	}
 }
 
-// normalized returns minimal() as the strategies get it, after change.
+// normalized applies change to minimal(), and then defaults and normalizes the result.
 func normalized(t *testing.T, change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	t.Helper()
 	ds := minimal()
@@ -67,7 +67,7 @@ func TestPrepareForCreate(t *testing.T) {
 		t.Errorf("object (-want +got):\n%s", diff)
 	}
 	if shared[appsv1.DeprecatedTemplateGeneration] != "0" {
-		t.Errorf("a map of others was changed: %v", shared)
+		t.Errorf("the shared annotations map was modified: %v", shared)
 	}
 }
 
@@ -86,33 +86,33 @@ func TestPrepareForUpdate(t *testing.T) {
 		wantGeneration         int64
 		wantTemplateGeneration int64
 	}{
-		"nothing changed":            {wantGeneration: 4, wantTemplateGeneration: 2},
-		"the client's annotation":    {change: generations(4, "7"), wantGeneration: 4, wantTemplateGeneration: 2},
-		"labels of the object":       {change: func(ds *appsv1.DaemonSet) { ds.Labels = map[string]string{"l": "1"} }, wantGeneration: 4, wantTemplateGeneration: 2},
-		"status of the object":       {change: func(ds *appsv1.DaemonSet) { ds.Status.NumberReady = 9 }, wantGeneration: 4, wantTemplateGeneration: 2},
-		"an image":                   {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Image = "img:2" }, wantGeneration: 5, wantTemplateGeneration: 3},
-		"a label of the template":    {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Labels["l"] = "1" }, wantGeneration: 5, wantTemplateGeneration: 3},
-		"empty instead of absent":    {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Annotations = map[string]string{} }, wantGeneration: 4, wantTemplateGeneration: 2},
-		"template and spec together": {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.HostPID, ds.Spec.MinReadySeconds = true, 9 }, wantGeneration: 5, wantTemplateGeneration: 3},
-		"minReadySeconds":            {change: func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = 9 }, wantGeneration: 5, wantTemplateGeneration: 2},
-		"revisionHistoryLimit":       {change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](9) }, wantGeneration: 5, wantTemplateGeneration: 2},
-		"no revisionHistoryLimit":    {change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = nil }, wantGeneration: 5, wantTemplateGeneration: 2},
-		"update strategy":            {change: func(ds *appsv1.DaemonSet) { ds.Spec.UpdateStrategy.Type = "OnDelete" }, wantGeneration: 5, wantTemplateGeneration: 2},
-		"no rollingUpdate":           {change: func(ds *appsv1.DaemonSet) { ds.Spec.UpdateStrategy.RollingUpdate = nil }, wantGeneration: 5, wantTemplateGeneration: 2},
+		"nothing changed":                     {wantGeneration: 4, wantTemplateGeneration: 2},
+		"client sets the template generation": {change: generations(4, "7"), wantGeneration: 4, wantTemplateGeneration: 2},
+		"labels of the object":                {change: func(ds *appsv1.DaemonSet) { ds.Labels = map[string]string{"l": "1"} }, wantGeneration: 4, wantTemplateGeneration: 2},
+		"status of the object":                {change: func(ds *appsv1.DaemonSet) { ds.Status.NumberReady = 9 }, wantGeneration: 4, wantTemplateGeneration: 2},
+		"an image":                            {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.Containers[0].Image = "img:2" }, wantGeneration: 5, wantTemplateGeneration: 3},
+		"a label of the template":             {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Labels["l"] = "1" }, wantGeneration: 5, wantTemplateGeneration: 3},
+		"empty instead of absent":             {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Annotations = map[string]string{} }, wantGeneration: 4, wantTemplateGeneration: 2},
+		"template and spec together":          {change: func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.HostPID, ds.Spec.MinReadySeconds = true, 9 }, wantGeneration: 5, wantTemplateGeneration: 3},
+		"minReadySeconds":                     {change: func(ds *appsv1.DaemonSet) { ds.Spec.MinReadySeconds = 9 }, wantGeneration: 5, wantTemplateGeneration: 2},
+		"revisionHistoryLimit":                {change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](9) }, wantGeneration: 5, wantTemplateGeneration: 2},
+		"no revisionHistoryLimit":             {change: func(ds *appsv1.DaemonSet) { ds.Spec.RevisionHistoryLimit = nil }, wantGeneration: 5, wantTemplateGeneration: 2},
+		"update strategy":                     {change: func(ds *appsv1.DaemonSet) { ds.Spec.UpdateStrategy.Type = "OnDelete" }, wantGeneration: 5, wantTemplateGeneration: 2},
+		"no rollingUpdate":                    {change: func(ds *appsv1.DaemonSet) { ds.Spec.UpdateStrategy.RollingUpdate = nil }, wantGeneration: 5, wantTemplateGeneration: 2},
 		"maxUnavailable": {change: func(ds *appsv1.DaemonSet) {
 			ds.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = ptr.To(intstr.FromInt32(2))
 		}, wantGeneration: 5, wantTemplateGeneration: 2},
 		"maxSurge": {change: func(ds *appsv1.DaemonSet) {
 			ds.Spec.UpdateStrategy.RollingUpdate.MaxSurge = ptr.To(intstr.FromString("0%"))
 		}, wantGeneration: 5, wantTemplateGeneration: 2},
-		"selector":                      {change: func(ds *appsv1.DaemonSet) { ds.Spec.Selector.MatchLabels["l"] = "1" }, wantGeneration: 5, wantTemplateGeneration: 2},
-		"an old object without a count": {changeOld: func(ds *appsv1.DaemonSet) { ds.Annotations = nil }, wantGeneration: 4, wantTemplateGeneration: 0},
-		"its template changes": {
+		"selector": {change: func(ds *appsv1.DaemonSet) { ds.Spec.Selector.MatchLabels["l"] = "1" }, wantGeneration: 5, wantTemplateGeneration: 2},
+		"old object without a template generation": {changeOld: func(ds *appsv1.DaemonSet) { ds.Annotations = nil }, wantGeneration: 4, wantTemplateGeneration: 0},
+		"template change on an old object without a template generation": {
 			change:         func(ds *appsv1.DaemonSet) { ds.Spec.Template.Spec.HostPID = true },
 			changeOld:      func(ds *appsv1.DaemonSet) { ds.Annotations = nil },
 			wantGeneration: 5, wantTemplateGeneration: 1,
 		},
-		"an old object with absent numbers": {
+		"old object without maxSurge and maxUnavailable": {
 			change: func(ds *appsv1.DaemonSet) {
 				zero := intstr.FromInt32(0)
 				ds.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateDaemonSet{MaxUnavailable: &zero, MaxSurge: &zero}
@@ -142,7 +142,7 @@ func TestPrepareForUpdate(t *testing.T) {
 	}
 }
 
-// specChangedBesidesTemplate compares field by field. A field that is new upstream must be added there, and here.
+// specChangedBesidesTemplate lists the spec's fields. When upstream adds a field, add it there and here.
 func TestSpecHasNoOtherFields(t *testing.T) {
 	t.Parallel()
 	for of, want := range map[reflect.Type][]string{
@@ -178,7 +178,8 @@ func TestStatusPrepareForUpdate(t *testing.T) {
 	}
 }
 
-// The library validates annotations on its own, so between the two calls the count is not among them if there are many.
+// k8s.io/apiserver validates the total size of annotations. If they are near the limit, the template generation
+// annotation must be absent from PrepareFor* until Canonicalize.
 func TestCanonicalize(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(*appsv1.DaemonSet){
@@ -196,11 +197,11 @@ func TestCanonicalize(t *testing.T) {
 			})
 			prepare(ds)
 			if diff := cmp.Diff(map[string]string{"large": large}, ds.Annotations); diff != "" {
-				t.Error("the annotation is among the others while they are validated")
+				t.Error("the template generation annotation is present during validation")
 			}
 			daemonset.NewStrategy().Canonicalize(ds)
 			if got := ds.Annotations[appsv1.DeprecatedTemplateGeneration]; got != "1" || ds.SelfLink != "" {
-				t.Errorf("annotation %q and selfLink %q afterwards", got, ds.SelfLink)
+				t.Errorf("after Canonicalize, annotation = %q and selfLink = %q, want 1 and empty", got, ds.SelfLink)
 			}
 		})
 	}
@@ -241,7 +242,7 @@ func TestColumns(t *testing.T) {
 			ds:   &appsv1.DaemonSet{},
 			want: []any{"", int64(0), int64(0), int64(0), int64(0), int64(0), "<none>", "<unknown>", "", "", "<none>"},
 		},
-		"a selector that can't be read": {
+		"invalid selector": {
 			ds: &appsv1.DaemonSet{Spec: appsv1.DaemonSetSpec{Selector: &metav1.LabelSelector{
 				MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "a", Operator: "Like"}},
 			}}},

@@ -16,22 +16,22 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy looks at the request.
+// Strategy implements SelfSubjectReview.
 type Strategy struct {
-	strategy.Question[*authenticationv1.SelfSubjectReview]
+	strategy.ReviewBase[*authenticationv1.SelfSubjectReview]
 	clock clock.PassiveClock
 }
 
-// NewStrategy returns the strategy.
+// NewStrategy returns a strategy that takes the response's creationTimestamp from c.
 func NewStrategy(c clock.PassiveClock) Strategy { return Strategy{clock: c} }
 
-// Review answers with who it is and when that was so; nothing of the question comes back.
+// Review returns the authenticated user and the current time. It ignores the request body.
 func (s Strategy) Review(ctx context.Context, _ *authenticationv1.SelfSubjectReview) (*authenticationv1.SelfSubjectReview, error) {
 	self, ok := request.UserFrom(ctx)
 	if !ok {
 		return nil, apierrors.NewBadRequest("no user present on request")
 	}
-	answer := &authenticationv1.SelfSubjectReview{
+	response := &authenticationv1.SelfSubjectReview{
 		ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(s.clock.Now())},
 		Status: authenticationv1.SelfSubjectReviewStatus{UserInfo: authenticationv1.UserInfo{
 			Username: self.GetName(), UID: self.GetUID(), Groups: self.GetGroups(),
@@ -39,7 +39,7 @@ func (s Strategy) Review(ctx context.Context, _ *authenticationv1.SelfSubjectRev
 		}},
 	}
 	for key, values := range self.GetExtra() {
-		answer.Status.UserInfo.Extra[key] = values
+		response.Status.UserInfo.Extra[key] = values
 	}
-	return answer, nil
+	return response, nil
 }

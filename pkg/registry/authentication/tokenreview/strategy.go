@@ -18,19 +18,19 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy asks the server's authenticator.
+// Strategy implements TokenReview with the server's authenticator.
 type Strategy struct {
-	strategy.Question[*authenticationv1.TokenReview]
+	strategy.ReviewBase[*authenticationv1.TokenReview]
 	authenticator authenticator.Request
 	audiences     authenticator.Audiences
 }
 
-// NewStrategy returns the strategy. Tokens have to be for one of the audiences if the question names none.
+// NewStrategy returns the strategy. audiences applies to reviews that do not set spec.audiences.
 func NewStrategy(a authenticator.Request, audiences authenticator.Audiences) Strategy {
 	return Strategy{authenticator: a, audiences: audiences}
 }
 
-// Check refuses a question without a token.
+// Check rejects a review without a token.
 func (Strategy) Check(_ context.Context, review *authenticationv1.TokenReview) error {
 	if review.Spec.Token == "" {
 		return apierrors.NewBadRequest("token is required for TokenReview in authentication")
@@ -38,39 +38,39 @@ func (Strategy) Check(_ context.Context, review *authenticationv1.TokenReview) e
 	return nil
 }
 
-// Review answers it.
+// Review authenticates the token and fills in the status.
 func (s Strategy) Review(ctx context.Context, review *authenticationv1.TokenReview) (*authenticationv1.TokenReview, error) {
 	audiences := authenticator.Audiences(review.Spec.Audiences)
 	if len(audiences) == 0 {
 		audiences = s.audiences
 	}
-	// The request has the token and nothing else, so that no other credential answers. Which paths are open to anonymous requests is asked
-	// when the token is blank.
-	question := (&http.Request{URL: &url.URL{}, Header: http.Header{"Authorization": {"Bearer " + review.Spec.Token}}}).WithContext(context.WithoutCancel(ctx))
+	// The request carries only the token, so no other credential can authenticate it. URL must not be nil, because the
+	// anonymous authenticator reads the path if the token is blank.
+	tokenRequest := (&http.Request{URL: &url.URL{}, Header: http.Header{"Authorization": {"Bearer " + review.Spec.Token}}}).WithContext(context.WithoutCancel(ctx))
 	if len(audiences) > 0 {
-		question = question.WithContext(authenticator.WithAudiences(question.Context(), audiences))
+		tokenRequest = tokenRequest.WithContext(authenticator.WithAudiences(tokenRequest.Context(), audiences))
 	}
-	answer, ok, err := s.authenticator.AuthenticateRequest(question)
+	response, ok, err := s.authenticator.AuthenticateRequest(tokenRequest)
 	review.Status.Authenticated = ok
 	if err != nil {
 		review.Status.Error = err.Error()
 	}
-	if answer == nil {
+	if response == nil {
 		return review, nil
 	}
-	if len(audiences) > 0 && len(audiences.Intersect(answer.Audiences)) == 0 {
-		klog.FromContext(ctx).Error(nil, "Token was authenticated for none of the requested audiences", "want", audiences, "got", answer.Audiences)
+	if len(audiences) > 0 && len(audiences.Intersect(response.Audiences)) == 0 {
+		klog.FromContext(ctx).Error(nil, "Token was authenticated for none of the requested audiences", "want", audiences, "got", response.Audiences)
 		return nil, apierrors.NewInternalError(errors.New("error validating audiences"))
 	}
-	if answer.User != nil {
+	if response.User != nil {
 		review.Status.User = authenticationv1.UserInfo{
-			Username: answer.User.GetName(), UID: answer.User.GetUID(), Groups: answer.User.GetGroups(),
+			Username: response.User.GetName(), UID: response.User.GetUID(), Groups: response.User.GetGroups(),
 			Extra: map[string]authenticationv1.ExtraValue{},
 		}
-		for key, values := range answer.User.GetExtra() {
+		for key, values := range response.User.GetExtra() {
 			review.Status.User.Extra[key] = values
 		}
-		review.Status.Audiences = answer.Audiences
+		review.Status.Audiences = response.Audiences
 	}
 	return review, nil
 }

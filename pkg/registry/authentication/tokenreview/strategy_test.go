@@ -13,16 +13,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/authentication/tokenreview"
 )
 
-// To the library a blank token is none, so that the request might be an anonymous one. It has no path that could be open to those.
-func TestBlankTokenIsNobodysWherePathsAreOpen(t *testing.T) {
+// k8s.io/apiserver treats a blank token as absent and tries anonymous authentication. That must fail, because the
+// synthetic request has no path that allows anonymous access.
+func TestBlankTokenIsNotAuthenticatedAsAnonymous(t *testing.T) {
 	t.Parallel()
 	open := anonymous.NewAuthenticator([]apiserver.AnonymousAuthCondition{{Path: "/livez"}})
 	review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: " "}}
-	answer, err := tokenreview.NewStrategy(open, nil).Review(t.Context(), review)
+	response, err := tokenreview.NewStrategy(open, nil).Review(t.Context(), review)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if answer.Status.Authenticated {
-		t.Errorf("somebody was found: %+v", answer.Status)
+	if response.Status.Authenticated {
+		t.Errorf("a blank token was authenticated: %+v", response.Status)
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/labelselector"
 )
 
-// Subject is the one whom a question is about.
+// Subject returns the user whose access a review checks.
 func Subject(spec *authorizationv1.SubjectAccessReviewSpec) user.Info {
 	subject := &user.DefaultInfo{Name: spec.User, Groups: spec.Groups, UID: spec.UID}
 	if spec.Extra != nil {
@@ -33,41 +33,42 @@ func Subject(spec *authorizationv1.SubjectAccessReviewSpec) user.Info {
 	return subject
 }
 
-// Ask asks whether subject may do what resource says or, if that is nil, path.
-func Ask(ctx context.Context, a authorizer.Authorizer, subject user.Info, resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes) authorizationv1.SubjectAccessReviewStatus {
-	asked := authorizer.AttributesRecord{User: subject}
+// Authorize checks whether subject may make the request that resource describes or, if resource is nil, that path
+// describes.
+func Authorize(ctx context.Context, a authorizer.Authorizer, subject user.Info, resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes) authorizationv1.SubjectAccessReviewStatus {
+	record := authorizer.AttributesRecord{User: subject}
 	if resource != nil {
-		ofResource(&asked, resource)
+		setResourceAttributes(&record, resource)
 	} else {
-		asked.Path, asked.Verb = path.Path, path.Verb
+		record.Path, record.Verb = path.Path, path.Verb
 	}
-	decision, reason, err := a.Authorize(ctx, asked)
+	decision, reason, err := a.Authorize(ctx, record)
 	return authorizationv1.SubjectAccessReviewStatus{
 		Allowed:         decision == authorizer.DecisionAllow,
 		Denied:          decision == authorizer.DecisionDeny,
 		Reason:          reason,
-		EvaluationError: evaluation(err, &asked),
+		EvaluationError: evaluationError(err, &record),
 	}
 }
 
-func ofResource(asked *authorizer.AttributesRecord, resource *authorizationv1.ResourceAttributes) {
-	asked.ResourceRequest = true
-	asked.Verb, asked.Namespace, asked.Name = resource.Verb, resource.Namespace, resource.Name
-	asked.APIGroup, asked.APIVersion = resource.Group, resource.Version
-	asked.Resource, asked.Subresource = resource.Resource, resource.Subresource
-	if asked.APIVersion == "" {
-		asked.APIVersion = "*"
+func setResourceAttributes(record *authorizer.AttributesRecord, resource *authorizationv1.ResourceAttributes) {
+	record.ResourceRequest = true
+	record.Verb, record.Namespace, record.Name = resource.Verb, resource.Namespace, resource.Name
+	record.APIGroup, record.APIVersion = resource.Group, resource.Version
+	record.Resource, record.Subresource = resource.Resource, resource.Subresource
+	if record.APIVersion == "" {
+		record.APIVersion = "*"
 	}
 	if selector := resource.LabelSelector; selector != nil {
-		asked.LabelSelectorRequirements, asked.LabelSelectorParsingErr = labelRequirements(selector)
+		record.LabelSelectorRequirements, record.LabelSelectorParsingErr = labelRequirements(selector)
 	}
 	if selector := resource.FieldSelector; selector != nil {
-		asked.FieldSelectorRequirements, asked.FieldSelectorParsingErr = fieldRequirements(selector)
+		record.FieldSelectorRequirements, record.FieldSelectorParsingErr = fieldRequirements(selector)
 	}
 }
 
-// labelRequirements returns those that are understood, and an error for the others. To leave one out is safe: then more is asked
-// for than the client wants.
+// labelRequirements returns the valid requirements, and an error for the invalid ones. Dropping a requirement is safe,
+// because it makes the authorizer check broader access.
 func labelRequirements(selector *authorizationv1.LabelSelectorAttributes) (labels.Requirements, error) {
 	if len(selector.Requirements) == 0 {
 		if err := labelselector.Check(selector.RawSelector); err != nil {
@@ -104,7 +105,7 @@ func labelRequirements(selector *authorizationv1.LabelSelectorAttributes) (label
 	return known, errors.Join(errs...)
 }
 
-// fieldRequirements is labelRequirements for fields, which can only be equal to one value or differ from it.
+// fieldRequirements is like labelRequirements. Field selectors support only = and != with a single value.
 func fieldRequirements(selector *authorizationv1.FieldSelectorAttributes) (fields.Requirements, error) {
 	if len(selector.Requirements) == 0 {
 		parsed, err := fields.ParseSelector(selector.RawSelector)
@@ -130,8 +131,8 @@ func fieldRequirements(selector *authorizationv1.FieldSelectorAttributes) (field
 	return known, errors.Join(errs...)
 }
 
-// evaluation tells clients what went wrong while their question was answered.
-func evaluation(err error, asked *authorizer.AttributesRecord) string {
+// evaluationError returns status.evaluationError: the authorizer's error and any ignored selectors.
+func evaluationError(err error, record *authorizer.AttributesRecord) string {
 	var texts []string
 	if err != nil {
 		texts = append(texts, err.Error())
@@ -144,7 +145,7 @@ func evaluation(err error, asked *authorizer.AttributesRecord) string {
 			texts = append(texts, "spec.resourceAttributes."+name+" ignored due to parse error")
 		}
 	}
-	ignored("fieldSelector", len(asked.FieldSelectorRequirements), asked.FieldSelectorParsingErr)
-	ignored("labelSelector", len(asked.LabelSelectorRequirements), asked.LabelSelectorParsingErr)
+	ignored("fieldSelector", len(record.FieldSelectorRequirements), record.FieldSelectorParsingErr)
+	ignored("labelSelector", len(record.LabelSelectorRequirements), record.LabelSelectorParsingErr)
 	return strings.Join(texts, "; ")
 }

@@ -23,8 +23,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/authorization/attributes"
 )
 
-// asked is a question as an authorizer sees it.
-type asked struct {
+// recordedAttributes is a comparable copy of authorizer.Attributes.
+type recordedAttributes struct {
 	User, UID                                                  string
 	Groups                                                     []string
 	Extra                                                      map[string][]string
@@ -35,10 +35,10 @@ type asked struct {
 	Evaluation                                                 string
 }
 
-func describe(a authorizer.Attributes) asked {
+func describe(a authorizer.Attributes) recordedAttributes {
 	fieldRequirements, fieldErr := a.GetFieldSelector()
 	labelRequirements, labelErr := a.GetLabelSelector()
-	return asked{
+	return recordedAttributes{
 		User: a.GetUser().GetName(), UID: a.GetUser().GetUID(), Groups: a.GetUser().GetGroups(), Extra: a.GetUser().GetExtra(),
 		Verb: a.GetVerb(), Namespace: a.GetNamespace(), Name: a.GetName(), Group: a.GetAPIGroup(), Version: a.GetAPIVersion(),
 		Resource: a.GetResource(), Sub: a.GetSubresource(), Path: a.GetPath(), IsResource: a.IsResourceRequest(),
@@ -47,8 +47,8 @@ func describe(a authorizer.Attributes) asked {
 	}
 }
 
-// Random questions reach the authorizer as kube-apiserver would ask them, and what went wrong is told in the same words.
-func TestQuestionsAreUpstreams(t *testing.T) {
+// For random reviews, the authorizer attributes and status.evaluationError match kube-apiserver's.
+func TestAttributesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	for seed := range int64(2000) {
 		spec := random(seed)
@@ -56,24 +56,24 @@ func TestQuestionsAreUpstreams(t *testing.T) {
 		if err := conversion.Convert_v1_SubjectAccessReviewSpec_To_authorization_SubjectAccessReviewSpec(spec, &theirs, nil); err != nil {
 			t.Fatal(err)
 		}
-		failure := errors.New("a webhook was away")
+		failure := errors.New("webhook unavailable")
 		record := upstream.AuthorizationAttributesFrom(theirs)
 		want := describe(record)
 		want.Evaluation = upstream.BuildEvaluationError(failure, record)
 
-		var got asked
+		var got recordedAttributes
 		a := authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 			got = describe(a)
 			return authorizer.DecisionNoOpinion, "", failure
 		})
-		got.Evaluation = attributes.Ask(t.Context(), a, attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes).EvaluationError
+		got.Evaluation = attributes.Authorize(t.Context(), a, attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes).EvaluationError
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 			t.Fatalf("seed %d: %+v (-kube-apiserver +ours):\n%s", seed, spec, diff)
 		}
 	}
 }
 
-// random is a question with selectors whose parts are often right.
+// random returns a review spec whose selectors are often valid.
 func random(seed int64) *authorizationv1.SubjectAccessReviewSpec {
 	source := rand.New(rand.NewSource(seed))
 	pick := func(values ...string) string { return values[source.Intn(len(values))] }

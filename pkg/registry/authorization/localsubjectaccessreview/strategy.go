@@ -20,21 +20,22 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy asks the server's authorizer.
+// Strategy implements LocalSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.LocalSubjectAccessReview]
+	strategy.ReviewBase[*authorizationv1.LocalSubjectAccessReview]
 	authorizer authorizer.Authorizer
 }
 
-// NewStrategy returns the strategy.
+// NewStrategy returns a strategy that checks access with a.
 func NewStrategy(a authorizer.Authorizer) Strategy { return Strategy{authorizer: a} }
 
-// Validate returns what is wrong with the question.
+// Validate validates the review.
 func (Strategy) Validate(_ context.Context, review *authorizationv1.LocalSubjectAccessReview) field.ErrorList {
 	return authorization.ValidateLocalSubjectAccessReview(review)
 }
 
-// Check refuses a question about another namespace than that of the request, which its sender may not be allowed to ask.
+// Check rejects a review of a namespace other than the one in the URL, which is the only one that the request was
+// authorized for.
 func (Strategy) Check(ctx context.Context, review *authorizationv1.LocalSubjectAccessReview) error {
 	if namespace := request.NamespaceValue(ctx); namespace != review.Namespace {
 		return apierrors.NewBadRequest(fmt.Sprintf("spec.resourceAttributes.namespace must match namespace: %v", namespace))
@@ -42,9 +43,9 @@ func (Strategy) Check(ctx context.Context, review *authorizationv1.LocalSubjectA
 	return nil
 }
 
-// Review answers it.
+// Review calls the authorizer and fills in the status.
 func (s Strategy) Review(ctx context.Context, review *authorizationv1.LocalSubjectAccessReview) (*authorizationv1.LocalSubjectAccessReview, error) {
 	spec := &review.Spec
-	review.Status = attributes.Ask(ctx, s.authorizer, attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
+	review.Status = attributes.Authorize(ctx, s.authorizer, attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
 	return review, nil
 }

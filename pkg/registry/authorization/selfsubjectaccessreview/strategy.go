@@ -19,26 +19,26 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy asks the server's authorizer.
+// Strategy implements SelfSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SelfSubjectAccessReview]
+	strategy.ReviewBase[*authorizationv1.SelfSubjectAccessReview]
 	authorizer authorizer.Authorizer
 }
 
-// NewStrategy returns the strategy.
+// NewStrategy returns a strategy that checks access with a.
 func NewStrategy(a authorizer.Authorizer) Strategy { return Strategy{authorizer: a} }
 
-// Validate returns what is wrong with the question.
+// Validate validates the review.
 func (Strategy) Validate(_ context.Context, review *authorizationv1.SelfSubjectAccessReview) field.ErrorList {
 	return authorization.ValidateSelfSubjectAccessReview(review)
 }
 
-// Review answers it.
+// Review calls the authorizer and fills in the status.
 func (s Strategy) Review(ctx context.Context, review *authorizationv1.SelfSubjectAccessReview) (*authorizationv1.SelfSubjectAccessReview, error) {
 	self, ok := request.UserFrom(ctx)
 	if !ok {
 		return nil, apierrors.NewBadRequest("no user present on request")
 	}
-	review.Status = attributes.Ask(ctx, s.authorizer, self, review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes)
+	review.Status = attributes.Authorize(ctx, s.authorizer, self, review.Spec.ResourceAttributes, review.Spec.NonResourceAttributes)
 	return review, nil
 }

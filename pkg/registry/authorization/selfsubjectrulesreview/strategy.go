@@ -16,16 +16,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy asks for the rules that hold for a user.
+// Strategy implements SelfSubjectRulesReview with the server's rule resolver.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SelfSubjectRulesReview]
+	strategy.ReviewBase[*authorizationv1.SelfSubjectRulesReview]
 	rules authorizer.RuleResolver
 }
 
-// NewStrategy returns the strategy.
+// NewStrategy returns a strategy that lists permissions from rules.
 func NewStrategy(rules authorizer.RuleResolver) Strategy { return Strategy{rules: rules} }
 
-// Check refuses a question without a namespace.
+// Check rejects a review without an authenticated user or a namespace.
 func (Strategy) Check(ctx context.Context, review *authorizationv1.SelfSubjectRulesReview) error {
 	if _, ok := request.UserFrom(ctx); !ok {
 		return apierrors.NewBadRequest("no user present on request")
@@ -36,27 +36,27 @@ func (Strategy) Check(ctx context.Context, review *authorizationv1.SelfSubjectRu
 	return nil
 }
 
-// Review answers with rules alone: neither metadata nor spec come back.
+// Review returns the user's rules in the status. The response has no metadata or spec.
 func (s Strategy) Review(ctx context.Context, review *authorizationv1.SelfSubjectRulesReview) (*authorizationv1.SelfSubjectRulesReview, error) {
 	self, _ := request.UserFrom(ctx)
 	resources, paths, incomplete, err := s.rules.RulesFor(ctx, self, review.Spec.Namespace)
-	answer := &authorizationv1.SelfSubjectRulesReview{Status: authorizationv1.SubjectRulesReviewStatus{
+	response := &authorizationv1.SelfSubjectRulesReview{Status: authorizationv1.SubjectRulesReviewStatus{
 		ResourceRules:    make([]authorizationv1.ResourceRule, 0, len(resources)),
 		NonResourceRules: make([]authorizationv1.NonResourceRule, 0, len(paths)),
 		Incomplete:       incomplete,
 	}}
 	for _, rule := range resources {
-		answer.Status.ResourceRules = append(answer.Status.ResourceRules, authorizationv1.ResourceRule{
+		response.Status.ResourceRules = append(response.Status.ResourceRules, authorizationv1.ResourceRule{
 			Verbs: rule.GetVerbs(), APIGroups: rule.GetAPIGroups(), Resources: rule.GetResources(), ResourceNames: rule.GetResourceNames(),
 		})
 	}
 	for _, rule := range paths {
-		answer.Status.NonResourceRules = append(answer.Status.NonResourceRules, authorizationv1.NonResourceRule{
+		response.Status.NonResourceRules = append(response.Status.NonResourceRules, authorizationv1.NonResourceRule{
 			Verbs: rule.GetVerbs(), NonResourceURLs: rule.GetNonResourceURLs(),
 		})
 	}
 	if err != nil {
-		answer.Status.EvaluationError = err.Error()
+		response.Status.EvaluationError = err.Error()
 	}
-	return answer, nil
+	return response, nil
 }

@@ -16,23 +16,23 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy asks the server's authorizer.
+// Strategy implements SubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SubjectAccessReview]
+	strategy.ReviewBase[*authorizationv1.SubjectAccessReview]
 	authorizer authorizer.Authorizer
 }
 
-// NewStrategy returns the strategy.
+// NewStrategy returns a strategy that checks access with a.
 func NewStrategy(a authorizer.Authorizer) Strategy { return Strategy{authorizer: a} }
 
-// Validate returns what is wrong with the question.
+// Validate validates the review.
 func (Strategy) Validate(_ context.Context, review *authorizationv1.SubjectAccessReview) field.ErrorList {
 	return authorization.ValidateSubjectAccessReview(review)
 }
 
-// Review answers it.
+// Review calls the authorizer and fills in the status.
 func (s Strategy) Review(ctx context.Context, review *authorizationv1.SubjectAccessReview) (*authorizationv1.SubjectAccessReview, error) {
 	spec := &review.Spec
-	review.Status = attributes.Ask(ctx, s.authorizer, attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
+	review.Status = attributes.Authorize(ctx, s.authorizer, attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
 	return review, nil
 }

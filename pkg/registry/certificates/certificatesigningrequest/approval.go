@@ -11,26 +11,26 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// ApprovalStrategy decides about /approval, where an approver says yes or no. Whether the user may approve requests to
-// this signer is a question for admission, not for the strategy.
+// ApprovalStrategy implements updates to /approval, which approve or deny a CSR. The CertificateApproval admission
+// plugin checks that the user may approve for the signer.
 type ApprovalStrategy struct {
 	Strategy
 	clock clock.PassiveClock
 }
 
-// NewApprovalStrategy returns the strategy of /approval. now gives the times of conditions that come without.
+// NewApprovalStrategy returns the strategy for /approval. now provides missing condition timestamps.
 func NewApprovalStrategy(main Strategy, now clock.PassiveClock) ApprovalStrategy {
 	return ApprovalStrategy{Strategy: main, clock: now}
 }
 
-// PrepareForUpdate keeps everything but the conditions as it is stored, and fills in their times.
+// PrepareForUpdate restores the stored spec and certificate, and fills in missing condition timestamps.
 func (s ApprovalStrategy) PrepareForUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) {
 	fillConditionTimes(s.clock, newCSR.Status.Conditions, oldCSR.Status.Conditions)
 	newCSR.Spec = oldCSR.Spec
 	newCSR.Status.Certificate = oldCSR.Status.Certificate
 }
 
-// ValidateUpdate returns what is wrong with a change of conditions.
+// ValidateUpdate validates the changes to the conditions.
 func (s ApprovalStrategy) ValidateUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return s.validation.ApprovalUpdate(newCSR, oldCSR)
 }

@@ -21,25 +21,25 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// none stands in a cell for a field that isn't set.
+// none is shown for an unset field.
 const none = "<none>"
 
-// invalid stands in a cell for names that cannot be parsed.
+// invalid is shown for a subject or SANs that cannot be parsed.
 const invalid = "<invalid>"
 
-// Columns show requests in tables: first as kube-apiserver does, by the rules of pkg/printers/internalversion/printers.go in
-// k8s.io/kubernetes, then, in wide output alone, what is asked for and until when it was given.
+// Columns prints CSRs with kube-apiserver's columns. Wide output adds the requested subject and SANs, and the
+// certificate's expiry.
 type Columns struct {
 	clock clock.PassiveClock
 }
 
-// NewColumns returns the columns of requests; ages count up to now.
+// NewColumns returns columns that compute ages from the given clock.
 func NewColumns(now clock.PassiveClock) Columns {
 	return Columns{clock: now}
 }
 
-// Definitions returns the columns in order. The descriptions of kube-apiserver's are those of v1beta1, which it still sends for v1; the
-// requestor's is the one of spec.request there.
+// Definitions implements table.Columns. The descriptions match kube-apiserver, which takes them from v1beta1 and
+// describes Requestor with the text of spec.request.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	spec := certificatesv1beta1.CertificateSigningRequestSpec{}.SwaggerDoc()
@@ -57,7 +57,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 	}
 }
 
-// Cells returns the row of one request.
+// Cells implements table.Columns.
 func (c Columns) Cells(csr *certificatesv1.CertificateSigningRequest) []any {
 	signer, requested := none, none
 	if csr.Spec.SignerName != "" {
@@ -66,18 +66,18 @@ func (c Columns) Cells(csr *certificatesv1.CertificateSigningRequest) []any {
 	if seconds := csr.Spec.ExpirationSeconds; seconds != nil {
 		requested = duration.HumanDuration(time.Duration(*seconds) * time.Second)
 	}
-	subject, names := wanted(csr.Spec.Request)
+	subject, names := requestedNames(csr.Spec.Request)
 	return []any{
 		csr.Name, table.Age(c.clock, csr.CreationTimestamp), signer, csr.Spec.Username, requested, summary(&csr.Status),
 		subject, names, notAfter(csr.Status.Certificate),
 	}
 }
 
-// wanted returns subject and alternative names of a request.
-func wanted(request []byte) (subject, names string) {
+// requestedNames returns the subject and SANs of a PEM-encoded PKCS #10 request.
+func requestedNames(request []byte) (subject, names string) {
 	parsed, err := certificates.ParseRequest(request)
 	if err != nil {
-		return none, none // stored by somebody who checks less
+		return none, none // the object was stored without this validation
 	}
 	subject, names = invalid, invalid
 	if dn, err := x509name.ParseDN(parsed.RawSubject); err == nil {
@@ -93,7 +93,7 @@ func wanted(request []byte) (subject, names string) {
 	return cmp.Or(subject, none), cmp.Or(names, none)
 }
 
-// notAfter returns the end of the first certificate of a chain.
+// notAfter returns the expiry of the first certificate in a chain.
 func notAfter(chain []byte) string {
 	block, _ := pem.Decode(chain)
 	if block == nil {
@@ -106,8 +106,8 @@ func notAfter(chain []byte) string {
 	return certificate.NotAfter.UTC().Format(time.RFC3339)
 }
 
-// summary returns how far a request has come: Denied, Approved or Pending, then whether signing failed and whether
-// there is a certificate. A denial outweighs an approval. Any condition of a type counts, whatever its status.
+// summary returns the Condition column: Denied, Approved or Pending, followed by Failed and Issued if they apply.
+// Denied takes precedence over Approved. The status of a condition is ignored.
 func summary(status *certificatesv1.CertificateSigningRequestStatus) string {
 	has := func(conditionType certificatesv1.RequestConditionType) bool {
 		return len(indices(status.Conditions, conditionType)) > 0

@@ -55,47 +55,47 @@ func TestCells(t *testing.T) {
 			csr:  gen.CSR("robot", created(0), by("alice")),
 			want: []any{"robot", "0s", "example.com/robot", "alice", "<none>", "Pending"},
 		},
-		"an object that was not created": {
+		"no creationTimestamp": {
 			csr:  gen.CSR("robot"),
 			want: []any{"robot", "<unknown>", "example.com/robot", "", "<none>", "Pending"},
 		},
-		"an object from the future": {
+		"creationTimestamp in the future": {
 			csr:  gen.CSR("robot", created(-time.Minute)),
 			want: []any{"robot", "<invalid>", "example.com/robot", "", "<none>", "Pending"},
 		},
-		"no signer, an age and a validity": {
+		"expirationSeconds without a signer": {
 			csr:  gen.CSR("robot", gen.WithSigner(""), created(90*time.Minute), gen.WithExpirationSeconds(86400)),
 			want: []any{"robot", "90m", "<none>", "", "24h", "Pending"},
 		},
-		"a long validity": {
+		"long expirationSeconds": {
 			csr:  gen.CSR("robot", created(50*time.Hour), gen.WithExpirationSeconds(400*86400)),
 			want: []any{"robot", "2d2h", "example.com/robot", "", "400d", "Pending"},
 		},
-		"approved":                             {csr: gen.CSR("robot", gen.Approved()), want: row("Approved")},
-		"denied":                               {csr: gen.CSR("robot", gen.Denied()), want: row("Denied")},
-		"denied and issued":                    {csr: gen.CSR("robot", gen.Denied(), certificate), want: row("Denied,Issued")},
-		"approved and issued":                  {csr: gen.CSR("robot", gen.Approved(), certificate), want: row("Approved,Issued")},
-		"approved and failed":                  {csr: gen.CSR("robot", gen.Failed(), gen.Approved()), want: row("Approved,Failed")},
-		"issued before anybody approved":       {csr: gen.CSR("robot", certificate), want: row("Pending,Issued")},
-		"a denial outweighs an approval":       {csr: gen.CSR("robot", gen.Approved(), gen.Denied()), want: row("Denied")},
-		"all at once":                          {csr: gen.CSR("robot", gen.Approved(), gen.Denied(), gen.Failed(), certificate), want: row("Denied,Failed,Issued")},
-		"conditions that mean nothing here":    {csr: gen.CSR("robot", isWith("Weird", "True")), want: row("Pending")},
-		"a verdict counts whatever its status": {csr: gen.CSR("robot", isWith("Approved", "False")), want: row("Approved")},
+		"approved":                              {csr: gen.CSR("robot", gen.Approved()), want: row("Approved")},
+		"denied":                                {csr: gen.CSR("robot", gen.Denied()), want: row("Denied")},
+		"denied and issued":                     {csr: gen.CSR("robot", gen.Denied(), certificate), want: row("Denied,Issued")},
+		"approved and issued":                   {csr: gen.CSR("robot", gen.Approved(), certificate), want: row("Approved,Issued")},
+		"approved and failed":                   {csr: gen.CSR("robot", gen.Failed(), gen.Approved()), want: row("Approved,Failed")},
+		"issued without approval":               {csr: gen.CSR("robot", certificate), want: row("Pending,Issued")},
+		"Denied takes precedence over Approved": {csr: gen.CSR("robot", gen.Approved(), gen.Denied()), want: row("Denied")},
+		"all at once":                           {csr: gen.CSR("robot", gen.Approved(), gen.Denied(), gen.Failed(), certificate), want: row("Denied,Failed,Issued")},
+		"unknown condition type":                {csr: gen.CSR("robot", untimedCondition("Weird", "True")), want: row("Pending")},
+		"the condition's status is ignored":     {csr: gen.CSR("robot", untimedCondition("Approved", "False")), want: row("Approved")},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if d := cmp.Diff(tt.want, newColumns().Cells(tt.csr)[:upstreams]); d != "" {
+			if d := cmp.Diff(tt.want, newColumns().Cells(tt.csr)[:upstreamColumns]); d != "" {
 				t.Errorf("cells (-want +got):\n%s", d)
 			}
 		})
 	}
 }
 
-// upstreams is how many columns kube-apiserver has.
-const upstreams = 6
+// upstreamColumns is the number of columns that kube-apiserver prints.
+const upstreamColumns = 6
 
-// requestFor returns a CertificateSigningRequest with a request for what template says.
+// requestFor returns a CSR whose spec.request is generated from template.
 func requestFor(t *testing.T, template *x509.CertificateRequest) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)
@@ -124,16 +124,16 @@ func TestWideCells(t *testing.T) {
 		"a subject, no names, no certificate": {csr: gen.CSR("robot"), want: []any{"CN=robot-17,O=dev-team", "<none>", "<none>"}},
 		"a certificate": {
 			csr:  gen.CSR("robot", gen.WithCertificate(gen.RobotCertificate())),
-			want: []any{"CN=robot-17,O=dev-team", "<none>", robotEnd(t)},
+			want: []any{"CN=robot-17,O=dev-team", "<none>", robotExpiry(t)},
 		},
-		"names of every sort, no subject": {
+		"all SAN types, no subject": {
 			csr: requestFor(t, &x509.CertificateRequest{
 				DNSNames: []string{"a.example.com", "b.example.com"}, EmailAddresses: []string{"a@example.com"},
 				IPAddresses: []net.IP{net.IPv4(10, 0, 0, 1), net.IPv6loopback}, URIs: []*url.URL{uri},
 			}),
 			want: []any{"<none>", "a.example.com,b.example.com,a@example.com,10.0.0.1,::1,spiffe://example.com/x", "<none>"},
 		},
-		"a subject that would break the table": {
+		"subject with a comma and a newline": {
 			csr:  requestFor(t, &x509.CertificateRequest{Subject: pkix.Name{CommonName: "a,b\nc"}}),
 			want: []any{`CN=a\,b\0Ac`, "<none>", "<none>"},
 		},
@@ -148,28 +148,28 @@ func TestWideCells(t *testing.T) {
 			}),
 			want: []any{"1.2.3=x,emailAddress=zoe@example.com,UID=u1001,CN=Zoë,CN=Users", "registeredID:1.2.3", "<none>"},
 		},
-		"stored without being checked": {
+		"unparsable request and certificate": {
 			csr: gen.CSR("robot", gen.WithCertificate([]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")),
 				func(csr *certificatesv1.CertificateSigningRequest) { csr.Spec.Request = []byte("nothing") }),
 			want: []any{"<none>", "<none>", "<none>"},
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if d := cmp.Diff(tt.want, newColumns().Cells(tt.csr)[upstreams:]); d != "" {
+			if d := cmp.Diff(tt.want, newColumns().Cells(tt.csr)[upstreamColumns:]); d != "" {
 				t.Errorf("cells (-want +got):\n%s", d)
 			}
 		})
 	}
 	for i, definition := range newColumns().Definitions() {
-		if wide := definition.Priority == 1; wide != (i >= upstreams) {
-			t.Errorf("%s is for wide output: %t", definition.Name, wide)
+		if wide := definition.Priority == 1; wide != (i >= upstreamColumns) {
+			t.Errorf("column %s: wide = %t, want the opposite", definition.Name, wide)
 		}
 	}
 }
 
-func robotEnd(t *testing.T) string {
+func robotExpiry(t *testing.T) string {
 	t.Helper()
 	certificates, err := cert.ParseCertsPEM(gen.RobotCertificate())
 	if err != nil {
@@ -178,18 +178,18 @@ func robotEnd(t *testing.T) string {
 	return certificates[0].NotAfter.UTC().Format("2006-01-02T15:04:05Z")
 }
 
-// row returns the cells of a request with a condition and nothing else to tell.
+// row returns the expected cells of gen.CSR("robot") with the given Condition column.
 func row(condition string) []any {
 	return []any{"robot", "<unknown>", "example.com/robot", "", "<none>", condition}
 }
 
-func TestTableIsUpstreams(t *testing.T) {
+func TestTableMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		requireBubbleAt(t, now())
 		columns := newColumns()
 		generator := printers.NewTableGenerator().With(upstreamprinters.AddHandlers)
-		random := rand.New(rand.NewPCG(5, 1)) // a fixed seed: every run sees the same objects
+		random := rand.New(rand.NewPCG(5, 1))
 		conditions := map[string]bool{}
 
 		for i := range 300 {
@@ -201,10 +201,10 @@ func TestTableIsUpstreams(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			cells := columns.Cells(csr)[:upstreams]
+			cells := columns.Cells(csr)[:upstreamColumns]
 			conditions[fmt.Sprint(cells[len(cells)-1])] = true
 
-			if d := cmp.Diff(theirs.ColumnDefinitions, columns.Definitions()[:upstreams]); d != "" {
+			if d := cmp.Diff(theirs.ColumnDefinitions, columns.Definitions()[:upstreamColumns]); d != "" {
 				t.Fatalf("columns (-upstream +ours):\n%s", d)
 			}
 			if d := cmp.Diff(theirs.Rows[0].Cells, cells); d != "" {
@@ -213,7 +213,7 @@ func TestTableIsUpstreams(t *testing.T) {
 		}
 		for _, condition := range []string{"Pending", "Approved", "Denied", "Approved,Failed", "Pending,Issued", "Denied,Failed,Issued"} {
 			if !conditions[condition] {
-				t.Errorf("no object was %s: the comparison says nothing about it", condition)
+				t.Errorf("no random CSR had the condition %s", condition)
 			}
 		}
 	})

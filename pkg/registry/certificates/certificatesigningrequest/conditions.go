@@ -10,8 +10,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// keepConditions puts the stored conditions of one type in the places where newConditions has conditions of that type,
-// first for first. If there are more or fewer of them than stored it leaves them alone.
+// keepConditions replaces the conditions of one type in newConditions with the stored ones, in order. It does nothing
+// if their number changed.
 func keepConditions(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, conditionType certificatesv1.RequestConditionType) {
 	places, stored := indices(newConditions, conditionType), indices(oldConditions, conditionType)
 	if len(places) != len(stored) {
@@ -32,8 +32,8 @@ func indices(conditions []certificatesv1.CertificateSigningRequestCondition, con
 	return found
 }
 
-// fillConditionTimes sets the times that newConditions lack. The last update is now. So is the last transition, unless
-// a condition of the same type and status is stored with one: then nothing has transitioned since.
+// fillConditionTimes sets missing timestamps to the current time. If a stored condition has the same type and status,
+// its lastTransitionTime is reused.
 func fillConditionTimes(now clock.PassiveClock, newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition) {
 	moment := metav1.NewTime(now.Now())
 	transitions := transitionTimes(oldConditions)
@@ -51,7 +51,7 @@ func fillConditionTimes(now clock.PassiveClock, newConditions, oldConditions []c
 	}
 }
 
-// state is what a transition is away from.
+// state is the type and status of a condition.
 type state struct {
 	conditionType certificatesv1.RequestConditionType
 	status        corev1.ConditionStatus
@@ -61,7 +61,7 @@ func stateOf(condition *certificatesv1.CertificateSigningRequestCondition) state
 	return state{conditionType: condition.Type, status: condition.Status}
 }
 
-// transitionTimes returns when each state was reached: of several conditions in one state the first that knows counts.
+// transitionTimes returns the first non-zero lastTransitionTime of each state.
 func transitionTimes(conditions []certificatesv1.CertificateSigningRequestCondition) map[state]metav1.Time {
 	times := make(map[state]metav1.Time, len(conditions))
 	for i := range conditions {

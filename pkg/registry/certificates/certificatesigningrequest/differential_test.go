@@ -27,17 +27,17 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// rounds is how many random updates an endpoint is compared on; creation, which is quicker, has twice as many objects.
+// rounds is the number of random updates per endpoint. Creation is faster and uses twice as many objects.
 const rounds = 600
 
-// Upstream reads the clock of the bubble, which stands still at now.
-func TestCreationIsUpstreams(t *testing.T) {
+// Upstream calls time.Now, which synctest fixes at now().
+func TestCreateMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		requireBubbleAt(t, now())
 		ours := newEndpoint(t, "")
-		seen := newSightings()
-		random := rand.New(rand.NewPCG(1, 1)) // a fixed seed: every run sees the same objects
+		seen := newSeenErrors()
+		random := rand.New(rand.NewPCG(1, 1))
 
 		for i := range 2 * rounds {
 			sent := gen.RandomCSR(random)
@@ -60,7 +60,7 @@ func TestCreationIsUpstreams(t *testing.T) {
 	})
 }
 
-func TestUpdatesAreUpstreams(t *testing.T) {
+func TestUpdatesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		theirs rest.RESTUpdateStrategy
@@ -94,8 +94,8 @@ func TestUpdatesAreUpstreams(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				requireBubbleAt(t, now())
 				ours := newEndpoint(t, subresource)
-				seen := newSightings()
-				random := rand.New(rand.NewPCG(tt.seed, 1)) // a fixed seed: every run sees the same updates
+				seen := newSeenErrors()
+				random := rand.New(rand.NewPCG(tt.seed, 1))
 
 				for i := range rounds {
 					oldCSR := gen.RandomCSR(random)
@@ -123,25 +123,25 @@ func TestUpdatesAreUpstreams(t *testing.T) {
 	}
 }
 
-// outcome is what a request comes to: the object that would be stored, or the error that is answered.
+// outcome is the result of a request: the object to store, or an error.
 type outcome struct {
 	csr *certificatesv1.CertificateSigningRequest
 	err error
 }
 
-// compare ends the test if the outcomes differ in anything that is stored or answered.
+// compare stops the test if the outcomes differ.
 func compare(t *testing.T, round int, theirs, ours outcome) {
 	t.Helper()
 	if d := cmp.Diff(theirs.csr, ours.csr); d != "" {
 		t.Fatalf("object of round %d (-upstream +ours):\n%s", round, d)
 	}
-	if d := cmp.Diff(answer(theirs.err), answer(ours.err)); d != "" {
-		t.Fatalf("answer of round %d (-upstream +ours):\n%s", round, d)
+	if d := cmp.Diff(statusOf(theirs.err), statusOf(ours.err)); d != "" {
+		t.Fatalf("status in round %d (-upstream +ours):\n%s", round, d)
 	}
 }
 
-// answer is the status that a client is sent for err, nil for none.
-func answer(err error) *metav1.Status {
+// statusOf returns the Status that a client receives for err, or nil.
+func statusOf(err error) *metav1.Status {
 	if err == nil {
 		return nil
 	}
@@ -153,7 +153,7 @@ func answer(err error) *metav1.Status {
 	return &metav1.Status{Message: err.Error()}
 }
 
-// compareErrors ends the test if the lists differ in length, order, text or any mark.
+// compareErrors stops the test if the errors differ in order, text or declarative validation flags.
 func compareErrors(t *testing.T, round int, theirs, ours field.ErrorList) {
 	t.Helper()
 	lines := func(errs field.ErrorList) []string {
@@ -179,7 +179,7 @@ func randomUser(random *rand.Rand) user.Info {
 	return users[random.IntN(len(users))]
 }
 
-// requireBubbleAt ends the test unless the clock stands where the strategies' does.
+// requireBubbleAt stops the test unless the synctest clock is at moment.
 func requireBubbleAt(t *testing.T, moment time.Time) {
 	t.Helper()
 	if !time.Now().Equal(moment) {
@@ -187,7 +187,7 @@ func requireBubbleAt(t *testing.T, moment time.Time) {
 	}
 }
 
-// internal returns a copy of csr as kube-apiserver holds it.
+// internal returns a copy of csr in kube-apiserver's internal type.
 func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upstream.CertificateSigningRequest {
 	t.Helper()
 	converted := &upstream.CertificateSigningRequest{}
@@ -197,7 +197,7 @@ func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upst
 	return converted
 }
 
-// external returns csr as kube-apiserver answers it.
+// external converts csr from kube-apiserver's internal type to v1.
 func external(t *testing.T, csr *upstream.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	converted := &certificatesv1.CertificateSigningRequest{}
@@ -207,15 +207,15 @@ func external(t *testing.T, csr *upstream.CertificateSigningRequest) *certificat
 	return converted
 }
 
-// noError is the sighting of a request that is accepted.
+// noError is recorded for an accepted request.
 const noError = "accepted"
 
-// sightings remember what upstream answered, so that a comparison that never meets a rule fails.
-type sightings struct{ texts map[string]bool }
+// seenErrors records upstream's errors, so that a test can check that its random input triggers every rule.
+type seenErrors struct{ texts map[string]bool }
 
-func newSightings() sightings { return sightings{texts: map[string]bool{}} }
+func newSeenErrors() seenErrors { return seenErrors{texts: map[string]bool{}} }
 
-func (s sightings) add(err error) {
+func (s seenErrors) add(err error) {
 	if err == nil {
 		s.texts[noError] = true
 		return
@@ -223,7 +223,7 @@ func (s sightings) add(err error) {
 	s.texts[err.Error()] = true
 }
 
-func (s sightings) require(t *testing.T, fragments ...string) {
+func (s seenErrors) require(t *testing.T, fragments ...string) {
 	t.Helper()
 next:
 	for _, fragment := range fragments {
@@ -232,6 +232,6 @@ next:
 				continue next
 			}
 		}
-		t.Errorf("upstream never answered %q: the comparison says nothing about it", fragment)
+		t.Errorf("no random input made upstream return %q", fragment)
 	}
 }

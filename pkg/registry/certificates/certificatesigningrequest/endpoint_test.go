@@ -25,12 +25,12 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
-// now is what the strategies' clock shows. It is also when time starts in a bubble of testing/synctest, so that there
-// the clock that upstream reads shows the same.
+// now is the time of the strategies' fake clock. It equals the start time of a synctest bubble, so upstream's time.Now
+// agrees with it.
 func now() time.Time { return time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC) }
 
-// decisions are what a strategy of this package decides.
-type decisions interface {
+// typedStrategy is implemented by all strategies of this package.
+type typedStrategy interface {
 	PrepareForCreate(ctx context.Context, csr *certificatesv1.CertificateSigningRequest)
 	Validate(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) field.ErrorList
 	WarningsOnCreate(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) []string
@@ -42,11 +42,11 @@ type decisions interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 }
 
-// endpoint puts decisions before the registry as a generated adapter does.
+// endpoint wraps a typed strategy in the rest interfaces, as the generated storage package does.
 type endpoint struct {
 	rest.DeclarativeValidation
 	names.NameGenerator
-	decisions decisions
+	typedStrategy typedStrategy
 }
 
 var (
@@ -58,42 +58,42 @@ var (
 func (endpoint) NamespaceScoped() bool { return false }
 
 func (e endpoint) PrepareForCreate(ctx context.Context, obj runtime.Object) {
-	e.decisions.PrepareForCreate(ctx, obj.(*certificatesv1.CertificateSigningRequest))
+	e.typedStrategy.PrepareForCreate(ctx, obj.(*certificatesv1.CertificateSigningRequest))
 }
 
 func (e endpoint) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return e.decisions.Validate(ctx, obj.(*certificatesv1.CertificateSigningRequest))
+	return e.typedStrategy.Validate(ctx, obj.(*certificatesv1.CertificateSigningRequest))
 }
 
 func (e endpoint) WarningsOnCreate(ctx context.Context, obj runtime.Object) []string {
-	return e.decisions.WarningsOnCreate(ctx, obj.(*certificatesv1.CertificateSigningRequest))
+	return e.typedStrategy.WarningsOnCreate(ctx, obj.(*certificatesv1.CertificateSigningRequest))
 }
 
 func (e endpoint) Canonicalize(obj runtime.Object) {
-	e.decisions.Canonicalize(obj.(*certificatesv1.CertificateSigningRequest))
+	e.typedStrategy.Canonicalize(obj.(*certificatesv1.CertificateSigningRequest))
 }
 
 func (e endpoint) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	e.decisions.PrepareForUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
+	e.typedStrategy.PrepareForUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
 }
 
 func (e endpoint) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return e.decisions.ValidateUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
+	return e.typedStrategy.ValidateUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
 }
 
 func (e endpoint) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return e.decisions.WarningsOnUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
+	return e.typedStrategy.WarningsOnUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
 }
 
 func (e endpoint) AllowCreateOnUpdate(ctx context.Context) bool {
-	return e.decisions.AllowCreateOnUpdate(ctx)
+	return e.typedStrategy.AllowCreateOnUpdate(ctx)
 }
 
 func (e endpoint) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return e.decisions.AllowUnconditionalUpdate(ctx)
+	return e.typedStrategy.AllowUnconditionalUpdate(ctx)
 }
 
-// newEndpoint returns the endpoint of a subresource, "" for the main one.
+// newEndpoint returns the endpoint of a subresource, or the main endpoint for "".
 func newEndpoint(t *testing.T, subresource string) endpoint {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -102,18 +102,18 @@ func newEndpoint(t *testing.T, subresource string) endpoint {
 	}
 	clock := clocktesting.NewFakePassiveClock(now())
 	main := certificatesigningrequest.NewStrategy()
-	e := endpoint{DeclarativeValidation: rest.DeclarativeValidation{Scheme: scheme}, NameGenerator: names.SimpleNameGenerator, decisions: main}
+	e := endpoint{DeclarativeValidation: rest.DeclarativeValidation{Scheme: scheme}, NameGenerator: names.SimpleNameGenerator, typedStrategy: main}
 	switch subresource {
 	case "status":
-		e.decisions = certificatesigningrequest.NewStatusStrategy(main, clock)
+		e.typedStrategy = certificatesigningrequest.NewStatusStrategy(main, clock)
 	case "approval":
-		e.decisions = certificatesigningrequest.NewApprovalStrategy(main, clock)
+		e.typedStrategy = certificatesigningrequest.NewApprovalStrategy(main, clock)
 	}
 	return e
 }
 
-// requestContext returns the context of a request to a subresource, "" for the main endpoint. requestor may be nil. What
-// the registry logs about rules that upstream has both declared and written is dropped.
+// requestContext returns the context of a request to a subresource, or to the main endpoint for "". requestor may be
+// nil. Logs about mismatches between declarative and hand-written validation are discarded.
 func requestContext(ctx context.Context, subresource string, requestor user.Info) context.Context {
 	ctx = klog.NewContext(ctx, klog.Logger{})
 	ctx = genericapirequest.WithNamespace(ctx, metav1.NamespaceNone)
@@ -126,7 +126,7 @@ func requestContext(ctx context.Context, subresource string, requestor user.Info
 	return ctx
 }
 
-// causes returns what a client reads about each field that is wrong, nil for no error.
+// causes returns the "field: message" pairs of a validation error, or nil if err is nil.
 func causes(t *testing.T, err error) []string {
 	t.Helper()
 	if err == nil {
@@ -134,7 +134,7 @@ func causes(t *testing.T, err error) []string {
 	}
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || !apierrors.IsInvalid(err) {
-		t.Fatalf("error %v, want one of validation", err)
+		t.Fatalf("got %v, want a validation error", err)
 	}
 	var texts []string
 	for _, cause := range status.Status().Details.Causes {

@@ -21,7 +21,7 @@ import (
 	"k8s.io/component-base/metrics/legacyregistry"
 )
 
-// StatusEndpoint is the endpoint /status.
+// StatusEndpoint is the REST storage of /status.
 type StatusEndpoint interface {
 	rest.Storage
 	rest.Patcher
@@ -29,19 +29,20 @@ type StatusEndpoint interface {
 	rest.TableConvertor
 }
 
-// CountIssued returns an endpoint that counts the certificates which are put into requests that ask for a duration, and those
-// among them that have it.
+// CountIssued wraps status to record metrics for CSRs that set spec.expirationSeconds: how many were issued a
+// certificate, and how many of those certificates have the requested duration.
 func CountIssued(status StatusEndpoint) StatusEndpoint {
-	return issuedCounter{StatusEndpoint: status, issued: processIssued()}
+	return issuedCounter{StatusEndpoint: status, issued: globalIssuedMetrics()}
 }
 
-// issuedCounter counts what passes the endpoint.
+// issuedCounter records metrics for the updates to a StatusEndpoint.
 type issuedCounter struct {
 	StatusEndpoint
-	issued issued
+	issued issuedMetrics
 }
 
-// Update implements rest.Updater. It counts what was written: the store may try several times, first with an object that is out of date.
+// Update implements rest.Updater. It counts only the attempt that was committed, because the store may retry after
+// starting from a stale object.
 func (c issuedCounter) Update(ctx context.Context, name string, info rest.UpdatedObjectInfo, validateCreate rest.ValidateObjectFunc, validateUpdate rest.ValidateObjectUpdateFunc, forceAllowCreate bool, options *metav1.UpdateOptions) (runtime.Object, bool, error) {
 	var newest, before runtime.Object
 	counting := func(ctx context.Context, obj, old runtime.Object) error {
@@ -62,21 +63,21 @@ func (c issuedCounter) Update(ctx context.Context, name string, info rest.Update
 	return updated, created, err
 }
 
-// issued are kube-apiserver's metrics of certificates that were issued to requests which ask for a duration.
-type issued struct {
+// issuedMetrics holds kube-apiserver's metrics for issued CSRs that set spec.expirationSeconds.
+type issuedMetrics struct {
 	requested, honored *metrics.CounterVec
 }
 
-// processIssued are the metrics that /metrics shows.
+// globalIssuedMetrics registers the metrics for /metrics on first use.
 //
-//nolint:gochecknoglobals // the registry of metrics is the process's, and takes each name once
-var processIssued = sync.OnceValue(func() issued {
-	i := newIssued()
+//nolint:gochecknoglobals // the metrics registry is global and rejects duplicate names
+var globalIssuedMetrics = sync.OnceValue(func() issuedMetrics {
+	i := newIssuedMetrics()
 	legacyregistry.MustRegister(i.requested, i.honored)
 	return i
 })
 
-func newIssued() issued {
+func newIssuedMetrics() issuedMetrics {
 	counter := func(name, help string) *metrics.CounterVec {
 		return metrics.NewCounterVec(&metrics.CounterOpts{
 			Namespace:      "apiserver",
@@ -86,14 +87,14 @@ func newIssued() issued {
 			StabilityLevel: metrics.ALPHA,
 		}, []string{"signerName"})
 	}
-	return issued{
+	return issuedMetrics{
 		requested: counter("csr_requested_duration_total", "Number of issued CSRs with a requested duration"),
 		honored:   counter("csr_honored_duration_total", "Number of issued CSRs whose requested duration was honored"),
 	}
 }
 
-// count counts the update of a request through /status if it is one that issues the certificate.
-func (i issued) count(ctx context.Context, obj, old runtime.Object) {
+// count records an update if it adds the certificate to a CSR that sets spec.expirationSeconds.
+func (i issuedMetrics) count(ctx context.Context, obj, old runtime.Object) {
 	newCSR, ok := obj.(*certificatesv1.CertificateSigningRequest)
 	if !ok {
 		return
@@ -118,7 +119,7 @@ func (i issued) count(ctx context.Context, obj, old runtime.Object) {
 	}
 }
 
-// signerLabel bounds the number of values that the label may have: anybody can name a signer.
+// signerLabel limits the label's cardinality, because clients can choose any signer name.
 func signerLabel(name string) string {
 	if strings.HasPrefix(name, "kubernetes.io/") {
 		return name
@@ -126,7 +127,8 @@ func signerLabel(name string) string {
 	return "other"
 }
 
-// honored tells whether a certificate lives about as long as was asked for. Signers set its begin back, and have steps.
+// honored reports whether a certificate's duration is close to the requested one. The tolerance allows for signers
+// that backdate or round.
 func honored(asked, got time.Duration) bool {
 	return (got - asked).Abs() < 5*time.Minute+asked/20
 }

@@ -26,7 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// status is an endpoint that updates old to obj.
+// status is a fake endpoint that updates old to obj.
 type status struct {
 	StatusEndpoint
 	obj, old runtime.Object
@@ -36,7 +36,7 @@ func (s status) Update(ctx context.Context, _ string, _ rest.UpdatedObjectInfo, 
 	return s.obj, false, validate(ctx, s.obj, s.old)
 }
 
-// certificateOf returns a certificate with a duration.
+// certificateOf returns a PEM certificate that is valid for duration.
 func certificateOf(t *testing.T, duration time.Duration) []byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -55,37 +55,37 @@ func certificateOf(t *testing.T, duration time.Duration) []byte {
 func TestCountIssued(t *testing.T) {
 	t.Parallel()
 	const asked = 1000 * time.Second
-	wish := []gen.CSROption{gen.WithSigner("kubernetes.io/kubelet-serving"), gen.WithExpirationSeconds(int32(asked.Seconds()))}
+	requested := []gen.CSROption{gen.WithSigner("kubernetes.io/kubelet-serving"), gen.WithExpirationSeconds(int32(asked.Seconds()))}
 	issue := func(duration time.Duration) []gen.CSROption {
-		return append(wish[:len(wish):len(wish)], gen.WithCertificate(certificateOf(t, duration)))
+		return append(requested[:len(requested):len(requested)], gen.WithCertificate(certificateOf(t, duration)))
 	}
-	leaving := func(csr *certificatesv1.CertificateSigningRequest) {
+	terminating := func(csr *certificatesv1.CertificateSigningRequest) {
 		csr.DeletionTimestamp = &metav1.Time{Time: time.Now()}
 	}
-	refuses := func(context.Context, runtime.Object, runtime.Object) error { return errors.New("refused") }
+	reject := func(context.Context, runtime.Object, runtime.Object) error { return errors.New("refused") }
 
 	type counts struct{ requested, honored float64 }
 	tests := map[string]struct {
 		old, new []gen.CSROption
 		validate rest.ValidateObjectUpdateFunc
 		dryRun   bool
-		// signer is kubernetes.io/kubelet-serving if empty.
+		// signer defaults to kubernetes.io/kubelet-serving.
 		signer string
 		want   counts
 	}{
-		"the duration that was asked for":         {old: wish, new: issue(asked), want: counts{1, 1}},
-		"a little longer":                         {old: wish, new: issue(asked + 349*time.Second), want: counts{1, 1}},
-		"a little shorter":                        {old: wish, new: issue(asked - 349*time.Second), want: counts{1, 1}},
-		"longer":                                  {old: wish, new: issue(asked + 350*time.Second), want: counts{1, 0}},
-		"shorter":                                 {old: wish, new: issue(asked - 350*time.Second), want: counts{1, 0}},
-		"no certificate that can be read":         {old: wish, new: append(issue(asked), gen.WithCertificate([]byte("text"))), want: counts{1, 0}},
-		"another signer":                          {old: append(issue(asked)[:2:2], gen.WithSigner("example.com/robots"), gen.WithCertificate(nil)), new: issue(asked), signer: "other", want: counts{1, 1}},
-		"no certificate":                          {old: wish, new: wish},
-		"no duration asked for":                   {old: wish[:1], new: issue(asked)},
-		"one that has its certificate":            {old: issue(asked), new: issue(asked)},
-		"a dry run":                               {old: wish, new: issue(asked), dryRun: true},
-		"one that is refused":                     {old: wish, new: issue(asked), validate: refuses},
-		"the last one to hold a deletion lets go": {old: append(wish[:2:2], leaving), new: issue(asked)},
+		"exactly the requested duration":   {old: requested, new: issue(asked), want: counts{1, 1}},
+		"a little longer":                  {old: requested, new: issue(asked + 349*time.Second), want: counts{1, 1}},
+		"a little shorter":                 {old: requested, new: issue(asked - 349*time.Second), want: counts{1, 1}},
+		"longer":                           {old: requested, new: issue(asked + 350*time.Second), want: counts{1, 0}},
+		"shorter":                          {old: requested, new: issue(asked - 350*time.Second), want: counts{1, 0}},
+		"unparsable certificate":           {old: requested, new: append(issue(asked), gen.WithCertificate([]byte("text"))), want: counts{1, 0}},
+		"another signer":                   {old: append(issue(asked)[:2:2], gen.WithSigner("example.com/robots"), gen.WithCertificate(nil)), new: issue(asked), signer: "other", want: counts{1, 1}},
+		"no certificate":                   {old: requested, new: requested},
+		"no requested duration":            {old: requested[:1], new: issue(asked)},
+		"already issued":                   {old: issue(asked), new: issue(asked)},
+		"a dry run":                        {old: requested, new: issue(asked), dryRun: true},
+		"rejected update":                  {old: requested, new: issue(asked), validate: reject},
+		"update that completes a deletion": {old: append(requested[:2:2], terminating), new: issue(asked)},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -112,8 +112,8 @@ func TestCountIssued(t *testing.T) {
 	}
 }
 
-// What is no request is nobody's certificate.
-func TestCountIssuedOfSomethingElse(t *testing.T) {
+// Objects other than CSRs are ignored.
+func TestCountIssuedIgnoresOtherKinds(t *testing.T) {
 	t.Parallel()
 	issued := registered()
 	csr := gen.CSR("robot", gen.WithExpirationSeconds(1000))
@@ -124,9 +124,9 @@ func TestCountIssuedOfSomethingElse(t *testing.T) {
 	}
 }
 
-// registered are metrics in a registry of their own: without one they count nothing.
-func registered() issued {
-	i := newIssued()
+// registered returns metrics in a new registry. Unregistered metrics do not count.
+func registered() issuedMetrics {
+	i := newIssuedMetrics()
 	metrics.NewKubeRegistry().MustRegister(i.requested, i.honored)
 	return i
 }

@@ -11,19 +11,19 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// StatusStrategy decides about /status, where a signer puts the certificate or says that it failed.
+// StatusStrategy implements updates to /status, where a signer stores the certificate or a Failed condition.
 type StatusStrategy struct {
 	Strategy
 	clock clock.PassiveClock
 }
 
-// NewStatusStrategy returns the strategy of /status. now gives the times of conditions that come without.
+// NewStatusStrategy returns the strategy for /status. now provides missing condition timestamps.
 func NewStatusStrategy(main Strategy, now clock.PassiveClock) StatusStrategy {
 	return StatusStrategy{Strategy: main, clock: now}
 }
 
-// PrepareForUpdate keeps the spec and the approvals as they are stored, and fills in the times of conditions. Where the
-// number of approvals changed there is nothing to keep: validation refuses that.
+// PrepareForUpdate restores the stored spec and the stored Approved and Denied conditions, and fills in missing
+// condition timestamps. Adding or removing such a condition is left for validation to reject.
 func (s StatusStrategy) PrepareForUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) {
 	newCSR.Spec = oldCSR.Spec
 	keepConditions(newCSR.Status.Conditions, oldCSR.Status.Conditions, certificatesv1.CertificateApproved)
@@ -31,7 +31,7 @@ func (s StatusStrategy) PrepareForUpdate(_ context.Context, newCSR, oldCSR *cert
 	fillConditionTimes(s.clock, newCSR.Status.Conditions, oldCSR.Status.Conditions)
 }
 
-// ValidateUpdate returns what is wrong with a change of certificate and conditions.
+// ValidateUpdate validates the changes to the certificate and the conditions.
 func (s StatusStrategy) ValidateUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return s.validation.StatusUpdate(newCSR, oldCSR)
 }

@@ -15,45 +15,44 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about the main endpoint. Like most kinds, requests have no warnings, are not created by PUT, and may
-// be updated without a resourceVersion.
+// Strategy implements create and update for CSRs. An update can change only metadata.
 type Strategy struct {
 	strategy.Base[*certificatesv1.CertificateSigningRequest]
-	validation certificates.Validation // of all endpoints
+	validation certificates.Validation // shared with the subresource strategies
 }
 
-// NewStrategy returns the strategy of the main endpoint.
+// NewStrategy returns the strategy for CSRs.
 func NewStrategy() Strategy {
 	return Strategy{validation: certificates.NewValidation()}
 }
 
-// PrepareForCreate sets the requestor and empties the status, whatever the client sent in either. Without a user in
-// ctx the requestor is empty.
+// PrepareForCreate clears the status and replaces the requestor's identity in the spec with the authenticated user. If
+// ctx has no user, the identity is empty.
 func (Strategy) PrepareForCreate(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) {
 	setRequestor(ctx, &csr.Spec)
-	// Nobody creates a request that is approved already.
+	// A client must not be able to create an approved CSR.
 	csr.Status = certificatesv1.CertificateSigningRequestStatus{
 		Conditions: []certificatesv1.CertificateSigningRequestCondition{},
 	}
 }
 
-// Validate returns what is wrong with a new request; among other things its signature is checked.
+// Validate validates a new CSR, including the signature of spec.request.
 func (s Strategy) Validate(_ context.Context, csr *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return s.validation.Create(csr)
 }
 
-// PrepareForUpdate keeps spec and status as they are stored.
+// PrepareForUpdate restores the stored spec and status.
 func (Strategy) PrepareForUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) {
 	newCSR.Spec = oldCSR.Spec
 	newCSR.Status = oldCSR.Status
 }
 
-// ValidateUpdate returns what is wrong with a change of metadata.
+// ValidateUpdate validates an update of a CSR.
 func (s Strategy) ValidateUpdate(_ context.Context, newCSR, oldCSR *certificatesv1.CertificateSigningRequest) field.ErrorList {
 	return s.validation.Update(newCSR, oldCSR)
 }
 
-// setRequestor writes the user that ctx carries into spec, in place of what the client wrote.
+// setRequestor overwrites the identity fields of spec with the user in ctx.
 func setRequestor(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec) {
 	spec.Username, spec.UID, spec.Groups, spec.Extra = "", "", nil, nil
 	requestor, ok := genericapirequest.UserFrom(ctx)

@@ -30,7 +30,7 @@ func TestCreateRequestor(t *testing.T) {
 		sent      *certificatesv1.CertificateSigningRequest
 		want      certificatesv1.CertificateSigningRequestSpec
 	}{
-		"the request's user is written": {
+		"the authenticated user is recorded": {
 			requestor: &user.DefaultInfo{
 				Name: "alice", UID: "77", Groups: []string{"devs", "system:authenticated"}, Extra: map[string][]string{"scopes": {"view"}},
 			},
@@ -40,7 +40,7 @@ func TestCreateRequestor(t *testing.T) {
 				Extra: map[string]certificatesv1.ExtraValue{"scopes": {"view"}},
 			},
 		},
-		"body names another user: the request's user wins": {
+		"the authenticated user overrides the body": {
 			requestor: &user.DefaultInfo{
 				Name: "alice", UID: "42", Groups: []string{"devs", "ops", "system:authenticated"}, Extra: map[string][]string{"acme.com/project": {"p1"}},
 			},
@@ -50,22 +50,22 @@ func TestCreateRequestor(t *testing.T) {
 				Extra: map[string]certificatesv1.ExtraValue{"acme.com/project": {"p1"}},
 			},
 		},
-		"what the user lacks is not taken from the body": {
+		"identity fields that the user lacks are cleared": {
 			requestor: &user.DefaultInfo{Name: "alice"},
 			sent:      gen.CSR("robot", byMallory),
 			want:      certificatesv1.CertificateSigningRequestSpec{Username: "alice"},
 		},
-		"extra without entries is none": {
+		"empty extra becomes nil": {
 			requestor: &user.DefaultInfo{Name: "alice", Groups: []string{}, Extra: map[string][]string{}},
 			sent:      gen.CSR("robot"),
 			want:      certificatesv1.CertificateSigningRequestSpec{Username: "alice", Groups: []string{}},
 		},
-		"without a user nobody asks": {
+		"no authenticated user": {
 			sent: gen.CSR("robot", byMallory),
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			want := tt.want
 			want.Request, want.SignerName, want.Usages = gen.RobotRequest(), "example.com/robot", []certificatesv1.KeyUsage{"client auth"}
@@ -83,7 +83,7 @@ func TestCreateRequestor(t *testing.T) {
 	}
 }
 
-func TestCreateKeepsNoMemoryOfTheUser(t *testing.T) {
+func TestCreateCopiesUserInfo(t *testing.T) {
 	t.Parallel()
 	requestor := &user.DefaultInfo{Name: "alice", Groups: []string{"devs"}, Extra: map[string][]string{"scopes": {"view"}}}
 	csr := gen.CSR("robot")
@@ -93,7 +93,7 @@ func TestCreateKeepsNoMemoryOfTheUser(t *testing.T) {
 
 	want := &user.DefaultInfo{Name: "alice", Groups: []string{"devs"}, Extra: map[string][]string{"scopes": {"view"}}}
 	if d := cmp.Diff(want, requestor); d != "" {
-		t.Errorf("whoever changes the object changes the user (-before +after):\n%s", d)
+		t.Errorf("the CSR shares memory with the user info (-before +after):\n%s", d)
 	}
 }
 
@@ -105,37 +105,37 @@ func TestCreate(t *testing.T) {
 		sent *certificatesv1.CertificateSigningRequest
 		want []string
 	}{
-		"a valid request":           {sent: gen.CSR("robot")},
-		"a name of many characters": {sent: gen.CSR("CSR_FOR_octo 2026-04-23 16:10:18.32 +0000 UTC m=+120.76")},
-		"capitals and a space":      {sent: gen.CSR("UPPER CASE")},
-		"other letters":             {sent: gen.CSR("é")},
-		"marks of a URL":            {sent: gen.CSR("a?b#c")},
-		"254 bytes":                 {sent: gen.CSR(strings.Repeat("n", 254))},
-		"5000 bytes":                {sent: gen.CSR(strings.Repeat("n", 5000))},
+		"a valid request":              {sent: gen.CSR("robot")},
+		"name with special characters": {sent: gen.CSR("CSR_FOR_octo 2026-04-23 16:10:18.32 +0000 UTC m=+120.76")},
+		"capitals and a space":         {sent: gen.CSR("UPPER CASE")},
+		"non-ASCII name":               {sent: gen.CSR("é")},
+		"name with URL delimiters":     {sent: gen.CSR("a?b#c")},
+		"254 bytes":                    {sent: gen.CSR(strings.Repeat("n", 254))},
+		"5000 bytes":                   {sent: gen.CSR(strings.Repeat("n", 5000))},
 		"a slash in the name": {
 			sent: gen.CSR("a/b"), want: []string{`metadata.name: Invalid value: "a/b": may not contain '/'`},
 		},
 		"a percent sign in the name": {
 			sent: gen.CSR("a%b"), want: []string{`metadata.name: Invalid value: "a%b": may not contain '%'`},
 		},
-		"this folder": {sent: gen.CSR("."), want: []string{`metadata.name: Invalid value: ".": may not be '.'`}},
-		"the folder above": {
+		"name is a dot": {sent: gen.CSR("."), want: []string{`metadata.name: Invalid value: ".": may not be '.'`}},
+		"name is two dots": {
 			sent: gen.CSR(".."), want: []string{`metadata.name: Invalid value: "..": may not be '..'`},
 		},
-		"names are looked at when all else is right": {
+		"the name is validated only if the spec is valid": {
 			sent: gen.CSR("a/b", gen.WithSigner("")), want: []string{`spec.signerName: Required value`},
 		},
 		"text around the request": {sent: gen.CSR("robot", gen.WithRequest(withText))},
-		"a signature that does not verify": {
+		"request is not PEM": {
 			sent: gen.CSR("robot", gen.WithRequest([]byte("x"))),
 			want: []string{`spec.request: Invalid value: "eA==": PEM block type must be CERTIFICATE REQUEST`},
 		},
-		"a status that would be refused anywhere else is not looked at": {
+		"an invalid status is cleared before validation": {
 			sent: gen.CSR("robot", gen.Approved(), gen.Denied(), gen.WithCertificate([]byte("x"))),
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			created := tt.sent.DeepCopy()
 			rest.FillObjectMetaSystemFields(created)
@@ -182,7 +182,7 @@ func TestUpdateThroughMainEndpoint(t *testing.T) {
 		"a label is stored": {
 			old: gen.CSR("robot"), sent: gen.CSR("robot", labelled), want: gen.CSR("robot", labelled),
 		},
-		"another spec is dropped": {
+		"spec changes are ignored": {
 			old: gen.CSR("robot"),
 			sent: gen.CSR("robot", labelled, gen.WithUsages("any"), gen.WithSigner("example.com/other"), gen.WithRequest([]byte("x")), gen.WithExpirationSeconds(1),
 				func(csr *certificatesv1.CertificateSigningRequest) {
@@ -195,14 +195,14 @@ func TestUpdateThroughMainEndpoint(t *testing.T) {
 			sent: gen.CSR("robot", gen.Approved(), gen.WithCertificate(gen.RobotCertificate())),
 			want: gen.CSR("robot"),
 		},
-		"a status that is left out stays": {
+		"an omitted status is preserved": {
 			old:  gen.CSR("robot", gen.Approved(), gen.WithCertificate(gen.RobotCertificate())),
 			sent: gen.CSR("robot", labelled),
 			want: gen.CSR("robot", labelled, gen.Approved(), gen.WithCertificate(gen.RobotCertificate())),
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			oldCSR, updated := stored(tt.old), stored(tt.sent)
 
@@ -220,17 +220,17 @@ func TestUpdateThroughMainEndpoint(t *testing.T) {
 	}
 }
 
-func TestEndpointsShareDecisions(t *testing.T) {
+func TestEndpointsShareDefaults(t *testing.T) {
 	t.Parallel()
 	for _, subresource := range []string{"", "status", "approval"} {
 		t.Run("subresource "+subresource, func(t *testing.T) {
 			t.Parallel()
 			e := newEndpoint(t, subresource)
 			if e.AllowCreateOnUpdate(t.Context()) {
-				t.Error("a PUT creates")
+				t.Error("AllowCreateOnUpdate = true, want false")
 			}
 			if !e.AllowUnconditionalUpdate(t.Context()) {
-				t.Error("a PUT needs a resourceVersion")
+				t.Error("AllowUnconditionalUpdate = false, want true")
 			}
 			csr := gen.CSR("robot")
 			if warnings := append(e.WarningsOnCreate(t.Context(), csr), e.WarningsOnUpdate(t.Context(), csr, csr)...); warnings != nil {
@@ -238,13 +238,13 @@ func TestEndpointsShareDecisions(t *testing.T) {
 			}
 			e.Canonicalize(csr)
 			if d := cmp.Diff(gen.CSR("robot"), csr); d != "" {
-				t.Errorf("there is no canonical form, but:\n%s", d)
+				t.Errorf("Canonicalize changed the CSR:\n%s", d)
 			}
 		})
 	}
 }
 
-// stored returns a copy of csr with what every stored object has.
+// stored returns a copy of csr with a UID, resourceVersion and creationTimestamp.
 func stored(csr *certificatesv1.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	csr = csr.DeepCopy()
 	csr.UID, csr.ResourceVersion = "1f0a2a3c", "7"

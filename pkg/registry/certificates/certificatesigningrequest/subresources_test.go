@@ -16,10 +16,11 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// subresourceTest is an update through /status or /approval. Where want is nil the update is refused for refused alone.
+// subresourceTest is an update through /status or /approval. It expects either the object want or exactly the errors
+// in rejected.
 type subresourceTest struct {
 	old, sent, want *certificatesv1.CertificateSigningRequest
-	refused         []string
+	rejected        []string
 }
 
 func (tt subresourceTest) run(t *testing.T, subresource string) {
@@ -28,7 +29,7 @@ func (tt subresourceTest) run(t *testing.T, subresource string) {
 
 	err := rest.BeforeUpdate(newEndpoint(t, subresource), requestContext(t.Context(), subresource, nil), updated, oldCSR)
 
-	if d := cmp.Diff(tt.refused, causes(t, err)); d != "" {
+	if d := cmp.Diff(tt.rejected, causes(t, err)); d != "" {
 		t.Errorf("errors (-want +got):\n%s", d)
 	}
 	if tt.want != nil {
@@ -49,54 +50,53 @@ func added(conditionType string) string {
 	return `status.conditions: Forbidden: updates may not add a condition of type "` + conditionType + `"`
 }
 
-// bothApprovals is the answer to Approved beside Denied. It is the declared rule's: the hand-written one gives way.
+// bothApprovals is the error for a CSR that is both Approved and Denied. Declarative validation produces it, replacing
+// the hand-written error.
 const bothApprovals = `status.conditions: Invalid value: "{conditions[{\"type\": \"Approved\"}], conditions[{\"type\": \"Denied\"}]}": ` +
 	"must specify at most one of: `conditions[{\"type\": \"Approved\"}]`, `conditions[{\"type\": \"Denied\"}]`"
 
-// long is a moment long before now, short one shortly before.
-func long() metav1.Time  { return metav1.NewTime(now().Add(-time.Hour)) }
-func short() metav1.Time { return metav1.NewTime(now().Add(-time.Second)) }
+func hourAgo() metav1.Time   { return metav1.NewTime(now().Add(-time.Hour)) }
+func secondAgo() metav1.Time { return metav1.NewTime(now().Add(-time.Second)) }
 
-// present is when the strategies do their work.
-func present() metav1.Time { return metav1.NewTime(now()) }
+func metaNow() metav1.Time { return metav1.NewTime(now()) }
 
-// is returns the option that adds a condition with a reason and both times.
-func is(conditionType certificatesv1.RequestConditionType, reason string, updated, transitioned metav1.Time) gen.CSROption {
+// condition returns an option that adds a True condition with a reason and both timestamps.
+func condition(conditionType certificatesv1.RequestConditionType, reason string, updated, transitioned metav1.Time) gen.CSROption {
 	return gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{
 		Type: conditionType, Status: "True", Reason: reason, LastUpdateTime: updated, LastTransitionTime: transitioned,
 	})
 }
 
-// isWith returns the option that adds a condition without times.
-func isWith(conditionType certificatesv1.RequestConditionType, status corev1.ConditionStatus) gen.CSROption {
+// untimedCondition returns an option that adds a condition without timestamps.
+func untimedCondition(conditionType certificatesv1.RequestConditionType, status corev1.ConditionStatus) gen.CSROption {
 	return gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: conditionType, Status: status})
 }
 
 func TestUpdateThroughStatus(t *testing.T) {
 	t.Parallel()
 	certificate := gen.WithCertificate(gen.RobotCertificate())
-	approved := is("Approved", "ok", long(), long())
+	approved := condition("Approved", "ok", hourAgo(), hourAgo())
 
 	tests := map[string]subresourceTest{
 		"the certificate is stored": {
 			old: gen.CSR("robot", approved), sent: gen.CSR("robot", approved, certificate), want: gen.CSR("robot", approved, certificate),
 		},
 		"a denied request gets a certificate too": {
-			old:  gen.CSR("robot", is("Denied", "", long(), long())),
-			sent: gen.CSR("robot", is("Denied", "", long(), long()), certificate),
-			want: gen.CSR("robot", is("Denied", "", long(), long()), certificate),
+			old:  gen.CSR("robot", condition("Denied", "", hourAgo(), hourAgo())),
+			sent: gen.CSR("robot", condition("Denied", "", hourAgo(), hourAgo()), certificate),
+			want: gen.CSR("robot", condition("Denied", "", hourAgo(), hourAgo()), certificate),
 		},
-		"another certificate is refused": {
-			old:     gen.CSR("robot", certificate),
-			sent:    gen.CSR("robot", gen.WithCertificate(gen.RobotAuthority())),
-			refused: []string{`status.certificate: Forbidden: updates may not modify existing certificate content`},
+		"replacing the certificate is rejected": {
+			old:      gen.CSR("robot", certificate),
+			sent:     gen.CSR("robot", gen.WithCertificate(gen.RobotAuthority())),
+			rejected: []string{`status.certificate: Forbidden: updates may not modify existing certificate content`},
 		},
-		"so is none": {
-			old:     gen.CSR("robot", certificate),
-			sent:    gen.CSR("robot"),
-			refused: []string{`status.certificate: Forbidden: updates may not modify existing certificate content`},
+		"removing the certificate is rejected": {
+			old:      gen.CSR("robot", certificate),
+			sent:     gen.CSR("robot"),
+			rejected: []string{`status.certificate: Forbidden: updates may not modify existing certificate content`},
 		},
-		"a spec is dropped": {
+		"spec changes are ignored": {
 			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.WithSigner("x"), gen.WithUsages()), want: gen.CSR("robot"),
 		},
 		"metadata is stored": {
@@ -104,72 +104,72 @@ func TestUpdateThroughStatus(t *testing.T) {
 			sent: gen.CSR("robot", func(csr *certificatesv1.CertificateSigningRequest) { csr.Labels = map[string]string{"app": "x"} }),
 			want: gen.CSR("robot", func(csr *certificatesv1.CertificateSigningRequest) { csr.Labels = map[string]string{"app": "x"} }),
 		},
-		"a new condition gets its times": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Failed()), want: gen.CSR("robot", is("Failed", "", present(), present())),
+		"a new condition gets timestamps": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Failed()), want: gen.CSR("robot", condition("Failed", "", metaNow(), metaNow())),
 		},
-		"times that are sent are stored": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", is("Failed", "", short(), long())), want: gen.CSR("robot", is("Failed", "", short(), long())),
+		"the client's timestamps are kept": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", condition("Failed", "", secondAgo(), hourAgo())), want: gen.CSR("robot", condition("Failed", "", secondAgo(), hourAgo())),
 		},
-		"a condition in the same state has not transitioned": {
-			old:  gen.CSR("robot", is("Failed", "a", long(), long())),
-			sent: gen.CSR("robot", is("Failed", "b", metav1.Time{}, metav1.Time{})),
-			want: gen.CSR("robot", is("Failed", "b", present(), long())),
+		"an unchanged status keeps lastTransitionTime": {
+			old:  gen.CSR("robot", condition("Failed", "a", hourAgo(), hourAgo())),
+			sent: gen.CSR("robot", condition("Failed", "b", metav1.Time{}, metav1.Time{})),
+			want: gen.CSR("robot", condition("Failed", "b", metaNow(), hourAgo())),
 		},
-		"of two in the same state the first that knows when counts": {
-			old:  gen.CSR("robot", is("Odd", "", long(), metav1.Time{}), is("Odd", "", long(), short()), is("Odd", "", long(), long())),
-			sent: gen.CSR("robot", is("Odd", "", long(), metav1.Time{})),
-			want: gen.CSR("robot", is("Odd", "", long(), short())),
+		"the first non-zero lastTransitionTime among duplicates is kept": {
+			old:  gen.CSR("robot", condition("Odd", "", hourAgo(), metav1.Time{}), condition("Odd", "", hourAgo(), secondAgo()), condition("Odd", "", hourAgo(), hourAgo())),
+			sent: gen.CSR("robot", condition("Odd", "", hourAgo(), metav1.Time{})),
+			want: gen.CSR("robot", condition("Odd", "", hourAgo(), secondAgo())),
 		},
-		"a condition in another state has transitioned now": {
-			old: gen.CSR("robot", is("Weird", "", long(), long())),
+		"a changed status resets lastTransitionTime": {
+			old: gen.CSR("robot", condition("Weird", "", hourAgo(), hourAgo())),
 			sent: gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{
-				Type: "Weird", Status: "False", LastUpdateTime: long(),
+				Type: "Weird", Status: "False", LastUpdateTime: hourAgo(),
 			})),
 			want: gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{
-				Type: "Weird", Status: "False", LastUpdateTime: long(), LastTransitionTime: present(),
+				Type: "Weird", Status: "False", LastUpdateTime: hourAgo(), LastTransitionTime: metaNow(),
 			})),
 		},
-		"a condition of any type comes": {
+		"a custom condition can be added": {
 			old:  gen.CSR("robot"),
-			sent: gen.CSR("robot", isWith("Weird", "False")),
+			sent: gen.CSR("robot", untimedCondition("Weird", "False")),
 			want: gen.CSR("robot", gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{
-				Type: "Weird", Status: "False", LastUpdateTime: present(), LastTransitionTime: present(),
+				Type: "Weird", Status: "False", LastUpdateTime: metaNow(), LastTransitionTime: metaNow(),
 			})),
 		},
-		"and goes": {
-			old: gen.CSR("robot", isWith("Weird", "False")), sent: gen.CSR("robot"), want: gen.CSR("robot"),
+		"a custom condition can be removed": {
+			old: gen.CSR("robot", untimedCondition("Weird", "False")), sent: gen.CSR("robot"), want: gen.CSR("robot"),
 		},
 		"a condition without a type is refused": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", isWith("", "True")), refused: []string{`status.conditions[0].type: Required value`},
+			old: gen.CSR("robot"), sent: gen.CSR("robot", untimedCondition("", "True")), rejected: []string{`status.conditions[0].type: Required value`},
 		},
-		"failure is for ever": {
-			old: gen.CSR("robot", gen.Failed()), sent: gen.CSR("robot"), refused: []string{removed("Failed")},
+		"Failed cannot be removed": {
+			old: gen.CSR("robot", gen.Failed()), sent: gen.CSR("robot"), rejected: []string{removed("Failed")},
 		},
-		"approval is refused": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Approved()), refused: []string{added("Approved")},
+		"adding Approved is rejected": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Approved()), rejected: []string{added("Approved")},
 		},
-		"so is denial": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Denied()), refused: []string{added("Denied")},
+		"adding Denied is rejected": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Denied()), rejected: []string{added("Denied")},
 		},
-		"another reason for the approval is dropped": {
-			old: gen.CSR("robot", approved), sent: gen.CSR("robot", is("Approved", "other", short(), short())), want: gen.CSR("robot", approved),
+		"changes to the Approved condition are ignored": {
+			old: gen.CSR("robot", approved), sent: gen.CSR("robot", condition("Approved", "other", secondAgo(), secondAgo())), want: gen.CSR("robot", approved),
 		},
-		"the approval may move": {
-			old:  gen.CSR("robot", is("Failed", "", long(), long()), approved),
-			sent: gen.CSR("robot", gen.Approved(), is("Failed", "", long(), long())),
-			want: gen.CSR("robot", approved, is("Failed", "", long(), long())),
+		"conditions can be reordered": {
+			old:  gen.CSR("robot", condition("Failed", "", hourAgo(), hourAgo()), approved),
+			sent: gen.CSR("robot", gen.Approved(), condition("Failed", "", hourAgo(), hourAgo())),
+			want: gen.CSR("robot", approved, condition("Failed", "", hourAgo(), hourAgo())),
 		},
-		"a list with the failure alone drops the approval": {
-			old: gen.CSR("robot", approved), sent: gen.CSR("robot", gen.Failed()), refused: []string{removed("Approved")},
+		"replacing Approved with Failed is rejected": {
+			old: gen.CSR("robot", approved), sent: gen.CSR("robot", gen.Failed()), rejected: []string{removed("Approved")},
 		},
-		"an approval taken back for a denial is refused twice": {
-			old:     gen.CSR("robot", gen.Approved()),
-			sent:    gen.CSR("robot", gen.Denied()),
-			refused: []string{removed("Approved"), added("Denied")},
+		"replacing Approved with Denied returns two errors": {
+			old:      gen.CSR("robot", gen.Approved()),
+			sent:     gen.CSR("robot", gen.Denied()),
+			rejected: []string{removed("Approved"), added("Denied")},
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tt.run(t, "status")
 		})
@@ -181,34 +181,34 @@ func TestUpdateThroughApproval(t *testing.T) {
 	certificate := gen.WithCertificate(gen.RobotCertificate())
 
 	tests := map[string]subresourceTest{
-		"approval gets its times": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Approved()), want: gen.CSR("robot", is("Approved", "", present(), present())),
+		"Approved gets timestamps": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Approved()), want: gen.CSR("robot", condition("Approved", "", metaNow(), metaNow())),
 		},
-		"denial gets its times": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Denied()), want: gen.CSR("robot", is("Denied", "", present(), present())),
+		"Denied gets timestamps": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Denied()), want: gen.CSR("robot", condition("Denied", "", metaNow(), metaNow())),
 		},
-		"another reason is an update and no transition": {
-			old:  gen.CSR("robot", is("Approved", "a", long(), long())),
-			sent: gen.CSR("robot", is("Approved", "b", metav1.Time{}, metav1.Time{})),
-			want: gen.CSR("robot", is("Approved", "b", present(), long())),
+		"a new reason keeps lastTransitionTime": {
+			old:  gen.CSR("robot", condition("Approved", "a", hourAgo(), hourAgo())),
+			sent: gen.CSR("robot", condition("Approved", "b", metav1.Time{}, metav1.Time{})),
+			want: gen.CSR("robot", condition("Approved", "b", metaNow(), hourAgo())),
 		},
-		"failure may come this way": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Failed()), want: gen.CSR("robot", is("Failed", "", present(), present())),
+		"Failed can be added": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Failed()), want: gen.CSR("robot", condition("Failed", "", metaNow(), metaNow())),
 		},
 		"a certificate is dropped": {
 			old:  gen.CSR("robot"),
 			sent: gen.CSR("robot", gen.Approved(), certificate),
-			want: gen.CSR("robot", is("Approved", "", present(), present())),
+			want: gen.CSR("robot", condition("Approved", "", metaNow(), metaNow())),
 		},
-		"a certificate that is left out stays": {
+		"an omitted certificate is preserved": {
 			old:  gen.CSR("robot", certificate),
 			sent: gen.CSR("robot", gen.Denied()),
-			want: gen.CSR("robot", is("Denied", "", present(), present()), certificate),
+			want: gen.CSR("robot", condition("Denied", "", metaNow(), metaNow()), certificate),
 		},
-		"a spec is dropped": {
+		"spec changes are ignored": {
 			old:  gen.CSR("robot"),
 			sent: gen.CSR("robot", gen.WithSigner("x"), gen.WithRequest(nil), gen.Approved()),
-			want: gen.CSR("robot", is("Approved", "", present(), present())),
+			want: gen.CSR("robot", condition("Approved", "", metaNow(), metaNow())),
 		},
 		"metadata is stored": {
 			old:  gen.CSR("robot"),
@@ -216,52 +216,52 @@ func TestUpdateThroughApproval(t *testing.T) {
 			want: gen.CSR("robot", func(csr *certificatesv1.CertificateSigningRequest) { csr.Labels = map[string]string{"app": "x"} }),
 		},
 		"a condition without a status is refused": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", isWith("Approved", "")), refused: []string{`status.conditions[0].status: Required value`},
+			old: gen.CSR("robot"), sent: gen.CSR("robot", untimedCondition("Approved", "")), rejected: []string{`status.conditions[0].status: Required value`},
 		},
-		"so is a False approval": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", isWith("Approved", "False")),
-			refused: []string{`status.conditions[0].status: Unsupported value: "False": supported values: "True"`},
+		"Approved=False is rejected": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", untimedCondition("Approved", "False")),
+			rejected: []string{`status.conditions[0].status: Unsupported value: "False": supported values: "True"`},
 		},
-		"so is true in small letters": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", isWith("Approved", "true")),
-			refused: []string{`status.conditions[0].status: Unsupported value: "true": supported values: "True"`},
+		"lowercase true is rejected": {
+			old: gen.CSR("robot"), sent: gen.CSR("robot", untimedCondition("Approved", "true")),
+			rejected: []string{`status.conditions[0].status: Unsupported value: "true": supported values: "True"`},
 		},
-		"so are two approvals": {
+		"duplicate Approved is rejected": {
 			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Approved(), gen.Approved()),
-			refused: []string{`status.conditions[1].type: Duplicate value: "Approved"`},
+			rejected: []string{`status.conditions[1].type: Duplicate value: "Approved"`},
 		},
 		"approved and denied at once": {
-			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Approved(), gen.Denied()), refused: []string{bothApprovals},
+			old: gen.CSR("robot"), sent: gen.CSR("robot", gen.Approved(), gen.Denied()), rejected: []string{bothApprovals},
 		},
 		"denied after approved": {
-			old: gen.CSR("robot", gen.Approved()), sent: gen.CSR("robot", gen.Approved(), gen.Denied()), refused: []string{bothApprovals},
+			old: gen.CSR("robot", gen.Approved()), sent: gen.CSR("robot", gen.Approved(), gen.Denied()), rejected: []string{bothApprovals},
 		},
 		"approved after denied": {
-			old: gen.CSR("robot", gen.Denied()), sent: gen.CSR("robot", gen.Denied(), gen.Approved()), refused: []string{bothApprovals},
+			old: gen.CSR("robot", gen.Denied()), sent: gen.CSR("robot", gen.Denied(), gen.Approved()), rejected: []string{bothApprovals},
 		},
 		"approved in place of denied": {
-			old: gen.CSR("robot", gen.Denied()), sent: gen.CSR("robot", gen.Approved()), refused: []string{removed("Denied")},
+			old: gen.CSR("robot", gen.Denied()), sent: gen.CSR("robot", gen.Approved()), rejected: []string{removed("Denied")},
 		},
-		"no conditions at all drop the verdicts": {
-			old: gen.CSR("robot", gen.Approved(), gen.Failed()), sent: gen.CSR("robot"), refused: []string{removed("Approved"), removed("Failed")},
+		"removing all conditions is rejected": {
+			old: gen.CSR("robot", gen.Approved(), gen.Failed()), sent: gen.CSR("robot"), rejected: []string{removed("Approved"), removed("Failed")},
 		},
-		"a list with the failure alone drops the approval": {
-			old: gen.CSR("robot", gen.Approved()), sent: gen.CSR("robot", gen.Failed()), refused: []string{removed("Approved")},
+		"replacing Approved with Failed is rejected": {
+			old: gen.CSR("robot", gen.Approved()), sent: gen.CSR("robot", gen.Failed()), rejected: []string{removed("Approved")},
 		},
 	}
-	for sentence, tt := range tests {
-		t.Run(sentence, func(t *testing.T) {
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tt.run(t, "approval")
 		})
 	}
 }
 
-// Of two approvers the slower one meets the other's verdict: its version of the object is refused by the store, and
-// without a version its verdict is refused here.
+// If two approvers race, the slower one cannot overwrite the first decision. The store rejects a stale
+// resourceVersion, and validation rejects an unconditional update.
 func TestApproversRace(t *testing.T) {
 	t.Parallel()
-	afterTheFaster := gen.CSR("robot", is("Denied", "", long(), long()))
+	alreadyDenied := gen.CSR("robot", condition("Denied", "", hourAgo(), hourAgo()))
 
-	subresourceTest{old: afterTheFaster, sent: gen.CSR("robot", gen.Approved()), refused: []string{removed("Denied")}}.run(t, "approval")
+	subresourceTest{old: alreadyDenied, sent: gen.CSR("robot", gen.Approved()), rejected: []string{removed("Denied")}}.run(t, "approval")
 }

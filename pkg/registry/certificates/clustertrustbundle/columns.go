@@ -10,13 +10,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Columns shows bundles in tables as kube-apiserver does, without an age.
+// Columns prints ClusterTrustBundles with kube-apiserver's columns, which do not include an age.
 type Columns struct{}
 
 // NewColumns returns the columns.
 func NewColumns() Columns { return Columns{} }
 
-// Definitions returns the columns in order.
+// Definitions implements table.Columns.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	return []metav1.TableColumnDefinition{
 		{Name: "Name", Type: "string", Format: "name", Description: metav1.ObjectMeta{}.SwaggerDoc()["name"]},
@@ -24,7 +24,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 	}
 }
 
-// Cells returns the row of one bundle.
+// Cells implements table.Columns.
 func (Columns) Cells(bundle *certificatesv1.ClusterTrustBundle) []any {
 	return []any{bundle.Name, cmp.Or(bundle.Spec.SignerName, "<none>")}
 }

@@ -102,7 +102,7 @@ func internal(t *testing.T, b *bundle) *upstream.ClusterTrustBundle {
 	return out
 }
 
-// describe includes the marks that decide how declarative and hand-written errors are merged.
+// describe includes the flags that control how declarative and hand-written errors are merged.
 func describe(errs field.ErrorList) []string {
 	var out []string
 	for _, err := range errs {

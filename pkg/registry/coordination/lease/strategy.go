@@ -14,26 +14,23 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about a Lease. PUT creates one that isn't there, and needs the resourceVersion of one that is: two who want the same
-// Lease can't both get it.
+// Strategy implements create and update for Leases. It matches pkg/registry/coordination/lease in k8s.io/kubernetes.
 //
-// The fields of coordinated leader election are dropped, since the gate CoordinatedLeaderElection of kube-apiserver is off by default;
-// who has set one while it was on may change it.
-//
-// Rule: pkg/registry/coordination/lease/strategy.go of k8s.io/kubernetes.
+// spec.strategy and spec.preferredHolder are dropped unless the stored Lease has them, because the
+// CoordinatedLeaderElection feature gate is off by default in kube-apiserver.
 type Strategy struct {
 	strategy.Base[*coordinationv1.Lease]
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for Leases.
 func NewStrategy() Strategy { return Strategy{} }
 
-// PrepareForCreate drops the fields of coordinated leader election.
+// PrepareForCreate drops the coordinated leader election fields.
 func (Strategy) PrepareForCreate(_ context.Context, lease *coordinationv1.Lease) {
 	lease.Spec.Strategy, lease.Spec.PreferredHolder = nil, nil
 }
 
-// PrepareForUpdate drops those that old doesn't have.
+// PrepareForUpdate drops each coordinated leader election field that the stored Lease does not set.
 func (Strategy) PrepareForUpdate(_ context.Context, lease, old *coordinationv1.Lease) {
 	if old.Spec.Strategy == nil {
 		lease.Spec.Strategy = nil
@@ -43,18 +40,18 @@ func (Strategy) PrepareForUpdate(_ context.Context, lease, old *coordinationv1.L
 	}
 }
 
-// AllowCreateOnUpdate is true.
+// AllowCreateOnUpdate returns true, so a PUT creates a missing object.
 func (Strategy) AllowCreateOnUpdate(context.Context) bool { return true }
 
-// AllowUnconditionalUpdate is false.
+// AllowUnconditionalUpdate returns false. Requiring a resourceVersion keeps two clients from both acquiring a Lease.
 func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return false }
 
-// Validate returns what is wrong with a new Lease.
+// Validate validates a new Lease.
 func (Strategy) Validate(_ context.Context, lease *coordinationv1.Lease) field.ErrorList {
 	return coordination.ValidateLease(lease)
 }
 
-// ValidateUpdate returns what is wrong with lease as the replacement of old.
+// ValidateUpdate validates an update of a Lease.
 func (Strategy) ValidateUpdate(_ context.Context, lease, old *coordinationv1.Lease) field.ErrorList {
 	return coordination.ValidateLeaseUpdate(lease, old)
 }

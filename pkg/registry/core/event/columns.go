@@ -15,14 +15,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// Columns shows Events as printEvent in pkg/printers/internalversion of k8s.io/kubernetes does.
+// Columns prints Events with kube-apiserver's columns.
 type Columns struct {
 	clock clock.PassiveClock
 }
 
 var _ table.Columns[*corev1.Event] = Columns{}
 
-// NewColumns returns the columns; ages are told by the clock.
+// NewColumns returns columns that compute ages from the given clock.
 func NewColumns(clock clock.PassiveClock) Columns {
 	return Columns{clock: clock}
 }
@@ -44,7 +44,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 	}
 }
 
-// Cells implements table.Columns. Old clients count in fields of the Event, new ones in a series.
+// Cells implements table.Columns. Older clients set count and lastTimestamp, and newer clients set series.
 func (c Columns) Cells(event *corev1.Event) []any {
 	first := firstSet(event.FirstTimestamp.Time, event.EventTime.Time)
 	last, count := firstSet(event.LastTimestamp.Time, first), event.Count
@@ -65,7 +65,7 @@ func (c Columns) Cells(event *corev1.Event) []any {
 
 func (c Columns) age(moment time.Time) string { return table.Age(c.clock, metav1.NewTime(moment)) }
 
-// source names who has reported the Event, and from where.
+// source returns the reporting component and, if known, its host or instance.
 func source(event *corev1.Event) string {
 	component := Source(event)
 	if host := cmp.Or(event.Source.Host, event.ReportingInstance); host != "" {

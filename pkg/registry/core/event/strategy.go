@@ -14,30 +14,28 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about an Event. PUT creates one that isn't there, and needs no resourceVersion.
-//
-// Rule: pkg/registry/core/event/strategy.go of k8s.io/kubernetes.
+// Strategy implements create and update for core/v1 Events. It matches pkg/registry/core/event in k8s.io/kubernetes.
 type Strategy struct {
 	strategy.Base[*corev1.Event]
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for Events.
 func NewStrategy() Strategy { return Strategy{} }
 
-// AllowCreateOnUpdate is true.
+// AllowCreateOnUpdate returns true, so a PUT creates a missing object.
 func (Strategy) AllowCreateOnUpdate(context.Context) bool { return true }
 
-// Validate returns what is wrong with a new Event.
+// Validate validates a new Event.
 func (Strategy) Validate(_ context.Context, event *corev1.Event) field.ErrorList {
 	return core.ValidateEvent(event, "reportingComponent")
 }
 
-// ValidateUpdate asks no more than Validate: clients of this group may change all of an Event.
+// ValidateUpdate applies the same rules as Validate, because every field is mutable in core/v1.
 func (s Strategy) ValidateUpdate(ctx context.Context, event, _ *corev1.Event) field.ErrorList {
 	return s.Validate(ctx, event)
 }
 
-// Source is who has reported an Event, by the field of old clients or by that of new ones.
+// Source is the value of the "source" field selector: source.component or, if that is empty, reportingComponent.
 func Source(event *corev1.Event) string {
 	if event.Source.Component != "" {
 		return event.Source.Component

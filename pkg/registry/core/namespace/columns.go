@@ -11,14 +11,14 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// Columns shows namespaces as printNamespace in pkg/printers/internalversion of k8s.io/kubernetes does.
+// Columns prints Namespaces with kube-apiserver's columns.
 type Columns struct {
 	clock clock.PassiveClock
 }
 
 var _ table.Columns[*corev1.Namespace] = Columns{}
 
-// NewColumns returns the columns; ages are told by the clock.
+// NewColumns returns columns that compute ages from the given clock.
 func NewColumns(clock clock.PassiveClock) Columns {
 	return Columns{clock: clock}
 }

@@ -21,19 +21,18 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Delete takes a namespace one step further in its deletion. The first request marks it: deletion timestamp, phase
-// Terminating, and the finalizers of garbage collection that the options ask for. Requests after that change nothing
-// until the finalizers in spec are gone; then the namespace is deleted as any other object.
+// Delete implements two-phase deletion. The first request sets deletionTimestamp, the Terminating phase, and the
+// garbage collection finalizers that the options call for. Later requests change nothing until spec.finalizers is
+// empty, and then delete the namespace like any other object.
 //
-// The store must be one of namespaces. The second value tells whether the namespace is gone. Errors are API status
-// errors.
+// store must hold Namespaces. The bool result reports whether the namespace was removed. Errors are API status errors.
 func Delete(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, bool, error) {
 	obj, err := store.Get(ctx, request.Name, &metav1.GetOptions{})
 	if err != nil {
 		return nil, false, err
 	}
 	ns := obj.(*corev1.Namespace)
-	// The step that is chosen below holds for this very namespace only, not for one that has since taken its name.
+	// Pin the UID, so that the steps below cannot affect a new namespace with the same name.
 	request.Options = withUID(request.Options, ns.UID)
 	if err := checkPreconditions(store, ns, request.Options.Preconditions); err != nil {
 		return nil, false, err
@@ -41,7 +40,7 @@ func Delete(ctx context.Context, store *genericregistry.Store, request strategy.
 
 	switch {
 	case ns.DeletionTimestamp.IsZero():
-		marked, err := mark(ctx, store, request)
+		marked, err := markTerminating(ctx, store, request)
 		return marked, false, err
 	case len(ns.Spec.Finalizers) != 0:
 		return ns, false, nil
@@ -49,13 +48,13 @@ func Delete(ctx context.Context, store *genericregistry.Store, request strategy.
 	return store.Delete(ctx, request.Name, request.Validate, request.Options)
 }
 
-// ShouldDeleteDuringUpdate tells whether the update of an object ends its deletion: not before both lists of
-// finalizers, that of metadata and that of spec, are empty.
+// ShouldDeleteDuringUpdate reports whether an update completes a deletion. Both metadata.finalizers and
+// spec.finalizers must be empty.
 func ShouldDeleteDuringUpdate(ctx context.Context, key string, ns, existing *corev1.Namespace) bool {
 	return len(ns.Spec.Finalizers) == 0 && genericregistry.ShouldDeleteDuringUpdate(ctx, key, ns, existing)
 }
 
-// withUID returns a copy of the options that has a precondition on the UID: the client's, or else uid.
+// withUID returns a copy of options with a UID precondition. The client's precondition takes precedence over uid.
 func withUID(options *metav1.DeleteOptions, uid types.UID) *metav1.DeleteOptions {
 	if options == nil {
 		options = metav1.NewDeleteOptions(0)
@@ -71,11 +70,11 @@ func withUID(options *metav1.DeleteOptions, uid types.UID) *metav1.DeleteOptions
 	return options
 }
 
-// checkPreconditions answers a request that is bound to fail before anything is written.
+// checkPreconditions returns a Conflict error if the UID or resourceVersion precondition does not match ns.
 func checkPreconditions(store *genericregistry.Store, ns *corev1.Namespace, want *metav1.Preconditions) error {
-	conflict := func(field, want, is string) error {
+	conflict := func(field, want, got string) error {
 		return apierrors.NewConflict(store.DefaultQualifiedResource, ns.Name,
-			fmt.Errorf("Precondition failed: %s in precondition: %v, %s in object meta: %v", field, want, field, is)) //nolint:staticcheck // upstream's text, which clients see
+			fmt.Errorf("Precondition failed: %s in precondition: %v, %s in object meta: %v", field, want, field, got)) //nolint:staticcheck // upstream's text, which clients see
 	}
 	if *want.UID != ns.UID {
 		return conflict("UID", string(*want.UID), string(ns.UID))
@@ -86,8 +85,8 @@ func checkPreconditions(store *genericregistry.Store, ns *corev1.Namespace, want
 	return nil
 }
 
-// mark is the first step of a deletion.
-func mark(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, error) {
+// markTerminating performs the first phase of a deletion.
+func markTerminating(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, error) {
 	key, err := store.KeyFunc(ctx, request.Name)
 	if err != nil {
 		return nil, err
@@ -111,24 +110,25 @@ func mark(ctx context.Context, store *genericregistry.Store, request strategy.De
 	marked := store.NewFunc()
 	err = store.Storage.GuaranteedUpdate(ctx, key, marked, false, preconditions, update, dryrun.IsDryRun(options.DryRun), nil)
 	if err != nil {
-		return nil, interpret(store, request.Name, err)
+		return nil, toStatusError(store, request.Name, err)
 	}
 	return marked, nil
 }
 
-// interpret makes an API status error of whatever went wrong in storage, and leaves what admission said.
-func interpret(store *genericregistry.Store, name string, err error) error {
+// toStatusError converts a storage error to an API status error. Status errors, such as those from admission, pass
+// through.
+func toStatusError(store *genericregistry.Store, name string, err error) error {
 	err = storageerr.InterpretGetError(err, store.DefaultQualifiedResource, name)
 	err = storageerr.InterpretUpdateError(err, store.DefaultQualifiedResource, name)
-	if _, ok := err.(*apierrors.StatusError); !ok { //nolint:errorlint // a wrapped one is an internal error upstream too
+	if _, ok := err.(*apierrors.StatusError); !ok { //nolint:errorlint // upstream also treats a wrapped status error as internal
 		return apierrors.NewInternalError(err)
 	}
 	return err
 }
 
-// garbageCollectionFinalizers returns the finalizers with those of the garbage collector added or taken out as the
-// options want: at most one of the two where the options say something, none where they say "in the background".
-// It leaves the list that it's given unchanged.
+// garbageCollectionFinalizers returns finalizers adjusted to the propagation policy in options: Orphan and Foreground
+// each select their finalizer, and Background removes both. Without a policy, the list is unchanged. It does not
+// modify its argument.
 func garbageCollectionFinalizers(finalizers []string, options *metav1.DeleteOptions) []string {
 	hadOrphan := slices.Contains(finalizers, metav1.FinalizerOrphanDependents)
 	hadForeground := slices.Contains(finalizers, metav1.FinalizerDeleteDependents)

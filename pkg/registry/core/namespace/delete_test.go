@@ -24,8 +24,8 @@ import (
 	apistorage "k8s.io/apiserver/pkg/storage"
 )
 
-// atDeletion is what our clock shows.
-func atDeletion() time.Time { return time.Date(2026, 5, 4, 3, 2, 1, 0, time.UTC) }
+// deletionTime is the time of the fake clock.
+func deletionTime() time.Time { return time.Date(2026, 5, 4, 3, 2, 1, 0, time.UTC) }
 
 func stored(changes ...func(*corev1.Namespace)) *corev1.Namespace {
 	ns := &corev1.Namespace{
@@ -72,7 +72,7 @@ func preconditions(uid types.UID, resourceVersion string) *metav1.DeleteOptions 
 	return &metav1.DeleteOptions{Preconditions: p}
 }
 
-// outcome is what a client can tell of a deletion.
+// outcome is the observable result of a delete request.
 type outcome struct {
 	Err       string
 	Code      int32
@@ -88,28 +88,28 @@ func TestDeleteAsUpstream(t *testing.T) {
 		return apierrors.NewForbidden(schema.GroupResource{Resource: "namespaces"}, "x", errors.New("this namespace may not be deleted"))
 	}
 	tests := map[string]struct {
-		stored   *corev1.Namespace // nil: there is none
+		stored   *corev1.Namespace // nil if the namespace does not exist
 		options  *metav1.DeleteOptions
 		validate rest.ValidateObjectFunc
 		want     func(t *testing.T, got outcome)
 	}{
-		"none of that name": {want: fails(404, `namespaces "x" not found`)},
-		"no options: marked, still there": {
+		"not found": {want: fails(404, `namespaces "x" not found`)},
+		"no options: marked as terminating": {
 			stored: stored(), want: func(t *testing.T, got outcome) {
 				marked(t, got, "")
-				if at := got.Left.DeletionTimestamp; !at.Time.Equal(atDeletion()) {
+				if at := got.Left.DeletionTimestamp; !at.Time.Equal(deletionTime()) {
 					t.Errorf("marked at %v, want the clock's time", at)
 				}
 			},
 		},
-		"finalizers of garbage collection stay without a wish": {
+		"no policy: garbage collection finalizers are kept": {
 			stored: stored(metaFinalizers(orphan)), want: func(t *testing.T, got outcome) { marked(t, got, orphan) },
 		},
-		"background: those of garbage collection go, others stay": {
+		"background: only garbage collection finalizers are removed": {
 			stored: stored(metaFinalizers("a.io/b", orphan, foreground)), options: propagation(metav1.DeletePropagationBackground),
 			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b") },
 		},
-		"background, with none there": {
+		"background, no finalizers": {
 			stored: stored(), options: propagation(metav1.DeletePropagationBackground),
 			want: func(t *testing.T, got outcome) { marked(t, got, "") },
 		},
@@ -117,11 +117,11 @@ func TestDeleteAsUpstream(t *testing.T) {
 			stored: stored(metaFinalizers("a.io/b")), options: propagation(metav1.DeletePropagationForeground),
 			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b,"+foreground) },
 		},
-		"foreground, with orphan there": {
+		"foreground replaces the orphan finalizer": {
 			stored: stored(metaFinalizers(orphan)), options: propagation(metav1.DeletePropagationForeground),
 			want: func(t *testing.T, got outcome) { marked(t, got, foreground) },
 		},
-		"foreground, with it there": {
+		"foreground finalizer already present": {
 			stored: stored(metaFinalizers(foreground, "a.io/b")), options: propagation(metav1.DeletePropagationForeground),
 			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b,"+foreground) },
 		},
@@ -129,26 +129,26 @@ func TestDeleteAsUpstream(t *testing.T) {
 			stored: stored(metaFinalizers(foreground)), options: propagation(metav1.DeletePropagationOrphan),
 			want: func(t *testing.T, got outcome) { marked(t, got, orphan) },
 		},
-		"orphanDependents=true, the old way": {
+		"deprecated orphanDependents=true": {
 			stored: stored(metaFinalizers(foreground)), options: orphanDependents(true),
 			want: func(t *testing.T, got outcome) { marked(t, got, orphan) },
 		},
-		"orphanDependents=false, the old way: that's foreground": {
+		"deprecated orphanDependents=false means foreground": {
 			stored: stored(metaFinalizers(orphan)), options: orphanDependents(false),
 			want: func(t *testing.T, got outcome) { marked(t, got, foreground) },
 		},
-		"a finalizer twice: once when the list changes": {
+		"duplicate finalizers are merged if the list changes": {
 			stored: stored(metaFinalizers("a.io/b", "a.io/b")), options: propagation(metav1.DeletePropagationOrphan),
 			want: func(t *testing.T, got outcome) { marked(t, got, "a.io/b,"+orphan) },
 		},
-		"a finalizer twice: twice when it doesn't": {
+		"duplicate finalizers are kept if the list is unchanged": {
 			stored: stored(metaFinalizers("a.io/b", "a.io/b")),
 			want:   func(t *testing.T, got outcome) { marked(t, got, "a.io/b,a.io/b") },
 		},
 		"no finalizers in spec: the first request still only marks": {
 			stored: stored(specFinalizers()), want: func(t *testing.T, got outcome) { marked(t, got, "") },
 		},
-		"dry run: answered, nothing written": {
+		"dry run writes nothing": {
 			stored: stored(), options: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}},
 			want: func(t *testing.T, got outcome) {
 				if got.Returned.Status.Phase != corev1.NamespaceTerminating || got.Left.Status.Phase != corev1.NamespaceActive || got.Left.DeletionTimestamp != nil {
@@ -156,22 +156,22 @@ func TestDeleteAsUpstream(t *testing.T) {
 				}
 			},
 		},
-		"the right uid": {
+		"matching UID": {
 			stored: stored(), options: preconditions("1-2-3", ""), want: func(t *testing.T, got outcome) { marked(t, got, "") },
 		},
-		"another uid": {
+		"mismatched UID": {
 			stored: stored(), options: preconditions("4-5-6", ""),
 			want: fails(409, `Operation cannot be fulfilled on namespaces "x": Precondition failed: UID in precondition: 4-5-6, UID in object meta: 1-2-3`),
 		},
-		"another resourceVersion": {
+		"mismatched resourceVersion": {
 			stored: stored(), options: preconditions("", "999999"),
 			want: fails(409, `Operation cannot be fulfilled on namespaces "x": Precondition failed: ResourceVersion in precondition: 999999, ResourceVersion in object meta: N`),
 		},
-		"another uid, of one that is terminating": {
+		"mismatched UID while terminating": {
 			stored: stored(terminating), options: preconditions("4-5-6", ""),
 			want: fails(409, `Operation cannot be fulfilled on namespaces "x": Precondition failed: UID in precondition: 4-5-6, UID in object meta: 1-2-3`),
 		},
-		"preconditions that say nothing": {
+		"empty preconditions": {
 			stored: stored(), options: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{}},
 			want: func(t *testing.T, got outcome) { marked(t, got, "") },
 		},
@@ -188,7 +188,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 			},
 			want: fails(500, `Internal error occurred: wrapped: namespaces "x" is forbidden: this namespace may not be deleted`),
 		},
-		"admission isn't asked while finalizers are left": {
+		"admission is skipped while spec finalizers remain": {
 			stored: stored(terminating), validate: refuse,
 			want: func(t *testing.T, got outcome) {
 				if got.Err != "" || got.Immediate || got.Left == nil {
@@ -228,7 +228,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 
 	b := newBackends(t)
 	for name, tc := range tests {
-		t.Run(name, func(t *testing.T) { // one at a time: all are named x
+		t.Run(name, func(t *testing.T) { // not parallel, because every case uses the name x
 			if tc.stored != nil {
 				tc.stored.Name = "x"
 				b.put(t, tc.stored)
@@ -260,7 +260,7 @@ func TestDeleteAsUpstream(t *testing.T) {
 	}
 }
 
-// marked checks the outcome of a first request.
+// marked checks that a namespace was marked as terminating and has the given finalizers.
 func marked(t *testing.T, got outcome, finalizers string) {
 	t.Helper()
 	if got.Err != "" || got.Immediate {
@@ -292,7 +292,7 @@ func asIs(_ testing.TB, obj runtime.Object) *corev1.Namespace {
 	return obj.(*corev1.Namespace)
 }
 
-// newOutcome leaves out what two stores can't have in common: resource versions, and the order of finalizers, which is
+// newOutcome normalizes what differs between two stores: resource versions, and the order of finalizers, which is
 // random upstream.
 func newOutcome(t *testing.T, obj runtime.Object, immediate bool, err error, left runtime.Object, getErr error, convert func(testing.TB, runtime.Object) *corev1.Namespace) outcome {
 	t.Helper()
@@ -305,7 +305,7 @@ func newOutcome(t *testing.T, obj runtime.Object, immediate bool, err error, lef
 	if err != nil {
 		status, ok := err.(apierrors.APIStatus)
 		if !ok {
-			t.Fatalf("%T is no API status: %v", err, err)
+			t.Fatalf("%T is not an API status error: %v", err, err)
 		}
 		out.Code = status.Status().Code
 		out.Err = regexp.MustCompile(`in object meta: \d+$`).ReplaceAllString(err.Error(), "in object meta: N")
@@ -319,12 +319,13 @@ func comparable(ns *corev1.Namespace) *corev1.Namespace {
 	}
 	out := ns.DeepCopy()
 	out.ResourceVersion = ""
-	out.TypeMeta = metav1.TypeMeta{} // the codecs of this test differ in it
+	out.TypeMeta = metav1.TypeMeta{} // the two codecs set it differently
 	slices.Sort(out.Finalizers)
 	return out
 }
 
-// sameTime replaces upstream's time of deletion, which is now, by ours where both have one.
+// sameTime checks that upstream's deletionTimestamp is recent, and then replaces it with the fake clock's for
+// comparison.
 func sameTime(t *testing.T, ours, upstreams *outcome) {
 	t.Helper()
 	for _, pair := range [][2]*corev1.Namespace{{ours.Returned, upstreams.Returned}, {ours.Left, upstreams.Left}} {
@@ -332,13 +333,13 @@ func sameTime(t *testing.T, ours, upstreams *outcome) {
 			continue
 		}
 		if since := time.Since(pair[1].DeletionTimestamp.Time); since < 0 || since > time.Minute {
-			t.Errorf("upstream's time of deletion is %v ago", since)
+			t.Errorf("upstream's deletionTimestamp is %v old", since)
 		}
 		pair[1].DeletionTimestamp = pair[0].DeletionTimestamp
 	}
 }
 
-// clear removes the namespace x from both stores, whatever state it's in.
+// clear removes the namespace x from both stores, ignoring finalizers.
 func (b backends) clear(t *testing.T) {
 	t.Helper()
 	err := b.ourRaw.Delete(t.Context(), "/namespaces/x", &corev1.Namespace{}, nil, rest.ValidateAllObjectFunc, nil, apistorage.DeleteOptions{})
@@ -351,14 +352,14 @@ func (b backends) clear(t *testing.T) {
 	}
 }
 
-func TestNamespaceIsReplacedWhileItsDeletionIsAsked(t *testing.T) {
+func TestDeleteConflictsWithRecreatedNamespace(t *testing.T) {
 	t.Parallel()
 	b := newBackends(t)
 	ns := stored()
 	ns.Name = "x"
 	b.put(t, ns)
-	// Validation is asked with the stored object in hand, so a change at that moment is what a race looks like: the
-	// update is tried again, and then meets another namespace of that name.
+	// Admission runs between the read and the write, so replacing the namespace there simulates a race. The store
+	// retries and finds a different UID.
 	replaced := false
 	validate := func(ctx context.Context, obj runtime.Object) error {
 		if replaced {
@@ -377,7 +378,7 @@ func TestNamespaceIsReplacedWhileItsDeletionIsAsked(t *testing.T) {
 	}
 }
 
-func TestUpdateEndsDeletionAsUpstream(t *testing.T) {
+func TestUpdateCompletesDeletionAsUpstream(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		stored   *corev1.Namespace
@@ -385,34 +386,34 @@ func TestUpdateEndsDeletionAsUpstream(t *testing.T) {
 		finalize bool
 		wantGone bool
 	}{
-		"main endpoint: metadata's last finalizer goes, spec has none": {
+		"main endpoint: last metadata finalizer removed, none in spec": {
 			stored: stored(terminating, specFinalizers(), metaFinalizers("a.io/b")), change: metaFinalizers(), wantGone: true,
 		},
-		"main endpoint: metadata's last finalizer goes, spec has one": {
+		"main endpoint: last metadata finalizer removed, one in spec": {
 			stored: stored(terminating, metaFinalizers("a.io/b")), change: metaFinalizers(),
 		},
-		"main endpoint: spec's last finalizer can't go here": {
+		"main endpoint: cannot remove a spec finalizer": {
 			stored: stored(terminating), change: specFinalizers(),
 		},
 		"main endpoint: metadata has one left": {
 			stored: stored(terminating, specFinalizers(), metaFinalizers("a.io/b", "a.io/c")), change: metaFinalizers("a.io/c"),
 		},
-		"finalize: spec's last finalizer goes": {
+		"finalize: last spec finalizer removed": {
 			stored: stored(terminating), change: specFinalizers(), finalize: true, wantGone: true,
 		},
-		"finalize: spec's last finalizer goes, metadata has one": {
+		"finalize: last spec finalizer removed, one in metadata": {
 			stored: stored(terminating, metaFinalizers("a.io/b")), change: specFinalizers(), finalize: true,
 		},
 		"finalize: spec has one left": {
 			stored: stored(terminating, specFinalizers("kubernetes", "a.io/b")), change: specFinalizers("a.io/b"), finalize: true,
 		},
-		"finalize: nobody deletes it": {
+		"finalize: namespace is not terminating": {
 			stored: stored(), change: specFinalizers(), finalize: true,
 		},
 	}
 	b := newBackends(t)
 	for name, tc := range tests {
-		t.Run(name, func(t *testing.T) { // one at a time: all are named x
+		t.Run(name, func(t *testing.T) { // not parallel, because every case uses the name x
 			tc.stored.Name = "x"
 			b.put(t, tc.stored)
 			defer b.clear(t)

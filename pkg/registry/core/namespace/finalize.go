@@ -12,18 +12,18 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 )
 
-// FinalizeStrategy decides about /finalize, the only place where spec.finalizers changes. Taking the last one out of a
-// namespace that is being deleted ends it; see ShouldDeleteDuringUpdate.
+// FinalizeStrategy implements updates to /finalize, the only endpoint that can change spec.finalizers. Removing the
+// last finalizer from a terminating namespace deletes it; see ShouldDeleteDuringUpdate.
 type FinalizeStrategy struct {
 	Strategy
 }
 
-// NewFinalizeStrategy returns the strategy of /finalize.
+// NewFinalizeStrategy returns the strategy for /finalize.
 func NewFinalizeStrategy(main Strategy) FinalizeStrategy {
 	return FinalizeStrategy{Strategy: main}
 }
 
-// PrepareForUpdate keeps status.
+// PrepareForUpdate restores the stored status.
 func (FinalizeStrategy) PrepareForUpdate(_ context.Context, ns, old *corev1.Namespace) {
 	ns.Status = old.Status
 }

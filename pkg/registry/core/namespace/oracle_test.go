@@ -37,7 +37,7 @@ func internal(t testing.TB, ns *corev1.Namespace) *internalcore.Namespace {
 	return out
 }
 
-// versioned is the way back.
+// versioned converts a namespace from kube-apiserver's internal type to v1.
 func versioned(t testing.TB, obj runtime.Object) *corev1.Namespace {
 	t.Helper()
 	if obj == nil {
@@ -50,7 +50,8 @@ func versioned(t testing.TB, obj runtime.Object) *corev1.Namespace {
 	return out
 }
 
-// backends are our endpoints and kube-apiserver's over one etcd, under two prefixes, with the stores below them.
+// backends holds Pinnace's and kube-apiserver's namespace endpoints and raw storage. They share one etcd under
+// different prefixes.
 type backends struct {
 	ours             *storage.Storage
 	ourRaw           apistorage.Interface
@@ -72,7 +73,7 @@ func newBackends(t *testing.T) backends {
 	ourOptions := restOptions(config, "/ours", codecs.LegacyCodec(corev1.SchemeGroupVersion))
 	upstreamOptions := restOptions(config, "/upstream", legacyscheme.Codecs.LegacyCodec(corev1.SchemeGroupVersion))
 
-	clock, main := testingclock.NewFakePassiveClock(atDeletion()), namespace.NewStrategy()
+	clock, main := testingclock.NewFakePassiveClock(deletionTime()), namespace.NewStrategy()
 	var b backends
 	var err error
 	b.ours, err = storage.NewStorage(ourOptions, storage.Config{
@@ -118,7 +119,7 @@ func restOptions(config *storagebackend.Config, prefix string, codec runtime.Cod
 	}
 }
 
-// put stores a namespace as it is in both backends.
+// put writes a namespace directly to both backends, bypassing the strategies.
 func (b backends) put(t *testing.T, ns *corev1.Namespace) {
 	t.Helper()
 	key := "/namespaces/" + ns.Name
@@ -130,7 +131,8 @@ func (b backends) put(t *testing.T, ns *corev1.Namespace) {
 	}
 }
 
-// requestContext is that of a request for the namespace x: its namespace is x too.
+// requestContext returns the context of a request for the namespace x. As in the server, its request namespace is also
+// x.
 func requestContext(t *testing.T, finalize bool) context.Context {
 	t.Helper()
 	info := &request.RequestInfo{IsResourceRequest: true, APIVersion: "v1", Resource: "namespaces", Name: "x"}

@@ -12,22 +12,22 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 )
 
-// StatusStrategy decides about /status, where the phase and the conditions of a deletion are reported.
+// StatusStrategy implements updates to /status, which holds the phase and the deletion conditions.
 type StatusStrategy struct {
 	Strategy
 }
 
-// NewStatusStrategy returns the strategy of /status.
+// NewStatusStrategy returns the strategy for /status.
 func NewStatusStrategy(main Strategy) StatusStrategy {
 	return StatusStrategy{Strategy: main}
 }
 
-// PrepareForUpdate keeps spec.
+// PrepareForUpdate restores the stored spec.
 func (StatusStrategy) PrepareForUpdate(_ context.Context, ns, old *corev1.Namespace) {
 	ns.Spec = old.Spec
 }
 
-// ValidateUpdate checks that the phase goes with the deletion timestamp.
+// ValidateUpdate checks that the phase is consistent with deletionTimestamp.
 func (StatusStrategy) ValidateUpdate(_ context.Context, ns, old *corev1.Namespace) field.ErrorList {
 	return core.ValidateNamespaceStatusUpdate(ns, old)
 }

@@ -16,19 +16,19 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about the main endpoint, which can change metadata only.
+// Strategy implements create and update for Namespaces. An update can change only metadata.
 type Strategy struct {
 	strategy.Base[*corev1.Namespace]
 }
 
-// NewStrategy returns the strategy of the main endpoint.
+// NewStrategy returns the strategy for Namespaces.
 func NewStrategy() Strategy {
 	return Strategy{}
 }
 
-// PrepareForCreate makes the namespace active and puts it in the care of the namespace controller, whose finalizer
-// keeps it until it is empty. That's no default: the finalizer goes away in the course of a deletion, and must not come
-// back when the namespace is next read.
+// PrepareForCreate sets the Active phase and adds the namespace controller's finalizer, which blocks deletion until
+// the namespace is empty. Defaulting cannot do this, because it would restore the finalizer on every read after the
+// controller removed it.
 func (Strategy) PrepareForCreate(_ context.Context, ns *corev1.Namespace) {
 	ns.Status = corev1.NamespaceStatus{Phase: corev1.NamespaceActive}
 	if !slices.Contains(ns.Spec.Finalizers, corev1.FinalizerKubernetes) {
@@ -41,18 +41,19 @@ func (Strategy) Validate(_ context.Context, ns *corev1.Namespace) field.ErrorLis
 	return core.ValidateNamespace(ns)
 }
 
-// Canonicalize labels the namespace with its name. Defaulting does so too, but before generateName has made a name.
+// Canonicalize sets the kubernetes.io/metadata.name label. Defaulting also sets it, but runs before generateName is
+// resolved.
 func (Strategy) Canonicalize(ns *corev1.Namespace) {
 	core.LabelWithName(ns)
 }
 
-// PrepareForUpdate keeps finalizers and status, which have endpoints of their own.
+// PrepareForUpdate restores the stored spec.finalizers and status, which only the subresources can change.
 func (Strategy) PrepareForUpdate(_ context.Context, ns, old *corev1.Namespace) {
 	ns.Spec.Finalizers = old.Spec.Finalizers
 	ns.Status = old.Status
 }
 
-// ValidateUpdate checks the new namespace, then the change.
+// ValidateUpdate validates an update of a Namespace.
 func (Strategy) ValidateUpdate(_ context.Context, ns, old *corev1.Namespace) field.ErrorList {
 	return append(core.ValidateNamespace(ns), core.ValidateNamespaceUpdate(ns, old)...)
 }

@@ -51,23 +51,23 @@ func TestCreateAsUpstream(t *testing.T) {
 		label      string
 		errs       []string
 	}{
-		"no finalizers: Kubernetes' own": {
+		"the kubernetes finalizer is added": {
 			in: named(specFinalizers()), finalizers: []corev1.FinalizerName{"kubernetes"}, label: "x",
 		},
-		"it's there already": {
+		"the kubernetes finalizer is not duplicated": {
 			in: named(specFinalizers("kubernetes", "a.io/b")), finalizers: []corev1.FinalizerName{"kubernetes", "a.io/b"}, label: "x",
 		},
-		"others are there: it's the last": {
+		"the kubernetes finalizer is appended": {
 			in: named(specFinalizers("a.io/b")), finalizers: []corev1.FinalizerName{"a.io/b", "kubernetes"}, label: "x",
 		},
-		"a status: lost": {
+		"the status is reset": {
 			in:         named(terminating, func(ns *corev1.Namespace) { ns.Status.Conditions = []corev1.NamespaceCondition{{Type: "A"}} }),
 			finalizers: []corev1.FinalizerName{"kubernetes"}, label: "x",
 		},
 		"no labels": {
 			in: named(func(ns *corev1.Namespace) { ns.Labels = nil }), finalizers: []corev1.FinalizerName{"kubernetes"}, label: "x",
 		},
-		"another name in the label: set right": {
+		"a wrong name label is corrected": {
 			in:         named(func(ns *corev1.Namespace) { ns.Labels = map[string]string{"kubernetes.io/metadata.name": "y"} }),
 			finalizers: []corev1.FinalizerName{"kubernetes"}, label: "x",
 		},
@@ -118,8 +118,8 @@ func TestCreateAsUpstream(t *testing.T) {
 	}
 }
 
-// decisions are what all three endpoints decide about an update.
-type decisions interface {
+// updateStrategy is implemented by the strategies of all three endpoints.
+type updateStrategy interface {
 	PrepareForUpdate(ctx context.Context, ns, old *corev1.Namespace)
 	ValidateUpdate(ctx context.Context, ns, old *corev1.Namespace) field.ErrorList
 	WarningsOnUpdate(ctx context.Context, ns, old *corev1.Namespace) []string
@@ -128,14 +128,14 @@ type decisions interface {
 	Canonicalize(ns *corev1.Namespace)
 }
 
-// endpoints are ours and upstream's strategies of the three endpoints that update.
+// endpoints returns Pinnace's and upstream's strategy for each endpoint.
 func endpoints() map[string]struct {
-	ours     decisions
+	ours     updateStrategy
 	upstream rest.RESTUpdateStrategy
 } {
 	main := namespace.NewStrategy()
 	return map[string]struct {
-		ours     decisions
+		ours     updateStrategy
 		upstream rest.RESTUpdateStrategy
 	}{
 		"main":     {main, upstream.Strategy},
@@ -154,7 +154,7 @@ func TestUpdateAsUpstream(t *testing.T) {
 	immutable := []string{`metadata.name: Invalid value: "y": field is immutable`}
 	tests := map[string]struct {
 		ns, old *corev1.Namespace
-		// want is what each endpoint makes of it: finalizers, phase and conditions
+		// The expected results are keyed by endpoint.
 		wantFinalizers map[string]string
 		wantPhase      map[string]corev1.NamespacePhase
 		wantErrs       map[string][]string
@@ -165,19 +165,19 @@ func TestUpdateAsUpstream(t *testing.T) {
 			wantPhase:      map[string]corev1.NamespacePhase{"main": "Active", "status": "Active", "finalize": "Active"},
 			wantErrs:       noErrors,
 		},
-		"everything, of one that's deleted": {
+		"all fields change on a terminating namespace": {
 			ns: named(terminating, specFinalizers("a.io/b"), condition, label), old: named(terminating, func(ns *corev1.Namespace) { ns.Status.Phase = "Active" }),
 			wantFinalizers: map[string]string{"main": "kubernetes", "status": "kubernetes", "finalize": "a.io/b"},
 			wantPhase:      map[string]corev1.NamespacePhase{"main": "Active", "status": "Terminating", "finalize": "Active"},
 			wantErrs:       noErrors,
 		},
-		"a phase that doesn't go with the deletion": {
+		"Terminating without a deletionTimestamp": {
 			ns: named(func(ns *corev1.Namespace) { ns.Status.Phase = "Terminating" }), old: named(),
 			wantFinalizers: map[string]string{"main": "kubernetes", "status": "kubernetes", "finalize": "kubernetes"},
 			wantPhase:      map[string]corev1.NamespacePhase{"main": "Active", "status": "Terminating", "finalize": "Active"},
 			wantErrs:       map[string][]string{"status": {"status.Phase: Invalid value: \"Terminating\": may only be 'Active' if `deletionTimestamp` is empty"}},
 		},
-		"all finalizers go": {
+		"all finalizers removed": {
 			ns: named(specFinalizers()), old: named(),
 			wantFinalizers: map[string]string{"main": "kubernetes", "status": "kubernetes", "finalize": ""},
 			wantPhase:      map[string]corev1.NamespacePhase{"main": "Active", "status": "Active", "finalize": "Active"},
@@ -189,13 +189,13 @@ func TestUpdateAsUpstream(t *testing.T) {
 			wantPhase:      map[string]corev1.NamespacePhase{"main": "Active", "status": "Active", "finalize": "Active"},
 			wantErrs:       map[string][]string{"finalize": {`spec.finalizers[0]: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified`}},
 		},
-		"a bad finalizer that's there already": {
+		"stored invalid finalizer": {
 			ns: named(), old: named(specFinalizers("mine")),
 			wantFinalizers: map[string]string{"main": "mine", "status": "mine", "finalize": "kubernetes"},
 			wantPhase:      map[string]corev1.NamespacePhase{"main": "Active", "status": "Active", "finalize": "Active"},
 			wantErrs:       map[string][]string{"main": {`spec.finalizers: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified`}},
 		},
-		"another name": {
+		"name changed": {
 			ns: named(func(ns *corev1.Namespace) { ns.Name = "y" }), old: named(),
 			wantFinalizers: map[string]string{"main": "kubernetes", "status": "kubernetes", "finalize": "kubernetes"},
 			wantPhase:      map[string]corev1.NamespacePhase{"main": "Active", "status": "Active", "finalize": "Active"},
@@ -240,17 +240,17 @@ func TestUpdateAsUpstream(t *testing.T) {
 	}
 }
 
-func TestDecisionsWithoutObjectAsUpstream(t *testing.T) {
+func TestUpdatePoliciesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	for endpoint, s := range endpoints() {
 		if got, want := s.ours.AllowCreateOnUpdate(t.Context()), s.upstream.AllowCreateOnUpdate(t.Context()); got != want || got {
-			t.Errorf("%s: creates on update: %t, upstream %t", endpoint, got, want)
+			t.Errorf("%s: AllowCreateOnUpdate = %t, upstream %t", endpoint, got, want)
 		}
 		if got, want := s.ours.AllowUnconditionalUpdate(t.Context()), s.upstream.AllowUnconditionalUpdate(t.Context()); got != want || !got {
-			t.Errorf("%s: updates unconditionally: %t, upstream %t", endpoint, got, want)
+			t.Errorf("%s: AllowUnconditionalUpdate = %t, upstream %t", endpoint, got, want)
 		}
 		if got := s.ours.WarningsOnUpdate(t.Context(), named(), named()); got != nil {
-			t.Errorf("%s: warns %q", endpoint, got)
+			t.Errorf("%s: unexpected warnings %q", endpoint, got)
 		}
 	}
 }
@@ -292,12 +292,12 @@ func TestColumnsAsUpstream(t *testing.T) {
 	}
 }
 
-// aged dates the creation back by a duration that must not sit on the edge of what is shown: time passes.
+// aged backdates creationTimestamp. Choose a duration whose printed form does not change while the test runs.
 func aged(ago time.Duration) func(*corev1.Namespace) {
 	return func(ns *corev1.Namespace) { ns.CreationTimestamp = metav1.NewTime(time.Now().Add(-ago)) }
 }
 
-func TestColumnsTellAgeByTheirClock(t *testing.T) {
+func TestAgeUsesClock(t *testing.T) {
 	t.Parallel()
 	columns := namespace.NewColumns(testingclock.NewFakePassiveClock(time.Unix(1700000005, 0)))
 	if got := columns.Cells(named())[2]; got != "5s" {

@@ -16,31 +16,30 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/core/event"
 )
 
-// Strategy decides as that of the core group, but for validation: clients of this group follow stricter rules.
-//
-// Rule: pkg/registry/core/event/strategy.go of k8s.io/kubernetes.
+// Strategy is the core/v1 Event strategy with the stricter validation of events.k8s.io. It matches
+// pkg/registry/core/event in k8s.io/kubernetes.
 type Strategy struct {
 	event.Strategy
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for Events.
 func NewStrategy() Strategy { return Strategy{} }
 
-// Validate returns what is wrong with a new Event.
+// Validate validates a new Event.
 func (Strategy) Validate(_ context.Context, event *corev1.Event) field.ErrorList {
 	return events.ValidateEvent(event)
 }
 
-// ValidateUpdate returns what is wrong with event as the replacement of old.
+// ValidateUpdate validates an update of an Event.
 func (Strategy) ValidateUpdate(_ context.Context, event, old *corev1.Event) field.ErrorList {
 	return events.ValidateEventUpdate(event, old)
 }
 
-// Source is who has reported an Event.
+// Source returns the component that reported an Event.
 func Source(e *corev1.Event) string { return event.Source(e) }
 
-// Columns are those of the core group.
+// Columns prints the same columns as for core/v1 Events.
 type Columns = event.Columns
 
-// NewColumns returns them; ages are told by the clock.
+// NewColumns returns columns that compute ages from the given clock.
 func NewColumns(clock clock.PassiveClock) Columns { return event.NewColumns(clock) }

@@ -16,7 +16,8 @@ import (
 
 var keyIDPattern = regexp.MustCompile(`^[0-9a-f]{16}$`)
 
-// Strategy validates rotation requests. Only the controller knows the keys, so it reports requests that it cannot act on.
+// Strategy validates the format of rotation requests. Only the CA controller knows which keys exist, so it reports the
+// requests that it cannot carry out.
 type Strategy struct {
 	strategy.Default[*pkiv1alpha1.CertificateAuthority]
 }

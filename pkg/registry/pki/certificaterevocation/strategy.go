@@ -26,7 +26,7 @@ import (
 // maxCertificateBytes allows for the longest chain that a signer issues.
 const maxCertificateBytes = 512 << 10
 
-// Strategy keeps revocations irreversible.
+// Strategy makes revocations immutable, so that they cannot be undone.
 type Strategy struct {
 	strategy.Default[*pkiv1alpha1.CertificateRevocation]
 }
@@ -59,7 +59,7 @@ func (Strategy) ValidateUpdate(_ context.Context, revocation, old *pkiv1alpha1.C
 	return errs
 }
 
-// validateLifetime leaves it to Delete alone to decide when a revocation ends.
+// validateLifetime forbids owner references and finalizers, so that only Delete controls when a revocation is removed.
 func validateLifetime(revocation *pkiv1alpha1.CertificateRevocation) (errs field.ErrorList) {
 	metadata := field.NewPath("metadata")
 	if len(revocation.OwnerReferences) > 0 {
@@ -91,8 +91,8 @@ func ValidateSpec(spec pkiv1alpha1.CertificateRevocationSpec) field.ErrorList {
 	return errs
 }
 
-// Delete deletes a revocation only if its certificate has expired, whoever asks. The unsafe deletion of an unreadable
-// object needs a verb of its own, and is refused for a readable one.
+// Delete deletes a revocation only if its certificate has expired, regardless of the user. Unsafe deletion of a
+// corrupt object skips this check: it requires a separate authorization verb, and fails if the object is readable.
 func Delete(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, bool, error) {
 	if o := request.Options; o != nil && ptr.Deref(o.IgnoreStoreReadErrorWithClusterBreakingPotential, false) {
 		return genericregistry.NewCorruptObjectDeleter(store).Delete(ctx, request.Name, request.Validate, o)

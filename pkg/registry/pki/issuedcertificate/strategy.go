@@ -18,7 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy keeps records trustworthy: the signer in a record decides who may revoke the certificate.
+// Strategy restricts who creates records and makes their spec immutable, because a record's signerName determines who
+// may revoke the certificate.
 type Strategy struct {
 	strategy.Default[*pkiv1alpha1.IssuedCertificate]
 }

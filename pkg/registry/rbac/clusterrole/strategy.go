@@ -13,26 +13,24 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about a ClusterRole. Nothing is set by the server; PUT creates one that isn't there, and needs no
-// resourceVersion.
-//
-// Rule: pkg/registry/rbac/clusterrole/strategy.go of k8s.io/kubernetes.
+// Strategy implements create and update for ClusterRoles. It matches pkg/registry/rbac/clusterrole in
+// k8s.io/kubernetes.
 type Strategy struct {
 	strategy.Base[*rbacv1.ClusterRole]
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for ClusterRoles.
 func NewStrategy() Strategy { return Strategy{} }
 
-// AllowCreateOnUpdate is true.
+// AllowCreateOnUpdate returns true, so a PUT creates a missing object.
 func (Strategy) AllowCreateOnUpdate(context.Context) bool { return true }
 
-// Validate returns what is wrong with a ClusterRole that is to be created.
+// Validate validates a new ClusterRole.
 func (Strategy) Validate(_ context.Context, role *rbacv1.ClusterRole) field.ErrorList {
 	return rbac.ValidateClusterRole(role)
 }
 
-// ValidateUpdate returns what is wrong with role as the replacement of old.
+// ValidateUpdate validates an update of a ClusterRole.
 func (Strategy) ValidateUpdate(_ context.Context, role, old *rbacv1.ClusterRole) field.ErrorList {
 	return rbac.ValidateClusterRoleUpdate(role, old)
 }

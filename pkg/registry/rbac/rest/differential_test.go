@@ -41,13 +41,13 @@ import (
 	rbacrest "github.com/pinnace-io/pinnace/pkg/registry/rbac/rest"
 )
 
-// store is a store that has no storage below, with the scheme of its objects.
+// store is a registry store without a storage backend, and the scheme of its objects.
 type store struct {
 	*genericregistry.Store
 	scheme *runtime.Scheme
 }
 
-// options are those of a store that has no storage below.
+// options returns RESTOptions without a storage backend.
 func options(codec runtime.Codec) generic.RESTOptions {
 	config := storagebackend.NewDefaultConfig("/registry", codec)
 	config.EncodeVersioner = rbacv1.SchemeGroupVersion
@@ -60,7 +60,7 @@ func options(codec runtime.Codec) generic.RESTOptions {
 	}
 }
 
-// ours are the stores of the group by kind.
+// ours returns Pinnace's RBAC stores by kind.
 func ours(t *testing.T) map[string]store {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -80,7 +80,7 @@ func ours(t *testing.T) map[string]store {
 	return stores
 }
 
-// upstream are kube-apiserver's stores by kind, below those that look for an escalation of rights.
+// upstream returns kube-apiserver's RBAC stores by kind, without their privilege escalation checks.
 func upstream(t *testing.T) map[string]store {
 	t.Helper()
 	options := options(legacyscheme.Codecs.LegacyCodec(rbacv1.SchemeGroupVersion))
@@ -97,18 +97,18 @@ func upstream(t *testing.T) map[string]store {
 	}
 }
 
-// outcome is all that a client, or the storage, can see of what a store decides.
+// outcome holds everything that a request returns to the client or writes to storage.
 type outcome struct {
 	Object   runtime.Object
 	Status   *metav1.Status
 	Warnings []string
 	Table    *metav1.Table
-	// Log are the messages of the library about rules that contradict each other.
+	// Log holds the messages about mismatches between declarative and hand-written validation.
 	Log []string
 }
 
-// play has the store take obj in place of old, or as a new object when that is nil.
-func (s store) play(t *testing.T, ctx context.Context, obj, old runtime.Object) outcome {
+// handle runs the strategy for an update from old to obj, or for a create if old is nil.
+func (s store) handle(t *testing.T, ctx context.Context, obj, old runtime.Object) outcome {
 	t.Helper()
 	sink := &messages{}
 	ctx = klog.NewContext(ctx, klog.New(sink))
@@ -140,7 +140,7 @@ func (s store) play(t *testing.T, ctx context.Context, obj, old runtime.Object) 
 	return result
 }
 
-// internal returns a copy of obj as the store has it.
+// internal returns a copy of obj in the store's internal version.
 func (s store) internal(t *testing.T, obj runtime.Object) runtime.Object {
 	t.Helper()
 	if obj == nil {
@@ -153,9 +153,8 @@ func (s store) internal(t *testing.T, obj runtime.Object) runtime.Object {
 	return out
 }
 
-// What a store makes of an object is what upstream's makes of it: what is stored, errors in their order, warnings, the row of a
-// table. In the bubble both read a clock that stands still.
-func TestStoresAreUpstreams(t *testing.T) {
+// Both stores produce the same object, errors, warnings and table row. synctest freezes the clock for both.
+func TestStoresMatchUpstream(t *testing.T) {
 	t.Parallel()
 	for _, kind := range gen.RBACKinds() {
 		t.Run(kind, func(t *testing.T) {
@@ -167,7 +166,7 @@ func TestStoresAreUpstreams(t *testing.T) {
 				})
 				namespace := map[bool]string{true: "t"}[ours.CreateStrategy.NamespaceScoped()]
 				ctx = request.WithNamespace(ctx, namespace)
-				random := rand.New(rand.NewPCG(1, 1)) // a fixed seed: every run sees the same objects
+				random := rand.New(rand.NewPCG(1, 1))
 				accepted := 0
 				const rounds = 1000
 				for i := range rounds {
@@ -176,7 +175,7 @@ func TestStoresAreUpstreams(t *testing.T) {
 						old = gen.RandomRBAC(random, kind)
 					}
 					obj := gen.RandomRBACUpdate(random, kind, old)
-					want, got := theirs.play(t, ctx, obj, old), ours.play(t, ctx, obj, old)
+					want, got := theirs.handle(t, ctx, obj, old), ours.handle(t, ctx, obj, old)
 					if diff := cmp.Diff(want, got); diff != "" {
 						t.Fatalf("object %d, %+v, in place of %+v (-upstream +ours):\n%s", i, obj, old, diff)
 					}
@@ -185,28 +184,28 @@ func TestStoresAreUpstreams(t *testing.T) {
 					}
 				}
 				if accepted < rounds/10 || accepted > rounds*9/10 {
-					t.Errorf("%d of %d were accepted: the comparison shows little", accepted, rounds)
+					t.Errorf("%d of %d objects were accepted, want a mix of accepted and rejected", accepted, rounds)
 				}
 			})
 		})
 	}
 }
 
-func TestPoliciesAreUpstreams(t *testing.T) {
+func TestPoliciesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	ours := ours(t)
 	for kind, theirs := range upstream(t) {
 		got, want := ours[kind].UpdateStrategy, theirs.UpdateStrategy
-		if is, should := got.AllowCreateOnUpdate(t.Context()), want.AllowCreateOnUpdate(t.Context()); is != should {
-			t.Errorf("%s: an update creates: %t, upstream %t", kind, is, should)
+		if gotValue, wantValue := got.AllowCreateOnUpdate(t.Context()), want.AllowCreateOnUpdate(t.Context()); gotValue != wantValue {
+			t.Errorf("%s: AllowCreateOnUpdate = %t, upstream %t", kind, gotValue, wantValue)
 		}
-		if is, should := got.AllowUnconditionalUpdate(t.Context()), want.AllowUnconditionalUpdate(t.Context()); is != should {
-			t.Errorf("%s: an update needs no version: %t, upstream %t", kind, is, should)
+		if gotValue, wantValue := got.AllowUnconditionalUpdate(t.Context()), want.AllowUnconditionalUpdate(t.Context()); gotValue != wantValue {
+			t.Errorf("%s: AllowUnconditionalUpdate = %t, upstream %t", kind, gotValue, wantValue)
 		}
 	}
 }
 
-// messages keeps what is logged.
+// messages is a logr.LogSink that records messages.
 type messages struct{ texts []string }
 
 func (m *messages) Init(logr.RuntimeInfo)                {}

@@ -13,26 +13,23 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about a Role. Nothing is set by the server; PUT creates one that isn't there, and needs no
-// resourceVersion.
-//
-// Rule: pkg/registry/rbac/role/strategy.go of k8s.io/kubernetes.
+// Strategy implements create and update for Roles. It matches pkg/registry/rbac/role in k8s.io/kubernetes.
 type Strategy struct {
 	strategy.Base[*rbacv1.Role]
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for Roles.
 func NewStrategy() Strategy { return Strategy{} }
 
-// AllowCreateOnUpdate is true.
+// AllowCreateOnUpdate returns true, so a PUT creates a missing object.
 func (Strategy) AllowCreateOnUpdate(context.Context) bool { return true }
 
-// Validate returns what is wrong with a Role that is to be created.
+// Validate validates a new Role.
 func (Strategy) Validate(_ context.Context, role *rbacv1.Role) field.ErrorList {
 	return rbac.ValidateRole(role)
 }
 
-// ValidateUpdate returns what is wrong with role as the replacement of old.
+// ValidateUpdate validates an update of a Role.
 func (Strategy) ValidateUpdate(_ context.Context, role, old *rbacv1.Role) field.ErrorList {
 	return rbac.ValidateRoleUpdate(role, old)
 }

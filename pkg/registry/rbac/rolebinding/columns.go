@@ -13,19 +13,18 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// Columns shows RoleBindings in a table, as printRoleBinding in pkg/printers/internalversion/printers.go of k8s.io/kubernetes
-// does.
+// Columns prints RoleBindings with kube-apiserver's columns.
 type Columns struct {
 	clock clock.PassiveClock
 }
 
 var _ table.Columns[*rbacv1.RoleBinding] = Columns{}
 
-// NewColumns returns the columns; now tells the age of an object.
+// NewColumns returns columns that compute ages from the given clock.
 func NewColumns(now clock.PassiveClock) Columns { return Columns{clock: now} }
 
-// Definitions returns the columns. kubectl shows the subjects with "-o wide". Upstream describes the role
-// with the text of an old version.
+// Definitions implements table.Columns. Subjects appear only in wide output. As upstream, the description of Role
+// comes from v1beta1.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	return []metav1.TableColumnDefinition{
@@ -38,7 +37,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 	}
 }
 
-// Cells returns the row of one RoleBinding.
+// Cells implements table.Columns.
 func (c Columns) Cells(binding *rbacv1.RoleBinding) []any {
 	users, groups, serviceAccounts := rbac.SubjectNames(binding.Subjects)
 	role := binding.RoleRef.Kind + "/" + binding.RoleRef.Name

@@ -14,32 +14,30 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about a RoleBinding. Nothing is set by the server; PUT creates one that isn't there, and needs no
-// resourceVersion.
-//
-// Rule: pkg/registry/rbac/rolebinding/strategy.go of k8s.io/kubernetes.
+// Strategy implements create and update for RoleBindings. It matches pkg/registry/rbac/rolebinding in
+// k8s.io/kubernetes.
 type Strategy struct {
 	strategy.Base[*rbacv1.RoleBinding]
 }
 
-// NewStrategy returns the strategy, which depends on nothing.
+// NewStrategy returns the strategy for RoleBindings.
 func NewStrategy() Strategy { return Strategy{} }
 
-// AllowCreateOnUpdate is true.
+// AllowCreateOnUpdate returns true, so a PUT creates a missing object.
 func (Strategy) AllowCreateOnUpdate(context.Context) bool { return true }
 
-// Validate returns what is wrong with a RoleBinding that is to be created.
+// Validate validates a new RoleBinding.
 func (Strategy) Validate(_ context.Context, binding *rbacv1.RoleBinding) field.ErrorList {
 	return rbac.ValidateRoleBinding(binding)
 }
 
-// ValidateUpdate returns what is wrong with binding as the replacement of old.
+// ValidateUpdate validates an update of a RoleBinding.
 func (Strategy) ValidateUpdate(_ context.Context, binding, old *rbacv1.RoleBinding) field.ErrorList {
 	return rbac.ValidateRoleBindingUpdate(binding, old)
 }
 
-// DeclarativeValidationConfig lets the declared rules say no more than that roleRef has changed where the hand-written ones
-// find mistakes in it as well. Otherwise that would be logged as a defect.
+// DeclarativeValidationConfig allows declarative validation to stop at "roleRef is immutable" while hand-written
+// validation also reports errors inside roleRef. Otherwise k8s.io/apiserver would log a mismatch.
 func (Strategy) DeclarativeValidationConfig() rest.DeclarativeValidationConfig {
 	return rest.DeclarativeValidationConfig{ShortCircuitMismatch: true}
 }

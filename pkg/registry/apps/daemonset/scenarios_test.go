@@ -14,22 +14,22 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 )
 
-// The stories of this file are what people reported about servers of this kind, each played on our strategies and on
-// upstream's. What the handlers around them do (status codes of a body that can't be decoded, preconditions) is tested
-// over HTTP.
+// The scenarios in this file come from reported Kubernetes API server issues. Each runs against Pinnace's strategies
+// and upstream's. Handler behavior, such as preconditions and the status code for an undecodable body, is tested over
+// HTTP.
 
-// step is one request of a story. Exactly one of the first four fields is set.
+// step is one request of a scenario. Exactly one of the first four fields is set.
 type step struct {
-	post, merge, strategic string // JSON; merge and strategic are patches of what is stored
+	post, merge, strategic string // JSON; merge and strategic patch the stored object
 	statusMerge            string // a merge patch through /status
 
 	errs     []string // messages of a 422, in order
-	decode   string   // why the body can't be decoded
+	decode   string   // the expected decoding error
 	warnings []string
-	want     map[string]string // JSON path -> JSON afterwards; "" where there is nothing
+	want     map[string]string // expected JSON by path; "" means absent
 }
 
-// base is the DaemonSet of most stories; a post is merged into it.
+// base is the DaemonSet that each post is merged into.
 const base = `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"d","namespace":"t","resourceVersion":"1"},"spec":{` +
 	`"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}}}}`
 
@@ -40,17 +40,17 @@ const (
 	ports                  = "spec.template.spec.containers[0].ports"
 )
 
-func stories() map[string][]step {
-	stories := map[string][]step{}
-	for _, some := range []map[string][]step{strategyStories(), generationStories(), statusStories(), selectorStories(), templateStories()} {
-		for name, story := range some {
-			stories[name] = story
+func scenarios() map[string][]step {
+	scenarios := map[string][]step{}
+	for _, some := range []map[string][]step{strategyScenarios(), generationScenarios(), statusScenarios(), selectorScenarios(), templateScenarios()} {
+		for name, scenario := range some {
+			scenarios[name] = scenario
 		}
 	}
-	return stories
+	return scenarios
 }
 
-func strategyStories() map[string][]step {
+func strategyScenarios() map[string][]step {
 	spec := func(rolling string) string { return `{"spec":{"updateStrategy":{"rollingUpdate":` + rolling + `}}}` }
 	const defaulted = `{"rollingUpdate":{"maxSurge":0,"maxUnavailable":1},"type":"RollingUpdate"}`
 	return map[string][]step{
@@ -61,7 +61,7 @@ func strategyStories() map[string][]step {
 				want:      map[string]string{strategyPath: `{"rollingUpdate":{"maxSurge":0,"maxUnavailable":0},"type":"OnDelete"}`},
 			},
 		},
-		"deleting rollingUpdate by null leaves nothing": {
+		"deleting rollingUpdate with null removes it": {
 			{post: spec(`{"maxUnavailable":3}`)},
 			{
 				strategic: `{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}`,
@@ -72,11 +72,11 @@ func strategyStories() map[string][]step {
 			post: `{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":{}}}}`,
 			want: map[string]string{strategyPath: `{"rollingUpdate":{"maxSurge":0,"maxUnavailable":0},"type":"OnDelete"}`},
 		}},
-		"OnDelete without it": {{
+		"OnDelete without rollingUpdate": {{
 			post: `{"spec":{"updateStrategy":{"type":"OnDelete"}}}`,
 			want: map[string]string{strategyPath: `{"type":"OnDelete"}`},
 		}},
-		"OnDelete hides values that RollingUpdate refuses": {
+		"OnDelete accepts values that RollingUpdate rejects": {
 			{
 				post: `{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":{"maxUnavailable":"150%","maxSurge":-4}}}}`,
 				want: map[string]string{strategyPath: `{"rollingUpdate":{"maxSurge":-4,"maxUnavailable":"150%"},"type":"OnDelete"}`},
@@ -95,17 +95,17 @@ func strategyStories() map[string][]step {
 			post: spec(`{"maxSurge":"0%","maxUnavailable":"0%"}`),
 			errs: []string{`spec.updateStrategy.rollingUpdate.maxUnavailable: Required value: cannot be 0 when maxSurge is 0`},
 		}},
-		"a surge and the default of maxUnavailable": {{
+		"maxSurge with the default maxUnavailable": {{
 			post: spec(`{"maxSurge":1}`),
 			errs: []string{`spec.updateStrategy.rollingUpdate.maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero`},
 		}},
-		"both beyond zero": {{
+		"both non-zero": {{
 			post: spec(`{"maxSurge":1,"maxUnavailable":1}`),
 			errs: []string{`spec.updateStrategy.rollingUpdate.maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero`},
 		}},
-		"a surge in percent instead": {{post: spec(`{"maxSurge":"10%","maxUnavailable":0}`)}},
-		"no surge in percent":        {{post: spec(`{"maxSurge":"0%","maxUnavailable":1}`)}},
-		"a surge patched into defaults, then alone, then with the default back": {
+		"maxSurge as a percentage": {{post: spec(`{"maxSurge":"10%","maxUnavailable":0}`)}},
+		"maxSurge of zero percent": {{post: spec(`{"maxSurge":"0%","maxUnavailable":1}`)}},
+		"patching maxSurge requires maxUnavailable 0": {
 			{post: `{}`, want: map[string]string{strategyPath: defaulted}},
 			{
 				strategic: spec(`{"maxSurge":"25%"}`),
@@ -124,7 +124,7 @@ func strategyStories() map[string][]step {
 	}
 }
 
-func generationStories() map[string][]step {
+func generationScenarios() map[string][]step {
 	annotation := func(value string) string {
 		return `{"metadata":{"annotations":{"deprecated.daemonset.template.generation":` + value + `}}}`
 	}
@@ -135,7 +135,7 @@ func generationStories() map[string][]step {
 		return `{"spec":{"template":{"spec":{"containers":[{"name":"c","image":"` + image + `"}]}}}}`
 	}
 	return map[string][]step{
-		"the annotation is an internal field": {
+		"the server manages the template generation annotation": {
 			{post: `{"metadata":{"generation":55,"annotations":{"deprecated.daemonset.template.generation":"9"}}}`, want: both(`1`, `9`)},
 			{merge: `{"metadata":{"annotations":null}}`, want: both(`1`, `9`)},
 			{merge: annotation(`"100"`), want: both(`1`, `9`)},
@@ -145,11 +145,11 @@ func generationStories() map[string][]step {
 			{merge: annotation(`"zz"`), decode: `strconv.ParseInt: parsing "zz": invalid syntax`},
 			{merge: `{"metadata":{"annotations":{"a":"b"}}}`, want: both(`3`, `10`)},
 		},
-		"a word is no template generation":    {{post: annotation(`"abc"`), decode: `strconv.ParseInt: parsing "abc": invalid syntax`}},
-		"below 1 it becomes 1":                {{post: annotation(`"-5"`), want: both(`1`, `1`)}},
-		"0 becomes 1":                         {{post: annotation(`"0"`), want: both(`1`, `1`)}},
-		"the number is put in canonical form": {{post: annotation(`"+007"`), want: both(`1`, `7`)}},
-		"after the largest there is no other one": {
+		"non-numeric template generation":        {{post: annotation(`"abc"`), decode: `strconv.ParseInt: parsing "abc": invalid syntax`}},
+		"negative template generation becomes 1": {{post: annotation(`"-5"`), want: both(`1`, `1`)}},
+		"template generation 0 becomes 1":        {{post: annotation(`"0"`), want: both(`1`, `1`)}},
+		"the number is put in canonical form":    {{post: annotation(`"+007"`), want: both(`1`, `7`)}},
+		"template generation overflow": {
 			{post: annotation(`"9223372036854775807"`), want: both(`1`, `9223372036854775807`)},
 			{strategic: image("img:2"), errs: []string{
 				`spec.templateGeneration: Invalid value: -9223372036854775808: must not be decremented`,
@@ -157,7 +157,7 @@ func generationStories() map[string][]step {
 			}},
 			{merge: `{"spec":{"minReadySeconds":5}}`, want: both(`2`, `9223372036854775807`)},
 		},
-		"a restart is a change of the template": {
+		"a rollout restart changes the template": {
 			{post: `{}`, want: both(`1`, `1`)},
 			{
 				strategic: `{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"2026-01-17T00:00:00Z"}}}}}`,
@@ -165,14 +165,14 @@ func generationStories() map[string][]step {
 			},
 			{strategic: `{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"2026-01-17T00:00:00Z"}}}`, want: both(`2`, `2`)},
 		},
-		"a template that only looks different is the same": {
+		"empty and absent template fields are equal": {
 			{post: `{}`},
 			{merge: `{"spec":{"template":{"metadata":{"annotations":{}},"spec":{"volumes":[],"nodeSelector":{}}}}}`, want: both(`1`, `1`)},
 		},
 	}
 }
 
-func statusStories() map[string][]step {
+func statusScenarios() map[string][]step {
 	const zeros = `{"currentNumberScheduled":0,"desiredNumberScheduled":0,"numberMisscheduled":0,"numberReady":0}`
 	return map[string][]step{
 		"status is written through /status only": {
@@ -201,7 +201,7 @@ func statusStories() map[string][]step {
 			{post: `{}`},
 			{statusMerge: `{"status":null}`, want: map[string]string{"status": zeros}},
 		},
-		"/status doesn't warn of the template": {
+		"/status returns no template warnings": {
 			{
 				post:     `{"spec":{"template":{"spec":{"nodeSelector":{"beta.kubernetes.io/os":"linux"}}}}}`,
 				warnings: []string{`spec.template.spec.nodeSelector[beta.kubernetes.io/os]: deprecated since v1.14; use "kubernetes.io/os" instead`},
@@ -216,7 +216,7 @@ func statusStories() map[string][]step {
 	}
 }
 
-func selectorStories() map[string][]step {
+func selectorScenarios() map[string][]step {
 	const (
 		notMatching = "spec.template.metadata.labels: Invalid value: {\"app\":\"x\"}: `selector` does not match template `labels`"
 		noLabels    = "spec.template.metadata.labels: Invalid value: null: `selector` does not match template `labels`"
@@ -227,13 +227,13 @@ func selectorStories() map[string][]step {
 		return `{"spec":{"selector":{"matchLabels":null,"matchExpressions":[{"key":"app","operator":"In","values":` + values + `}]}}}`
 	}
 	return map[string][]step{
-		"no selector":                     {{post: `{"spec":{"selector":null}}`, errs: []string{notMatching}}},
-		"an empty selector":               {{post: `{"spec":{"selector":{"matchLabels":null}}}`, errs: []string{`spec.selector: Invalid value: {}: empty selector is invalid for daemonset`}}},
-		"labels that don't match":         {{post: `{"spec":{"selector":{"matchLabels":{"app":"y"}}}}`, errs: []string{notMatching}}},
-		"a template without labels":       {{post: `{"spec":{"template":{"metadata":{"labels":null}}}}`, errs: []string{noLabels}}},
-		"a value that no label can have":  {{post: `{"spec":{"selector":{"matchLabels":{"app":"-bad-"}}}}`, errs: []string{"spec.selector.matchLabels: " + badLabel}}},
-		"the same in both places":         {{post: `{"spec":{"selector":{"matchLabels":{"app":"-bad-"}},"template":{"metadata":{"labels":{"app":"-bad-"}}}}}`, errs: []string{"spec.selector.matchLabels: " + badLabel, "spec.template.labels: " + badLabel}}},
-		"the selector changes by a patch": {{post: `{}`}, {merge: `{"spec":{"selector":{"matchLabels":{"app":"y"}}}}`, errs: []string{`spec.selector: Invalid value: {"matchLabels":{"app":"y"}}: field is immutable`, notMatching}}},
+		"no selector":                                          {{post: `{"spec":{"selector":null}}`, errs: []string{notMatching}}},
+		"an empty selector":                                    {{post: `{"spec":{"selector":{"matchLabels":null}}}`, errs: []string{`spec.selector: Invalid value: {}: empty selector is invalid for daemonset`}}},
+		"labels that don't match":                              {{post: `{"spec":{"selector":{"matchLabels":{"app":"y"}}}}`, errs: []string{notMatching}}},
+		"a template without labels":                            {{post: `{"spec":{"template":{"metadata":{"labels":null}}}}`, errs: []string{noLabels}}},
+		"invalid label value in the selector":                  {{post: `{"spec":{"selector":{"matchLabels":{"app":"-bad-"}}}}`, errs: []string{"spec.selector.matchLabels: " + badLabel}}},
+		"invalid label value in the selector and the template": {{post: `{"spec":{"selector":{"matchLabels":{"app":"-bad-"}},"template":{"metadata":{"labels":{"app":"-bad-"}}}}}`, errs: []string{"spec.selector.matchLabels: " + badLabel, "spec.template.labels: " + badLabel}}},
+		"the selector changes by a patch":                      {{post: `{}`}, {merge: `{"spec":{"selector":{"matchLabels":{"app":"y"}}}}`, errs: []string{`spec.selector: Invalid value: {"matchLabels":{"app":"y"}}: field is immutable`, notMatching}}},
 		"the selector and labels change together": {{post: `{}`}, {
 			merge: `{"spec":{"selector":{"matchLabels":{"app":"y"}},"template":{"metadata":{"labels":{"app":"y"}}}}}`,
 			errs:  []string{`spec.selector: Invalid value: {"matchLabels":{"app":"y"}}: field is immutable`},
@@ -245,7 +245,7 @@ func selectorStories() map[string][]step {
 	}
 }
 
-func templateStories() map[string][]step {
+func templateScenarios() map[string][]step {
 	pod := func(spec string) string { return `{"spec":{"template":{"spec":` + spec + `}}}` }
 	memory := func(quantity string) string {
 		return pod(`{"containers":[{"name":"c","image":"img:1","resources":{"requests":` + quantity + `}}]}`)
@@ -269,11 +269,11 @@ func templateStories() map[string][]step {
 			post: pod(`{"containers":[{"name":"c","image":"img"}]}`),
 			want: map[string]string{"spec.template.spec.containers[0].imagePullPolicy": `"Always"`},
 		}},
-		"so is the latest one": {{
+		"an image with the tag latest is always pulled": {{
 			post: pod(`{"containers":[{"name":"c","image":"img:latest"}]}`),
 			want: map[string]string{"spec.template.spec.containers[0].imagePullPolicy": `"Always"`},
 		}},
-		"the two names of the service account": {
+		"serviceAccount and serviceAccountName stay in sync": {
 			{post: pod(`{"serviceAccount":"old"}`), want: map[string]string{"spec.template.spec.serviceAccountName": `"old"`, "spec.template.spec.serviceAccount": `"old"`}},
 			{merge: pod(`{"serviceAccountName":"new"}`), want: map[string]string{"spec.template.spec.serviceAccount": `"new"`, generationPath: `2`}},
 		},
@@ -284,7 +284,7 @@ func templateStories() map[string][]step {
 		"a host port and a surge": {{
 			post: `{"spec":{"updateStrategy":{"rollingUpdate":{"maxSurge":1,"maxUnavailable":0}},"template":{"spec":{"containers":[{"name":"c","image":"img:1","ports":[{"containerPort":8080,"hostPort":54323}]}]}}}}`,
 		}},
-		"a host port of its own on the host network": {{
+		"hostPort differs from containerPort with hostNetwork": {{
 			post: pod(`{"hostNetwork":true,"containers":[{"name":"c","image":"img:1","ports":[{"containerPort":8080,"hostPort":54323}]}]}`),
 			errs: []string{ports + "[0].hostPort: Invalid value: 54323: must match `containerPort` when `hostNetwork` is true"},
 		}},
@@ -297,7 +297,7 @@ func templateStories() map[string][]step {
 			warnings: []string{`spec.template.spec.containers[0].env[1]: hides previous definition of "FOO", which may be dropped when using apply`},
 			want:     map[string]string{ports: `[{"containerPort":93,"hostPort":9376,"protocol":"TCP"},{"containerPort":93,"hostPort":7693,"protocol":"TCP"}]`},
 		}},
-		"two ports of one name": {{
+		"duplicate port names": {{
 			post: pod(`{"containers":[{"name":"c","image":"img:1","ports":[{"containerPort":8383,"name":"x"},{"containerPort":8181,"name":"x"}]}]}`),
 			errs: []string{ports + `[1].name: Duplicate value: "x"`},
 		}},
@@ -309,20 +309,20 @@ func templateStories() map[string][]step {
 			strategic: pod(`{"containers":null}`),
 			errs:      []string{`spec.template.spec.containers: Required value`},
 		}},
-		"half a byte is warned of": {{
+		"warning for fractional bytes": {{
 			post: memory(`{"memory":"0.9Gi"}`), want: map[string]string{requests: `{"memory":"966367641600m"}`}, warnings: fraction("966367641600m"),
 		}},
-		"less than a byte is warned of": {{
+		"warning for less than one byte": {{
 			post: memory(`{"memory":"400m"}`), want: map[string]string{requests: `{"memory":"400m"}`}, warnings: fraction("400m"),
 		}},
-		"less than nothing is refused": {{
+		"negative quantity is rejected": {{
 			post: memory(`{"cpu":"-1"}`), errs: []string{requests + `[cpu]: Invalid value: "-1": must be greater than or equal to 0`},
 		}},
-		"annotations of one byte too many": {{
+		"annotations one byte over the limit": {{
 			post: `{"metadata":{"annotations":{"a":"` + strings.Repeat("x", 256<<10) + `"}}}`,
 			errs: []string{`metadata.annotations: Too long: may not be more than 262144 bytes`},
 		}},
-		"annotations of as many bytes as there may be, besides the template generation": {
+		"the template generation does not count toward the annotation size limit": {
 			{post: `{"metadata":{"annotations":{"a":"` + strings.Repeat("x", 256<<10-1) + `"}}}`, want: map[string]string{templateGenerationPath: `"1"`, "metadata.selfLink": ``}},
 			{merge: `{"spec":{"template":{"spec":{"hostNetwork":true}}}}`, want: map[string]string{templateGenerationPath: `"2"`, generationPath: `2`}},
 			{statusMerge: `{"status":{"numberReady":1}}`, want: map[string]string{templateGenerationPath: `"2"`, "status.numberReady": `1`}},
@@ -330,28 +330,28 @@ func templateStories() map[string][]step {
 	}
 }
 
-func TestStories(t *testing.T) {
+func TestScenarios(t *testing.T) {
 	t.Parallel()
-	for name, story := range stories() {
+	for name, scenario := range scenarios() {
 		for owner, server := range map[string]server{"ours": newOurs(t), "upstream's": newOracle()} {
 			t.Run(name+", "+owner, func(t *testing.T) {
 				t.Parallel()
 				var stored *appsv1.DaemonSet
-				for i, step := range story {
-					stored = step.play(t, fmt.Sprintf("step %d", i+1), server, stored)
+				for i, step := range scenario {
+					stored = step.handle(t, fmt.Sprintf("step %d", i+1), server, stored)
 				}
 			})
 		}
 	}
 }
 
-// play sends the request and returns what is stored afterwards.
-func (s step) play(t *testing.T, at string, server server, stored *appsv1.DaemonSet) *appsv1.DaemonSet {
+// handle sends the step's request, checks the response, and returns the stored object.
+func (s step) handle(t *testing.T, at string, server server, stored *appsv1.DaemonSet) *appsv1.DaemonSet {
 	t.Helper()
 	r := s.request(t, stored)
-	got := play(t.Context(), t, server, r)
+	got := handle(t.Context(), t, server, r)
 	if got.DecodeError != s.decode {
-		t.Fatalf("%s: decoding says %q, want %q", at, got.DecodeError, s.decode)
+		t.Fatalf("%s: decoding error = %q, want %q", at, got.DecodeError, s.decode)
 	}
 	if got.DecodeError != "" {
 		return stored
@@ -388,7 +388,7 @@ func (s step) play(t *testing.T, at string, server server, stored *appsv1.Daemon
 	return result
 }
 
-// request returns the bodies of a step: patches are applied to what is stored, as the patch handler does.
+// request builds the step's request, applying any patch to the stored object as the patch handler does.
 func (s step) request(t *testing.T, stored *appsv1.DaemonSet) request {
 	t.Helper()
 	if s.post != "" {
@@ -443,7 +443,7 @@ func merge(target, patch any) any {
 	return result
 }
 
-// lookUp returns the JSON at a path like a.b[0].c, in which ~ stands for a dot in a key; "" where there is nothing.
+// lookUp returns the JSON at a path such as a.b[0].c, or "" if it is absent. In a key, ~ stands for a dot.
 func lookUp(t *testing.T, document any, path string) string {
 	t.Helper()
 	for _, part := range strings.Split(path, ".") {

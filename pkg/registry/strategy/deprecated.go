@@ -31,3 +31,18 @@ func (r DeclaredRules) ValidateDeclaratively(
 ) field.ErrorList {
 	return DeclarativeValidation(r).ValidateDeclaratively(ctx, object, old, errs, kind, config)
 }
+
+// Question provides defaults for the strategy of a review resource.
+//
+// Deprecated: Use ReviewBase.
+type Question[T any] = ReviewBase[T]
+
+// MostErrors is the maximum number of hand-written validation errors returned to a client.
+//
+// Deprecated: Use MaxErrors.
+const MostErrors = MaxErrors
+
+// Foremost returns the first MaxErrors of errs.
+//
+// Deprecated: Use TruncateErrors. Running registry-gen again updates generated code.
+func Foremost(errs field.ErrorList) field.ErrorList { return TruncateErrors(errs) }
