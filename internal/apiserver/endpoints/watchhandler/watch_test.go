@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/routine"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestRouting(t *testing.T) {
@@ -55,9 +57,7 @@ func TestRouting(t *testing.T) {
 			r := httptest.NewRequestWithContext(t.Context(), test.method, test.url, nil)
 			r.Header.Set("Accept", test.accept)
 			info, err := resolver.NewRequestInfo(r)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			w := httptest.NewRecorder()
 			handler.ServeHTTP(w, r.WithContext(request.WithRequestInfo(r.Context(), info)))
 			if got := w.Body.String(); got != test.want {
@@ -72,19 +72,17 @@ func TestSendsInitialEvents(t *testing.T) {
 		query string
 		want  bool
 	}{
-		"an informer":                 {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true", true},
-		"an informer that relists":    {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&resourceVersion=7", true},
-		"by default":                  {"", true},
-		"from any state":              {"resourceVersion=0", true},
-		"after a list":                {"resourceVersion=7", false},
-		"from now on":                 {"sendInitialEvents=false&resourceVersionMatch=NotOlderThan", false},
-		"from now on, in another way": {"sendInitialEvents=0", false},
+		"an informer":              {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true", true},
+		"an informer that relists": {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&resourceVersion=7", true},
+		"by default":               {"", true},
+		"resourceVersion 0":        {"resourceVersion=0", true},
+		"after a list":             {"resourceVersion=7", false},
+		"explicitly off":           {"sendInitialEvents=false&resourceVersionMatch=NotOlderThan", false},
+		"explicitly off with 0":    {"sendInitialEvents=0", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			query, err := url.ParseQuery(test.query)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if got := sendsInitialEvents(query); got != test.want {
 				t.Errorf("got %v, want %v", got, test.want)
 			}

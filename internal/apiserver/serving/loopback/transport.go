@@ -15,6 +15,8 @@ import (
 
 	"k8s.io/apiserver/pkg/endpoints/request"
 	genericapiserver "k8s.io/apiserver/pkg/server"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/workerpool"
 )
 
 // Router decides which loopback requests are served in process. The zero value sends all of them over the network.
@@ -28,7 +30,7 @@ type Router struct {
 type server struct {
 	handler http.Handler
 	timeout time.Duration
-	workers workers
+	workers workerpool.Pool
 	// inFlight holds the requests that shutdown waits for.
 	inFlight interface {
 		Add(delta int) error
@@ -39,12 +41,13 @@ type server struct {
 // Attach serves requests with authorized, which must be the handler that is passed to DefaultBuildHandlerChain.
 func (r *Router) Attach(authorized http.Handler, config *genericapiserver.Config) {
 	r.server.Store(&server{
-		handler: buildChain(authorized, config), timeout: config.RequestTimeout, workers: make(workers), inFlight: config.NonLongRunningRequestWaitGroup,
+		handler: buildChain(authorized, config), timeout: config.RequestTimeout, workers: make(workerpool.Pool), inFlight: config.NonLongRunningRequestWaitGroup,
 	})
 }
 
-// Wrap returns a transport that leaves watches to network. It must be the innermost wrapper of a loopback client. It buffers
-// responses and ignores the host and TLS settings, so it does not suit out-of-tree clients.
+// Wrap returns a transport that serves requests in process and sends watches through network. It must be the innermost
+// wrapper of a loopback client. It buffers responses and ignores the host and TLS settings, so it does not suit
+// out-of-tree clients.
 func (r *Router) Wrap(network http.RoundTripper) http.RoundTripper { return transport{r, network} }
 
 type transport struct {
@@ -58,8 +61,8 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if s == nil || !t.serving.Load() || needsNetwork(r) {
 		return t.send(r)
 	}
-	// Shutdown waits for the request on whose behalf a nested one is made, and that request can only complete if the
-	// nested one is served, even after the listener has closed.
+	// Nested requests are always served, even after the listener has closed. Shutdown waits for the outer request,
+	// which cannot complete without them.
 	if _, nested := request.RequestInfoFrom(r.Context()); !nested {
 		if s.inFlight.Add(1) != nil {
 			return t.send(r) // fails, as the server no longer accepts requests
@@ -90,7 +93,8 @@ func needsNetwork(r *http.Request) bool {
 	return r.URL.Query().Has("watch")
 }
 
-// serve returns when the caller gives up or the request times out, even if the handler is blocked, for example by an audit backend.
+// serve returns when the caller cancels or the request times out, even if the handler is blocked, for example by an
+// audit backend.
 func (s *server) serve(r *http.Request) (*http.Response, error) {
 	caller := r.Context()
 	//nolint:forbidigo // the caller's user, audit event and other values must not carry over
@@ -108,7 +112,7 @@ func (s *server) serve(r *http.Request) (*http.Response, error) {
 	}
 
 	w, done := &responseBuffer{header: http.Header{}}, make(chan error, 1)
-	s.workers.start(func() { done <- s.handle(w, received) })
+	s.workers.Go(func() { done <- s.handle(w, received) })
 	select {
 	case err := <-done:
 		if err != nil {
@@ -122,7 +126,8 @@ func (s *server) serve(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// handle does what an HTTP server does around a handler. The filters have already logged a panic that reaches it.
+// handle runs the handler, closes the request body and turns a panic into an error. The filters have already logged the
+// panic.
 func (s *server) handle(w http.ResponseWriter, r *http.Request) (err error) {
 	defer r.Body.Close()
 	defer func() {
