@@ -30,7 +30,7 @@ import (
 
 const testdata = "internal/testing/parity/testdata"
 
-// Ways to serve, besides the standalone one.
+// The values of --mode for aggregated mode.
 const (
 	takeover = "takeover"
 	renamed  = "renamed"
@@ -60,9 +60,9 @@ func main() {
 	flag.DurationVar(&f.fuzz, "fuzz", 0, "send random pod templates for this duration instead of running the corpus")
 	flag.Uint64Var(&f.seed, "seed", 0, "random seed for --fuzz; 0 derives one from the clock and prints it")
 	flag.Parse()
-	// The servers in this process are told wrong things all the time.
+	// The in-process servers would log an error for each of the many invalid requests.
 	klog.SetLogger(logr.Discard())
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM) //nolint:forbidigo // the program begins here
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM) //nolint:forbidigo // main creates the root context
 	defer stop()
 	if err := run(ctx, f); err != nil {
 		fmt.Fprintln(os.Stderr, "parity:", err)
@@ -116,7 +116,7 @@ func run(ctx context.Context, f flags) (err error) {
 	return report(f, corpus, results, since)
 }
 
-// selected returns what is to be played, and how many exchanges that is.
+// selected returns the scenarios to run and their total number of exchanges.
 func selected(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
 	scenarios, err := corpus.Select(f.only)
 	if err != nil {
@@ -126,7 +126,7 @@ func selected(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
 	exchanges := 0
 	for _, s := range scenarios {
 		if f.mode == renamed && s.NeedsKubectl() {
-			continue // to kubectl "ds" is the cluster's own kind
+			continue // kubectl would resolve "ds" to the host cluster's DaemonSets
 		}
 		out = append(out, s)
 		exchanges += corpus.Count(s)
@@ -137,7 +137,7 @@ func selected(corpus *parity.Corpus, f flags) ([]*parity.Scenario, int, error) {
 	return out, exchanges, nil
 }
 
-// start says which servers to use; they start when they are needed.
+// start configures the servers of r, which start on first use.
 func start(ctx context.Context, f flags, r *parity.Run) error {
 	assets, err := kube.Assets()
 	if err != nil {
@@ -158,7 +158,7 @@ func start(ctx context.Context, f flags, r *parity.Run) error {
 		return fmt.Errorf("building pinnace: %w", err)
 	}
 	if f.mode != "" {
-		r.Ours = &servers.Behind{Assets: assets, Program: program, Renamed: f.mode == renamed, Log: log}
+		r.Ours = &servers.Aggregated{Assets: assets, Program: program, Renamed: f.mode == renamed, Log: log}
 		return nil
 	}
 	r.Ours = &servers.Pinnace{Program: program, Kubectl: filepath.Join(assets, "kubectl"), Etcd: servers.RealEtcd(assets), Log: log}
@@ -170,7 +170,7 @@ func findDifferences(ctx context.Context, f flags, r *parity.Run) error {
 	const namespace = "default"
 	c := fuzz.Config{Namespace: namespace, Seed: f.seed, Duration: f.fuzz, Log: func(format string, args ...any) { fmt.Printf(format+"\n", args...) }}
 	for servers, config := range map[parity.Servers]**rest.Config{r.Theirs: &c.Theirs, r.Ours: &c.Ours} {
-		target, err := servers.Target(ctx, parity.Need{})
+		target, err := servers.Target(ctx, parity.Requirements{})
 		if err != nil {
 			return err
 		}
@@ -212,14 +212,15 @@ func record(dir string, results []parity.Result) error {
 	return errors.Join(errs...)
 }
 
-// mostShown is how many scenarios a report shows of all, with what differs in them. One alone may be a matter of chance, and gone in the next run.
-const mostShown = 10
+// maxShown limits how many failing scenarios a full run prints. Their differences are printed because a flaky one may
+// not recur in the next run.
+const maxShown = 10
 
 func report(f flags, corpus *parity.Corpus, results []parity.Result, since time.Time) error {
 	shown := 0
 	for _, r := range results {
 		differs := r.Err != nil || len(r.Differences) > 0
-		if differs && (f.only != "" || shown < mostShown && parity.Unexplained([]parity.Result{r}) > 0) {
+		if differs && (f.only != "" || shown < maxShown && parity.Unexplained([]parity.Result{r}) > 0) {
 			fmt.Println(r.Text())
 			shown++
 		}

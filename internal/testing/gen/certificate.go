@@ -17,14 +17,14 @@ import (
 	"k8s.io/client-go/util/cert"
 )
 
-// CertificateBetween returns a certificate, in PEM, that begins and ends at these times.
-func CertificateBetween(t testing.TB, begin, end time.Time) []byte {
+// CertificateBetween returns a PEM certificate with the given validity period.
+func CertificateBetween(t testing.TB, notBefore, notAfter time.Time) []byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: begin, NotAfter: end}
+	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: notBefore, NotAfter: notAfter}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		t.Fatal(err)
@@ -32,7 +32,7 @@ func CertificateBetween(t testing.TB, begin, end time.Time) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: cert.CertificateBlockType, Bytes: der})
 }
 
-// RequestFor returns a request for a certificate with a subject, in PEM.
+// RequestFor returns a PEM PKCS #10 request with the given subject.
 func RequestFor(t testing.TB, subject pkix.Name) []byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

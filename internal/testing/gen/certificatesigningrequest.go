@@ -18,7 +18,7 @@ ujECIQDB24gIz8I8CpXfoHxicVsRwLEVORjaV9ahG0kPjY3UIw==
 -----END CERTIFICATE REQUEST-----
 `
 
-// robotCertificate answers robotRequest: a client certificate of 2020 to 2120, signed by robotAuthority.
+// robotCertificate is a client certificate for robotRequest, signed by robotAuthority and valid from 2020 to 2120.
 const robotCertificate = `-----BEGIN CERTIFICATE-----
 MIIBdDCCARmgAwIBAgIBAjAKBggqhkjOPQQDAjAUMRIwEAYDVQQDEwlyb2JvdHMg
 Q0EwIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEwMDAwMDBaMCYxETAPBgNVBAoT
@@ -31,7 +31,7 @@ OPqnq/gCIQDKObw0TOaGtNl8doI7/AmiQxU4Kn4DETPsfvYKmpsxHg==
 -----END CERTIFICATE-----
 `
 
-// robotAuthority is the self-signed CA certificate behind robotCertificate.
+// robotAuthority is the self-signed CA certificate that issued robotCertificate.
 const robotAuthority = `-----BEGIN CERTIFICATE-----
 MIIBWzCCAQGgAwIBAgIBATAKBggqhkjOPQQDAjAUMRIwEAYDVQQDEwlyb2JvdHMg
 Q0EwIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEwMDAwMDBaMBQxEjAQBgNVBAMT
@@ -44,8 +44,8 @@ bop6CtVF6A0dqgttcYcE
 -----END CERTIFICATE-----
 `
 
-// RobotRequest returns a valid spec.request: one PEM block for O=dev-team, CN=robot-17 with a P-256 key. The key is
-// known to nobody.
+// RobotRequest returns a valid spec.request: one PEM block for O=dev-team, CN=robot-17 with a P-256 key. The private
+// key is not available.
 func RobotRequest() []byte { return []byte(robotRequest) }
 
 // RobotCertificate returns a valid status.certificate for RobotRequest: one PEM block, valid from 2020 to 2120.
@@ -57,8 +57,8 @@ func RobotAuthority() []byte { return []byte(robotAuthority) }
 // CSROption changes a CertificateSigningRequest that is being built.
 type CSROption func(*certificatesv1.CertificateSigningRequest)
 
-// CSR returns a CertificateSigningRequest that is valid for creation: RobotRequest to the signer "example.com/robot" for
-// the usage "client auth", changed by the options in their order.
+// CSR returns a CertificateSigningRequest that is valid for creation, and applies the options in order. By default it
+// holds RobotRequest, the signer "example.com/robot" and the usage "client auth".
 func CSR(name string, options ...CSROption) *certificatesv1.CertificateSigningRequest {
 	csr := &certificatesv1.CertificateSigningRequest{
 		Spec: certificatesv1.CertificateSigningRequestSpec{
@@ -106,15 +106,15 @@ func WithCondition(condition certificatesv1.CertificateSigningRequestCondition) 
 	}
 }
 
-// Approved adds the condition Approved as an approver sends it: True, without times.
-func Approved() CSROption { return WithCondition(verdict(certificatesv1.CertificateApproved)) }
+// Approved adds an Approved condition with status True and no timestamps.
+func Approved() CSROption { return WithCondition(trueCondition(certificatesv1.CertificateApproved)) }
 
-// Denied adds the condition Denied as an approver sends it: True, without times.
-func Denied() CSROption { return WithCondition(verdict(certificatesv1.CertificateDenied)) }
+// Denied adds a Denied condition with status True and no timestamps.
+func Denied() CSROption { return WithCondition(trueCondition(certificatesv1.CertificateDenied)) }
 
-// Failed adds the condition Failed as a signer sends it: True, without times.
-func Failed() CSROption { return WithCondition(verdict(certificatesv1.CertificateFailed)) }
+// Failed adds a Failed condition with status True and no timestamps.
+func Failed() CSROption { return WithCondition(trueCondition(certificatesv1.CertificateFailed)) }
 
-func verdict(conditionType certificatesv1.RequestConditionType) certificatesv1.CertificateSigningRequestCondition {
+func trueCondition(conditionType certificatesv1.RequestConditionType) certificatesv1.CertificateSigningRequestCondition {
 	return certificatesv1.CertificateSigningRequestCondition{Type: conditionType, Status: corev1.ConditionTrue}
 }

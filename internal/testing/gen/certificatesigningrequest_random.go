@@ -18,8 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// RandomCSR returns a CertificateSigningRequest whose fields are mostly valid and now and then what a rule is about.
-// It may have a status, as a stored object has.
+// RandomCSR returns a CSR whose fields are usually valid and sometimes violate a validation rule. It may have a status.
 func RandomCSR(random *rand.Rand) *certificatesv1.CertificateSigningRequest {
 	csr := CSR("robot")
 	csr.UID = "1f0a2a3c"
@@ -40,7 +39,7 @@ func RandomCSR(random *rand.Rand) *certificatesv1.CertificateSigningRequest {
 	return csr
 }
 
-// RandomCSRUpdate returns a changed copy of old: few fields differ, and some of them in a way that a rule is about.
+// RandomCSRUpdate returns a copy of old with a few changes, some of which may violate a validation rule.
 func RandomCSRUpdate(random *rand.Rand, old *certificatesv1.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	csr := old.DeepCopy()
 	if oneIn(random, 3) {
@@ -193,7 +192,7 @@ func randomCertificate(random *rand.Rand) []byte {
 		[]byte("-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n"))
 }
 
-// randomTime returns one of few moments, so that equal ones meet.
+// randomTime picks from only three timestamps, so that equal ones are common.
 func randomTime(random *rand.Rand) metav1.Time {
 	return metav1.NewTime(time.Date(1999, time.April, 1+random.IntN(3), 12, 0, 0, 0, time.UTC))
 }

@@ -16,7 +16,8 @@ func RBACKinds() []string {
 	return []string{"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"}
 }
 
-// RandomRBAC returns an object of a kind from RBACKinds. Its fields are mostly valid and now and then what a rule is about.
+// RandomRBAC returns an object of one of the RBACKinds. Its fields are usually valid and sometimes violate a validation
+// rule.
 func RandomRBAC(random *rand.Rand, kind string) runtime.Object {
 	meta := metav1.ObjectMeta{Name: pick(random, "n", "n", "system:N"), UID: "1f0a2a3c", ResourceVersion: "7"}
 	if kind == "Role" || kind == "RoleBinding" {
@@ -36,8 +37,8 @@ func RandomRBAC(random *rand.Rand, kind string) runtime.Object {
 	return &rbacv1.ClusterRoleBinding{ObjectMeta: meta, Subjects: randomSubjects(random), RoleRef: randomRoleRef(random)}
 }
 
-// RandomRBACUpdate returns an object that replaces old: the same with another part, or another object altogether, as it
-// always is when old is nil.
+// RandomRBACUpdate returns a copy of old with one field replaced. Sometimes, and always if old is nil, it returns an
+// unrelated object instead.
 func RandomRBACUpdate(random *rand.Rand, kind string, old runtime.Object) runtime.Object {
 	other := RandomRBAC(random, kind)
 	if old == nil || oneIn(random, 4) {
@@ -61,7 +62,7 @@ func RandomRBACUpdate(random *rand.Rand, kind string, old runtime.Object) runtim
 	return obj
 }
 
-// words returns up to two of the words; for none, nil or an empty list.
+// words picks up to two of the given words. An empty result may be nil or non-nil.
 func words(random *rand.Rand, of ...string) []string {
 	var list []string
 	for range random.IntN(3) {

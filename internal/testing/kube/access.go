@@ -19,9 +19,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// User returns a client configuration with a certificate for a user in groups.
+// User returns a client configuration with a client certificate for the given user and groups.
 func (c *Cluster) User(name string, groups ...string) (*rest.Config, error) {
-	client, err := c.bundle.CA.IssueClient(name, groups, userLife)
+	client, err := c.bundle.CA.IssueClient(name, groups, clientCertLifetime)
 	if err != nil {
 		return nil, err
 	}
@@ -32,8 +32,8 @@ func (c *Cluster) User(name string, groups ...string) (*rest.Config, error) {
 // Kubeconfig is the path of an administrator's kubeconfig.
 func (c *Cluster) Kubeconfig() string { return c.kubeconfig }
 
-// ServiceAccountToken returns a client configuration with a token of a service account, valid for an hour, and nothing
-// else. The service account has to exist.
+// ServiceAccountToken returns a client configuration whose only credential is a one-hour token for an existing service
+// account.
 func (c *Cluster) ServiceAccountToken(ctx context.Context, namespace, name string) (*rest.Config, error) {
 	client, err := c.admin()
 	if err != nil {
@@ -41,12 +41,12 @@ func (c *Cluster) ServiceAccountToken(ctx context.Context, namespace, name strin
 	}
 	request, err := client.CoreV1().ServiceAccounts(namespace).CreateToken(ctx, name, &authenticationv1.TokenRequest{}, metav1.CreateOptions{})
 	if err != nil {
-		return nil, fmt.Errorf("asking for a token of service account %s/%s: %w", namespace, name, err)
+		return nil, fmt.Errorf("requesting a token for service account %s/%s: %w", namespace, name, err)
 	}
 	return &rest.Config{Host: c.host, QPS: -1, BearerToken: request.Status.Token, TLSClientConfig: rest.TLSClientConfig{CAData: c.bundle.CA.CertPEM}}, nil
 }
 
-// WriteKubeconfig writes a client configuration that User or ServiceAccountToken has returned to a file, for programs.
+// WriteKubeconfig writes a configuration from User or ServiceAccountToken to a kubeconfig file.
 func WriteKubeconfig(path string, config *rest.Config) error {
 	const name = "kube"
 	return clientcmd.WriteToFile(clientcmdapi.Config{
@@ -58,9 +58,9 @@ func WriteKubeconfig(path string, config *rest.Config) error {
 	}, path)
 }
 
-// Route makes an APIService that names this service and this very port reach a server that listens there on this machine.
-// The service becomes an ExternalName of localhost; its namespace is made if it isn't there. The server's certificate has
-// to be for <service>.<namespace>.svc.
+// Route lets an APIService that names this Service and port reach a local server on that port. It replaces the Service
+// with an ExternalName for localhost, creating the namespace if needed. The server's certificate must be valid for
+// <service>.<namespace>.svc.
 func (c *Cluster) Route(ctx context.Context, namespace, service string, port int) error {
 	client, err := c.admin()
 	if err != nil {
@@ -68,10 +68,10 @@ func (c *Cluster) Route(ctx context.Context, namespace, service string, port int
 	}
 	_, err = client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("making namespace %s: %w", namespace, err)
+		return fmt.Errorf("creating namespace %s: %w", namespace, err)
 	}
 	services := client.CoreV1().Services(namespace)
-	// One of another type, as manifests have it, holds an address that can't be taken from it.
+	// Recreate the Service rather than update it, because one from a manifest has an immutable cluster IP.
 	if err := services.Delete(ctx, service, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("replacing service %s/%s: %w", namespace, service, err)
 	}
@@ -79,7 +79,7 @@ func (c *Cluster) Route(ctx context.Context, namespace, service string, port int
 		Type: corev1.ServiceTypeExternalName, ExternalName: "localhost", Ports: []corev1.ServicePort{{Port: int32(port)}}, //nolint:gosec // ports are small
 	}}, metav1.CreateOptions{})
 	if err != nil {
-		return fmt.Errorf("making service %s/%s: %w", namespace, service, err)
+		return fmt.Errorf("creating service %s/%s: %w", namespace, service, err)
 	}
 	return nil
 }
@@ -92,8 +92,9 @@ func (c *Cluster) admin() (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(config)
 }
 
-// FrontProxyCA is whom extension servers trust to sign for kube-apiserver. A test can have it sign for somebody else.
+// FrontProxyCA returns the CA that extension API servers trust for front-proxy client certificates.
 func (c *Cluster) FrontProxyCA() pki.KeyPair { return c.proxy.ca }
 
-// FrontProxyClient is the certificate that kube-apiserver shows to extension servers. Its bearer can name any user.
+// FrontProxyClient returns the client certificate that kube-apiserver presents to extension API servers. Its holder can
+// assert any identity.
 func (c *Cluster) FrontProxyClient() pki.KeyPair { return c.proxy.client }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kube starts a real etcd, kube-apiserver and kube-controller-manager, for tests and for the comparison with them.
+// Package kube runs real etcd, kube-apiserver and kube-controller-manager processes for tests.
 package kube
 
 import (
@@ -27,13 +27,13 @@ import (
 )
 
 const (
-	assetsVariable = "KUBEBUILDER_ASSETS"
-	startTimeout   = 2 * time.Minute
-	stopTimeout    = 20 * time.Second
-	userLife       = 24 * time.Hour
+	assetsVariable     = "KUBEBUILDER_ASSETS"
+	startTimeout       = 2 * time.Minute
+	stopTimeout        = 20 * time.Second
+	clientCertLifetime = 24 * time.Hour
 )
 
-// Assets returns the directory of the binaries: the one that KUBEBUILDER_ASSETS names, else bin/kube of the module.
+// Assets returns the directory of the Kubernetes binaries: $KUBEBUILDER_ASSETS if set, or else the module's bin/kube.
 func Assets() (string, error) {
 	dir := os.Getenv(assetsVariable)
 	if dir == "" {
@@ -68,27 +68,27 @@ func moduleRoot() (string, error) {
 	}
 }
 
-// Cluster is an etcd and a kube-apiserver over it. Fields are set before Start.
+// Cluster runs etcd and kube-apiserver. Set its fields before calling Start.
 type Cluster struct {
-	// Assets is the directory of the binaries; that of Assets() when empty.
+	// Assets is the directory of the Kubernetes binaries. It defaults to Assets().
 	Assets string
 	// APIServer is the path of a kube-apiserver binary to use instead of the one in Assets.
 	APIServer string
-	// Dir holds data, certificates and logs. Empty means a temporary one, which Stop removes.
+	// Dir holds data, certificates and logs. It defaults to a temporary directory, which Stop removes.
 	Dir string
-	// Args are further flags of kube-apiserver, "--name=value". One that is set here replaces the Cluster's own of that name.
-	// They may be changed between StopServer and StartServer.
+	// Args holds additional kube-apiserver flags as "--name=value". They override default flags of the same name, and
+	// may be changed between StopServer and StartServer.
 	Args []string
 	// Env holds additional environment variables, "NAME=value", for all programs.
 	Env []string
-	// EtcdOnly leaves kube-apiserver out.
+	// EtcdOnly starts etcd without kube-apiserver.
 	EtcdOnly bool
-	// Durable has etcd sync its log to the disk, as it does in production. What a test writes need not outlive the machine, and on a
-	// busy disk syncing takes longer than all else.
+	// Durable enables fsync in etcd, as in production. It is off by default because fsync dominates test time on a busy
+	// disk.
 	Durable bool
-	// EtcdMembers is how many members etcd has, each a program of its own on this machine; 0 is one.
+	// EtcdMembers is the number of etcd processes to run. It defaults to 1.
 	EtcdMembers int
-	// EtcdServers is the EtcdEndpoint of another Cluster, whose etcd this one shares. Etcd returns no client then.
+	// EtcdServers, if set, is the EtcdEndpoint of another Cluster whose etcd to share. Etcd then returns nil.
 	EtcdServers string
 
 	temporary  bool
@@ -106,10 +106,10 @@ type Cluster struct {
 	processes  []*process
 }
 
-// member is one of etcd, with its URLs for clients and for the other members.
+// member is an etcd member's name, client URL and peer URL.
 type member struct{ name, client, peer string }
 
-// process is a running program. done is closed when it has ended.
+// process is a child process. done is closed when it exits.
 type process struct {
 	name string
 	cmd  *exec.Cmd
@@ -150,7 +150,7 @@ func (c *Cluster) Start(ctx context.Context) (err error) {
 	return c.StartServer(ctx)
 }
 
-// provideEtcd starts one unless there is one to share.
+// provideEtcd starts etcd unless EtcdServers is set.
 func (c *Cluster) provideEtcd(ctx context.Context) error {
 	if c.EtcdServers != "" {
 		c.endpoint = c.EtcdServers
@@ -162,7 +162,7 @@ func (c *Cluster) provideEtcd(ctx context.Context) error {
 	return c.StartEtcd(ctx)
 }
 
-// prepareEtcd makes what etcd has for all its starts.
+// prepareEtcd allocates the ports and the client, which are reused across etcd restarts.
 func (c *Cluster) prepareEtcd() error {
 	var endpoints []string
 	for i := range max(1, c.EtcdMembers) {
@@ -178,16 +178,16 @@ func (c *Cluster) prepareEtcd() error {
 		c.members, endpoints = append(c.members, m), append(endpoints, m.client)
 	}
 	c.endpoint = strings.Join(endpoints, ",")
-	// The client is there before etcd, and would wait a second after its first attempt.
-	soon := grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: time.Second, Backoff: backoff.Config{
+	// The client is created before etcd starts, and gRPC's default backoff would delay its first retry by a second.
+	fastRetry := grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: time.Second, Backoff: backoff.Config{
 		BaseDelay: 20 * time.Millisecond, Multiplier: 1.5, MaxDelay: 200 * time.Millisecond}})
 	var err error
 	c.client, err = clientv3.New(clientv3.Config{
-		Endpoints: endpoints, Logger: zap.NewNop(), DialTimeout: startTimeout, DialOptions: []grpc.DialOption{soon}})
+		Endpoints: endpoints, Logger: zap.NewNop(), DialTimeout: startTimeout, DialOptions: []grpc.DialOption{fastRetry}})
 	return err
 }
 
-// StartEtcd starts etcd again after StopEtcd, at the same address and with its data, and returns when it answers.
+// StartEtcd restarts etcd after StopEtcd, with the same address and data, and waits until it responds.
 func (c *Cluster) StartEtcd(ctx context.Context) error {
 	if c.etcd != nil {
 		return errors.New("etcd has been started already")
@@ -211,33 +211,33 @@ func (c *Cluster) StartEtcd(ctx context.Context) error {
 	})
 }
 
-// StopEtcd ends etcd. Its address refuses connections until StartEtcd.
+// StopEtcd stops etcd. Its address refuses connections until StartEtcd.
 func (c *Cluster) StopEtcd(ctx context.Context) error {
 	if c.etcd == nil {
 		return errors.New("etcd isn't running")
 	}
 	var errs []error
 	for _, p := range c.etcd {
-		errs = append(errs, c.end(ctx, p))
+		errs = append(errs, c.stopProcess(ctx, p))
 	}
 	c.etcd = nil
 	return errors.Join(errs...)
 }
 
-// end ends one program before Stop does.
-func (c *Cluster) end(ctx context.Context, p *process) error {
+// stopProcess stops one process and removes it from the list that Stop uses.
+func (c *Cluster) stopProcess(ctx context.Context, p *process) error {
 	c.processes = slices.DeleteFunc(c.processes, func(other *process) bool { return other == p })
 	return p.stop(ctx)
 }
 
-// run starts a program that dies with this process.
+// run starts a child process. On Linux, the child is killed when this process exits.
 func (c *Cluster) run(name string, args ...string) (*process, error) {
 	program := filepath.Join(c.Assets, name)
 	if name == "kube-apiserver" && c.APIServer != "" {
 		program = c.APIServer
 	}
 	p := &process{name: name, cmd: exec.Command(program, args...), log: filepath.Join(c.Dir, name+".log"), done: make(chan struct{})} //nolint:gosec,noctx // Stop ends it
-	// A program that is started again goes on with its log.
+	// A restarted program appends to its existing log.
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
@@ -251,19 +251,19 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 	c.processes = append(c.processes, p)
 	go func() {
 		defer close(p.done)
-		// How it ended is in its log, and seen by whoever waits for it.
+		// await reports an early exit, along with the end of the log.
 		_ = p.cmd.Wait()
 	}()
 	return p, nil
 }
 
-// await asks until there is no error.
-func (p *process) await(ctx context.Context, ask func(context.Context) error) error {
+// await retries check until it succeeds, the process exits or startTimeout passes.
+func (p *process) await(ctx context.Context, check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("not ready within %s", startTimeout))
 	defer cancel()
 	for {
 		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
-		err := ask(attempt)
+		err := check(attempt)
 		cancel()
 		if err == nil {
 			return nil
@@ -278,7 +278,7 @@ func (p *process) await(ctx context.Context, ask func(context.Context) error) er
 	}
 }
 
-// tail is the end of the log.
+// tail returns the last lines of the process's log.
 func (p *process) tail() string {
 	data, err := os.ReadFile(p.log)
 	if err != nil {
@@ -288,10 +288,10 @@ func (p *process) tail() string {
 	return string(bytes.Join(lines[max(0, len(lines)-10):], []byte("\n")))
 }
 
-// Etcd is a client of etcd, which Stop closes.
+// Etcd returns an etcd client, which Stop closes.
 func (c *Cluster) Etcd() *clientv3.Client { return c.client }
 
-// Processes are the ids of the programs that run.
+// Processes returns the PIDs of the running processes.
 func (c *Cluster) Processes() []int {
 	var ids []int
 	for _, p := range c.processes {
@@ -300,13 +300,13 @@ func (c *Cluster) Processes() []int {
 	return ids
 }
 
-// EtcdEndpoint is the URL of etcd, or those of its members, joined by commas.
+// EtcdEndpoint returns the comma-separated client URLs of the etcd members.
 func (c *Cluster) EtcdEndpoint() string { return c.endpoint }
 
-// Kubectl is the path of the program.
+// Kubectl returns the path of kubectl.
 func (c *Cluster) Kubectl() string { return filepath.Join(c.Assets, "kubectl") }
 
-// Stop ends the programs, the last one first, and removes a temporary directory.
+// Stop stops the processes in reverse order of startup, and removes Dir if it is temporary.
 func (c *Cluster) Stop(ctx context.Context) error {
 	var errs []error
 	if c.client != nil {
@@ -329,7 +329,7 @@ func (c *Cluster) Stop(ctx context.Context) error {
 }
 
 func (p *process) stop(ctx context.Context) error {
-	// One that has ended can't be told to.
+	// Signal fails only if the process has already exited.
 	_ = p.cmd.Process.Signal(syscall.SIGTERM)
 	select {
 	case <-p.done:
@@ -344,7 +344,7 @@ func (p *process) stop(ctx context.Context) error {
 	return nil
 }
 
-// freePort finds a port that nobody uses, and keeps others from it until Stop.
+// freePort reserves an unused port until Stop.
 func (c *Cluster) freePort() (string, error) {
 	port, err := HoldPort()
 	if err != nil {

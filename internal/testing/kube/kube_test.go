@@ -13,18 +13,20 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// binaries skips a test where there are none.
-func binaries(t *testing.T) {
+// skipWithoutBinaries skips the test if the Kubernetes binaries are not installed.
+func skipWithoutBinaries(t *testing.T) {
 	t.Helper()
 	if _, err := Assets(); err != nil {
 		t.Skip(err)
 	}
 }
 
-// emptyTemporary sends temporary directories to one of the test, and checks in the end that nothing is left in it.
-func emptyTemporary(t *testing.T) {
+// checkTempCleanup points TMPDIR at a new directory and fails the test if anything is left in it.
+func checkTempCleanup(t *testing.T) {
 	t.Helper()
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
@@ -42,13 +44,11 @@ func emptyTemporary(t *testing.T) {
 func TestAssets(t *testing.T) {
 	complete, incomplete := t.TempDir(), t.TempDir()
 	for _, name := range []string{"etcd", "kube-apiserver", "kubectl"} {
-		if err := os.WriteFile(filepath.Join(complete, name), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(complete, name), nil, 0o600))
 	}
 	t.Setenv(assetsVariable, complete)
 	if dir, err := Assets(); err != nil || dir != complete {
-		t.Errorf("the directory of %s is not taken: %q, %v", assetsVariable, dir, err)
+		t.Errorf("Assets ignored %s: got %q, %v", assetsVariable, dir, err)
 	}
 	t.Setenv(assetsVariable, incomplete)
 	if _, err := Assets(); err == nil || !strings.Contains(err.Error(), `run "make kube-binaries"`) {
@@ -57,28 +57,22 @@ func TestAssets(t *testing.T) {
 }
 
 func TestCluster(t *testing.T) {
-	binaries(t)
-	emptyTemporary(t)
+	skipWithoutBinaries(t)
+	checkTempCleanup(t)
 	cluster := &Cluster{}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	processes := cluster.processes
 	for _, user := range []struct {
-		name   string
-		groups []string
-		may    bool
+		name    string
+		groups  []string
+		allowed bool
 	}{{"admin", []string{"system:masters"}, true}, {"nobody", nil, false}} {
 		config, err := cluster.User(user.name, user.groups...)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		client, err := kubernetes.NewForConfig(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		_, err = client.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{})
-		if user.may && err != nil || !user.may && !apierrors.IsForbidden(err) {
+		if user.allowed && err != nil || !user.allowed && !apierrors.IsForbidden(err) {
 			t.Errorf("%s lists namespaces: %v", user.name, err)
 		}
 	}
@@ -101,11 +95,9 @@ func TestCluster(t *testing.T) {
 }
 
 func TestEtcdOnly(t *testing.T) {
-	binaries(t)
+	skipWithoutBinaries(t)
 	cluster := &Cluster{EtcdOnly: true, Dir: t.TempDir()}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	if len(cluster.processes) != 1 {
 		t.Errorf("there are %d processes", len(cluster.processes))
 	}
@@ -113,17 +105,15 @@ func TestEtcdOnly(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := os.Stat(filepath.Join(cluster.Dir, "etcd.log")); err != nil {
-		t.Errorf("a directory of the caller's is not kept: %v", err)
+		t.Errorf("Stop removed the caller's directory: %v", err)
 	}
 }
 
 func TestSharedEtcd(t *testing.T) {
-	binaries(t)
-	emptyTemporary(t)
+	skipWithoutBinaries(t)
+	checkTempCleanup(t)
 	first := &Cluster{EtcdOnly: true, EtcdMembers: 3}
-	if err := first.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, first.Start(t.Context()))
 	defer func() {
 		if err := first.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
@@ -134,11 +124,9 @@ func TestSharedEtcd(t *testing.T) {
 		t.Errorf("etcd has the members %v: %v", members, err)
 	}
 	second := &Cluster{EtcdServers: first.EtcdEndpoint()}
-	if err := second.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, second.Start(t.Context()))
 	if len(second.processes) != 1 {
-		t.Errorf("with the etcd of another there are %d processes", len(second.processes))
+		t.Errorf("got %d processes with a shared etcd, want 1", len(second.processes))
 	}
 	stored, err := first.Etcd().Get(t.Context(), "/registry/namespaces/default")
 	if err != nil || stored.Count != 1 {
@@ -150,8 +138,8 @@ func TestSharedEtcd(t *testing.T) {
 }
 
 func TestFailedStart(t *testing.T) {
-	binaries(t)
-	emptyTemporary(t)
+	skipWithoutBinaries(t)
+	checkTempCleanup(t)
 	cluster := &Cluster{Args: []string{"--no-such-flag"}}
 	err := cluster.Start(t.Context())
 	if err == nil || !strings.Contains(err.Error(), "kube-apiserver exited: ") || !strings.Contains(err.Error(), "no-such-flag") {

@@ -9,15 +9,15 @@ import (
 	"syscall"
 )
 
-// Port is a port of 127.0.0.1 for a server to come: a socket is bound to it that never listens. The system gives such a port to
-// nobody who asks for any, not even to a client's end of a connection, and lets a server that asks for this one have it (both
-// reuse addresses, as all of Go's listeners do). So a server can go away and come back.
+// Port reserves a port on 127.0.0.1 by binding a socket that never listens. The kernel then does not assign the port as
+// an ephemeral one, but a server can still bind it explicitly, because Go listeners set SO_REUSEADDR. A server can
+// therefore restart on the same port.
 type Port struct {
 	Number int
 	socket int
 }
 
-// HoldPort finds a port that nobody uses, and keeps others from it until Close.
+// HoldPort reserves an unused port until Close.
 func HoldPort() (_ *Port, err error) {
 	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
@@ -47,5 +47,5 @@ func HoldPort() (_ *Port, err error) {
 	return p, nil
 }
 
-// Close lets go of the port. A server that listens there isn't disturbed.
+// Close releases the reservation. A server that is listening on the port is not affected.
 func (p *Port) Close() error { return os.NewSyscallError("close", syscall.Close(p.socket)) }

@@ -10,12 +10,12 @@ import (
 	"net"
 )
 
-// Port is a port that was free a moment ago: other systems have no way to keep it.
+// Port is a port that was recently free. Reserving it works only on Linux.
 type Port struct {
 	Number int
 }
 
-// HoldPort finds a port that nobody uses.
+// HoldPort returns an unused port.
 func HoldPort() (*Port, error) {
 	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {

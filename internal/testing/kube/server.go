@@ -18,23 +18,23 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// frontProxyName is the one common name that extension servers accept of kube-apiserver.
+// frontProxyName is the only client certificate common name that extension API servers accept as the front proxy.
 const frontProxyName = "front-proxy-client"
 
-// frontProxy is how kube-apiserver proves to extension servers that it's the one who names the user.
+// frontProxy holds the credentials with which kube-apiserver authenticates to extension API servers.
 type frontProxy struct {
 	ca, client                  pki.KeyPair
 	caFile, certFile, clientKey string
 }
 
-// makeFrontProxy makes a CA of its own: whoever it signs for can be anybody.
+// makeFrontProxy creates a dedicated CA, because its client certificates can assert any identity.
 func makeFrontProxy(dir string) (out frontProxy, err error) {
 	bundle, err := pki.Ensure(pki.Config{Dir: dir})
 	if err != nil {
 		return out, err
 	}
 	out.ca, out.caFile = bundle.CA, bundle.CAFile
-	if out.client, err = out.ca.IssueClient(frontProxyName, nil, userLife); err != nil {
+	if out.client, err = out.ca.IssueClient(frontProxyName, nil, clientCertLifetime); err != nil {
 		return out, err
 	}
 	out.certFile, out.clientKey = filepath.Join(dir, frontProxyName+".crt"), filepath.Join(dir, frontProxyName+".key")
@@ -44,7 +44,7 @@ func makeFrontProxy(dir string) (out frontProxy, err error) {
 	return out, os.WriteFile(out.clientKey, out.client.KeyPEM, 0o600)
 }
 
-// prepareServer makes what kube-apiserver has for all its starts.
+// prepareServer creates the credentials and port, which are reused across kube-apiserver restarts.
 func (c *Cluster) prepareServer() (err error) {
 	if c.proxy, err = makeFrontProxy(filepath.Join(c.Dir, "front-proxy")); err != nil {
 		return err
@@ -57,7 +57,7 @@ func (c *Cluster) prepareServer() (err error) {
 	return c.bundle.WriteKubeconfig(c.kubeconfig, c.host)
 }
 
-// StartServer starts kube-apiserver again after StopServer, at the same address, and returns when it's ready.
+// StartServer restarts kube-apiserver after StopServer, at the same address, and waits until it is ready.
 func (c *Cluster) StartServer(ctx context.Context) error {
 	if c.server != nil {
 		return errors.New("kube-apiserver has been started already")
@@ -73,7 +73,7 @@ func (c *Cluster) StartServer(ctx context.Context) error {
 		"--service-account-issuer=https://kubernetes.default.svc", "--service-account-key-file="+c.bundle.CAKeyFile,
 		"--service-account-signing-key-file="+c.bundle.CAKeyFile, "--service-cluster-ip-range=10.0.0.0/24",
 		"--disable-admission-plugins=ServiceAccount",
-		// Without it, a server that is told to end waits for as long as somebody watches.
+		// Without this flag, open watches delay shutdown.
 		"--shutdown-watch-termination-grace-period=1s",
 		"--proxy-client-cert-file="+c.proxy.certFile, "--proxy-client-key-file="+c.proxy.clientKey,
 		"--requestheader-client-ca-file="+c.proxy.caFile, "--requestheader-allowed-names="+frontProxyName,
@@ -87,18 +87,18 @@ func (c *Cluster) StartServer(ctx context.Context) error {
 	return c.awaitHealthy(ctx, p, c.host+"/readyz")
 }
 
-// StopServer ends kube-apiserver. etcd stays, and so does the address, which refuses connections until StartServer.
+// StopServer stops kube-apiserver but not etcd. The address refuses connections until StartServer.
 func (c *Cluster) StopServer(ctx context.Context) error {
 	if c.server == nil {
 		return errors.New("kube-apiserver isn't running")
 	}
 	p := c.server
 	c.server = nil
-	return c.end(ctx, p)
+	return c.stopProcess(ctx, p)
 }
 
-// StartControllerManager starts kube-controller-manager as an administrator and returns when it's healthy. It signs
-// certificates with the cluster's CA. args are further flags; one replaces the Cluster's own of that name. Stop ends it.
+// StartControllerManager starts kube-controller-manager as an administrator and waits until it is healthy. It signs
+// certificates with the cluster's CA and runs until Stop. args override default flags of the same name.
 func (c *Cluster) StartControllerManager(ctx context.Context, args ...string) error {
 	port, err := c.freePort()
 	if err != nil {
@@ -120,7 +120,7 @@ func (c *Cluster) StartControllerManager(ctx context.Context, args ...string) er
 	return c.awaitHealthy(ctx, p, "https://127.0.0.1:"+port+"/healthz")
 }
 
-// awaitHealthy asks for a health check as an administrator until it's passed.
+// awaitHealthy polls a health endpoint as an administrator until it returns 200.
 func (c *Cluster) awaitHealthy(ctx context.Context, p *process, url string) error {
 	config, err := c.User("admin", "system:masters")
 	if err != nil {
@@ -147,14 +147,14 @@ func (c *Cluster) awaitHealthy(ctx context.Context, p *process, url string) erro
 	})
 }
 
-// withArgs returns a program's flags: ours, but for those that are among args, and args. A list can't be overridden by
-// saying it once more: the program would join the two.
-func withArgs(args []string, ours ...string) []string {
+// withArgs appends args to defaults, and drops each default that args also sets. Repeating a list flag would merge the
+// values rather than override them.
+func withArgs(args []string, defaults ...string) []string {
 	name := func(arg string) string {
 		name, _, _ := strings.Cut(arg, "=")
 		return name
 	}
-	return append(slices.DeleteFunc(ours, func(our string) bool {
-		return slices.ContainsFunc(args, func(arg string) bool { return name(arg) == name(our) })
+	return append(slices.DeleteFunc(defaults, func(flag string) bool {
+		return slices.ContainsFunc(args, func(arg string) bool { return name(arg) == name(flag) })
 	}), args...)
 }

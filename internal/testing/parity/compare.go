@@ -12,33 +12,33 @@ import (
 	"strings"
 )
 
-// Difference is one thing in which two answers differ.
+// Difference is one mismatch between two responses.
 type Difference struct {
-	// Path is where: "code", "header", "format", "failure", "text", or a JSON pointer into the body, behind the number of the
-	// document when there are several.
+	// Path locates the mismatch: "code", "header", "format", "failure", "text", or a JSON pointer into the body. If the
+	// body has several documents, the pointer is prefixed with the document's index.
 	Path         string
 	Theirs, Ours string
-	// Explanation is the id of the one that covers it, "" when there is none.
+	// Explanation is the ID of the Explanation that covers this difference, if any.
 	Explanation string
 }
 
-// Explanation says why a difference is there, in explained.yaml and docs/development/parity.md.
+// Explanation describes a known difference. Each one is listed in explained.yaml and docs/development/parity.md.
 type Explanation struct {
 	ID string `yaml:"id"`
-	// Scenarios and Exchanges are patterns of names, in which * stands for any text; an absent one matches all.
+	// Scenarios and Exchanges are name patterns in which * matches any text. An empty pattern matches every name.
 	Scenarios string `yaml:"scenarios"`
 	Exchanges string `yaml:"exchanges"`
-	// Modes are the ways to serve in which there is the difference, as Corpus.Mode has them; none stands for all.
+	// Modes lists the values of Corpus.Mode in which the difference occurs. Empty means all modes.
 	Modes []string `yaml:"modes"`
-	// Paths are regular expressions that match the whole of a Path.
+	// Paths are regular expressions, one of which must match the whole Difference.Path.
 	Paths []string `yaml:"paths"`
-	// Theirs and Ours are regular expressions that the two sides contain; an absent one matches anything.
+	// Theirs and Ours are unanchored regular expressions for the values from kube-apiserver and Pinnace. An empty one
+	// matches anything.
 	Theirs string `yaml:"theirs"`
 	Ours   string `yaml:"ours"`
-	// Rewrite, when there is one, is a regular expression and a replacement that make the two sides equal: all that it leaves
-	// is compared.
+	// Rewrite, if set, is applied to both values, which must then be equal.
 	Rewrite *Rewrite `yaml:"rewrite"`
-	// Reason says why, and Better what a user has of it.
+	// Reason gives the cause of the difference, and Better its effect on users.
 	Reason string `yaml:"reason"`
 	Better string `yaml:"better"`
 }
@@ -58,7 +58,7 @@ func (c *Corpus) loadExplained() error {
 		if e.ID == "" || e.Reason == "" || e.Better == "" || len(e.Paths) == 0 {
 			problems = append(problems, fmt.Errorf("explained.yaml: %q needs id, paths, reason and better", e.ID))
 		}
-		// An entry that says nothing of one side would cover whatever that side came to answer.
+		// An entry that does not constrain one server's value would hide any future change of that value.
 		if e.Rewrite == nil && (e.Theirs == "" || e.Ours == "") {
 			problems = append(problems, fmt.Errorf("explained.yaml: %s needs theirs and ours, or rewrite", e.ID))
 		}
@@ -91,19 +91,19 @@ func (e Explanation) covers(scenario, exchange string, d Difference) bool {
 	return regexp.MustCompile(e.Theirs).MatchString(d.Theirs) && regexp.MustCompile(e.Ours).MatchString(d.Ours)
 }
 
-// matches tells whether a pattern, in which * stands for any text, is that of a name; an empty one is that of all.
+// matches reports whether name matches pattern, in which * matches any text. An empty pattern matches every name.
 func matches(pattern, name string) bool {
 	form := strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*")
 	return pattern == "" || regexp.MustCompile("^"+form+"$").MatchString(name)
 }
 
-// Compare returns in what ours differs from theirs, both normalized, with what explains it.
+// Compare returns the differences between two normalized exchanges, and marks those that an Explanation covers.
 func (c *Corpus) Compare(s *Scenario, theirs, ours Exchange) []Difference {
-	reference := theirs.Answer
+	reference := theirs.Response
 	if !theirs.recorded {
 		reference = reference.reduced(ours.only)
 	}
-	out := compareAnswers(reference, ours.Answer.reduced(ours.only))
+	out := compareResponses(reference, ours.Response.reduced(ours.only))
 	for i := range out {
 		for _, e := range c.Explained {
 			if (len(e.Modes) == 0 || slices.Contains(e.Modes, c.Mode)) && e.covers(s.Name, ours.Name, out[i]) {
@@ -115,8 +115,8 @@ func (c *Corpus) Compare(s *Scenario, theirs, ours Exchange) []Difference {
 	return out
 }
 
-// reduced leaves the parts of a body that count.
-func (a Answer) reduced(only []string) Answer {
+// reduced keeps only the parts of the body that the given JSON pointers select.
+func (a Response) reduced(only []string) Response {
 	if len(only) == 0 || len(a.Documents) == 0 {
 		return a
 	}
@@ -132,7 +132,7 @@ func (a Answer) reduced(only []string) Answer {
 	return a
 }
 
-func compareAnswers(theirs, ours Answer) []Difference {
+func compareResponses(theirs, ours Response) []Difference {
 	var out []Difference
 	note := func(path, theirs, ours string) {
 		if theirs != ours {
@@ -182,7 +182,7 @@ func at(list []*Value, i int) *Value {
 }
 
 func compareValues(path string, theirs, ours *Value) []Difference {
-	differ := []Difference{{Path: path, Theirs: theirs.shown(), Ours: ours.shown()}}
+	differ := []Difference{{Path: path, Theirs: theirs.summary(), Ours: ours.summary()}}
 	switch {
 	case theirs == nil || ours == nil || theirs.Kind != ours.Kind:
 		return differ
@@ -204,7 +204,7 @@ func compareValues(path string, theirs, ours *Value) []Difference {
 func compareObjects(path string, theirs, ours *Value) []Difference {
 	var out []Difference
 	if slices.Equal(theirs.keys(), ours.keys()) {
-		// One by one: a key may be there twice.
+		// Compare by position, because a key may be duplicated.
 		for i, m := range theirs.Members {
 			out = append(out, compareValues(path+"/"+escapeKey(m.Key), m.Value, ours.Members[i].Value)...)
 		}
@@ -218,7 +218,7 @@ func compareObjects(path string, theirs, ours *Value) []Difference {
 			out = append(out, compareValues(path+"/"+escapeKey(m.Key), nil, m.Value)...)
 		}
 	}
-	// Fields that one side alone has say nothing about the order of the others.
+	// Compare the order of only the fields that both objects have.
 	if a, b := theirs.keysIn(ours), ours.keysIn(theirs); !slices.Equal(a, b) {
 		out = append(out, Difference{Path: path + " (order of fields)", Theirs: strings.Join(a, " "), Ours: strings.Join(b, " ")})
 	}
@@ -233,12 +233,12 @@ func (v *Value) keys() []string {
 	return out
 }
 
-// keysIn are the keys that another object has as well, in the order of v.
+// keysIn returns the keys that v shares with other, in v's order.
 func (v *Value) keysIn(other *Value) []string {
 	return slices.DeleteFunc(v.keys(), func(key string) bool { return other.Field(key) == nil })
 }
 
-func (v *Value) shown() string {
+func (v *Value) summary() string {
 	if v == nil {
 		return "<not there>"
 	}

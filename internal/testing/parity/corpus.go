@@ -17,19 +17,19 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Corpus is what testdata holds, without the recorded answers.
+// Corpus holds the scenarios and report configuration from testdata, but not the recorded responses.
 type Corpus struct {
 	Sections  []Section
 	Scenarios []*Scenario
 	Explained []Explanation
-	// Mode is how Pinnace serves: "" alone, "takeover" or "renamed" behind a kube-apiserver.
+	// Mode is "" for standalone mode, or "takeover" or "renamed" for aggregated mode.
 	Mode string
-	// Pace is how long to wait before each request, nothing when it is 0. What depends on the clock shows with more than a second:
-	// an answer that is another one then makes the comparison fail now and then.
+	// Pace is the delay before each request. A delay of over a second exposes time-dependent responses, which would
+	// otherwise make the comparison flaky.
 	Pace time.Duration
 
 	files fs.FS
-	// fixtures is the text of the objects that scenarios begin with.
+	// fixtures is the concatenated text of corpus/fixtures/*.yaml.
 	fixtures string
 }
 
@@ -44,7 +44,7 @@ type Row struct{ ID, Title string }
 
 // Scenario is one file of the corpus.
 type Scenario struct {
-	// Name is the path below corpus/ without its ending: csr/create/pem.
+	// Name is the path under corpus/ without the file extension, such as csr/create/pem.
 	Name string `yaml:"-"`
 
 	Shows   string   `yaml:"shows"`
@@ -54,11 +54,12 @@ type Scenario struct {
 	Profile string   `yaml:"profile"`
 	Steps   []*Step  `yaml:"steps"`
 
-	// source is all text that the scenario consists of, with that of the fixtures, to tell what it has sent from what a server has made.
+	// source is the text of the scenario and the fixtures. Normalization uses it to distinguish values that the
+	// scenario sent from values that the server generated.
 	source string
 }
 
-// Step is a request, a group, or something else that happens.
+// Step is one action of a scenario, such as a request, a script or a group of steps.
 type Step struct {
 	Name     string         `yaml:"name"`
 	Do       string         `yaml:"do"`
@@ -89,7 +90,7 @@ type Step struct {
 	Steps  []*Step        `yaml:"steps"`
 }
 
-// EtcdStep is something done to the stored data, past the server.
+// EtcdStep reads or writes etcd directly, bypassing the API server.
 type EtcdStep struct {
 	Put     string `yaml:"put"`
 	Value   string `yaml:"value"`
@@ -100,7 +101,7 @@ type EtcdStep struct {
 	Compact bool   `yaml:"compact"`
 }
 
-// reports is a number or a list of them.
+// reports holds bug report numbers. In YAML it is one number or a list.
 type reports []int
 
 func (r *reports) UnmarshalYAML(node *yaml.Node) error {
@@ -113,14 +114,14 @@ func (r *reports) UnmarshalYAML(node *yaml.Node) error {
 	return node.Decode((*[]int)(r))
 }
 
-// Profiles of servers, by what scenarios call them.
+// The server profiles that a scenario can select.
 const (
 	DefaultProfile  = ""
 	UpstreamProfile = "upstream-gates"
 	CBORProfile     = "cbor"
 )
 
-// FeatureGates are the gates of a profile, as flags for kube-apiserver and for Pinnace.
+// FeatureGates returns a profile's --feature-gates values for kube-apiserver and for Pinnace.
 func FeatureGates(profile string) (theirs, ours string) {
 	const shards = "ShardedListAndWatch="
 	switch profile {
@@ -133,7 +134,7 @@ func FeatureGates(profile string) (theirs, ours string) {
 	}
 }
 
-// Load reads a corpus: corpus/, rows.yaml and explained.yaml of files. The error names every mistake.
+// Load reads corpus/, rows.yaml and explained.yaml from files. The error lists every problem found.
 func Load(files fs.FS) (*Corpus, error) {
 	c := &Corpus{files: files}
 	var problems []error
@@ -201,7 +202,7 @@ func (c *Corpus) loadRows() error {
 	return nil
 }
 
-// read decodes a file and refuses fields that out doesn't have.
+// read decodes a YAML file into out and rejects unknown fields.
 func (c *Corpus) read(file string, out any) error {
 	data, err := fs.ReadFile(c.files, file)
 	if err != nil {
@@ -245,7 +246,7 @@ func (c *Corpus) loadScenario(file string) (*Scenario, error) {
 		}
 	}
 	if len(problems) == 0 {
-		// A dry play finds unknown variables, wrong pointers, and names that are there twice.
+		// A dry run finds undefined variables, invalid JSON pointers and duplicate names.
 		if err := c.check(s); err != nil {
 			problems = append(problems, err)
 		}
@@ -263,17 +264,17 @@ func (c *Corpus) rows() map[string]bool {
 	return known
 }
 
-// request is the form of Do.
+// request matches the syntax of Step.Do: a method and a path.
 var request = regexp.MustCompile(`^(\{[a-z]+\}|[A-Z]+) [/{]`)
 
-// check finds steps that are none, or two things in one.
+// check verifies that the step has exactly one action and that its fields are consistent.
 func (s *Step) check() error {
 	var kinds []string
-	for kind, there := range map[string]bool{
+	for kind, isSet := range map[string]bool{
 		"do": s.Do != "", "events": s.Events != "", "close": s.Close != "", "pause": s.Pause != nil, "run": s.Run != "",
 		"files": !s.Files.IsZero(), "etcd": s.Etcd != nil, "steps": len(s.Steps) > 0,
 	} {
-		if there {
+		if isSet {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -289,14 +290,14 @@ func (s *Step) check() error {
 		return fmt.Errorf("only: %q must be JSON pointers without variables", s.Only)
 	case s.Watch != "" && s.Do == "":
 		return errors.New("watch needs do")
-	case s.exchanges() && s.Name == "":
+	case s.hasResponse() && s.Name == "":
 		return errors.New("name is required")
 	case kinds[0] == "steps" && s.For.IsZero() && s.ForFiles == "":
 		return errors.New("a group needs for or forFiles")
 	}
 	bodies := 0
-	for _, there := range []bool{!s.Body.IsZero(), s.Raw != nil, s.Raw64 != nil} {
-		if there {
+	for _, isSet := range []bool{!s.Body.IsZero(), s.Raw != nil, s.Raw64 != nil} {
+		if isSet {
 			bodies++
 		}
 	}
@@ -311,22 +312,22 @@ func (s *Step) check() error {
 	return nil
 }
 
-// exchanges tells whether the step has an answer.
-func (s *Step) exchanges() bool {
+// hasResponse reports whether the step produces a response to compare.
+func (s *Step) hasResponse() bool {
 	return s.Do != "" || s.Events != "" || s.Run != "" || s.Etcd != nil && (s.Etcd.Get != "" || s.Etcd.List != "")
 }
 
-// uses tells whether a step of the scenario is of a sort.
-func uses(steps []*Step, sort func(*Step) bool) bool {
-	return slices.ContainsFunc(steps, func(s *Step) bool { return sort(s) || uses(s.Steps, sort) })
+// uses reports whether any step, at any depth, satisfies match.
+func uses(steps []*Step, match func(*Step) bool) bool {
+	return slices.ContainsFunc(steps, func(s *Step) bool { return match(s) || uses(s.Steps, match) })
 }
 
-// NeedsEtcd tells whether the scenario touches the stored data.
+// NeedsEtcd reports whether the scenario accesses etcd directly.
 func (s *Scenario) NeedsEtcd() bool {
 	return uses(s.Steps, func(s *Step) bool { return s.Etcd != nil })
 }
 
-// NeedsKubectl tells whether the scenario runs kubectl.
+// NeedsKubectl reports whether the scenario runs kubectl.
 func (s *Scenario) NeedsKubectl() bool {
 	return uses(s.Steps, func(s *Step) bool { return s.Run != "" })
 }

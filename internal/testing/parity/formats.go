@@ -32,7 +32,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// encodeBody brings a body into the form of its media type.
+// encodeBody encodes a request body in the given media type.
 func encodeBody(body *Value, media string) ([]byte, error) {
 	switch {
 	case strings.HasSuffix(media, "protobuf"):
@@ -50,7 +50,7 @@ func encodeBody(body *Value, media string) ([]byte, error) {
 	}
 }
 
-// wholeNumbers makes integers of numbers that are: CBOR tells them apart, encoding/json doesn't.
+// wholeNumbers converts integral floats to integers. CBOR distinguishes the two, but encoding/json does not.
 func wholeNumbers(content map[string]any) map[string]any {
 	for key, value := range content {
 		content[key] = wholeNumber(value)
@@ -91,7 +91,7 @@ func encodeProtobuf(data []byte) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// newObject makes an object of a kind that a request or an answer can have.
+// newObject returns an empty object of a kind that can appear in a request or response.
 func newObject(kind schema.GroupVersionKind) (runtime.Object, error) {
 	if kind.Group == metav1.GroupName {
 		switch kind.Kind {
@@ -104,10 +104,10 @@ func newObject(kind schema.GroupVersionKind) (runtime.Object, error) {
 	return scheme.Scheme.New(nativeGroup(kind))
 }
 
-// protobufPrefix is what an object in protobuf begins with.
+// protobufPrefix is the magic number at the start of a protobuf-encoded Kubernetes object.
 const protobufPrefix = "k8s\x00"
 
-// decodeProtobuf reads an object in its envelope, or the events of a watch, each behind its length.
+// decodeProtobuf decodes one object or, if events is true, a stream of length-prefixed watch events.
 func decodeProtobuf(data []byte, events bool) ([]*Value, error) {
 	if !events {
 		v, err := decodeEnvelope(data)
@@ -146,7 +146,7 @@ func readProtobufEvent(reader io.Reader) (*Value, error) {
 	return &Value{Kind: Object, Members: []Member{{"type", Text(event.Type)}, {"object", object}}}, nil
 }
 
-// decodeEnvelope shows what the envelope says, and the object in it.
+// decodeEnvelope decodes a protobuf runtime.Unknown into its envelope fields and the object that it contains.
 func decodeEnvelope(data []byte) (*Value, error) {
 	content, found := bytes.CutPrefix(data, []byte(protobufPrefix))
 	if !found {
@@ -188,7 +188,7 @@ func decodeEnvelope(data []byte) (*Value, error) {
 func decodeCBOR(data []byte) ([]*Value, error) {
 	reader := cbor.NewFramer().NewFrameReader(io.NopCloser(bytes.NewReader(data)))
 	var out []*Value
-	// No frame is longer than all of them.
+	// No frame can be longer than the whole input.
 	for frame := make([]byte, len(data)); ; {
 		n, err := reader.Read(frame)
 		if errors.Is(err, io.EOF) {
@@ -222,7 +222,6 @@ func parseYAML(data []byte) ([]*Value, error) {
 	return []*Value{value}, err
 }
 
-// scriptTimeout bounds a script.
 const scriptTimeout = time.Minute
 
 // run runs a script with kubectl.
@@ -239,7 +238,7 @@ func (p *player) run(scope *scope, step *Step) error {
 	}
 	e := Exchange{Name: scope.display(step.Name), Request: strings.ReplaceAll(strings.TrimSpace(scope.display(step.Run)), "\n", "; ")}
 	if p.target != nil {
-		if e.Answer, err = p.script(scope.values["ns"].plain(), script, input); err != nil {
+		if e.Response, err = p.script(scope.values["ns"].plain(), script, input); err != nil {
 			return err
 		}
 	}
@@ -247,13 +246,13 @@ func (p *player) run(scope *scope, step *Step) error {
 	return nil
 }
 
-func (p *player) script(namespace, script, input string) (Answer, error) {
+func (p *player) script(namespace, script, input string) (Response, error) {
 	if p.target.Kubectl == "" {
-		return Answer{}, errors.New("kubectl not found")
+		return Response{}, errors.New("kubectl not found")
 	}
 	kubeconfig := filepath.Join(p.dir, ".kubeconfig")
 	if err := p.target.writeKubeconfig(kubeconfig, namespace); err != nil {
-		return Answer{}, err
+		return Response{}, err
 	}
 	ctx, cancel := context.WithTimeout(p.ctx, scriptTimeout)
 	defer cancel()
@@ -267,9 +266,9 @@ func (p *player) script(namespace, script, input string) (Answer, error) {
 	err := cmd.Run()
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
-		return Answer{}, err
+		return Response{}, err
 	}
-	out := Answer{Code: cmd.ProcessState.ExitCode(), Format: "text", Text: stdout.String()}
+	out := Response{Code: cmd.ProcessState.ExitCode(), Format: "text", Text: stdout.String()}
 	if ctx.Err() != nil {
 		out.Failure = fmt.Sprintf("the script did not end within %s", scriptTimeout)
 	}
@@ -281,7 +280,7 @@ func (p *player) script(namespace, script, input string) (Answer, error) {
 	return out, nil
 }
 
-// writeKubeconfig writes the administrator's configuration.
+// writeKubeconfig writes a kubeconfig for the administrator.
 func (t *Target) writeKubeconfig(path, namespace string) error {
 	config, err := t.config(administrator)
 	if err != nil {
@@ -296,7 +295,7 @@ users: [{name: u, user: {client-certificate-data: %s, client-key-data: %s}}]}
 	return os.WriteFile(path, []byte(content), 0o600)
 }
 
-// etcd does what a step says to the stored data.
+// etcd runs an EtcdStep.
 func (p *player) etcd(scope *scope, step *Step) error {
 	var expanded [4]string
 	for i, text := range []string{step.Etcd.Put, step.Etcd.Get, step.Etcd.List, step.Etcd.Delete} {
@@ -313,7 +312,7 @@ func (p *player) etcd(scope *scope, step *Step) error {
 	put, get, list, remove := expanded[0], expanded[1], expanded[2], expanded[3]
 	e := Exchange{Name: scope.display(step.Name), Request: strings.TrimSpace("etcd get " + get + list)}
 	if p.target == nil {
-		if step.exchanges() {
+		if step.hasResponse() {
 			p.out = append(p.out, e)
 		}
 		return nil
@@ -344,9 +343,9 @@ func (p *player) etcd(scope *scope, step *Step) error {
 		_, err := client.Delete(ctx, remove)
 		return err
 	}
-	answer, err := stored(ctx, client, get, list)
-	p.target.Renaming.answer(&answer)
-	e.Answer = answer
+	response, err := stored(ctx, client, get, list)
+	p.target.Renaming.restore(&response)
+	e.Response = response
 	p.out = append(p.out, e)
 	return err
 }
@@ -360,9 +359,9 @@ func compact(ctx context.Context, client *clientv3.Client) error {
 	return err
 }
 
-// stored shows what etcd has at a key, or the keys below one.
-func stored(ctx context.Context, client *clientv3.Client, key, prefix string) (Answer, error) {
-	out := Answer{Code: 200, Format: "text"}
+// stored returns the value of an etcd key or, if prefix is set, the keys with that prefix.
+func stored(ctx context.Context, client *clientv3.Client, key, prefix string) (Response, error) {
+	out := Response{Code: 200, Format: "text"}
 	if prefix != "" {
 		response, err := client.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly())
 		if err != nil {
@@ -384,7 +383,7 @@ func stored(ctx context.Context, client *clientv3.Client, key, prefix string) (A
 	data := response.Kvs[0].Value
 	value, err := decodeEnvelope(data)
 	if err != nil {
-		// It is no object: the bytes themselves are the answer.
+		// The value is not a protobuf object, so compare its raw bytes.
 		out.Text = string(data)
 		return out, nil
 	}
@@ -399,7 +398,7 @@ func stored(ctx context.Context, client *clientv3.Client, key, prefix string) (A
 	return out, nil
 }
 
-// objectPath is the path of an item of a list of a whole cluster.
+// objectPath returns the URL path of an item from a cluster-wide list.
 func objectPath(collection string, item *Value) string {
 	name := url.PathEscape(item.At("metadata", "name").plain())
 	if namespace := item.At("metadata", "namespace"); namespace != nil {

@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// normalization replaces what can't be the same on two servers, in all exchanges of a scenario. The names are those of
-// testdata/corpus/README.md; "etag" is done where the answer is read, and "address" there as well.
+// normalization masks values that legitimately differ between servers, in all exchanges of a scenario.
+// testdata/corpus/README.md documents each name. "etag" and part of "address" are applied when a response is read.
 type normalization struct {
 	name  string
 	apply func(n *normalizer)
@@ -27,11 +27,11 @@ type normalization struct {
 
 func normalizations() []normalization {
 	return []normalization{
-		{"age", (*normalizer).ages}, // before anything else moves the columns of a text
+		{"age", (*normalizer).ages}, // must run before other normalizations shift the columns of kubectl output
 		{"served-kinds", (*normalizer).servedKinds},
 		{"continue", (*normalizer).continueTokens},
 		{"resource-version", (*normalizer).resourceVersions},
-		{"late-bookmark", (*normalizer).lateBookmarks}, // the versions tell which is one
+		{"late-bookmark", (*normalizer).lateBookmarks}, // depends on the normalized resource versions
 		{"generated-name", (*normalizer).generatedNames},
 		{"credential-id", (*normalizer).credentialIDs},
 		{"uid", (*normalizer).uids},
@@ -45,11 +45,11 @@ func normalizations() []normalization {
 // normalizer holds the exchanges of one scenario.
 type normalizer struct {
 	exchanges []Exchange
-	// source is what the scenario itself wrote: that is compared as it is.
+	// source is the scenario's text. Values that appear in it are not masked.
 	source string
 }
 
-// Normalize changes exchanges of a scenario so that those of two servers can be compared.
+// Normalize masks server-specific values in the exchanges so that two servers can be compared.
 func (s *Scenario) Normalize(exchanges []Exchange) {
 	n := &normalizer{exchanges: exchanges, source: s.source}
 	for _, each := range normalizations() {
@@ -59,16 +59,16 @@ func (s *Scenario) Normalize(exchanges []Exchange) {
 
 func (n *normalizer) documents(visit func(*Value)) {
 	for _, e := range n.exchanges {
-		for _, document := range e.Answer.Documents {
+		for _, document := range e.Response.Documents {
 			visit(document)
 		}
 	}
 }
 
-// texts calls replace for every text of every answer: strings, headers, bodies that are text.
+// texts applies replace to the headers, JSON strings and plain-text bodies of every response.
 func (n *normalizer) texts(replace func(string) string) {
 	for i := range n.exchanges {
-		a := &n.exchanges[i].Answer
+		a := &n.exchanges[i].Response
 		for j := range a.Header {
 			a.Header[j] = replace(a.Header[j])
 		}
@@ -83,7 +83,7 @@ func (n *normalizer) texts(replace func(string) string) {
 	}
 }
 
-// objects calls visit for every object that is somewhere in v, the outer before the inner.
+// objects calls visit for every JSON object in v, parents before children.
 func (v *Value) objects(visit func(*Value)) {
 	if v.Kind == Object {
 		visit(v)
@@ -115,7 +115,7 @@ func (n *normalizer) uids() {
 
 var timeForm = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)`)
 
-// times keeps how precise they are: it belongs to the form of a field.
+// times masks timestamps but keeps their precision, which is part of a field's format.
 func (n *normalizer) times() {
 	n.texts(func(s string) string {
 		return timeForm.ReplaceAllStringFunc(s, func(t string) string {
@@ -130,8 +130,8 @@ func (n *normalizer) times() {
 	})
 }
 
-// managedFieldsOrder takes time out of the order of managedFields: whether two writes fall into one second is chance. An
-// order that is not that of sortEncodedManagedFields (k8s.io/apimachinery/pkg/util/managedfields/internal) stays.
+// managedFieldsOrder re-sorts managedFields without using timestamps, because two writes may or may not fall within the
+// same second. Entries that are not in the order of apimachinery's sortEncodedManagedFields are left unchanged.
 func (n *normalizer) managedFieldsOrder() {
 	compare := func(a, b *Value, fields ...string) int {
 		for _, field := range fields {
@@ -158,7 +158,7 @@ func (n *normalizer) managedFieldsOrder() {
 	})
 }
 
-// rulesOrder sorts what a SelfSubjectRulesReview answers: bindings are asked in the order of a map.
+// rulesOrder sorts the rules of a SelfSubjectRulesReview, which the server collects in map iteration order.
 func (n *normalizer) rulesOrder() {
 	n.documents(func(document *Value) {
 		for _, field := range []string{"resourceRules", "nonResourceRules"} {
@@ -184,7 +184,7 @@ func (n *normalizer) credentialIDs() {
 	n.texts(func(s string) string { return credentialForm.ReplaceAllString(s, "X509SHA256=<fingerprint>") })
 }
 
-// generatedNames takes the random ending from names that were made from generateName.
+// generatedNames masks the random suffix of names that were created from generateName.
 func (n *normalizer) generatedNames() {
 	known := map[string]string{}
 	count := map[string]int{}
@@ -192,19 +192,19 @@ func (n *normalizer) generatedNames() {
 		document.objects(func(v *Value) {
 			prefix, ok := v.Field("generateName").String()
 			name, _ := v.Field("name").String()
-			ending, found := strings.CutPrefix(name, prefix)
+			suffix, found := strings.CutPrefix(name, prefix)
 			if !ok || prefix == "" || known[name] != "" {
 				return
 			}
 			if !found {
-				// A long prefix is cut before the ending.
+				// The server truncates a long prefix before it appends the suffix.
 				cut := len(name) - 5
 				if cut <= 0 || !strings.HasPrefix(prefix, name[:cut]) {
 					return
 				}
-				prefix, ending = name[:cut], name[cut:]
+				prefix, suffix = name[:cut], name[cut:]
 			}
-			if len(ending) != 5 || strings.Contains(n.source, name) {
+			if len(suffix) != 5 || strings.Contains(n.source, name) {
 				return
 			}
 			count[prefix]++
@@ -218,14 +218,14 @@ func (n *normalizer) generatedNames() {
 		}
 		return s
 	})
-	n.refusedNames()
+	n.rejectedNames()
 }
 
-// refusedNames does the same where the name was refused, and so is in messages alone.
-func (n *normalizer) refusedNames() {
+// rejectedNames masks generated names that the server rejected, which appear only in error messages.
+func (n *normalizer) rejectedNames() {
 	for i := range n.exchanges {
 		prefix := n.exchanges[i].generateName
-		if prefix == "" || n.exchanges[i].Answer.Code < 400 {
+		if prefix == "" || n.exchanges[i].Response.Code < 400 {
 			continue
 		}
 		form := regexp.MustCompile(regexp.QuoteMeta(prefix[:min(len(prefix), longestPrefix)]) + `[bcdfghjklmnpqrstvwxz2456789]{5}`)
@@ -236,18 +236,18 @@ func (n *normalizer) refusedNames() {
 	}
 }
 
-// longestPrefix is how much of generateName goes into a name (k8s.io/apiserver/pkg/storage/names).
+// longestPrefix is the length to which k8s.io/apiserver/pkg/storage/names truncates generateName.
 const longestPrefix = 58
 
-// versionTexts are messages that have versions in them.
+// versionTexts matches resource versions in error messages.
 var versionTexts = regexp.MustCompile(
 	`(current: |ResourceVersion in object meta: |ResourceVersion in record \(|ResourceVersion in the precondition \(|revision=|too old resource version: \S+ \(|resourceVersion: "|resourceVersion\\*": ?\\*")\d+`)
 
-// versionOfList stands for versions that may be newer than anything in the answer: kube-apiserver writes more than the
-// scenario does, so that how far the store has come is not the same.
+// versionOfList masks a resource version that may be newer than every object in the response. kube-apiserver makes
+// writes of its own, so the current etcd revision differs between the servers.
 const versionOfList = "<rv of list>"
 
-// resourceVersions numbers the versions of objects in their order, and marks those of lists and bookmarks.
+// resourceVersions replaces each object's resource version with its rank, and masks those of lists and bookmarks.
 func (n *normalizer) resourceVersions() {
 	var versions []uint64
 	n.documents(func(document *Value) {
@@ -262,7 +262,7 @@ func (n *normalizer) resourceVersions() {
 	newest := map[string]uint64{} // by watch
 	for i, e := range n.exchanges {
 		watch := cmp.Or(e.watch, strconv.Itoa(i))
-		for _, document := range e.Answer.Documents {
+		for _, document := range e.Response.Documents {
 			before := newest[watch]
 			document.eachVersion(func(owner *Value, version uint64, list bool) {
 				text := versionOfList
@@ -287,7 +287,8 @@ func (n *normalizer) resourceVersions() {
 			return strings.TrimRight(match, "0123456789") + "<rv>"
 		})
 	})
-	// A request isn't compared, but recorded: what a scenario has from an answer would differ with every recording.
+	// Requests are recorded but not compared. Mask versions copied from a response, which would change in every
+	// recording.
 	for i := range n.exchanges {
 		n.exchanges[i].Request = versionParameter.ReplaceAllStringFunc(n.exchanges[i].Request, func(match string) string {
 			if strings.Contains(n.source, match) {
@@ -300,8 +301,8 @@ func (n *normalizer) resourceVersions() {
 
 var versionParameter = regexp.MustCompile(`resourceVersion=\d+`)
 
-// eachVersion calls visit for every object that has a version. Those of lists, of tables, and of what is in a bookmark tell
-// how far the store has come; the table of an event has the version of its object.
+// eachVersion calls visit for every object that has a resource version. list is true for lists, tables and bookmarks,
+// whose version is the current etcd revision. A table in a watch event has the version of its object instead.
 func (v *Value) eachVersion(visit func(owner *Value, version uint64, list bool)) {
 	bookmark, event := v.isBookmark(), v.Field("type") != nil
 	v.objects(func(object *Value) {
@@ -314,7 +315,7 @@ func (v *Value) eachVersion(visit func(owner *Value, version uint64, list bool))
 	})
 }
 
-// newest is the highest version of what a list or a table has in it.
+// newest returns the highest resource version among the items of a list or table.
 func (v *Value) newest() uint64 {
 	var out uint64
 	for _, item := range slices.Concat(v.Field("items").list(), v.Field("rows").list()) {
@@ -323,7 +324,7 @@ func (v *Value) newest() uint64 {
 	return out
 }
 
-// isBookmark tells whether v is an event of a watch that has no object.
+// isBookmark reports whether v is a BOOKMARK watch event.
 func (v *Value) isBookmark() bool { return v.Field("type").orEmpty() == "BOOKMARK" }
 
 func (v *Value) setField(key string, value *Value) {
@@ -334,26 +335,26 @@ func (v *Value) setField(key string, value *Value) {
 	}
 }
 
-// lateBookmarks drops the bookmarks that a server sends from time to time, and before it ends a watch, to who has asked for
-// them. One that is older than an event before it stays: a client that went on from there would see the event again.
+// lateBookmarks drops the periodic and final bookmarks of watches that requested bookmarks. A bookmark that is older
+// than a preceding event is kept, because a client that resumed from it would see that event twice.
 func (n *normalizer) lateBookmarks() {
 	for i := range n.exchanges {
 		if !n.exchanges[i].bookmarks {
 			continue
 		}
-		a := &n.exchanges[i].Answer
+		a := &n.exchanges[i].Response
 		a.Documents = slices.DeleteFunc(a.Documents, func(document *Value) bool {
 			return isLateBookmark(document) && document.bookmarked().At("metadata", "resourceVersion").orEmpty() == versionOfList
 		})
 	}
 }
 
-// isLateBookmark tells whether an event is a bookmark, and not the one that ends the initial events.
+// isLateBookmark reports whether an event is a bookmark other than the one that ends the initial events.
 func isLateBookmark(event *Value) bool {
 	return event.isBookmark() && event.bookmarked().At("metadata", "annotations", "k8s.io/initial-events-end") == nil
 }
 
-// bookmarked is the object that carries what a bookmark says.
+// bookmarked returns the object that holds a bookmark's metadata.
 func (v *Value) bookmarked() *Value {
 	object := v.Field("object")
 	if inner := object.Field("object"); inner != nil {
@@ -380,7 +381,8 @@ func (n *normalizer) continueTokens() {
 	})
 }
 
-// addresses marks those that discovery tells; the ones that a client was given are marked where the answer is read.
+// addresses masks the server addresses in discovery documents. Target.maskAddress masks the address that the client
+// dialed.
 func (n *normalizer) addresses() {
 	n.documents(func(document *Value) {
 		document.objects(func(v *Value) {
@@ -392,16 +394,16 @@ func (n *normalizer) addresses() {
 }
 
 var (
-	// ageForm is what HumanDuration of k8s.io/apimachinery/pkg/util/duration writes.
+	// ageForm matches the output of apimachinery's duration.HumanDuration.
 	ageForm   = regexp.MustCompile(`^\d+[smhdy](\d+[smhd])?$`)
 	ageColumn = regexp.MustCompile(`(^|  )AGE( +|$)`)
-	// ageCell is one of a table that has no header.
+	// ageCell matches an age in a table that has no header row.
 	ageCell = regexp.MustCompile(`(?m)^(.*?  +)\d+[smhdy](?:\d+[smhd])?(?:( ) +|$)`)
 )
 
-// ages marks what is in an AGE column: of a table, and of the text that kubectl makes of one.
+// ages masks the Age column of Table responses and of kubectl output.
 func (n *normalizer) ages() {
-	// In a watch the first event alone says what the columns are.
+	// In a watch, only the first event has column definitions.
 	at := -1
 	n.documents(func(document *Value) {
 		document.objects(func(v *Value) {
@@ -419,17 +421,17 @@ func (n *normalizer) ages() {
 	for i := range n.exchanges {
 		e := &n.exchanges[i]
 		switch {
-		case e.Answer.Format != "text":
+		case e.Response.Format != "text":
 		case strings.Contains(e.Request, "--no-headers"):
-			// Nothing says where the column is. No column before it has anything that looks like an age.
-			e.Answer.Text = ageCell.ReplaceAllString(e.Answer.Text, "$1<age>$2$2$2")
+			// Without a header, mask the first cell that looks like an age. No earlier column holds such values.
+			e.Response.Text = ageCell.ReplaceAllString(e.Response.Text, "$1<age>$2$2$2")
 		default:
-			e.Answer.Text = maskAges(e.Answer.Text)
+			e.Response.Text = maskAges(e.Response.Text)
 		}
 	}
 }
 
-// maskAges replaces the cells below each AGE, and makes that column as wide as it is when nothing in it is long.
+// maskAges masks the cells under each AGE header and gives that column a fixed width.
 func maskAges(text string) string {
 	const width = len("<age>   ")
 	lines := strings.Split(text, "\n")
@@ -440,7 +442,7 @@ func maskAges(text string) string {
 		case header != nil:
 			from, to = strings.Index(line[header[0]:], "AGE")+header[0], header[1]
 			if to == len(line) {
-				to = -1 // it is the last one
+				to = -1 // AGE is the last column
 			}
 		case line == "":
 			from = -1
@@ -474,7 +476,7 @@ func cell(cells []*Value, at int) *Value {
 	return cells[at]
 }
 
-// servedGroups are the Kubernetes groups of the served kinds, with the resources that are served in them.
+// servedGroups maps each Kubernetes API group that Pinnace serves to its served resources.
 func servedGroups() map[string][]string {
 	groups := map[string][]string{}
 	for _, group := range registry.Groups() {
@@ -488,7 +490,7 @@ func servedGroups() map[string][]string {
 	return groups
 }
 
-// servedKinds leaves out of the documents of a server what Pinnace doesn't serve.
+// servedKinds removes the kinds that Pinnace does not serve from discovery and OpenAPI documents.
 func (n *normalizer) servedKinds() {
 	served := servedGroups()
 	n.documents(func(document *Value) {
@@ -548,7 +550,7 @@ func (v *Value) keepDiscovery() {
 	}
 }
 
-// isServedPath tells whether a path of an OpenAPI document is one of a served resource.
+// isServedPath reports whether an OpenAPI path belongs to a resource that Pinnace serves.
 func isServedPath(path string) bool {
 	parts := strings.Split(strings.Trim(path, "/"), "/")
 	group := ""
@@ -559,14 +561,14 @@ func isServedPath(path string) bool {
 		return false
 	}
 	parts = slices.DeleteFunc(parts[2:], func(part string) bool { return part == "watch" })
-	// /namespaces/{namespace}/daemonsets, but /namespaces/{name}/status.
+	// Strip the namespace from /namespaces/{namespace}/daemonsets, but not from /namespaces/{name}/status.
 	if len(parts) > 2 && parts[0] == "namespaces" && parts[1] == "{namespace}" {
 		parts = parts[2:]
 	}
 	return len(parts) > 0 && slices.Contains(servedGroups()[group], parts[0])
 }
 
-// keepOpenAPI leaves the paths of served resources, and the definitions that can be reached from them.
+// keepOpenAPI keeps only the paths of served resources and the definitions that they reference.
 func (v *Value) keepOpenAPI() {
 	v.Field("paths").keepMembers(isServedPath)
 	definitions := cmp.Or(v.Field("definitions"), v.At("components", "schemas"))

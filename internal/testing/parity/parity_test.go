@@ -9,31 +9,31 @@ import (
 	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func parse(t *testing.T, text string) []*Value {
 	t.Helper()
 	values, err := ParseJSON([]byte(text))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return values
 }
 
-// TestNormalizations has a case for each normalization; a text that the scenario wrote itself stays in all of them.
+// TestNormalizations covers each normalization, and checks that values from the scenario itself are not masked.
 func TestNormalizations(t *testing.T) {
 	t.Parallel()
 	const uid, other = "6f0a1b2c-1111-2222-3333-444455556666", "6f0a1b2c-1111-2222-3333-444455557777"
 	for name, test := range map[string]struct {
 		source, in, want string
-		bookmarks        bool // were asked for
+		bookmarks        bool // the request set allowWatchBookmarks
 	}{
 		"uids are numbered by appearance": {
 			in:   `["` + uid + `","` + other + `","in a text: ` + uid + `"]`,
 			want: `["<uid 1>","<uid 2>","in a text: <uid 1>"]`,
 		},
-		"a uid of the scenario stays": {source: uid, in: `["` + uid + `"]`, want: `["` + uid + `"]`},
-		"times":                       {in: `["2026-01-02T03:04:05Z","2026-01-02T03:04:05.123456Z"]`, want: `["<time>","<time with 6 digits>"]`},
+		"a UID sent by the scenario is kept": {source: uid, in: `["` + uid + `"]`, want: `["` + uid + `"]`},
+		"times":                              {in: `["2026-01-02T03:04:05Z","2026-01-02T03:04:05.123456Z"]`, want: `["<time>","<time with 6 digits>"]`},
 		"managedFields in the order of time": {
 			in:   `{"managedFields":[{"manager":"b","operation":"Apply","time":"2026-01-02T03:04:05Z"},{"manager":"a","operation":"Apply","time":"2026-01-02T03:04:06Z"}]}`,
 			want: `{"managedFields":[{"manager":"a","operation":"Apply","time":"<time>"},{"manager":"b","operation":"Apply","time":"<time>"}]}`,
@@ -42,8 +42,8 @@ func TestNormalizations(t *testing.T) {
 			in:   `{"managedFields":[{"manager":"b","operation":"Apply","time":"2026-01-02T03:04:06Z"},{"manager":"a","operation":"Apply","time":"2026-01-02T03:04:05Z"}]}`,
 			want: `{"managedFields":[{"manager":"b","operation":"Apply","time":"<time>"},{"manager":"a","operation":"Apply","time":"<time>"}]}`,
 		},
-		"a time of the scenario stays": {source: "at 2020-01-01T00:00:00Z", in: `["2020-01-01T00:00:00Z"]`, want: `["2020-01-01T00:00:00Z"]`},
-		"versions of objects by their order": {
+		"a time sent by the scenario is kept": {source: "at 2020-01-01T00:00:00Z", in: `["2020-01-01T00:00:00Z"]`, want: `["2020-01-01T00:00:00Z"]`},
+		"object versions are ranked": {
 			in:   `[{"metadata":{"resourceVersion":"90"}},{"metadata":{"resourceVersion":"7"}},{"metadata":{"resourceVersion":"90"}}]`,
 			want: `[{"metadata":{"resourceVersion":"<rv 2>"}},{"metadata":{"resourceVersion":"<rv 1>"}},{"metadata":{"resourceVersion":"<rv 2>"}}]`,
 		},
@@ -86,17 +86,17 @@ func TestNormalizations(t *testing.T) {
 			in:   `{"serverAddressByClientCIDRs":[{"clientCIDR":"0.0.0.0/0","serverAddress":"192.0.2.2:6443"}]}`,
 			want: `{"serverAddressByClientCIDRs":[{"clientCIDR":"0.0.0.0/0","serverAddress":"<address>"}]}`,
 		},
-		"ages in a table, and not what says that there is none": {
+		"ages in a table are masked, except <unknown>": {
 			in:   `{"columnDefinitions":[{"name":"Name"},{"name":"Age"}],"rows":[{"cells":["5s","5s"]},{"cells":["a","<unknown>"]}]}`,
 			want: `{"columnDefinitions":[{"name":"Name"},{"name":"Age"}],"rows":[{"cells":["5s","<age>"]},{"cells":["a","<unknown>"]}]}`,
 		},
-		"bookmarks, but for the one that ends the initial events": {
+		"bookmarks are dropped, except the one that ends the initial events": {
 			bookmarks: true,
 			in: `{"type":"ADDED","object":{}} {"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"5"}}}` +
 				` {"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"5","annotations":{"k8s.io/initial-events-end":"true"}}}}`,
 			want: `{"type":"ADDED","object":{}} {"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"<rv of list>","annotations":{"k8s.io/initial-events-end":"true"}}}}`,
 		},
-		"a bookmark that nobody asked for": {
+		"an unrequested bookmark is kept": {
 			in:   `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"5"}}}`,
 			want: `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"<rv of list>"}}}`,
 		},
@@ -119,10 +119,10 @@ func TestNormalizations(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			exchanges := []Exchange{{bookmarks: test.bookmarks, Answer: Answer{Documents: parse(t, test.in)}}}
+			exchanges := []Exchange{{bookmarks: test.bookmarks, Response: Response{Documents: parse(t, test.in)}}}
 			(&Scenario{source: test.source}).Normalize(exchanges)
 			var got []string
-			for _, document := range exchanges[0].Answer.Documents {
+			for _, document := range exchanges[0].Response.Documents {
 				got = append(got, string(document.JSON()))
 			}
 			if diff := cmp.Diff(test.want, strings.Join(got, " ")); diff != "" {
@@ -132,19 +132,19 @@ func TestNormalizations(t *testing.T) {
 	}
 }
 
-// The steps of a scenario take the events of a watch piece by piece.
+// A scenario can consume the events of one watch over several steps.
 func TestBookmarksAreComparedWithEventsOfTheirWatch(t *testing.T) {
 	t.Parallel()
 	const end = `{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"6","annotations":{"k8s.io/initial-events-end":"true"}}}}`
 	events := func(watch, in string) Exchange {
-		return Exchange{watch: watch, Answer: Answer{Documents: parse(t, in)}}
+		return Exchange{watch: watch, Response: Response{Documents: parse(t, in)}}
 	}
 	exchanges := []Exchange{
 		events("a", `{"type":"ADDED","object":{"metadata":{"resourceVersion":"7"}}}`), events("b", end), events("a", end),
 	}
 	(&Scenario{}).Normalize(exchanges)
 	for i, want := range map[int]string{1: "<rv of list>", 2: "<rv of bookmark, older than an event before it>"} {
-		if got := exchanges[i].Answer.Documents[0].At("object", "metadata", "resourceVersion").plain(); got != want {
+		if got := exchanges[i].Response.Documents[0].At("object", "metadata", "resourceVersion").plain(); got != want {
 			t.Errorf("%s: the version is %s, want %s", exchanges[i].watch, got, want)
 		}
 	}
@@ -163,7 +163,7 @@ func TestVersionsInRequests(t *testing.T) {
 func TestAgesInTexts(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ request, in, want string }{
-		"a duration is none": {
+		"a duration column is not an age": {
 			in: "NAME   AGE   REQUESTEDDURATION   CONDITION\n" +
 				"a      5s    7200s               Pending\n",
 			want: "NAME   AGE     REQUESTEDDURATION   CONDITION\n" +
@@ -177,11 +177,11 @@ func TestAgesInTexts(t *testing.T) {
 				"a      <age>   app=x\n" +
 				"b      <age>   app=x\n",
 		},
-		"in the last column, and what is no age": {
+		"last column, with an unknown age": {
 			in:   "NAME   AGE\na      5s\nb      <unknown>\n",
 			want: "NAME   AGE\na      <age>\nb      <unknown>\n",
 		},
-		"two tables, and a text behind them": {
+		"two tables followed by text": {
 			in:   "NAME   AGE\na      5s\n\nNAME   REVISION   AGE\na      4          5s\n\ntook   5s   5s\n",
 			want: "NAME   AGE\na      <age>\n\nNAME   REVISION   AGE\na      4          <age>\n\ntook   5s   5s\n",
 		},
@@ -194,52 +194,52 @@ func TestAgesInTexts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			exchanges := []Exchange{{Request: test.request, Answer: Answer{Format: "text", Text: test.in}}}
+			exchanges := []Exchange{{Request: test.request, Response: Response{Format: "text", Text: test.in}}}
 			(&Scenario{}).Normalize(exchanges)
-			if diff := cmp.Diff(test.want, exchanges[0].Answer.Text); diff != "" {
+			if diff := cmp.Diff(test.want, exchanges[0].Response.Text); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestRefusedGeneratedNames(t *testing.T) {
+func TestRejectedGeneratedNames(t *testing.T) {
 	t.Parallel()
-	exchanges := []Exchange{{generateName: "Bad_", Answer: Answer{Code: 422, Documents: parse(t, `{"message":"\"Bad_x7k2b\" is invalid"}`)}}}
+	exchanges := []Exchange{{generateName: "Bad_", Response: Response{Code: 422, Documents: parse(t, `{"message":"\"Bad_x7k2b\" is invalid"}`)}}}
 	(&Scenario{}).Normalize(exchanges)
-	if got, want := string(exchanges[0].Answer.Documents[0].JSON()), `{"message":"\"Bad_<generated>\" is invalid"}`; got != want {
+	if got, want := string(exchanges[0].Response.Documents[0].JSON()), `{"message":"\"Bad_<generated>\" is invalid"}`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
 func TestCompare(t *testing.T) {
 	t.Parallel()
-	answer := func(body string, header ...string) Answer {
-		return Answer{Code: 200, Format: "json", Documents: parse(t, body), Header: header}
+	response := func(body string, header ...string) Response {
+		return Response{Code: 200, Format: "json", Documents: parse(t, body), Header: header}
 	}
 	for name, test := range map[string]struct {
-		theirs, ours Answer
+		theirs, ours Response
 		want         []Difference
 	}{
-		"nothing":           {answer(`{"a":1}`), answer(`{"a":1}`), nil},
-		"a value":           {answer(`{"a":{"b":1}}`), answer(`{"a":{"b":2}}`), []Difference{{Path: "/a/b", Theirs: "1", Ours: "2"}}},
-		"a form of a value": {answer(`{"a":1}`), answer(`{"a":1.0}`), []Difference{{Path: "/a", Theirs: "1", Ours: "1.0"}}},
-		"a missing field":   {answer(`{"a":1}`), answer(`{}`), []Difference{{Path: "/a", Theirs: "1", Ours: "<not there>"}}},
-		"a field too many":  {answer(`{}`), answer(`{"a/b":1}`), []Difference{{Path: "/a~1b", Theirs: "<not there>", Ours: "1"}}},
-		"the order":         {answer(`{"a":1,"b":2}`), answer(`{"b":2,"a":1}`), []Difference{{Path: " (order of fields)", Theirs: "a b", Ours: "b a"}}},
-		"the order beside another difference": {answer(`{"a":1,"b":2,"c":3}`), answer(`{"b":2,"a":1}`), []Difference{
+		"equal":           {response(`{"a":1}`), response(`{"a":1}`), nil},
+		"a value":         {response(`{"a":{"b":1}}`), response(`{"a":{"b":2}}`), []Difference{{Path: "/a/b", Theirs: "1", Ours: "2"}}},
+		"number format":   {response(`{"a":1}`), response(`{"a":1.0}`), []Difference{{Path: "/a", Theirs: "1", Ours: "1.0"}}},
+		"a missing field": {response(`{"a":1}`), response(`{}`), []Difference{{Path: "/a", Theirs: "1", Ours: "<not there>"}}},
+		"an extra field":  {response(`{}`), response(`{"a/b":1}`), []Difference{{Path: "/a~1b", Theirs: "<not there>", Ours: "1"}}},
+		"the order":       {response(`{"a":1,"b":2}`), response(`{"b":2,"a":1}`), []Difference{{Path: " (order of fields)", Theirs: "a b", Ours: "b a"}}},
+		"the order beside another difference": {response(`{"a":1,"b":2,"c":3}`), response(`{"b":2,"a":1}`), []Difference{
 			{Path: "/c", Theirs: "3", Ours: "<not there>"}, {Path: " (order of fields)", Theirs: "a b", Ours: "b a"}}},
-		"a key twice":     {answer(`{"a":1,"a":2}`), answer(`{"a":1,"a":2}`), nil},
-		"a second of two": {answer(`{"a":1,"a":2}`), answer(`{"a":1,"a":3}`), []Difference{{Path: "/a", Theirs: "2", Ours: "3"}}},
-		"an item too few": {answer(`[1,2]`), answer(`[1]`), []Difference{{Path: "/1", Theirs: "2", Ours: "<not there>"}}},
+		"duplicate keys":                   {response(`{"a":1,"a":2}`), response(`{"a":1,"a":2}`), nil},
+		"the second duplicate key differs": {response(`{"a":1,"a":2}`), response(`{"a":1,"a":3}`), []Difference{{Path: "/a", Theirs: "2", Ours: "3"}}},
+		"a missing item":                   {response(`[1,2]`), response(`[1]`), []Difference{{Path: "/1", Theirs: "2", Ours: "<not there>"}}},
 		"a header": {
-			answer(`{}`, `Warning: 299 - "x"`), answer(`{}`), []Difference{{Path: "header Warning", Theirs: `Warning: 299 - "x"`, Ours: ""}},
+			response(`{}`, `Warning: 299 - "x"`), response(`{}`), []Difference{{Path: "header Warning", Theirs: `Warning: 299 - "x"`, Ours: ""}},
 		},
-		"the code": {Answer{Code: 200}, Answer{Code: 201}, []Difference{{Path: "code", Theirs: "200", Ours: "201"}}},
+		"the code": {Response{Code: 200}, Response{Code: 201}, []Difference{{Path: "code", Theirs: "200", Ours: "201"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := (&Corpus{}).Compare(&Scenario{}, Exchange{Answer: test.theirs}, Exchange{Answer: test.ours})
+			got := (&Corpus{}).Compare(&Scenario{}, Exchange{Response: test.theirs}, Exchange{Response: test.ours})
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
@@ -316,12 +316,12 @@ func TestExplanationsCover(t *testing.T) {
 		difference         Difference
 		want               bool
 	}{
-		"all as it says":     {"a/b/c", "one/two odd", Difference{Path: "/message", Theirs: "oh yes", Ours: "no"}, true},
-		"another scenario":   {"b/a", "one odd", Difference{Path: "/message", Theirs: "yes", Ours: "no"}, false},
-		"another exchange":   {"a/b", "one even", Difference{Path: "/message", Theirs: "yes", Ours: "no"}, false},
-		"a longer path":      {"a/b", "one odd", Difference{Path: "/message/x", Theirs: "yes", Ours: "no"}, false},
-		"the other's answer": {"a/b", "one odd", Difference{Path: "/x/y", Theirs: "no", Ours: "no"}, false},
-		"our answer":         {"a/b", "one odd", Difference{Path: "/x/y", Theirs: "yes", Ours: "nono"}, false},
+		"everything matches":             {"a/b/c", "one/two odd", Difference{Path: "/message", Theirs: "oh yes", Ours: "no"}, true},
+		"another scenario":               {"b/a", "one odd", Difference{Path: "/message", Theirs: "yes", Ours: "no"}, false},
+		"another exchange":               {"a/b", "one even", Difference{Path: "/message", Theirs: "yes", Ours: "no"}, false},
+		"a longer path":                  {"a/b", "one odd", Difference{Path: "/message/x", Theirs: "yes", Ours: "no"}, false},
+		"different kube-apiserver value": {"a/b", "one odd", Difference{Path: "/x/y", Theirs: "no", Ours: "no"}, false},
+		"different Pinnace value":        {"a/b", "one odd", Difference{Path: "/x/y", Theirs: "yes", Ours: "nono"}, false},
 	} {
 		if got := e.covers(test.scenario, test.exchange, test.difference); got != test.want {
 			t.Errorf("%s: got %t", name, got)
@@ -329,17 +329,17 @@ func TestExplanationsCover(t *testing.T) {
 	}
 }
 
-func TestRewritesLeaveTheRestToBeCompared(t *testing.T) {
+func TestRewriteMustMakeValuesEqual(t *testing.T) {
 	t.Parallel()
 	e := Explanation{Paths: []string{"/message"}, Theirs: "apple", Ours: "pear", Rewrite: &Rewrite{From: "apple|pear", To: "fruit"}}
 	for name, test := range map[string]struct {
 		theirs, ours string
 		want         bool
 	}{
-		"nothing else":      {"an apple here", "an pear here", true},
-		"another beginning": {"an apple here", "a pear here", false},
-		"another end":       {"an apple here", "an pear there", false},
-		"the other way":     {"an pear here", "an apple here", false},
+		"only the rewritten text differs": {"an apple here", "an pear here", true},
+		"different prefix":                {"an apple here", "a pear here", false},
+		"different suffix":                {"an apple here", "an pear there", false},
+		"swapped values":                  {"an pear here", "an apple here", false},
 	} {
 		if got := e.covers("a", "b", Difference{Path: "/message", Theirs: test.theirs, Ours: test.ours}); got != test.want {
 			t.Errorf("%s: got %t", name, got)
@@ -347,24 +347,20 @@ func TestRewritesLeaveTheRestToBeCompared(t *testing.T) {
 	}
 }
 
-func TestRecordingsAreReadAsTheyWereWritten(t *testing.T) {
+func TestRecordingRoundTrip(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s := &Scenario{Name: "a/b"}
 	long := `{"kind":"List","items":[` + strings.Repeat(`{"name":"`+strings.Repeat("x", 40)+`"},`, 9) + `{}]}`
 	exchanges := []Exchange{
-		{Name: "one", Request: "GET /x", Answer: Answer{Code: 200, Format: "json", Header: []string{"Content-Type: application/json", "Etag: <there>"}, Documents: parse(t, long)}},
-		{Name: "a stream", Request: "GET /y", Answer: Answer{Code: 200, Format: "json", Documents: parse(t, `{"a":1} {"b":"=== "}`)}},
-		{Name: "a text", Request: "kubectl get", Answer: Answer{Code: 1, Format: "text", Text: "=== not a mark\n\n200 OK\n"}},
-		{Name: "nothing", Request: "GET /z", Answer: Answer{Code: 304, Format: "none"}},
+		{Name: "one", Request: "GET /x", Response: Response{Code: 200, Format: "json", Header: []string{"Content-Type: application/json", "Etag: <there>"}, Documents: parse(t, long)}},
+		{Name: "a stream", Request: "GET /y", Response: Response{Code: 200, Format: "json", Documents: parse(t, `{"a":1} {"b":"=== "}`)}},
+		{Name: "a text", Request: "kubectl get", Response: Response{Code: 1, Format: "text", Text: "=== not a mark\n\n200 OK\n"}},
+		{Name: "nothing", Request: "GET /z", Response: Response{Code: 304, Format: "none"}},
 	}
-	if err := Record(dir, "v1", s, exchanges); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Record(dir, "v1", s, exchanges))
 	read, err := Recorded(dir, s)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(read) != len(exchanges) {
 		t.Fatalf("%d exchanges were read", len(read))
 	}
@@ -376,26 +372,26 @@ func TestRecordingsAreReadAsTheyWereWritten(t *testing.T) {
 			t.Errorf("%s: %v", read[i].Name, diff)
 		}
 	}
-	if err := Record(dir, "v1", s, []Exchange{{Answer: Answer{Failure: "x"}}}); err == nil {
+	if err := Record(dir, "v1", s, []Exchange{{Response: Response{Failure: "x"}}}); err == nil {
 		t.Error("a failure was recorded")
 	}
 }
 
-func TestMistakesInScenariosAreNamed(t *testing.T) {
+func TestLoadReportsScenarioErrors(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ scenario, want string }{
-		"no rows":             {"shows: x\nsteps: [{name: a, do: GET /x}]", "shows, rows and steps are required"},
-		"an unknown row":      {"shows: x\nrows: [b]\nsteps: [{name: a, do: GET /x}]", `rows.yaml has no row "b"`},
-		"an unknown profile":  {"shows: x\nrows: [a]\nprofile: b\nsteps: [{name: a, do: GET /x}]", `unknown profile "b"`},
-		"an unknown field":    {"shows: x\nrows: [a]\nfrob: b\nsteps: [{name: a, do: GET /x}]", "field frob not found"},
-		"an unknown variable": {"shows: x\nrows: [a]\nsteps: [{name: a, do: 'GET /{frob}'}]", "undefined variable {frob}"},
-		"no path":             {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET}]", `"GET" is not a method and a path`},
-		"no name":             {"shows: x\nrows: [a]\nsteps: [{do: GET /x}]", "name is required"},
-		"a variable in only":  {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, only: ['/{ns}']}]", "must be JSON pointers without variables"},
-		"a name twice":        {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x}, {name: a, do: GET /y}]", `the name "a" is used twice`},
-		"two things in one":   {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, run: y}]", "this is do and run"},
-		"a wrong pointer":     {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: o, set: {b: 1}}}]", `the pointer "b" does not begin with /`},
-		"a missing fixture":   {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: frob}}]", "corpus/fixtures/frob.yaml"},
+		"no rows":                 {"shows: x\nsteps: [{name: a, do: GET /x}]", "shows, rows and steps are required"},
+		"an unknown row":          {"shows: x\nrows: [b]\nsteps: [{name: a, do: GET /x}]", `rows.yaml has no row "b"`},
+		"an unknown profile":      {"shows: x\nrows: [a]\nprofile: b\nsteps: [{name: a, do: GET /x}]", `unknown profile "b"`},
+		"an unknown field":        {"shows: x\nrows: [a]\nfrob: b\nsteps: [{name: a, do: GET /x}]", "field frob not found"},
+		"an unknown variable":     {"shows: x\nrows: [a]\nsteps: [{name: a, do: 'GET /{frob}'}]", "undefined variable {frob}"},
+		"no path":                 {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET}]", `"GET" is not a method and a path`},
+		"no name":                 {"shows: x\nrows: [a]\nsteps: [{do: GET /x}]", "name is required"},
+		"a variable in only":      {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, only: ['/{ns}']}]", "must be JSON pointers without variables"},
+		"a name twice":            {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x}, {name: a, do: GET /y}]", `the name "a" is used twice`},
+		"two actions in one step": {"shows: x\nrows: [a]\nsteps: [{name: a, do: GET /x, run: y}]", "this is do and run"},
+		"a wrong pointer":         {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: o, set: {b: 1}}}]", `the pointer "b" does not begin with /`},
+		"a missing fixture":       {"shows: x\nrows: [a]\nsteps: [{name: a, do: POST /x, body: {base: frob}}]", "corpus/fixtures/frob.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -22,64 +22,64 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Exchange is a request and its answer.
+// Exchange is a request and its response.
 type Exchange struct {
-	// Name is what the scenario calls it.
+	// Name is the step's name after variable substitution.
 	Name string
-	// Request shows what was asked, on one line.
-	Request string
-	Answer  Answer
-	// only are the parts of the body that count; all when empty.
+	// Request is a one-line summary of the request.
+	Request  string
+	Response Response
+	// only holds JSON pointers to the parts of the body to compare. Empty means the whole body.
 	only []string
-	// recorded tells that the answer comes from a recording, which has nothing but these parts.
+	// recorded is true if the response was read from a recording, which is already reduced to those parts.
 	recorded bool
-	// generateName is what the body asked a name to begin with.
+	// generateName is the metadata.generateName of the request body.
 	generateName string
-	// watch tells which events are of one stream: they have the same text here. Empty means that the answer is all of it.
+	// watch identifies the watch that the events came from. It is empty if the response is complete in itself.
 	watch string
-	// bookmarks tells that the request asked for them.
+	// bookmarks is true if the request set allowWatchBookmarks.
 	bookmarks bool
 }
 
-// Answer is what a server, or a program, answered.
-type Answer struct {
+// Response is an HTTP response or the result of a script.
+type Response struct {
 	// Code is the status code, or the exit code.
 	Code int
-	// Header are the lines of the headers that are compared.
+	// Header holds the compared headers as "Name: value" lines.
 	Header []string
-	// Format tells what the body was: "none", "json", "json, indented", "yaml", "protobuf", "cbor" or "text".
+	// Format is the body's encoding: "none", "json", "json, indented", "yaml", "protobuf", "cbor" or "text".
 	Format string
-	// Documents is the body, several for a stream; Text is a body that is no JSON in any form.
+	// Documents holds the decoded body; a stream has several documents. Text holds a body that could not be decoded.
 	Documents []*Value
 	Text      string
-	// Failure is why there is no answer.
+	// Failure explains why no complete response was received.
 	Failure string
 }
 
 const (
-	// requestTimeout bounds a request, and with it a scenario that waits for what never comes.
+	// requestTimeout keeps a scenario from hanging on a response that never arrives.
 	requestTimeout = 30 * time.Second
-	// eventTimeout bounds the wait for an event of a watch.
+	// eventTimeout bounds the wait for watch events.
 	eventTimeout = 10 * time.Second
-	// lastEvents is how long a watch is listened to before it is closed, for events that should not be there.
-	lastEvents = 250 * time.Millisecond
-	// administrator is the user of requests that name none.
+	// extraEventsWait is how long to wait for unexpected events before closing a watch.
+	extraEventsWait = 250 * time.Millisecond
+	// administrator is the default user for requests.
 	administrator = "admin"
 )
 
-// player plays one scenario on one server.
+// player runs one scenario against one server.
 type player struct {
-	ctx      context.Context // nil in a rehearsal, as target is
-	target   *Target         // nil in a rehearsal
+	ctx      context.Context // nil in a dry run
+	target   *Target         // nil in a dry run
 	scenario *Scenario
 	pace     time.Duration
-	dir      string    // of kubectl
-	watches  []*stream // those that are open, in the order in which they were opened
+	dir      string    // working directory for scripts
+	watches  []*stream // open watches, oldest first
 	out      []Exchange
 }
 
-// Play plays a scenario, and returns its exchanges as the server gave them. The error is one of the scenario, or of what
-// is around the server; a request that fails is part of the result.
+// Play runs a scenario and returns its exchanges, not yet normalized. It returns an error if the scenario is invalid or
+// its setup fails. A failed request is reported in its Exchange instead.
 func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target) (_ []Exchange, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -104,7 +104,7 @@ func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target) (_ []Exc
 	return p.out, err
 }
 
-// play goes through all steps, and ends what is still open.
+// play runs all steps and then closes any open watches.
 func (p *player) play(scope *scope) error {
 	if err := p.steps(scope, p.scenario.Steps); err != nil {
 		return err
@@ -112,7 +112,7 @@ func (p *player) play(scope *scope) error {
 	return p.close(func(*stream) bool { return true })
 }
 
-// removeAll removes a directory in which programs may still be ending.
+// removeAll removes a directory, retrying because processes that use it may still be exiting.
 func removeAll(dir string) error {
 	for deadline := time.Now().Add(5 * time.Second); ; time.Sleep(50 * time.Millisecond) {
 		if err := os.RemoveAll(dir); err == nil || time.Now().After(deadline) {
@@ -121,18 +121,18 @@ func removeAll(dir string) error {
 	}
 }
 
-// rehearse goes through a scenario without a server, and returns its exchanges without answers.
-func (c *Corpus) rehearse(s *Scenario) ([]Exchange, error) {
+// dryRun runs a scenario without a server and returns its exchanges with empty responses.
+func (c *Corpus) dryRun(s *Scenario) ([]Exchange, error) {
 	p := &player{scenario: s}
 	scope := newScope(c.files, s)
-	scope.pretend = map[string]bool{}
+	scope.placeholders = map[string]bool{}
 	err := p.play(scope)
 	return p.out, err
 }
 
-// check tells whether a scenario can be played, and each of its exchanges found by its name.
+// check verifies that a scenario can run and that its exchange names are unique.
 func (c *Corpus) check(s *Scenario) error {
-	exchanges, err := c.rehearse(s)
+	exchanges, err := c.dryRun(s)
 	if err != nil {
 		return err
 	}
@@ -148,8 +148,8 @@ func (c *Corpus) check(s *Scenario) error {
 
 // Count returns the number of exchanges of a scenario.
 func (c *Corpus) Count(s *Scenario) int {
-	// What keeps it from being rehearsed is a mistake that Load has told.
-	exchanges, _ := c.rehearse(s)
+	// Load has already reported any error.
+	exchanges, _ := c.dryRun(s)
 	return len(exchanges)
 }
 
@@ -170,7 +170,7 @@ func (p *player) steps(scope *scope, steps []*Step) error {
 			if err := p.step(inner, step); err != nil {
 				return fmt.Errorf("%s: %w", cmp.Or(inner.display(step.Name), "step"), err)
 			}
-			// What one case saves is there for what follows, as the last one left it.
+			// Saved variables stay visible to later steps, with the value from the last case.
 			for name := range scope.saved {
 				if value, ok := inner.values[name]; ok {
 					scope.values[name] = value
@@ -219,7 +219,7 @@ func (p *player) pause(d time.Duration) error {
 	}
 }
 
-// one sends a request and notes the answer.
+// one sends a single request and records the response.
 func (p *player) one(scope *scope, step *Step) error {
 	if err := p.pause(p.pace); err != nil {
 		return err
@@ -228,7 +228,7 @@ func (p *player) one(scope *scope, step *Step) error {
 	if err != nil {
 		return err
 	}
-	e := Exchange{Name: scope.display(step.Name), Request: r.shown, only: step.Only, generateName: r.generateName, bookmarks: r.bookmarks()}
+	e := Exchange{Name: scope.display(step.Name), Request: r.summary, only: step.Only, generateName: r.generateName, bookmarks: r.bookmarks()}
 	switch {
 	case step.Watch != "":
 		w := &stream{name: step.Watch, exchange: e.Name, bookmarks: e.bookmarks}
@@ -237,85 +237,86 @@ func (p *player) one(scope *scope, step *Step) error {
 		}
 		p.watches = append(p.watches, w)
 		if p.target != nil {
-			e.Answer = w.open(p.ctx, p.target, r)
+			e.Response = w.open(p.ctx, p.target, r)
 		}
 	case p.target != nil:
-		e.Answer = p.target.send(p.ctx, r)
+		e.Response = p.target.send(p.ctx, r)
 	}
 	p.out = append(p.out, e)
-	return p.save(scope, step, e.Answer)
+	return p.save(scope, step, e.Response)
 }
 
-// together sends a request several times at once. The answers are sorted: which one wins is not fixed.
+// together sends several copies of a request concurrently. It sorts the responses, because any copy may win the race.
 func (p *player) together(scope *scope, step *Step) error {
-	requests := make([]*outgoing, step.Together)
+	requests := make([]*preparedRequest, step.Together)
 	for i := range requests {
 		var err error
 		if requests[i], err = p.request(scope.with(map[string]*Value{"copy": Text(fmt.Sprint(i + 1))}), step); err != nil {
 			return err
 		}
 	}
-	answers := make([]Answer, step.Together)
+	responses := make([]Response, step.Together)
 	var wait sync.WaitGroup
 	for i, r := range requests {
 		if p.target != nil {
-			wait.Go(func() { answers[i] = p.target.send(p.ctx, r) })
+			wait.Go(func() { responses[i] = p.target.send(p.ctx, r) })
 		}
 	}
 	wait.Wait()
-	slices.SortStableFunc(answers, func(a, b Answer) int {
+	slices.SortStableFunc(responses, func(a, b Response) int {
 		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Failure, b.Failure))
 	})
-	for i, answer := range answers {
+	for i, response := range responses {
 		name := fmt.Sprintf("%s, answer %d of %d", scope.display(step.Name), i+1, step.Together)
-		p.out = append(p.out, Exchange{Name: name, Request: requests[step.Together-1].shown, Answer: answer, only: step.Only})
+		p.out = append(p.out, Exchange{Name: name, Request: requests[step.Together-1].summary, Response: response, only: step.Only})
 	}
 	return nil
 }
 
-// save keeps parts of an answer as variables.
-func (p *player) save(scope *scope, step *Step, answer Answer) error {
+// save stores parts of a response in variables.
+func (p *player) save(scope *scope, step *Step, response Response) error {
 	for i := 0; i+1 < len(step.Save.Content); i += 2 {
 		name, pointer := step.Save.Content[i].Value, step.Save.Content[i+1].Value
 		scope.saved[name] = true
 		if p.target == nil {
-			scope.pretend[name] = true
+			scope.placeholders[name] = true
 			continue
 		}
-		if len(answer.Documents) == 0 {
-			return fmt.Errorf("nothing to save from response %d %s%s", answer.Code, answer.Text, answer.Failure)
+		if len(response.Documents) == 0 {
+			return fmt.Errorf("nothing to save from response %d %s%s", response.Code, response.Text, response.Failure)
 		}
-		value, err := answer.Documents[0].Get(pointer)
+		value, err := response.Documents[0].Get(pointer)
 		if err != nil {
 			return err
 		}
 		if value == nil {
-			return fmt.Errorf("%s not found in response %d: %s", pointer, answer.Code, answer.Documents[0].JSON())
+			return fmt.Errorf("%s not found in response %d: %s", pointer, response.Code, response.Documents[0].JSON())
 		}
 		scope.values[name] = value.Copy()
 	}
 	return nil
 }
 
-// outgoing is a request that is ready to be sent.
-type outgoing struct {
-	shown, method, path, user string
-	generateName              string
-	header                    http.Header
-	body                      []byte
-	timeout                   time.Duration
+// preparedRequest is a request with all variables substituted.
+type preparedRequest struct {
+	summary, method, path, user string
+	generateName                string
+	header                      http.Header
+	body                        []byte
+	timeout                     time.Duration
 }
 
-// bookmarks tells whether the request asks for them, as Convert_Slice_string_To_bool of k8s.io/apimachinery reads it.
-func (r *outgoing) bookmarks() bool {
+// bookmarks reports whether the request sets allowWatchBookmarks, parsed as by apimachinery's
+// Convert_Slice_string_To_bool.
+func (r *preparedRequest) bookmarks() bool {
 	_, query, _ := strings.Cut(r.path, "?")
-	// Of a query that can't be parsed, what can be is there.
+	// On error, ParseQuery still returns the valid parameters.
 	values, _ := url.ParseQuery(query)
 	asked := values["allowWatchBookmarks"]
 	return len(asked) > 0 && asked[0] != "0" && !strings.EqualFold(asked[0], "false")
 }
 
-// Short names of media types.
+// mediaTypes maps the short names that scenarios use to media types.
 var mediaTypes = map[string]string{ //nolint:gochecknoglobals // a constant table
 	"json":         "application/json",
 	"yaml":         "application/yaml",
@@ -333,13 +334,13 @@ var mediaTypes = map[string]string{ //nolint:gochecknoglobals // a constant tabl
 
 func mediaType(name string) string { return cmp.Or(mediaTypes[name], name) }
 
-// request builds what a step says.
-func (p *player) request(scope *scope, step *Step) (*outgoing, error) {
+// request builds the request for a step.
+func (p *player) request(scope *scope, step *Step) (*preparedRequest, error) {
 	expanded, err := scope.expand(step.Do, false)
 	if err != nil {
 		return nil, err
 	}
-	r := &outgoing{user: cmp.Or(step.As, administrator), header: http.Header{}, timeout: requestTimeout}
+	r := &preparedRequest{user: cmp.Or(step.As, administrator), header: http.Header{}, timeout: requestTimeout}
 	if step.Timeout != nil {
 		r.timeout = *step.Timeout
 	}
@@ -352,7 +353,7 @@ func (p *player) request(scope *scope, step *Step) (*outgoing, error) {
 		return nil, err
 	}
 	r.path = join(r.path, query)
-	r.shown = join(scope.display(step.Do), shownQuery)
+	r.summary = join(scope.display(step.Do), shownQuery)
 	if err := r.setBody(scope, step); err != nil {
 		return nil, err
 	}
@@ -370,8 +371,8 @@ func join(path, query string) string {
 	return path + "?" + query
 }
 
-// query encodes a map of parameters, once for the server and once with saved variables left as they are.
-func (s *scope) query(node *yaml.Node) (sent, shown string, err error) {
+// query encodes query parameters twice: for sending, and for display with saved variables left unexpanded.
+func (s *scope) query(node *yaml.Node) (sent, summary string, err error) {
 	if node.IsZero() {
 		return "", "", nil
 	}
@@ -401,7 +402,7 @@ func (s *scope) query(node *yaml.Node) (sent, shown string, err error) {
 	return strings.Join(parts, "&"), strings.Join(shownParts, "&"), nil
 }
 
-func (r *outgoing) setHeader(scope *scope, step *Step) error {
+func (r *preparedRequest) setHeader(scope *scope, step *Step) error {
 	r.header.Set("User-Agent", "parity/1")
 	r.header.Set("Accept-Encoding", "identity")
 	for name, value := range map[string]*string{"Accept": step.Accept, "Content-Type": step.Type} {
@@ -416,7 +417,7 @@ func (r *outgoing) setHeader(scope *scope, step *Step) error {
 			}
 		}
 		if text == "" {
-			// A header that is nil isn't sent, and no default takes its place.
+			// A nil value suppresses the header, including net/http's default for it.
 			r.header[name] = nil
 			continue
 		}
@@ -440,7 +441,7 @@ func (r *outgoing) setHeader(scope *scope, step *Step) error {
 	return nil
 }
 
-func (r *outgoing) setBody(scope *scope, step *Step) error {
+func (r *preparedRequest) setBody(scope *scope, step *Step) error {
 	switch {
 	case step.Raw != nil:
 		text, err := scope.expand(*step.Raw, true)
@@ -467,7 +468,7 @@ func (r *outgoing) setBody(scope *scope, step *Step) error {
 			return err
 		}
 	}
-	if scope.pretend != nil {
+	if scope.placeholders != nil {
 		r.body = body.JSON()
 		return nil
 	}
@@ -497,7 +498,7 @@ func (p *player) writeFiles(scope *scope, node *yaml.Node) error {
 	return nil
 }
 
-// content is a text, or a body as JSON, which is YAML as well.
+// content renders a YAML scalar as text, and any other node as a JSON body, which is also valid YAML.
 func (s *scope) content(node *yaml.Node) (string, error) {
 	if node.Kind == yaml.ScalarNode {
 		return s.expand(node.Value, true)

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// exchangeMark begins an exchange in a recording.
+// exchangeMark starts each exchange in a recording.
 const exchangeMark = "=== "
 
 // Record writes the normalized exchanges of a scenario.
@@ -19,16 +19,16 @@ func Record(dir, version string, s *Scenario, exchanges []Exchange) error {
 	var out strings.Builder
 	fmt.Fprintf(&out, "# What kube-apiserver %s answers to corpus/%s.yaml. Written by \"make parity-record\"; not to be edited.\n", version, s.Name)
 	for _, e := range exchanges {
-		if e.Answer.Failure != "" {
-			return fmt.Errorf("%s: %s: %s", s.Name, e.Name, e.Answer.Failure)
+		if e.Response.Failure != "" {
+			return fmt.Errorf("%s: %s: %s", s.Name, e.Name, e.Response.Failure)
 		}
 		e.write(&out)
 	}
 	path := recordPath(dir, s)
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { //nolint:gosec // sources of the project
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { //nolint:gosec // source files are world-readable
 		return err
 	}
-	return os.WriteFile(path, []byte(out.String()), 0o644) //nolint:gosec // the same
+	return os.WriteFile(path, []byte(out.String()), 0o644) //nolint:gosec // source files are world-readable
 }
 
 func recordPath(dir string, s *Scenario) string {
@@ -36,7 +36,7 @@ func recordPath(dir string, s *Scenario) string {
 }
 
 func (e *Exchange) write(out *strings.Builder) {
-	a := e.Answer.reduced(e.only)
+	a := e.Response.reduced(e.only)
 	fmt.Fprintf(out, "\n%s%s\n> %s\n%d %s\n", exchangeMark, e.Name, clip(oneLine(e.Request), 300), a.Code, a.Format)
 	for _, line := range a.Header {
 		out.WriteString(line + "\n")
@@ -53,7 +53,7 @@ func (e *Exchange) write(out *strings.Builder) {
 
 func oneLine(s string) string { return strings.ReplaceAll(s, "\n", " ") }
 
-// clip shortens a text that is too long to be read.
+// clip truncates s to limit bytes and appends an ellipsis.
 func clip(s string, limit int) string {
 	if len(s) <= limit {
 		return s
@@ -87,23 +87,23 @@ func parseExchange(block string) (Exchange, error) {
 	e := Exchange{Name: lines[0], Request: strings.TrimPrefix(lines[1], "> "), recorded: true}
 	code, format, _ := strings.Cut(lines[2], " ")
 	var err error
-	if e.Answer.Code, err = strconv.Atoi(code); err != nil {
+	if e.Response.Code, err = strconv.Atoi(code); err != nil {
 		return e, fmt.Errorf("%s: %w", e.Name, err)
 	}
-	e.Answer.Format = format
+	e.Response.Format = format
 	lines = lines[3:]
 	for len(lines) > 0 && isHeader(lines[0]) {
-		e.Answer.Header = append(e.Answer.Header, lines[0])
+		e.Response.Header = append(e.Response.Header, lines[0])
 		lines = lines[1:]
 	}
 	if len(lines) > 0 && strings.HasPrefix(lines[0], "| ") {
 		for i := range lines {
 			lines[i] = strings.TrimPrefix(lines[i], "| ")
 		}
-		e.Answer.Text = strings.Join(lines, "\n")
+		e.Response.Text = strings.Join(lines, "\n")
 		return e, nil
 	}
-	if e.Answer.Documents, err = ParseJSON([]byte(strings.Join(lines, "\n"))); err != nil {
+	if e.Response.Documents, err = ParseJSON([]byte(strings.Join(lines, "\n"))); err != nil {
 		return e, fmt.Errorf("%s: %w", e.Name, err)
 	}
 	return e, nil

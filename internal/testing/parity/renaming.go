@@ -15,18 +15,18 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 )
 
-// Renaming brings what a scenario says into the words of a server whose groups are renamed, and its answers back: scenarios and
-// recordings know the native names.
+// Renaming translates requests for a server with renamed API groups, and translates its responses back. Scenarios and
+// recordings always use the native group names.
 type Renaming struct {
-	there, back *strings.Replacer
+	toRenamed, toNative *strings.Replacer
 }
 
-// renamedSuffix is what the renamed groups end with, that of pkg/envtest.
+// renamedSuffix is the --api-group-suffix that pkg/envtest uses.
 const renamedSuffix = ".pinnace.dev"
 
-// NewRenaming returns that of the groups that pkg/envtest serves behind a kube-apiserver.
+// NewRenaming returns the Renaming for the groups that pkg/envtest serves in aggregated mode.
 func NewRenaming() *Renaming {
-	// With what is around a name, so that the word "apps" stays where it is a word.
+	// The patterns include context, so that other uses of the word "apps" are not replaced.
 	pairs := []string{
 		`"apiVersion":"apps`, `"apiVersion":"apps` + renamedSuffix,
 		"apps/v1", "apps" + renamedSuffix + "/v1",
@@ -42,8 +42,8 @@ func NewRenaming() *Renaming {
 		// One scenario sends UTF-16.
 		pairs = append(pairs, strings.Join(strings.Split(text, ""), "\x00")+"\x00")
 	}
-	answers := []string{
-		// Keys have the group in them, unlike those of native groups.
+	reverse := []string{
+		// The etcd keys of renamed groups include the group name; those of native groups do not.
 		"/apps" + renamedSuffix + "/daemonsets", "/daemonsets",
 		"/apps" + renamedSuffix + "/controllerrevisions", "/controllerrevisions",
 		"/certificates" + renamedSuffix + "/certificatesigningrequests", "/certificatesigningrequests",
@@ -56,18 +56,18 @@ func NewRenaming() *Renaming {
 		"appsPinnaceDev", "apps", "AppsPinnaceDev", "Apps",
 		"certificatesPinnaceDev", "certificates", "CertificatesPinnaceDev", "Certificates",
 	}
-	return &Renaming{there: strings.NewReplacer(pairs...), back: strings.NewReplacer(answers...)}
+	return &Renaming{toRenamed: strings.NewReplacer(pairs...), toNative: strings.NewReplacer(reverse...)}
 }
 
-// text is text as the server has it; a nil Renaming changes nothing.
+// text replaces native group names with renamed ones. A nil Renaming changes nothing.
 func (r *Renaming) text(text string) string {
 	if r == nil {
 		return text
 	}
-	return r.there.Replace(text)
+	return r.toRenamed.Replace(text)
 }
 
-// body is a body as the server has it, in whatever form. What can't be read stays as it is.
+// body renames the groups in a protobuf, CBOR or text body. A body that cannot be decoded is returned unchanged.
 func (r *Renaming) body(data []byte) []byte {
 	if r == nil {
 		return data
@@ -83,7 +83,7 @@ func (r *Renaming) body(data []byte) []byte {
 		if direct.Unmarshal(content, &object) != nil {
 			return data
 		}
-		if renamed, err := direct.Marshal(r.inside(object)); err == nil {
+		if renamed, err := direct.Marshal(r.renameStrings(object)); err == nil {
 			return append([]byte(cborPrefix), renamed...)
 		}
 		return data
@@ -91,27 +91,27 @@ func (r *Renaming) body(data []byte) []byte {
 	return []byte(r.text(string(data)))
 }
 
-// cborPrefix is the tag that an object in CBOR begins with (RFC 8949, 3.4.6).
+// cborPrefix is the self-described CBOR tag (RFC 8949, section 3.4.6).
 const cborPrefix = "\xd9\xd9\xf7"
 
-// inside changes the texts of a decoded object.
-func (r *Renaming) inside(object any) any {
+// renameStrings renames the groups in every string of a decoded object.
+func (r *Renaming) renameStrings(object any) any {
 	switch v := object.(type) {
 	case string:
 		return r.text(v)
 	case map[string]any:
 		for key := range v {
-			v[key] = r.inside(v[key])
+			v[key] = r.renameStrings(v[key])
 		}
 	case []any:
 		for i := range v {
-			v[i] = r.inside(v[i])
+			v[i] = r.renameStrings(v[i])
 		}
 	}
 	return object
 }
 
-// envelope changes an object in protobuf: its version, and those in its managedFields.
+// envelope renames the group in a protobuf object's apiVersion and managedFields.
 func (r *Renaming) envelope(content []byte) ([]byte, error) {
 	var envelope runtime.Unknown
 	if err := envelope.Unmarshal(content); err != nil {
@@ -142,31 +142,31 @@ func (r *Renaming) envelope(content []byte) ([]byte, error) {
 	return envelope.Marshal()
 }
 
-// answer brings an answer back into native names.
-func (r *Renaming) answer(a *Answer) {
+// restore changes the group names in a response back to the native ones.
+func (r *Renaming) restore(a *Response) {
 	if r == nil {
 		return
 	}
-	a.Text = r.back.Replace(a.Text)
+	a.Text = r.toNative.Replace(a.Text)
 	for i := range a.Header {
-		a.Header[i] = r.back.Replace(a.Header[i])
+		a.Header[i] = r.toNative.Replace(a.Header[i])
 	}
 	for _, document := range a.Documents {
-		// The cluster has groups of the native names as well.
-		document.discovered(func(groups *Value) {
+		// Drop the host cluster's own groups, whose names would collide with the restored ones.
+		document.eachGroupList(func(groups *Value) {
 			keep(groups, func(group *Value) bool {
 				return !slices.Contains([]string{"apps", "certificates.k8s.io"}, groupName(group))
 			})
 		})
-		document.replace(r.back.Replace)
-		document.discovered(func(groups *Value) {
-			slices.SortStableFunc(groups.Items, func(a, b *Value) int { return cmp.Compare(nativePlace(a), nativePlace(b)) })
+		document.replace(r.toNative.Replace)
+		document.eachGroupList(func(groups *Value) {
+			slices.SortStableFunc(groups.Items, func(a, b *Value) int { return cmp.Compare(nativeOrder(a), nativeOrder(b)) })
 		})
 	}
 }
 
-// discovered calls found for every list that may be one of groups.
-func (v *Value) discovered(found func(*Value)) {
+// eachGroupList calls found for every list that might hold discovery groups.
+func (v *Value) eachGroupList(found func(*Value)) {
 	v.objects(func(object *Value) {
 		for _, list := range []*Value{object.Field("groups"), object.Field("items")} {
 			if list != nil {
@@ -176,7 +176,7 @@ func (v *Value) discovered(found func(*Value)) {
 	})
 }
 
-// groupName is the name of a group in a document of discovery, "" for anything else.
+// groupName returns the name of a discovery group, or "" if the value is not a group.
 func groupName(group *Value) string {
 	if group.Field("versions") == nil {
 		return ""
@@ -184,8 +184,8 @@ func groupName(group *Value) string {
 	return cmp.Or(group.Field("name"), group.At("metadata", "name")).orEmpty()
 }
 
-// nativePlace is where kube-apiserver has a served group among the others: it puts renamed ones last.
-func nativePlace(group *Value) int {
+// nativeOrder returns a group's position in kube-apiserver's discovery, which lists renamed groups last.
+func nativeOrder(group *Value) int {
 	return slices.Index([]string{
 		"apps", "events.k8s.io", "authentication.k8s.io", "authorization.k8s.io", "certificates.k8s.io", "rbac.authorization.k8s.io", "coordination.k8s.io",
 	}, groupName(group))
@@ -202,7 +202,7 @@ func (v *Value) replace(replace func(string) string) {
 	}
 }
 
-// nativeGroup is the kind by which client-go's scheme knows a kind of a renamed group.
+// nativeGroup maps a kind in a renamed group to the native kind in client-go's scheme.
 func nativeGroup(kind schema.GroupVersionKind) schema.GroupVersionKind {
 	switch kind.Group {
 	case "apps" + renamedSuffix:

@@ -26,12 +26,13 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/parity"
 	"github.com/pinnace-io/pinnace/internal/testing/parity/servers"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
 const (
 	recordings = "testdata/recorded"
-	// workers is how many scenarios are played at once: most of them wait most of the time.
+	// workers is the number of concurrent scenarios. It is high because scenarios mostly wait.
 	workers = 12
 )
 
@@ -41,17 +42,15 @@ var loadOnce = sync.OnceValues(func() (*parity.Corpus, error) { return parity.Lo
 func load(t *testing.T) *parity.Corpus {
 	t.Helper()
 	corpus, err := loadOnce()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return corpus
 }
 
-// TestReplay plays the whole corpus on Pinnace and compares with what kube-apiserver answered when it was recorded.
-// Scenarios of kubectl need a kubectl: the variable KUBECTL names one, or it is in the directory of kube.Assets.
+// TestReplay runs the whole corpus against Pinnace and compares the responses with kube-apiserver's recorded ones.
+// kubectl scenarios use the binary named by $KUBECTL, or else the one in kube.Assets.
 func TestReplay(t *testing.T) {
 	klog.SetLogger(logr.Discard())
-	emptyTemporary(t)
+	checkTempCleanup(t)
 	corpus := load(t)
 	kubectl := os.Getenv("KUBECTL")
 	if assets, err := kube.Assets(); kubectl == "" && err == nil {
@@ -72,9 +71,7 @@ func TestReplay(t *testing.T) {
 	}()
 	run := &parity.Run{Corpus: corpus, Scenarios: scenarios, Recordings: recordings, Ours: ours, Workers: workers}
 	results, err := run.Play(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	exchanges := 0
 	for _, r := range results {
 		exchanges += len(r.Ours)
@@ -89,7 +86,7 @@ func TestReplay(t *testing.T) {
 	t.Logf("%d exchanges of %d scenarios", exchanges, len(scenarios))
 }
 
-// startEtcd starts an etcd of this process that listens on the loopback interface.
+// startEtcd starts an in-process etcd that listens on loopback.
 func startEtcd(ctx context.Context) (_ *clientv3.Client, _ func(context.Context) error, err error) {
 	dir, err := os.MkdirTemp("", "parity-etcd-")
 	if err != nil {
@@ -130,8 +127,8 @@ func startEtcd(ctx context.Context) (_ *clientv3.Client, _ func(context.Context)
 	return client, func(context.Context) error { return errors.Join(client.Close(), stop()) }, nil
 }
 
-// emptyTemporary sends temporary directories to one of the test, and checks in the end that nothing is left in it.
-func emptyTemporary(t *testing.T) {
+// checkTempCleanup points TMPDIR at a new directory and fails the test if anything is left in it.
+func checkTempCleanup(t *testing.T) {
 	t.Helper()
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
@@ -146,11 +143,11 @@ func emptyTemporary(t *testing.T) {
 	})
 }
 
-func TestNothingIsLeftOfAnEtcdThatDidNotStart(t *testing.T) {
-	emptyTemporary(t)
+func TestCanceledEtcdStartLeavesNoFiles(t *testing.T) {
+	checkTempCleanup(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	// It may have been ready before it was told that nobody waits.
+	// etcd may become ready before startEtcd notices the cancellation.
 	if _, stop, err := startEtcd(ctx); err == nil {
 		if err := stop(t.Context()); err != nil {
 			t.Error(err)
@@ -176,7 +173,7 @@ func TestCorpusIsLargeAndReachesEveryRow(t *testing.T) {
 	for _, section := range corpus.Sections {
 		for _, row := range section.Rows {
 			if reached[row.ID] == 0 {
-				t.Errorf("no scenario is about %s (%s)", row.ID, row.Title)
+				t.Errorf("no scenario covers %s (%s)", row.ID, row.Title)
 			}
 		}
 	}
@@ -195,28 +192,24 @@ func TestEveryRecordingHasAScenario(t *testing.T) {
 		}
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	slices.Sort(want)
 	slices.Sort(got)
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("recordings (-of scenarios +there); make parity-record writes them:\n%s", diff)
+		t.Errorf("recordings (-want +got); run make parity-record:\n%s", diff)
 	}
 }
 
 func TestDocumentListsEveryExplanation(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../../docs/development/parity.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var want, got []string
 	for _, e := range load(t).Explained {
 		want = append(want, e.ID)
 		for _, sentence := range []string{e.Reason, e.Better} {
 			if !strings.Contains(string(text), sentence) {
-				t.Errorf("docs/development/parity.md does not have this of %s: %s", e.ID, sentence)
+				t.Errorf("docs/development/parity.md lacks this sentence of %s: %s", e.ID, sentence)
 			}
 		}
 	}

@@ -16,49 +16,50 @@ import (
 	"time"
 )
 
-// Servers starts servers as they are needed. Stop ends all.
+// Servers starts servers on demand. Stop stops all of them.
 type Servers interface {
-	// Target returns the server for a need.
-	Target(ctx context.Context, need Need) (*Target, error)
+	// Target returns a server that meets the requirements.
+	Target(ctx context.Context, requirements Requirements) (*Target, error)
 	Stop(ctx context.Context) error
 }
 
-// Need says what a scenario needs of a server. Those with the same need share one.
-type Need struct {
+// Requirements describes the server that a scenario needs. Scenarios with equal requirements share a server.
+type Requirements struct {
 	Profile string
-	// Etcd asks for one whose data can be reached.
+	// Etcd requests direct access to the server's etcd.
 	Etcd bool
-	// Alone asks for one that only scenarios use that are played one by one.
+	// Alone requests a server that runs only one scenario at a time.
 	Alone bool
 }
 
 // Result is the outcome of a scenario.
 type Result struct {
 	Scenario *Scenario
-	// Theirs and Ours are normalized, and as many unless Err says otherwise.
+	// Theirs and Ours are the normalized exchanges of kube-apiserver and Pinnace. Their lengths are equal if Err is
+	// nil.
 	Theirs, Ours []Exchange
-	Differences  map[int][]Difference // by exchange, of those that differ
-	// Took is how long it took to play.
+	Differences  map[int][]Difference // keyed by exchange index
+	// Took is the scenario's running time.
 	Took time.Duration
 	Err  error
 }
 
-// Run is what to play and how.
+// Run configures a run of the corpus.
 type Run struct {
 	Corpus    *Corpus
 	Scenarios []*Scenario
-	// Theirs is kube-apiserver; nil takes the answers from the recordings in Recordings.
+	// Theirs starts kube-apiserver. If it is nil, responses are read from the Recordings directory.
 	Theirs     Servers
 	Recordings string
-	// Ours is Pinnace; nil plays theirs alone.
+	// Ours starts Pinnace. If it is nil, only kube-apiserver runs.
 	Ours Servers
 	// Workers is how many scenarios run at once, at least one.
 	Workers int
-	// Progress is told about each scenario that has ended.
+	// Progress is called after each scenario.
 	Progress func(done, all int, r Result)
 }
 
-// Play plays the scenarios: several at once, and beside them, on a server of their own and one by one, those that mind others.
+// Play runs the scenarios concurrently. Scenarios marked Alone run one at a time on a separate server.
 func (r *Run) Play(ctx context.Context) ([]Result, error) {
 	results := make([]Result, len(r.Scenarios))
 	queue := make(chan int)
@@ -99,7 +100,7 @@ func (r *Run) Play(ctx context.Context) ([]Result, error) {
 	return results, ctx.Err()
 }
 
-// scenario plays one scenario on both sides at once.
+// scenario runs one scenario against both servers concurrently.
 func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 	out := Result{Scenario: s, Differences: map[int][]Difference{}}
 	var theirsErr, oursErr error
@@ -123,8 +124,8 @@ func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 		return out
 	}
 	for i := range out.Ours {
-		// Two failures are not the same answer.
-		if failure := out.Theirs[i].Answer.Failure; failure != "" {
+		// A failed request is an error even if it failed on both servers.
+		if failure := out.Theirs[i].Response.Failure; failure != "" {
 			out.Err = fmt.Errorf("%s: kube-apiserver: %s", out.Theirs[i].Name, failure)
 			return out
 		}
@@ -141,7 +142,7 @@ func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 }
 
 func (r *Run) on(ctx context.Context, servers Servers, s *Scenario) ([]Exchange, error) {
-	target, err := servers.Target(ctx, Need{Profile: s.Profile, Etcd: s.NeedsEtcd(), Alone: s.Alone})
+	target, err := servers.Target(ctx, Requirements{Profile: s.Profile, Etcd: s.NeedsEtcd(), Alone: s.Alone})
 	if err != nil {
 		return nil, err
 	}
@@ -158,12 +159,12 @@ func (r *Run) on(ctx context.Context, servers Servers, s *Scenario) ([]Exchange,
 	return exchanges, nil
 }
 
-// explained tells whether all of the differences are.
+// explained reports whether every difference has an Explanation.
 func explained(differences []Difference) bool {
 	return !slices.ContainsFunc(differences, func(d Difference) bool { return d.Explanation == "" })
 }
 
-// Unexplained counts the exchanges with a difference that nothing explains, and the scenarios that could not be played.
+// Unexplained counts the exchanges that have an unexplained difference, plus the scenarios that failed to run.
 func Unexplained(results []Result) int {
 	n := 0
 	for _, r := range results {
@@ -179,7 +180,7 @@ func Unexplained(results []Result) int {
 	return n
 }
 
-// Unused returns the explanations that no result needed.
+// Unused returns the IDs of the explanations that matched no difference.
 func (c *Corpus) Unused(results []Result) []string {
 	used := map[string]bool{}
 	for _, r := range results {
@@ -216,8 +217,8 @@ func (c *count) add(r Result) {
 	}
 }
 
-// WriteTable writes the report: a line for each row of the served surface, or only for those that were played. An exchange counts
-// for every row that its scenario names, and once in the total.
+// WriteTable writes the report, with every row if whole is true and otherwise only the rows that ran. An exchange
+// counts toward each row that its scenario lists, and once toward the total.
 func (c *Corpus) WriteTable(out io.Writer, results []Result, whole bool) {
 	counts := map[string]*count{}
 	var total count
@@ -257,40 +258,40 @@ func (c *Corpus) WriteTable(out io.Writer, results []Result, whole bool) {
 	line("Total (each case counted once)", total)
 }
 
-// WriteDifferences writes a file for each scenario that has one, or could not be played, and returns a sentence about it.
+// WriteDifferences writes a file for each scenario that has differences or failed to run, and returns a summary.
 func WriteDifferences(dir string, results []Result) (string, error) {
 	if err := os.RemoveAll(dir); err != nil {
 		return "", err
 	}
-	open, closed := 0, 0
+	unexplained, explainedOnly := 0, 0
 	for _, r := range results {
 		if r.Err == nil && len(r.Differences) == 0 {
 			continue
 		}
 		if Unexplained([]Result{r}) > 0 {
-			open++
+			unexplained++
 		} else {
-			closed++
+			explainedOnly++
 		}
 		path := recordPath(dir, r.Scenario)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { //nolint:gosec // a report
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { //nolint:gosec // the report is not secret
 			return "", err
 		}
-		if err := os.WriteFile(path, []byte(r.Text()), 0o644); err != nil { //nolint:gosec // the same
+		if err := os.WriteFile(path, []byte(r.Text()), 0o644); err != nil { //nolint:gosec // the report is not secret
 			return "", err
 		}
 	}
 	switch {
-	case open+closed == 0:
+	case unexplained+explainedOnly == 0:
 		return "no differences", nil
-	case open == 0:
-		return fmt.Sprintf("only explained differences, in %d of %d scenarios, written to %s", closed, len(results), dir), nil
+	case unexplained == 0:
+		return fmt.Sprintf("only explained differences, in %d of %d scenarios, written to %s", explainedOnly, len(results), dir), nil
 	default:
-		return fmt.Sprintf("unexplained differences in %d of %d scenarios, and only explained ones in %d, written to %s", open, len(results), closed, dir), nil
+		return fmt.Sprintf("unexplained differences in %d of %d scenarios, and only explained ones in %d, written to %s", unexplained, len(results), explainedOnly, dir), nil
 	}
 }
 
-// Text shows the differences of a result so that they can be read.
+// Text formats the differences for display.
 func (r *Result) Text() string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "%s: %s\n", r.Scenario.Name, r.Scenario.Shows)
@@ -326,5 +327,5 @@ func prefixed(prefix, text string) string {
 	return out.String()
 }
 
-// Elapsed is a duration as the report shows it.
+// Elapsed returns the time since the given instant, rounded for display.
 func Elapsed(since time.Time) time.Duration { return time.Since(since).Round(100 * time.Millisecond) }

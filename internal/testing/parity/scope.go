@@ -19,14 +19,14 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// scope resolves the variables of a scenario while it is played.
+// scope resolves the variables of a running scenario.
 type scope struct {
 	files fs.FS
-	// values are the variables; saved names those that came out of an answer, which differ from server to server.
+	// values holds the variables. saved marks those that came from a response and so differ between servers.
 	values map[string]*Value
 	saved  map[string]bool
-	// pretend gives unknown variables a value: nothing was sent yet, so that nothing could be saved.
-	pretend map[string]bool
+	// placeholders is non-nil in a dry run. It marks the variables that a real run would have saved from a response.
+	placeholders map[string]bool
 }
 
 // Paths of the served resources.
@@ -64,7 +64,7 @@ func newScope(files fs.FS, s *Scenario) *scope {
 	return out
 }
 
-// with returns a scope that has further variables.
+// with returns a copy of the scope with additional variables.
 func (s *scope) with(values map[string]*Value) *scope {
 	out := *s
 	out.values = maps.Clone(s.values)
@@ -74,16 +74,16 @@ func (s *scope) with(values map[string]*Value) *scope {
 
 var variable = regexp.MustCompile(`\{([a-z][a-zA-Z0-9-]*|b64=[^{}]*|(b64|text):[^{} ]*|repeat:[0-9]+:[^{}]*)\}`)
 
-// pretended is the value of what isn't saved yet.
-const pretended = "saved"
+// placeholder is the value of saved variables in a dry run.
+const placeholder = "saved"
 
-// lookup finds a variable by what is between its braces.
+// lookup resolves a variable or function call, given without its braces.
 func (s *scope) lookup(name string) (*Value, error) {
 	if v, ok := s.values[name]; ok {
 		return v, nil
 	}
-	if s.pretend[name] {
-		return Text(pretended), nil
+	if s.placeholders[name] {
+		return Text(placeholder), nil
 	}
 	function, argument, found := strings.Cut(name, ":")
 	switch {
@@ -109,7 +109,7 @@ func (s *scope) lookup(name string) (*Value, error) {
 	return nil, fmt.Errorf("undefined variable {%s}", name)
 }
 
-// expand replaces variables in a text. Where unknown ones are allowed they stay.
+// expand substitutes variables in text. If allowUnknown is true, undefined variables are left unchanged.
 func (s *scope) expand(text string, allowUnknown bool) (string, error) {
 	var problem error
 	out := variable.ReplaceAllStringFunc(text, func(match string) string {
@@ -125,20 +125,20 @@ func (s *scope) expand(text string, allowUnknown bool) (string, error) {
 	return out, problem
 }
 
-// display is expand for what is printed: saved variables stay, they differ from run to run.
+// display is like expand, but leaves saved variables unexpanded because their values differ between runs.
 func (s *scope) display(text string) string {
 	out := s.with(nil)
 	for name := range s.saved {
 		out.values[name] = Text("{" + name + "}")
 	}
-	shown, err := out.expand(text, true)
+	summary, err := out.expand(text, true)
 	if err != nil {
 		return text
 	}
-	return shown
+	return summary
 }
 
-// resolve replaces variables in a value. A string that is nothing but a variable becomes its value.
+// resolve substitutes variables in v. A string that consists of exactly one variable takes that variable's type.
 func (s *scope) resolve(v *Value) (*Value, error) {
 	out := &Value{Kind: v.Kind, Text: v.Text}
 	if text, ok := v.String(); ok {
@@ -170,7 +170,7 @@ func (s *scope) resolve(v *Value) (*Value, error) {
 	return out, nil
 }
 
-// body builds what a body says.
+// body builds a request body from its base, remove and set fields.
 func (s *scope) body(node *yaml.Node) (*Value, error) {
 	raw, err := fromYAML(node)
 	if err != nil {
@@ -195,7 +195,7 @@ func (s *scope) body(node *yaml.Node) (*Value, error) {
 				if pointer, err = s.expand(pointer, false); err != nil {
 					return nil, err
 				}
-				if err := out.Remove(pointer); err != nil && s.pretend == nil {
+				if err := out.Remove(pointer); err != nil && s.placeholders == nil {
 					return nil, err
 				}
 			}
@@ -222,7 +222,7 @@ func (s *scope) body(node *yaml.Node) (*Value, error) {
 	return out, nil
 }
 
-// base finds what a body begins with.
+// base loads the fixture, file or variable that a body is based on.
 func (s *scope) base(of *Value) (*Value, error) {
 	name, ok := of.String()
 	if !ok {
@@ -237,7 +237,7 @@ func (s *scope) base(of *Value) (*Value, error) {
 		switch {
 		case !isText:
 			return value.Copy(), nil
-		case s.pretend != nil && text == pretended:
+		case s.placeholders != nil && text == placeholder:
 			return &Value{Kind: Object}, nil
 		}
 		name = text
@@ -263,13 +263,13 @@ func (s *scope) base(of *Value) (*Value, error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	if found {
-		// A manifest is taken as it is: braces in it are its own.
+		// Manifests are used verbatim, so braces in them are not variables.
 		return value, nil
 	}
 	return s.resolve(value)
 }
 
-// cases are the variables of each case of a step, one without any when it has no for.
+// cases returns the variables for each repetition of a step. A step without for or forFiles has one empty case.
 func (s *scope) cases(step *Step) ([]map[string]*Value, error) {
 	if step.ForFiles != "" {
 		names, err := fs.Glob(s.files, path.Join("corpus", step.ForFiles))
@@ -321,7 +321,7 @@ func multiply(rows []map[string]*Value, axis Member) []map[string]*Value {
 	var out []map[string]*Value
 	for _, row := range rows {
 		for _, value := range axis.Value.Items {
-			// An item that is an object gives several variables of one case.
+			// An object item sets several variables at once.
 			next := maps.Clone(row)
 			if value.Kind == Object {
 				for _, m := range value.Members {

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// Select returns the scenarios whose names match a pattern as path.Match has it; an empty one is that of all. It's an error when
-// there are none, and says what comes near.
+// Select returns the scenarios whose names match a path.Match pattern, or all scenarios if the pattern is empty. If
+// none match, the error suggests similar patterns.
 func (c *Corpus) Select(pattern string) ([]*Scenario, error) {
 	if pattern == "" {
 		return c.Scenarios, nil
@@ -31,20 +31,20 @@ func (c *Corpus) Select(pattern string) ([]*Scenario, error) {
 	return out, nil
 }
 
-// near returns patterns that match something, and have as much of the beginning of another as there is.
+// near suggests valid patterns that share the longest possible prefix with pattern.
 func (c *Corpus) near(pattern string) []string {
-	const most = 8
-	for begin := strings.TrimRight(pattern, "*/"); ; begin = begin[:len(begin)-1] {
+	const maxSuggestions = 8
+	for prefix := strings.TrimRight(pattern, "*/"); ; prefix = prefix[:len(prefix)-1] {
 		var out []string
 		for _, s := range c.Scenarios {
-			if dir := path.Dir(s.Name) + "/*"; strings.HasPrefix(s.Name, begin) && !slices.Contains(out, dir) {
+			if dir := path.Dir(s.Name) + "/*"; strings.HasPrefix(s.Name, prefix) && !slices.Contains(out, dir) {
 				out = append(out, dir)
 			}
 		}
-		if len(out) > most {
-			out = append(out[:most], "…")
+		if len(out) > maxSuggestions {
+			out = append(out[:maxSuggestions], "…")
 		}
-		if len(out) > 0 || begin == "" {
+		if len(out) > 0 || prefix == "" {
 			return out
 		}
 	}

@@ -25,43 +25,43 @@ import (
 
 // Target is a running server.
 type Target struct {
-	// Name is what the report calls it.
+	// Name identifies the server in the report.
 	Name string
 	// User returns the client configuration of a user.
 	User func(name string, groups ...string) (*rest.Config, error)
-	// Etcd is where the server keeps its data, nil where that can't be reached.
+	// Etcd is a client for the server's etcd, or nil if that is not accessible.
 	Etcd *clientv3.Client
-	// Kubectl is the program, "" where there is none.
+	// Kubectl is the path of kubectl, or "" if it is not installed.
 	Kubectl string
-	// Renaming brings scenarios into the words of the server; nil where groups have their native names.
+	// Renaming is nil unless the server uses renamed API groups.
 	Renaming *Renaming
 
 	mu    sync.Mutex
 	users map[string]*rest.Config
 }
 
-// comparedHeaders are those that carry meaning, in the order in which they are noted.
+// comparedHeaders lists the response headers to compare, in the order in which they are recorded.
 var comparedHeaders = []string{ //nolint:gochecknoglobals // a constant list
 	"Content-Type", "Warning", "Retry-After", "Location", "Allow", "Www-Authenticate", "Content-Encoding", "Vary", "Cache-Control",
 }
 
-// send sends a request and reads the whole answer.
-func (t *Target) send(ctx context.Context, r *outgoing) Answer {
+// send sends a request and reads the whole response.
+func (t *Target) send(ctx context.Context, r *preparedRequest) Response {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	response, err := t.do(ctx, r)
 	if err != nil {
-		return Answer{Failure: t.explainFailure(err)}
+		return Response{Failure: t.explainFailure(err)}
 	}
 	defer func() { _ = response.Body.Close() }()
 	data, err := io.ReadAll(response.Body)
 	if err != nil {
-		return Answer{Code: response.StatusCode, Failure: "truncated response: " + t.explainFailure(err)}
+		return Response{Code: response.StatusCode, Failure: "truncated response: " + t.explainFailure(err)}
 	}
-	return t.answer(response, data)
+	return t.parseResponse(response, data)
 }
 
-// explainFailure keeps the address out of the text: it differs from server to server.
+// explainFailure formats a request error without the server's address, which differs between servers.
 func (t *Target) explainFailure(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "timed out waiting for a response"
@@ -69,7 +69,7 @@ func (t *Target) explainFailure(err error) string {
 	return t.withoutAddress()(err.Error())
 }
 
-func (t *Target) do(ctx context.Context, r *outgoing) (*http.Response, error) {
+func (t *Target) do(ctx context.Context, r *preparedRequest) (*http.Response, error) {
 	config, err := t.config(r.user)
 	if err != nil {
 		return nil, err
@@ -91,15 +91,15 @@ func (t *Target) do(ctx context.Context, r *outgoing) (*http.Response, error) {
 		request.Header.Del("Transfer-Encoding")
 		request.ContentLength = -1
 	}
-	// No redirect is followed: it is the answer.
+	// Redirects are compared, not followed.
 	noFollow := *client
 	noFollow.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return noFollow.Do(request)
 }
 
-// answer turns a response into what is compared.
-func (t *Target) answer(response *http.Response, data []byte) Answer {
-	out := Answer{Code: response.StatusCode, Header: headerLines(response.Header)}
+// parseResponse extracts the compared parts of an HTTP response.
+func (t *Target) parseResponse(response *http.Response, data []byte) Response {
+	out := Response{Code: response.StatusCode, Header: headerLines(response.Header)}
 	if response.Header.Get("Content-Encoding") == "gzip" {
 		plain, err := gunzip(data)
 		if err != nil {
@@ -134,9 +134,9 @@ func gunzip(data []byte) ([]byte, error) {
 	return io.ReadAll(reader)
 }
 
-// maskAddress is the normalization "address": done here, where the address is known.
-func (t *Target) maskAddress(a *Answer) {
-	t.Renaming.answer(a)
+// maskAddress applies the "address" normalization, which needs the server's address.
+func (t *Target) maskAddress(a *Response) {
+	t.Renaming.restore(a)
 	mask := t.withoutAddress()
 	a.Text = mask(a.Text)
 	for i := range a.Header {
@@ -147,11 +147,11 @@ func (t *Target) maskAddress(a *Answer) {
 	}
 }
 
-// withoutAddress returns what takes the server's address out of a text.
+// withoutAddress returns a function that masks the server's address in a string.
 func (t *Target) withoutAddress() func(string) string {
 	config, err := t.config(administrator)
 	if err != nil {
-		return func(s string) string { return s } // there was no request either
+		return func(s string) string { return s } // no request can have been sent without a config
 	}
 	return strings.NewReplacer(config.Host[strings.LastIndex(config.Host, "/")+1:], "<address>").Replace
 }
@@ -169,8 +169,8 @@ func (v *Value) walk(visit func(*Value)) {
 	}
 }
 
-// decode fills in what a body says, by its content type.
-func (a *Answer) decode(contentType string, data []byte) {
+// decode parses the body according to its content type.
+func (a *Response) decode(contentType string, data []byte) {
 	media, parameters, _ := mime.ParseMediaType(contentType)
 	if len(data) == 0 {
 		a.Format = "none"
@@ -201,42 +201,42 @@ func (a *Answer) decode(contentType string, data []byte) {
 	}
 }
 
-// stream is a watch that stays open.
+// stream is an open watch.
 type stream struct {
-	name string // what the scenario calls it
-	// exchange is the name of the one that opened it, which no other stream has.
+	name string // the watch's name in the scenario
+	// exchange is the name of the exchange that opened the watch. Unlike name, it is unique.
 	exchange  string
-	bookmarks bool // were asked for
-	taken     bool // to its end
-	// What follows is nil in a rehearsal, and when the server refused.
+	bookmarks bool // the request set allowWatchBookmarks
+	drained   bool // a step has read the stream to its end
+	// These fields are nil in a dry run and if the server rejected the watch.
 	stop   context.CancelFunc
 	events chan *Value
-	err    error // why events was closed; read after that
+	err    error // why the stream ended; valid once events is closed
 }
 
 // open starts a watch.
-func (w *stream) open(ctx context.Context, target *Target, r *outgoing) Answer {
+func (w *stream) open(ctx context.Context, target *Target, r *preparedRequest) Response {
 	ctx, cancel := context.WithCancel(ctx)
 	response, err := target.do(ctx, r)
 	if err != nil {
 		cancel()
-		return Answer{Failure: target.explainFailure(err)}
+		return Response{Failure: target.explainFailure(err)}
 	}
 	if response.StatusCode != http.StatusOK {
 		defer cancel()
 		defer func() { _ = response.Body.Close() }()
 		data, err := io.ReadAll(response.Body)
 		if err != nil {
-			return Answer{Code: response.StatusCode, Failure: err.Error()}
+			return Response{Code: response.StatusCode, Failure: err.Error()}
 		}
-		return target.answer(response, data)
+		return target.parseResponse(response, data)
 	}
 	w.stop, w.events = cancel, make(chan *Value, 1000)
 	go w.read(ctx, response)
-	return Answer{Code: response.StatusCode, Header: headerLines(response.Header), Format: "none"}
+	return Response{Code: response.StatusCode, Header: headerLines(response.Header), Format: "none"}
 }
 
-// read passes events on until the stream ends.
+// read sends decoded events to w.events until the stream ends.
 func (w *stream) read(ctx context.Context, response *http.Response) {
 	defer close(w.events)
 	defer func() { _ = response.Body.Close() }()
@@ -266,7 +266,7 @@ func (w *stream) read(ctx context.Context, response *http.Response) {
 	}
 }
 
-// frames returns a function that reads one event after the other.
+// frames returns a function that decodes the next watch event from body.
 func frames(contentType string, body io.Reader) func() (*Value, error) {
 	media, _, _ := mime.ParseMediaType(contentType)
 	if strings.Contains(media, "protobuf") {
@@ -290,17 +290,17 @@ func (p *player) events(scope *scope, step *Step) error {
 	w := p.watches[at]
 	e.watch, e.bookmarks = w.exchange, w.bookmarks
 	if p.target != nil {
-		e.Answer = w.take(p.ctx, step.Count)
-		p.target.maskAddress(&e.Answer)
+		e.Response = w.take(p.ctx, step.Count)
+		p.target.maskAddress(&e.Response)
 	}
 	p.out = append(p.out, e)
-	return p.save(scope, step, e.Answer)
+	return p.save(scope, step, e.Response)
 }
 
-// take waits for events, all that are still to come when count is 0. Bookmarks that come whenever the server likes are
-// taken as well, and don't count.
-func (w *stream) take(ctx context.Context, count int) Answer {
-	out := Answer{Code: http.StatusOK, Format: "json"}
+// take waits for count events, or for the end of the stream if count is 0. Periodic bookmarks are returned but not
+// counted.
+func (w *stream) take(ctx context.Context, count int) Response {
+	out := Response{Code: http.StatusOK, Format: "json"}
 	if w.events == nil {
 		out.Failure = "the watch was refused"
 		return out
@@ -310,7 +310,7 @@ func (w *stream) take(ctx context.Context, count int) Answer {
 		select {
 		case event, ok := <-w.events:
 			if !ok {
-				w.taken = true
+				w.drained = true
 				if count > 0 || w.err != nil {
 					out.Failure = fmt.Sprintf("the watch ended after %d events: %v", n, cmp.Or(w.err, io.EOF))
 				}
@@ -331,13 +331,13 @@ func (w *stream) take(ctx context.Context, count int) Answer {
 	return out
 }
 
-// close ends the watches that are wanted. Each gives an exchange, which fails when the watch had more to say: a scenario
-// takes all events of kube-apiserver, so that one too many of Pinnace is seen.
+// close ends the selected watches. Each adds an exchange that fails if events are unconsumed. Scenarios consume all of
+// kube-apiserver's events, so this detects extra events from Pinnace.
 func (p *player) close(wanted func(*stream) bool) error {
 	if !slices.ContainsFunc(p.watches, wanted) {
 		return nil
 	}
-	if err := p.pause(lastEvents); err != nil {
+	if err := p.pause(extraEventsWait); err != nil {
 		return err
 	}
 	p.watches = slices.DeleteFunc(p.watches, func(w *stream) bool {
@@ -346,7 +346,7 @@ func (p *player) close(wanted func(*stream) bool) error {
 		}
 		p.out = append(p.out, Exchange{
 			Name: w.exchange + ", the end", Request: "what " + w.name + " has left",
-			Answer: Answer{Code: http.StatusOK, Format: "none", Failure: w.rest()},
+			Response: Response{Code: http.StatusOK, Format: "none", Failure: w.unconsumed()},
 		})
 		w.end()
 		return true
@@ -360,8 +360,8 @@ func (w *stream) end() {
 	}
 }
 
-// rest tells what no step took: events that have come, or that the server ended the watch. It is empty when there is nothing.
-func (w *stream) rest() string {
+// unconsumed describes the events, and the end of the stream, that no step consumed. It returns "" if there are none.
+func (w *stream) unconsumed() string {
 	var left []string
 	for {
 		select {
@@ -372,7 +372,7 @@ func (w *stream) rest() string {
 				}
 				continue
 			}
-			if !w.taken {
+			if !w.drained {
 				left = append(left, fmt.Sprintf("the end: %v", cmp.Or(w.err, io.EOF)))
 			}
 		default:
@@ -384,7 +384,7 @@ func (w *stream) rest() string {
 	}
 }
 
-// makeNamespace makes the namespace of a scenario; one that is there already is fine.
+// makeNamespace creates a scenario's namespace unless it already exists.
 func (t *Target) makeNamespace(ctx context.Context, name string) error {
 	body := &Value{Kind: Object}
 	for pointer, text := range map[string]string{"/apiVersion": "v1", "/kind": "Namespace", "/metadata/name": name} {
@@ -392,15 +392,15 @@ func (t *Target) makeNamespace(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	answer := t.sendJSON(ctx, http.MethodPost, namespacePath, body)
-	if !slices.Contains([]int{http.StatusCreated, http.StatusConflict}, answer.Code) {
-		return fmt.Errorf("%s: could not create namespace %s: %d %s %s", t.Name, name, answer.Code, answer.Failure, answer.bodyText())
+	response := t.sendJSON(ctx, http.MethodPost, namespacePath, body)
+	if !slices.Contains([]int{http.StatusCreated, http.StatusConflict}, response.Code) {
+		return fmt.Errorf("%s: could not create namespace %s: %d %s %s", t.Name, name, response.Code, response.Failure, response.bodyText())
 	}
 	return nil
 }
 
-func (t *Target) sendJSON(ctx context.Context, method, path string, body *Value) Answer {
-	r := &outgoing{method: method, path: path, user: administrator, timeout: requestTimeout, header: http.Header{}}
+func (t *Target) sendJSON(ctx context.Context, method, path string, body *Value) Response {
+	r := &preparedRequest{method: method, path: path, user: administrator, timeout: requestTimeout, header: http.Header{}}
 	r.header.Set("Accept", "application/json")
 	r.header.Set("User-Agent", "parity/1")
 	if body != nil {
@@ -414,7 +414,7 @@ func (t *Target) sendJSON(ctx context.Context, method, path string, body *Value)
 	return t.send(ctx, r)
 }
 
-func (a *Answer) bodyText() string {
+func (a *Response) bodyText() string {
 	var parts []string
 	for _, document := range a.Documents {
 		parts = append(parts, document.Format())
@@ -422,7 +422,7 @@ func (a *Answer) bodyText() string {
 	return strings.Join(append(parts, a.Text), "\n")
 }
 
-// Clear removes all objects of the served kinds, for a scenario that looks at all of them.
+// Clear deletes all CSRs, DaemonSets and ControllerRevisions, for scenarios that list or watch them cluster-wide.
 func (t *Target) Clear(ctx context.Context) error {
 	noFinalizers := &Value{Kind: Object}
 	if err := noFinalizers.Set("/metadata/finalizers", &Value{Text: "null"}); err != nil {
@@ -438,33 +438,33 @@ func (t *Target) Clear(ctx context.Context) error {
 			if item.At("metadata", "finalizers") != nil {
 				t.sendJSON(ctx, http.MethodPatch, path, noFinalizers)
 			}
-			answer := t.sendJSON(ctx, http.MethodDelete, path, nil)
-			if answer.Code != http.StatusOK && answer.Code != http.StatusNotFound {
-				return fmt.Errorf("%s: could not delete %s: %d %s", t.Name, path, answer.Code, answer.bodyText())
+			response := t.sendJSON(ctx, http.MethodDelete, path, nil)
+			if response.Code != http.StatusOK && response.Code != http.StatusNotFound {
+				return fmt.Errorf("%s: could not delete %s: %d %s", t.Name, path, response.Code, response.bodyText())
 			}
 		}
 	}
 	return nil
 }
 
-// list lists a collection, as soon as the server has all of it in its cache. It may not for a while: a scenario before this
-// one can have stored what can't be read.
+// list lists a collection once the server's watch cache has caught up. That can take a while if an earlier scenario
+// stored corrupt data.
 func (t *Target) list(ctx context.Context, collection string) (*Value, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	for path := collection; ; {
-		answer := t.sendJSON(ctx, http.MethodGet, path, nil)
+		response := t.sendJSON(ctx, http.MethodGet, path, nil)
 		switch {
-		case answer.Code == http.StatusOK && path != collection:
-			return answer.Documents[0], nil
-		case answer.Code == http.StatusOK:
-			version := answer.Documents[0].At("metadata", "resourceVersion").orEmpty()
+		case response.Code == http.StatusOK && path != collection:
+			return response.Documents[0], nil
+		case response.Code == http.StatusOK:
+			version := response.Documents[0].At("metadata", "resourceVersion").orEmpty()
 			path = collection + "?resourceVersionMatch=NotOlderThan&resourceVersion=" + version
 			continue
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("%s: could not list %s: %d %s %s", t.Name, path, answer.Code, answer.Failure, answer.bodyText())
+			return nil, fmt.Errorf("%s: could not list %s: %d %s %s", t.Name, path, response.Code, response.Failure, response.bodyText())
 		case <-time.After(100 * time.Millisecond):
 		}
 	}

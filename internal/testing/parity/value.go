@@ -17,7 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Kind tells what a Value is.
+// Kind is the JSON type of a Value.
 type Kind int
 
 // The kinds of values.
@@ -27,13 +27,12 @@ const (
 	List
 )
 
-// Value is a JSON value that knows the order of its fields, and fields that are there twice: an answer with the same fields in
-// another order is another answer.
+// Value is a JSON value that preserves field order and duplicate fields, because both are compared.
 type Value struct {
 	Kind    Kind
-	Members []Member // of an object
-	Items   []*Value // of a list
-	Text    string   // of a scalar: its JSON form
+	Members []Member // set for an Object
+	Items   []*Value // set for a List
+	Text    string   // the JSON encoding of a Scalar
 }
 
 // Member is a field of an object.
@@ -42,7 +41,7 @@ type Member struct {
 	Value *Value
 }
 
-// Text makes a string.
+// Text returns a JSON string value.
 func Text(s string) *Value {
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
@@ -52,7 +51,7 @@ func Text(s string) *Value {
 	return &Value{Text: strings.TrimSuffix(out.String(), "\n")}
 }
 
-// String returns the text of a string, and whether v is one.
+// String returns the decoded string, and false if v is not a string.
 func (v *Value) String() (string, bool) {
 	if v == nil || v.Kind != Scalar || !strings.HasPrefix(v.Text, `"`) {
 		return "", false
@@ -62,7 +61,7 @@ func (v *Value) String() (string, bool) {
 	return s, err == nil
 }
 
-// plain is what v looks like inside a text: a string without its quotes, anything else as JSON.
+// plain returns a string without its quotes, and any other value as JSON.
 func (v *Value) plain() string {
 	if s, ok := v.String(); ok {
 		return s
@@ -83,7 +82,7 @@ func (v *Value) Field(key string) *Value {
 	return nil
 }
 
-// At follows keys from object to object.
+// At returns the value at a path of nested keys, or nil.
 func (v *Value) At(keys ...string) *Value {
 	for _, key := range keys {
 		v = v.Field(key)
@@ -106,7 +105,7 @@ func (v *Value) Copy() *Value {
 	return out
 }
 
-// ParseJSON reads the JSON values that data consists of. Numbers keep their form.
+// ParseJSON parses a sequence of JSON values. Numbers keep their original formatting.
 func ParseJSON(data []byte) ([]*Value, error) {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
@@ -183,7 +182,7 @@ func readObject(decoder *json.Decoder) (*Value, error) {
 	return out, unexpectedEnd(err)
 }
 
-// unexpectedEnd keeps an end inside a value apart from the one after the last.
+// unexpectedEnd converts io.EOF inside a value, so that callers do not mistake it for the end of the input.
 func unexpectedEnd(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -284,10 +283,10 @@ func (v *Value) appendJSON(out []byte) []byte {
 	}
 }
 
-// lineWidth is how long a value may be to be written on one line.
+// lineWidth is the maximum length of a value that Format writes on one line.
 const lineWidth = 120
 
-// Format returns v as JSON that can be read: what fits is on one line, the rest is indented.
+// Format returns v as indented JSON, with short values on one line.
 func (v *Value) Format() string {
 	var out strings.Builder
 	v.format(&out, "")
@@ -336,10 +335,10 @@ func pointerKeys(pointer string) ([]string, error) {
 	return keys, nil
 }
 
-// escapeKey is a key as part of a JSON pointer.
+// escapeKey escapes a key for use in a JSON pointer.
 func escapeKey(key string) string { return strings.NewReplacer("~", "~0", "/", "~1").Replace(key) }
 
-// Get returns what is at a pointer, nil when nothing is.
+// Get returns the value at a JSON pointer, or nil if there is none.
 func (v *Value) Get(pointer string) (*Value, error) {
 	keys, err := pointerKeys(pointer)
 	if err != nil {
@@ -362,7 +361,7 @@ func (v *Value) Get(pointer string) (*Value, error) {
 	return v, nil
 }
 
-// Set writes at a pointer and makes the objects that are missing on the way.
+// Set writes a value at a JSON pointer, creating missing parents.
 func (v *Value) Set(pointer string, value *Value) error {
 	keys, err := pointerKeys(pointer)
 	if err != nil {
@@ -419,7 +418,7 @@ func (v *Value) set(pointer string, keys []string, value *Value) error {
 	return child.set(pointer, keys[1:], value)
 }
 
-// emptyFor is what has to be there for key to be written into it.
+// emptyFor returns an empty list if key is a list index, and otherwise an empty object.
 func emptyFor(key string) *Value {
 	if key == "-" || key == "0" {
 		return &Value{Kind: List}
@@ -427,7 +426,7 @@ func emptyFor(key string) *Value {
 	return &Value{Kind: Object}
 }
 
-// Remove removes what is at a pointer, which has to be there.
+// Remove deletes the value at a JSON pointer. It fails if there is none.
 func (v *Value) Remove(pointer string) error {
 	keys, err := pointerKeys(pointer)
 	if err != nil {

@@ -27,14 +27,14 @@ import (
 	"k8s.io/client-go/util/certificate"
 )
 
-// signer is the name of a signer that no other run uses.
+// signer returns a signer name that is unique to this run.
 func (s *script) signer() string { return "example.com/" + s.namespace }
 
 func subject() pkix.Name {
 	return pkix.Name{Organization: []string{"dev-team"}, CommonName: "robot-17"}
 }
 
-// newRequest makes a key and a request that is signed with it.
+// newRequest returns a CSR for a new key.
 func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequest, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -54,14 +54,14 @@ func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequ
 	}, nil
 }
 
-// authority is a CA for this run alone. It counts what it has signed.
-type authority struct {
+// testCA is a throwaway CA. signed counts the certificates that it has issued.
+type testCA struct {
 	key         *ecdsa.PrivateKey
 	certificate *x509.Certificate
 	signed      int64
 }
 
-func newAuthority() (*authority, error) {
+func newTestCA() (*testCA, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, err
@@ -73,14 +73,14 @@ func newAuthority() (*authority, error) {
 		return nil, err
 	}
 	parsed, err := x509.ParseCertificate(der)
-	return &authority{key: key, certificate: parsed}, err
+	return &testCA{key: key, certificate: parsed}, err
 }
 
-// sign signs a request. The certificate was made some time ago, so that its age makes the holder ask for another.
-func (a *authority) sign(request []byte, age, rest time.Duration) ([]byte, error) {
+// sign issues a certificate that is backdated by age and valid for remaining. Backdating makes the client rotate it.
+func (a *testCA) sign(request []byte, age, remaining time.Duration) ([]byte, error) {
 	block, _ := pem.Decode(request)
 	if block == nil {
-		return nil, errors.New("the request is no PEM")
+		return nil, errors.New("the request is not PEM")
 	}
 	parsed, err := x509.ParseCertificateRequest(block.Bytes)
 	if err != nil {
@@ -88,7 +88,7 @@ func (a *authority) sign(request []byte, age, rest time.Duration) ([]byte, error
 	}
 	a.signed++
 	template := &x509.Certificate{SerialNumber: big.NewInt(a.signed), Subject: parsed.Subject, DNSNames: parsed.DNSNames,
-		NotBefore: time.Now().Add(-age), NotAfter: time.Now().Add(rest),
+		NotBefore: time.Now().Add(-age), NotAfter: time.Now().Add(remaining),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, parsed.PublicKey, a.key)
 	if err != nil {
@@ -97,14 +97,14 @@ func (a *authority) sign(request []byte, age, rest time.Duration) ([]byte, error
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), nil
 }
 
-// certificateManager lets client-go's certificate manager ask for a certificate, gives it one that is about to expire,
-// and then another.
+// certificateManager runs client-go's certificate manager. It issues one certificate that is about to expire, and then
+// the replacement that the manager requests.
 func (s *script) certificateManager(ctx context.Context) (err error) {
 	client, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
 		return err
 	}
-	ca, err := newAuthority()
+	ca, err := newTestCA()
 	if err != nil {
 		return err
 	}
@@ -131,37 +131,37 @@ func (s *script) certificateManager(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	// Once the manager has the second one it sleeps until that one is old, and Stop ends it.
+	// After the second certificate, the manager is idle until Stop.
 	manager.Start()
 	defer manager.Stop()
-	if err := s.serveManager(ctx, client, ca, 10*time.Hour); err != nil {
+	if err := s.issueForManager(ctx, client, ca, 10*time.Hour); err != nil {
 		return err
 	}
-	if err := s.serveManager(ctx, client, ca, 0); err != nil {
+	if err := s.issueForManager(ctx, client, ca, 0); err != nil {
 		return err
 	}
 	current, err := awaitSerial(ctx, manager, ca.signed)
 	if err != nil {
 		return err
 	}
-	s.say("the manager has certificate %v of %s, issued by %s", current.Leaf.SerialNumber, current.Leaf.Subject, current.Leaf.Issuer)
+	s.logf("the manager has certificate %v of %s, issued by %s", current.Leaf.SerialNumber, current.Leaf.Subject, current.Leaf.Issuer)
 	stored, err := store.Current()
 	if err != nil {
 		return err
 	}
-	s.say("and it is stored: %t", stored.Leaf.Equal(current.Leaf))
+	s.logf("and it is stored: %t", stored.Leaf.Equal(current.Leaf))
 	return client.CertificatesV1().CertificateSigningRequests().DeleteCollection(ctx, metav1.DeleteOptions{},
 		metav1.ListOptions{FieldSelector: "spec.signerName=" + s.signer()})
 }
 
-// serveManager waits for a request of the manager, approves it, and signs a certificate of some age.
-func (s *script) serveManager(ctx context.Context, client kubernetes.Interface, ca *authority, age time.Duration) error {
+// issueForManager waits for the manager's CSR, approves it, and issues a certificate that is backdated by age.
+func (s *script) issueForManager(ctx context.Context, client kubernetes.Interface, ca *testCA, age time.Duration) error {
 	requests := client.CertificatesV1().CertificateSigningRequests()
 	request, err := s.awaitRequest(ctx, client)
 	if err != nil {
 		return err
 	}
-	s.show("the manager asks", request, nil)
+	s.logResult("manager's CSR", request, nil)
 	request.Status.Conditions = append(request.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
 		Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "Tested", Message: "by a script"})
 	if request, err = requests.UpdateApproval(ctx, request.Name, request, metav1.UpdateOptions{}); err != nil {
@@ -171,11 +171,11 @@ func (s *script) serveManager(ctx context.Context, client kubernetes.Interface, 
 		return err
 	}
 	request, err = requests.UpdateStatus(ctx, request, metav1.UpdateOptions{})
-	s.show("it is given a certificate", request, err)
+	s.logResult("issued CSR", request, err)
 	return err
 }
 
-// awaitRequest waits for a request that was not answered yet.
+// awaitRequest waits for a pending CSR.
 func (s *script) awaitRequest(ctx context.Context, client kubernetes.Interface) (*certificatesv1.CertificateSigningRequest, error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -187,16 +187,16 @@ func (s *script) awaitRequest(ctx context.Context, client kubernetes.Interface) 
 	for event := range w.ResultChan() {
 		request, ok := event.Object.(*certificatesv1.CertificateSigningRequest)
 		if !ok {
-			return nil, fmt.Errorf("the watch tells %s %v", event.Type, event.Object)
+			return nil, fmt.Errorf("unexpected watch event %s %v", event.Type, event.Object)
 		}
 		if event.Type == watch.Added && len(request.Status.Conditions) == 0 {
 			return request, nil
 		}
 	}
-	return nil, errors.New("there is no request")
+	return nil, errors.New("the watch ended without a pending CSR")
 }
 
-// awaitSerial waits until the manager has a certificate of a number.
+// awaitSerial waits until the manager has the certificate with the given serial number.
 func awaitSerial(ctx context.Context, manager certificate.Manager, serial int64) (*tls.Certificate, error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -206,7 +206,7 @@ func awaitSerial(ctx context.Context, manager certificate.Manager, serial int64)
 		}
 		select {
 		case <-ctx.Done():
-			return nil, errors.New("the manager does not pick the certificate up")
+			return nil, errors.New("timed out waiting for the manager to load the certificate")
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

@@ -23,10 +23,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// waitTimeout bounds each wait for something that the server has to tell.
+// waitTimeout bounds each wait for a watch event.
 const waitTimeout = 20 * time.Second
 
-// script is one run of all parts.
+// script holds the state of one run.
 type script struct {
 	config    *rest.Config
 	namespace string
@@ -35,9 +35,9 @@ type script struct {
 	watches   watchRecorder
 }
 
-// Run plays the script in a namespace that has none of the served objects, as a user who may do everything. It creates
-// what is cluster-scoped with names that begin with the namespace's, and removes all of it when it succeeds. The error
-// says at which step the script could not go on; what the server refused is part of the transcript.
+// Run runs the script. config must have full permissions, and the namespace must be empty. Cluster-scoped objects are
+// named with the namespace as a prefix, and a successful run deletes everything that it created. Expected API errors go
+// in the transcript; the returned error names the step that could not continue.
 func Run(ctx context.Context, config *rest.Config, namespace string) (transcript string, err error) {
 	s := &script{config: rest.CopyConfig(config), namespace: namespace, uids: map[string]string{}}
 	s.config.UserAgent = "clients"
@@ -63,7 +63,7 @@ func Run(ctx context.Context, config *rest.Config, namespace string) (transcript
 		{"the metadata client", s.metadata},
 		{"the certificate manager", s.certificateManager},
 	} {
-		s.say("== %s", part.name)
+		s.logf("== %s", part.name)
 		if err := part.play(ctx); err != nil {
 			return s.out.String(), fmt.Errorf("%s: %w", part.name, err)
 		}
@@ -71,36 +71,36 @@ func Run(ctx context.Context, config *rest.Config, namespace string) (transcript
 	return s.out.String(), nil
 }
 
-// say writes a line.
-func (s *script) say(format string, args ...any) {
+// logf appends a line to the transcript.
+func (s *script) logf(format string, args ...any) {
 	s.out.WriteString(s.masked(fmt.Sprintf(format, args...)) + "\n")
 }
 
-// show writes what a call gave: an object, a list, or the error.
-func (s *script) show(what string, object any, err error) {
+// logResult appends the result of an API call to the transcript: an object, a list or an error.
+func (s *script) logResult(what string, object any, err error) {
 	if err != nil {
-		s.say("%s: %s", what, describe(err))
+		s.logf("%s: %s", what, describe(err))
 		return
 	}
 	if object == nil {
-		s.say("%s: no error", what)
+		s.logf("%s: no error", what)
 		return
 	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
-		s.say("%s: %v", what, err)
+		s.logf("%s: %v", what, err)
 		return
 	}
-	settle(content)
+	normalize(content)
 	text, err := yaml.Marshal(content)
 	if err != nil {
-		s.say("%s: %v", what, err)
+		s.logf("%s: %v", what, err)
 		return
 	}
-	s.say("%s:\n  %s", what, strings.ReplaceAll(strings.TrimSpace(string(text)), "\n", "\n  "))
+	s.logf("%s:\n  %s", what, strings.ReplaceAll(strings.TrimSpace(string(text)), "\n", "\n  "))
 }
 
-// describe tells what a client makes of a refusal.
+// describe formats an error with its API status and causes.
 func describe(err error) string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) {
@@ -122,7 +122,7 @@ var (
 	fingerprintForm = regexp.MustCompile(`X509SHA256=[0-9a-f]{64}`)
 )
 
-// masked replaces what can't be the same on two servers.
+// masked replaces values that legitimately differ between servers.
 func (s *script) masked(text string) string {
 	text = strings.ReplaceAll(text, s.namespace, "<namespace>")
 	text = timeForm.ReplaceAllString(text, "<time>")
@@ -136,30 +136,30 @@ func (s *script) masked(text string) string {
 	})
 }
 
-// settle replaces what was made from a key of this run, and the random part of a name, in an object or the items of a
-// list. Entries of managedFields are put in an order that doesn't depend on whether two fell into one second.
-func settle(object map[string]any) {
+// normalize masks the CSR, certificate, continue token and generated name in an object or list. It also sorts
+// managedFields without using timestamps, because two writes may or may not fall within the same second.
+func normalize(object map[string]any) {
 	items, _ := object["items"].([]any)
 	for _, item := range items {
 		if o, ok := item.(map[string]any); ok {
-			settle(o)
+			normalize(o)
 		}
 	}
 	for _, path := range [][]string{{"spec", "request"}, {"status", "certificate"}, {"metadata", "continue"}} {
 		if text, found, err := unstructured.NestedString(object, path...); found && err == nil && text != "" {
-			_ = unstructured.SetNestedField(object, "<"+path[1]+">", path...) // the parents are there
+			_ = unstructured.SetNestedField(object, "<"+path[1]+">", path...) // cannot fail: the field exists
 		}
 	}
 	if prefix, _, _ := unstructured.NestedString(object, "metadata", "generateName"); prefix != "" {
-		_ = unstructured.SetNestedField(object, prefix+"<generated>", "metadata", "name") // metadata is there
+		_ = unstructured.SetNestedField(object, prefix+"<generated>", "metadata", "name") // cannot fail: metadata exists
 	}
 	metadata, _ := object["metadata"].(map[string]any)
 	entries, _ := metadata["managedFields"].([]any)
-	slices.SortStableFunc(entries, func(a, b any) int { return strings.Compare(identity(a), identity(b)) })
+	slices.SortStableFunc(entries, func(a, b any) int { return strings.Compare(entryKey(a), entryKey(b)) })
 }
 
-// identity tells an entry of managedFields from others.
-func identity(entry any) string {
+// entryKey identifies a managedFields entry.
+func entryKey(entry any) string {
 	fields, _ := entry.(map[string]any)
 	return fmt.Sprint(fields["operation"], fields["manager"], fields["subresource"])
 }
@@ -168,7 +168,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// watchRecorder notes how resources are asked for by informers.
+// watchRecorder records whether informers list, watch, or watch with initial events.
 type watchRecorder struct {
 	mu   sync.Mutex
 	seen map[string]bool
@@ -194,7 +194,7 @@ func (w *watchRecorder) note(r *http.Request) {
 	w.seen[how] = true
 }
 
-// reset forgets what was noted, and returns it.
+// reset returns the recorded request types and clears them.
 func (w *watchRecorder) reset() map[string]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -23,9 +24,7 @@ import (
 func play(t *testing.T, config *rest.Config, namespace string) string {
 	t.Helper()
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	object := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
 	if _, err := client.CoreV1().Namespaces().Create(t.Context(), object, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
@@ -53,9 +52,7 @@ func startPinnace(t *testing.T) *rest.Config {
 		}
 	})
 	config, err := environment.AddUser("admin", "system:masters")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return config
 }
 
@@ -63,15 +60,15 @@ func TestScript(t *testing.T) {
 	config := startPinnace(t)
 	first, second := play(t, config, "clients-first"), play(t, config, "clients-second")
 	if diff := cmp.Diff(first, second); diff != "" {
-		t.Errorf("the same script gives another transcript (-first +second):\n%s", diff)
+		t.Errorf("the transcripts of two runs differ (-first +second):\n%s", diff)
 	}
 	for what, line := range map[string]string{
 		"informers ask for initial events": "the informer [watches with initial events]",
-		"an informer is told of changes":   "spec: updated a map[app:a more:yes], generation 2",
-		"all writers count":                "count to iiiii, generation 1",
+		"an informer receives updates":     "spec: updated a map[app:a more:yes], generation 2",
+		"no concurrent update is lost":     "count to iiiii, generation 1",
 		"conflicts are refused":            "refused: 409 Conflict",
 		"the certificate is rotated":       "the manager has certificate 2 of CN=robot-17,O=dev-team, issued by CN=throwaway",
-		"pages follow each other":          "2 pages, <nil>",
+		"lists are paginated":              "2 pages, <nil>",
 	} {
 		if !strings.Contains(first, line) {
 			t.Errorf("%s: there is no %q in the transcript", what, line)
@@ -79,30 +76,26 @@ func TestScript(t *testing.T) {
 	}
 }
 
-func TestServersAreAlike(t *testing.T) {
+func TestTranscriptMatchesKubeAPIServer(t *testing.T) {
 	assets, err := kube.Assets()
 	if err != nil {
 		t.Skip(err)
 	}
 	cluster := &kube.Cluster{Assets: assets}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	t.Cleanup(func() {
 		if err := cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}
 	})
 	theirs, err := cluster.User("admin", "system:masters")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if diff := cmp.Diff(play(t, theirs, "clients-alike"), play(t, startPinnace(t), "clients-alike")); diff != "" {
 		t.Errorf("the transcripts differ (-kube-apiserver +Pinnace):\n%s", diff)
 	}
 }
 
-func TestScriptThatCanNotGoOn(t *testing.T) {
+func TestScriptStopsOnUnexpectedError(t *testing.T) {
 	config := startPinnace(t)
 	transcript, err := Run(t.Context(), config, "nowhere")
 	if err == nil || !strings.Contains(err.Error(), "typed clients with JSON: ") {

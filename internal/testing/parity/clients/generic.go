@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/metadata/metadatainformer"
 )
 
-// unstructuredSet is a DaemonSet as the dynamic client wants it.
+// unstructuredSet returns a DaemonSet for the dynamic client.
 func unstructuredSet(name string) (*unstructured.Unstructured, error) {
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(newDaemonSet(name))
 	if err != nil {
@@ -28,7 +28,7 @@ func unstructuredSet(name string) (*unstructured.Unstructured, error) {
 	return out, nil
 }
 
-// dynamic works on objects without their types.
+// dynamic exercises the dynamic client and its informer.
 func (s *script) dynamic(ctx context.Context) error {
 	client, err := dynamic.NewForConfig(s.config)
 	if err != nil {
@@ -44,20 +44,20 @@ func (s *script) dynamic(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.show("create", created, nil)
+	s.logResult("create", created, nil)
 	s.watches.reset()
-	following, cancel := context.WithCancel(ctx)
+	informerCtx, cancel := context.WithCancel(ctx)
 	factory := dynamicinformer.NewFilteredDynamicSharedInformerFactory(client, 0, s.namespace, nil)
 	defer func() {
 		cancel()
 		factory.Shutdown()
 	}()
 	informer := factory.ForResource(resource).Informer()
-	events, err := follow(informer)
+	events, err := collectEvents(informer)
 	if err != nil {
 		return err
 	}
-	factory.Start(following.Done())
+	factory.Start(informerCtx.Done())
 	if err := s.initial(ctx, informer, events, 1); err != nil {
 		return err
 	}
@@ -67,20 +67,20 @@ func (s *script) dynamic(ctx context.Context) error {
 	if err := sets.Delete(ctx, "u", metav1.DeleteOptions{}); err != nil {
 		return err
 	}
-	return s.told(ctx, events, "delete")
+	return s.logNextEvent(ctx, events, "delete")
 }
 
-func (s *script) dynamicWrites(ctx context.Context, sets dynamic.ResourceInterface, created *unstructured.Unstructured, events <-chan seen) error {
-	strange := created.DeepCopy()
-	if err := unstructured.SetNestedField(strange.Object, int64(3), "spec", "replicas"); err != nil {
+func (s *script) dynamicWrites(ctx context.Context, sets dynamic.ResourceInterface, created *unstructured.Unstructured, events <-chan informerEvent) error {
+	unknownField := created.DeepCopy()
+	if err := unstructured.SetNestedField(unknownField.Object, int64(3), "spec", "replicas"); err != nil {
 		return err
 	}
-	_, err := sets.Update(ctx, strange, metav1.UpdateOptions{FieldValidation: metav1.FieldValidationStrict})
-	s.show("update with a field that there is none", nil, err)
-	strange.SetLabels(map[string]string{"strange": "yes"})
-	updated, err := sets.Update(ctx, strange, metav1.UpdateOptions{FieldValidation: metav1.FieldValidationIgnore})
-	s.show("update with such a field unnoticed", updated, err)
-	if err := s.told(ctx, events, "update"); err != nil {
+	_, err := sets.Update(ctx, unknownField, metav1.UpdateOptions{FieldValidation: metav1.FieldValidationStrict})
+	s.logResult("strict update with an unknown field", nil, err)
+	unknownField.SetLabels(map[string]string{"strange": "yes"})
+	updated, err := sets.Update(ctx, unknownField, metav1.UpdateOptions{FieldValidation: metav1.FieldValidationIgnore})
+	s.logResult("update that ignores an unknown field", updated, err)
+	if err := s.logNextEvent(ctx, events, "update"); err != nil {
 		return err
 	}
 	apply, err := unstructuredSet("u")
@@ -89,25 +89,25 @@ func (s *script) dynamicWrites(ctx context.Context, sets dynamic.ResourceInterfa
 	}
 	unstructured.RemoveNestedField(apply.Object, "status")
 	_, err = sets.Apply(ctx, "u", apply, metav1.ApplyOptions{FieldManager: "applier"})
-	s.show("apply", nil, err)
+	s.logResult("apply", nil, err)
 	applied, err := sets.Apply(ctx, "u", apply, metav1.ApplyOptions{FieldManager: "applier", Force: true})
-	s.show("apply by force", applied, err)
-	if err := s.told(ctx, events, "apply"); err != nil {
+	s.logResult("apply by force", applied, err)
+	if err := s.logNextEvent(ctx, events, "apply"); err != nil {
 		return err
 	}
 	status, err := sets.Patch(ctx, "u", types.MergePatchType, []byte(`{"status":{"numberReady":4},"spec":{"minReadySeconds":9}}`), metav1.PatchOptions{}, "status")
-	s.show("patch the status", status, err)
-	if err := s.told(ctx, events, "status"); err != nil {
+	s.logResult("patch the status", status, err)
+	if err := s.logNextEvent(ctx, events, "status"); err != nil {
 		return err
 	}
 	_, err = sets.Get(ctx, "u", metav1.GetOptions{}, "scale")
-	s.show("get the scale", nil, err)
+	s.logResult("get the scale", nil, err)
 	list, err := sets.List(ctx, metav1.ListOptions{})
-	s.show("list", list, err)
+	s.logResult("list", list, err)
 	return nil
 }
 
-// metadata works on the metadata of objects alone.
+// metadata exercises the metadata-only client and its informer.
 func (s *script) metadata(ctx context.Context) error {
 	typed, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
@@ -123,39 +123,39 @@ func (s *script) metadata(ctx context.Context) error {
 	resource := appsv1.SchemeGroupVersion.WithResource("daemonsets")
 	sets := client.Resource(resource).Namespace(s.namespace)
 	s.watches.reset()
-	following, cancel := context.WithCancel(ctx)
+	informerCtx, cancel := context.WithCancel(ctx)
 	factory := metadatainformer.NewFilteredSharedInformerFactory(client, 0, s.namespace, nil)
 	defer func() {
 		cancel()
 		factory.Shutdown()
 	}()
 	informer := factory.ForResource(resource).Informer()
-	events, err := follow(informer)
+	events, err := collectEvents(informer)
 	if err != nil {
 		return err
 	}
-	factory.Start(following.Done())
+	factory.Start(informerCtx.Done())
 	if err := s.initial(ctx, informer, events, 1); err != nil {
 		return err
 	}
 	object, err := sets.Get(ctx, "m", metav1.GetOptions{})
-	s.show("get", object, err)
+	s.logResult("get", object, err)
 	list, err := sets.List(ctx, metav1.ListOptions{LabelSelector: "app=m"})
-	s.show("list", list, err)
+	s.logResult("list", list, err)
 	object, err = sets.Patch(ctx, "m", types.MergePatchType, []byte(`{"metadata":{"annotations":{"a":"b"}},"spec":{"minReadySeconds":2}}`), metav1.PatchOptions{})
-	s.show("patch", object, err)
+	s.logResult("patch", object, err)
 	e, err := next(ctx, events)
 	if err != nil {
 		return err
 	}
-	s.show("the informer is told", e.object, nil)
+	s.logResult("informer event", e.object, nil)
 	if err := sets.DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{}); err != nil {
 		return err
 	}
-	if err := s.told(ctx, events, "delete"); err != nil {
+	if err := s.logNextEvent(ctx, events, "delete"); err != nil {
 		return err
 	}
 	_, err = sets.Get(ctx, "m", metav1.GetOptions{})
-	s.show("get after the deletion", nil, err)
+	s.logResult("get after the deletion", nil, err)
 	return nil
 }

@@ -27,70 +27,70 @@ import (
 	watchtools "k8s.io/client-go/tools/watch"
 )
 
-// seen is what a handler of an informer was told.
-type seen struct {
+// informerEvent is one call of an informer's event handler.
+type informerEvent struct {
 	what string
-	// initial tells that the object was there before.
+	// initial is true if the object was in the informer's initial list.
 	initial bool
 	object  metav1.Object
-	version string // of what was there before an update
+	version string // the resource version before an update
 }
 
-// follow adds a handler and returns what it is told, in order.
-func follow(informer cache.SharedIndexInformer) (<-chan seen, error) {
-	out := make(chan seen, 100)
+// collectEvents adds an event handler and returns the events that it receives, in order.
+func collectEvents(informer cache.SharedIndexInformer) (<-chan informerEvent, error) {
+	out := make(chan informerEvent, 100)
 	_, err := informer.AddEventHandler(cache.ResourceEventHandlerDetailedFuncs{
 		AddFunc: func(object any, initial bool) {
 			if o, ok := object.(metav1.Object); ok {
-				out <- seen{what: "added", initial: initial, object: o}
+				out <- informerEvent{what: "added", initial: initial, object: o}
 			}
 		},
 		UpdateFunc: func(before, after any) {
 			o, ok := after.(metav1.Object)
 			old, oldOK := before.(metav1.Object)
 			if ok && oldOK {
-				out <- seen{what: "updated", object: o, version: old.GetResourceVersion()}
+				out <- informerEvent{what: "updated", object: o, version: old.GetResourceVersion()}
 			}
 		},
 		DeleteFunc: func(object any) {
 			if o, ok := object.(metav1.Object); ok {
-				out <- seen{what: "deleted", object: o}
+				out <- informerEvent{what: "deleted", object: o}
 			}
 		},
 	})
 	return out, err
 }
 
-// next waits for what an informer is told next.
-func next(ctx context.Context, events <-chan seen) (seen, error) {
+// next waits for the next informer event.
+func next(ctx context.Context, events <-chan informerEvent) (informerEvent, error) {
 	select {
 	case e := <-events:
 		return e, nil
 	case <-ctx.Done():
-		return seen{}, ctx.Err()
+		return informerEvent{}, ctx.Err()
 	case <-time.After(waitTimeout):
-		return seen{}, errors.New("the informer is told of nothing")
+		return informerEvent{}, errors.New("timed out waiting for an informer event")
 	}
 }
 
-// told writes the next event of an informer.
-func (s *script) told(ctx context.Context, events <-chan seen, after string) error {
+// logNextEvent appends the next informer event to the transcript.
+func (s *script) logNextEvent(ctx context.Context, events <-chan informerEvent, after string) error {
 	e, err := next(ctx, events)
 	if err != nil {
 		return fmt.Errorf("%s: %w", after, err)
 	}
-	s.say("%s: %s %s %v, generation %d", after, e.what, e.object.GetName(), e.object.GetLabels(), e.object.GetGeneration())
+	s.logf("%s: %s %s %v, generation %d", after, e.what, e.object.GetName(), e.object.GetLabels(), e.object.GetGeneration())
 	return nil
 }
 
-// initial waits until the informer has synced, and writes in order of their names what was there before.
-func (s *script) initial(ctx context.Context, informer cache.SharedIndexInformer, events <-chan seen, count int) error {
+// initial waits for the informer to sync and logs its initial objects, sorted by name.
+func (s *script) initial(ctx context.Context, informer cache.SharedIndexInformer, events <-chan informerEvent, count int) error {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	if !cache.WaitForCacheSync(ctx.Done(), informer.HasSynced) {
 		return errors.New("the informer has not synced")
 	}
-	var all []seen
+	var all []informerEvent
 	for range count {
 		e, err := next(ctx, events)
 		if err != nil {
@@ -98,15 +98,15 @@ func (s *script) initial(ctx context.Context, informer cache.SharedIndexInformer
 		}
 		all = append(all, e)
 	}
-	slices.SortFunc(all, func(a, b seen) int { return cmp.Compare(a.object.GetName(), b.object.GetName()) })
+	slices.SortFunc(all, func(a, b informerEvent) int { return cmp.Compare(a.object.GetName(), b.object.GetName()) })
 	for _, e := range all {
-		s.say("before: %s %s, initial: %t", e.what, e.object.GetName(), e.initial)
+		s.logf("before: %s %s, initial: %t", e.what, e.object.GetName(), e.initial)
 	}
-	s.say("the informer %v", slices.Sorted(maps.Keys(s.watches.reset())))
+	s.logf("the informer %v", slices.Sorted(maps.Keys(s.watches.reset())))
 	return nil
 }
 
-// daemonSetInformer follows the DaemonSets of the namespace.
+// daemonSetInformer exercises a DaemonSet informer.
 func (s *script) daemonSetInformer(ctx context.Context) error {
 	client, err := s.clientset(runtime.ContentTypeProtobuf)
 	if err != nil {
@@ -126,7 +126,7 @@ func (s *script) daemonSetInformer(ctx context.Context) error {
 		factory.Shutdown()
 	}()
 	informer := factory.Apps().V1().DaemonSets()
-	events, err := follow(informer.Informer())
+	events, err := collectEvents(informer.Informer())
 	if err != nil {
 		return err
 	}
@@ -145,16 +145,16 @@ func (s *script) daemonSetInformer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.show("the cache has", cached[0], nil)
-	s.say("as the server: %t", reflect.DeepEqual(cached[0], served))
+	s.logResult("the cache has", cached[0], nil)
+	s.logf("as the server: %t", reflect.DeepEqual(cached[0], served))
 	if err := sets.DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: "app"}); err != nil {
 		return err
 	}
-	return s.told(ctx, events, "delete all")
+	return s.logNextEvent(ctx, events, "delete all")
 }
 
-// changeSets makes changes, one after the other, and writes what an informer is told of each.
-func (s *script) changeSets(ctx context.Context, client kubernetes.Interface, events <-chan seen) error {
+// changeSets makes a series of changes and logs the informer event for each.
+func (s *script) changeSets(ctx context.Context, client kubernetes.Interface, events <-chan informerEvent) error {
 	sets := client.AppsV1().DaemonSets(s.namespace)
 	patch := func(body string, subresources ...string) func() error {
 		return func() error {
@@ -181,14 +181,14 @@ func (s *script) changeSets(ctx context.Context, client kubernetes.Interface, ev
 		if err := step.do(); err != nil {
 			return fmt.Errorf("%s: %w", step.what, err)
 		}
-		if err := s.told(ctx, events, step.what); err != nil {
+		if err := s.logNextEvent(ctx, events, step.what); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// requestInformer follows requests for a signer of this run.
+// requestInformer exercises a CSR informer with a field selector for this run's signer.
 func (s *script) requestInformer(ctx context.Context) error {
 	client, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
@@ -212,7 +212,7 @@ func (s *script) requestInformer(ctx context.Context) error {
 		factory.Shutdown()
 	}()
 	informer := factory.Certificates().V1().CertificateSigningRequests().Informer()
-	events, err := follow(informer)
+	events, err := collectEvents(informer)
 	if err != nil {
 		return err
 	}
@@ -232,14 +232,14 @@ func (s *script) requestInformer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.show("the informer is told of the denial", e.object, nil)
+	s.logResult("informer event for the denial", e.object, nil)
 	if err := requests.Delete(ctx, name, metav1.DeleteOptions{}); err != nil {
 		return err
 	}
-	return s.told(ctx, events, "delete")
+	return s.logNextEvent(ctx, events, "delete")
 }
 
-// pages lists in pages, and waits for a change by a watch that begins where a list ended.
+// pages exercises paginated lists and a watch that starts from a list's resource version.
 func (s *script) pages(ctx context.Context) error {
 	client, err := s.clientset(runtime.ContentTypeJSON)
 	if err != nil {
@@ -259,13 +259,13 @@ func (s *script) pages(ctx context.Context) error {
 	p.PageSize = 2
 	err = p.EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
 		if o, ok := object.(metav1.Object); ok {
-			s.say("item %s", o.GetName())
+			s.logf("item %s", o.GetName())
 		}
 		return nil
 	})
-	s.say("%d pages, %v", pages, err)
+	s.logf("%d pages, %v", pages, err)
 	list, err := sets.List(ctx, metav1.ListOptions{Limit: 2})
-	s.show("the first page", list, err)
+	s.logResult("the first page", list, err)
 	if _, err := sets.Patch(ctx, "p2", types.MergePatchType, []byte(`{"metadata":{"labels":{"seen":"yes"}}}`), metav1.PatchOptions{}); err != nil {
 		return err
 	}
@@ -281,8 +281,8 @@ func (s *script) pages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.show("the watch tells, "+string(event.Type), event.Object, nil)
+	s.logResult("watch event "+string(event.Type), event.Object, nil)
 	_, err = sets.Watch(ctx, metav1.ListOptions{ResourceVersion: "nonsense"})
-	s.show("a watch from nowhere", nil, err)
+	s.logResult("watch with an invalid resource version", nil, err)
 	return sets.DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{})
 }

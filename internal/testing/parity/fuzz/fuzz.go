@@ -19,21 +19,21 @@ import (
 const (
 	workers       = 4
 	progressEvery = 5 * time.Second
-	// shrinkTries bounds the requests that one difference may cost.
+	// shrinkTries limits the attempts to minimize one differing input.
 	shrinkTries = 1500
-	// sameAtMost is how many cases of what looks like the same difference are made small.
-	sameAtMost = 2
-	// repeats is how often an object is sent again before its answers count as different: where an object breaks rules
-	// for several keys of a map, a server tells them in any order.
+	// maxShrinksPerKind limits how many inputs are minimized for each kind of difference.
+	maxShrinksPerKind = 2
+	// repeats is how many times an object is resent before its responses count as different. Servers report validation
+	// errors for map keys in random order.
 	repeats = 8
 )
 
-// Config is what to compare and for how long.
+// Config configures a fuzzing run.
 type Config struct {
 	Ours, Theirs *rest.Config
 	// Namespace exists on both servers.
 	Namespace string
-	// Seed decides all cases. Zero takes one from the clock.
+	// Seed determines the generated objects. Zero derives a seed from the clock.
 	Seed     uint64
 	Duration time.Duration
 	Log      func(string, ...any)
@@ -42,7 +42,7 @@ type Config struct {
 	Workers int
 }
 
-// Finding is an object that the servers answer differently.
+// Finding is an object for which the servers return different responses.
 type Finding struct {
 	Object       []byte // YAML
 	Ours, Theirs string // status, warnings and body
@@ -60,8 +60,8 @@ type run struct {
 	findings                  []Finding
 }
 
-// Run sends random DaemonSets until the time is over, and returns what was answered differently: small objects, each kind
-// of difference about once. A case depends on seed and number alone. The error is of a server that doesn't answer.
+// Run sends random DaemonSets for c.Duration, and returns about one minimized object for each kind of difference. Each
+// object depends only on the seed and its sequence number. Run returns an error if a server does not respond.
 func Run(ctx context.Context, c Config) ([]Finding, error) {
 	if c.Seed == 0 {
 		c.Seed = uint64(time.Now().UnixNano()) //nolint:gosec // any number will do
@@ -81,7 +81,7 @@ func Run(ctx context.Context, c Config) ([]Finding, error) {
 		return nil, err
 	}
 	c.Log("seed %d", c.Seed)
-	// What is being made small when the time is over is finished, hence two contexts.
+	// Minimization uses ctx rather than timed, so that it can finish after the deadline.
 	timed, cancel := context.WithTimeout(ctx, c.Duration)
 	defer cancel()
 	err = r.work(ctx, timed)
@@ -139,7 +139,7 @@ func percent(part, whole int) int {
 	return part * 100 / whole
 }
 
-// one plays a case.
+// one runs case number n.
 func (r *run) one(ctx context.Context, n uint64) error {
 	object := Generate(r.Seed, n)
 	ours, theirs, different, err := r.compare(ctx, object)
@@ -164,8 +164,8 @@ func (r *run) one(ctx context.Context, n uint64) error {
 	return nil
 }
 
-// count notes the answers and says whether they show a difference that is worth a closer look.
-func (r *run) count(ours, theirs answer, different bool) bool {
+// count updates the statistics and reports whether the input should be minimized.
+func (r *run) count(ours, theirs reply, different bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.cases++
@@ -178,7 +178,7 @@ func (r *run) count(ours, theirs answer, different bool) bool {
 	r.differing++
 	kind := kindOfDifference(ours.text(), theirs.text())
 	r.seen[kind]++
-	return r.seen[kind] <= sameAtMost
+	return r.seen[kind] <= maxShrinksPerKind
 }
 
 func (r *run) add(n uint64, f Finding) {
@@ -192,11 +192,11 @@ func (r *run) add(n uint64, f Finding) {
 	r.Log("case %d of seed %d got different responses:\n%s", n, r.Seed, f.Object)
 }
 
-// compare sends an object until an answer of the one server was one of the other's too, or often enough.
-func (r *run) compare(ctx context.Context, object map[string]any) (ours, theirs answer, different bool, err error) {
-	fromOurs, fromTheirs := map[answer]bool{}, map[answer]bool{}
+// compare resends an object until the two servers have returned a matching response or the repeats run out.
+func (r *run) compare(ctx context.Context, object map[string]any) (ours, theirs reply, different bool, err error) {
+	fromOurs, fromTheirs := map[reply]bool{}, map[reply]bool{}
 	for range 1 + repeats {
-		if ours, theirs, err = r.ask(ctx, object); err != nil {
+		if ours, theirs, err = r.send(ctx, object); err != nil {
 			return ours, theirs, false, err
 		}
 		fromOurs[ours], fromTheirs[theirs] = true, true
@@ -207,8 +207,8 @@ func (r *run) compare(ctx context.Context, object map[string]any) (ours, theirs 
 	return ours, theirs, true, nil
 }
 
-// ask sends an object to both servers at once.
-func (r *run) ask(ctx context.Context, object map[string]any) (ours, theirs answer, err error) {
+// send sends an object to both servers concurrently.
+func (r *run) send(ctx context.Context, object map[string]any) (ours, theirs reply, err error) {
 	var oursErr, theirsErr error
 	var wait sync.WaitGroup
 	wait.Go(func() { ours, oursErr = r.ours.create(ctx, object) })
@@ -217,21 +217,21 @@ func (r *run) ask(ctx context.Context, object map[string]any) (ours, theirs answ
 	return ours, theirs, errors.Join(oursErr, theirsErr)
 }
 
-// kindOfDifference is the first pair of lines that differ, without what differs from case to case.
+// kindOfDifference classifies a difference by its first mismatched line, with numbers and quoted values masked.
 func kindOfDifference(ours, theirs string) string {
 	digits := regexp.MustCompile(`[0-9]+`)
 	quoted := regexp.MustCompile(`\\"[^"]*\\"`)
 	a, b := strings.Split(ours, "\n"), strings.Split(theirs, "\n")
 	for i := range max(len(a), len(b)) {
-		var left, right string
+		var left, valid string
 		if i < len(a) {
 			left = a[i]
 		}
 		if i < len(b) {
-			right = b[i]
+			valid = b[i]
 		}
-		if left != right {
-			return quoted.ReplaceAllString(digits.ReplaceAllString(left+" / "+right, "0"), "…")
+		if left != valid {
+			return quoted.ReplaceAllString(digits.ReplaceAllString(left+" / "+valid, "0"), "…")
 		}
 	}
 	return ""

@@ -19,10 +19,12 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// fake is a server that answers what a function says, with parts that are new each time.
-func fake(t *testing.T, answer func(body string, header http.Header) (int, string)) *rest.Config {
+// fake starts a server that responds using the given function, with a new UID and timestamps each time.
+func fake(t *testing.T, reply func(body string, header http.Header) (int, string)) *rest.Config {
 	t.Helper()
 	var mu sync.Mutex
 	n := 0
@@ -32,7 +34,7 @@ func fake(t *testing.T, answer func(body string, header http.Header) (int, strin
 			http.Error(w, "an unexpected request: "+r.URL.String(), http.StatusTeapot)
 			return
 		}
-		code, text := answer(string(body), w.Header())
+		code, text := reply(string(body), w.Header())
 		mu.Lock()
 		n++
 		made := fmt.Sprintf(`{"uid":"%d","creationTimestamp":"%d","time":"%d","text":%q}`, n, n, n, text)
@@ -44,9 +46,9 @@ func fake(t *testing.T, answer func(body string, header http.Header) (int, strin
 	return &rest.Config{Host: server.URL, QPS: -1}
 }
 
-func TestADifferenceIsFoundAndMadeSmall(t *testing.T) {
+func TestDifferenceIsFoundAndMinimized(t *testing.T) {
 	plain := func(string, http.Header) (int, string) { return http.StatusCreated, "made" }
-	for says, ours := range map[string]func(body string, header http.Header) (int, string){
+	for name, ours := range map[string]func(body string, header http.Header) (int, string){
 		"another status": func(body string, _ http.Header) (int, string) {
 			if strings.Contains(body, `"image"`) {
 				return http.StatusUnprocessableEntity, "made"
@@ -66,23 +68,21 @@ func TestADifferenceIsFoundAndMadeSmall(t *testing.T) {
 			return http.StatusCreated, "made"
 		},
 	} {
-		t.Run(says, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			c := Config{Ours: fake(t, ours), Theirs: fake(t, plain), Namespace: "ns", Seed: 1, Workers: 1, Duration: 200 * time.Millisecond, Log: t.Logf}
 			findings, err := Run(t.Context(), c)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if len(findings) != 1 {
 				t.Fatalf("%d findings, want 1", len(findings))
 			}
 			if want := "spec:\n  template:\n    spec:\n"; !strings.HasPrefix(string(findings[0].Object), want) {
-				t.Errorf("the object isn't small:\n%s", findings[0].Object)
+				t.Errorf("the object was not minimized:\n%s", findings[0].Object)
 			}
 			if lines := strings.Count(string(findings[0].Object), "\n"); lines > 5 {
 				t.Errorf("the object has %d lines:\n%s", lines, findings[0].Object)
 			}
 			if findings[0].Ours == findings[0].Theirs {
-				t.Errorf("both answers are %s", findings[0].Ours)
+				t.Errorf("both responses are %s", findings[0].Ours)
 			}
 		})
 	}
@@ -102,7 +102,7 @@ func TestServersThatAgreeGiveNoFindings(t *testing.T) {
 	}
 }
 
-func TestAnswersInAnyOrderAreNoDifference(t *testing.T) {
+func TestResponseOrderIsIgnored(t *testing.T) {
 	var mu sync.Mutex
 	n := 0
 	anyOrder := func(string, http.Header) (int, string) {
@@ -118,7 +118,7 @@ func TestAnswersInAnyOrderAreNoDifference(t *testing.T) {
 	}
 }
 
-func TestAServerThatIsGoneIsAnError(t *testing.T) {
+func TestUnreachableServerIsAnError(t *testing.T) {
 	gone := httptest.NewServer(http.NotFoundHandler())
 	gone.Close()
 	same := func(string, http.Header) (int, string) { return http.StatusCreated, "made" }
@@ -129,16 +129,16 @@ func TestAServerThatIsGoneIsAnError(t *testing.T) {
 }
 
 func TestShrink(t *testing.T) {
-	for says, c := range map[string]struct {
+	for name, c := range map[string]struct {
 		object, want string
 		interesting  func(text string) bool
 	}{
-		"a field that matters stays, with what it is in": {
+		"keeps a relevant field and its parents": {
 			object:      `{"a": {"b": [1, {"c": "text", "d": 3}], "e": 1}, "f": true}`,
 			want:        `{"a": {"b": [{"c": ""}]}}`,
 			interesting: func(text string) bool { return strings.Contains(text, `"c":"`) },
 		},
-		"a text gets shorter": {
+		"shortens a string": {
 			object:      `{"a": "xxxxxxxxxxxxxxxx"}`,
 			want:        `{"a": "xxxx"}`,
 			interesting: func(text string) bool { return strings.Contains(text, "xxx") },
@@ -148,16 +148,16 @@ func TestShrink(t *testing.T) {
 			want:        `{"a": -15}`,
 			interesting: func(text string) bool { return len(text) >= len(`{"a":-15}`) && strings.Contains(text, "-") },
 		},
-		"an item in the middle goes": {
+		"removes a middle item": {
 			object:      `{"a": ["x", "y", "z"]}`,
 			want:        `{"a": ["x", "z"]}`,
 			interesting: func(text string) bool { return strings.Contains(text, `"x"`) && strings.Contains(text, `"z"`) },
 		},
-		"nothing is left when nothing matters": {
+		"removes everything irrelevant": {
 			object: `{"a": {"b": 1}}`, want: `{}`, interesting: func(string) bool { return true },
 		},
 	} {
-		t.Run(says, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			object, before := parse(t, c.object), parse(t, c.object)
 			got := shrink(object, 1000, func(candidate map[string]any) bool { return c.interesting(text(t, candidate)) })
 			if diff := cmp.Diff(parse(t, c.want), got); diff != "" {
@@ -192,7 +192,7 @@ func TestGenerateIsTheSameForASeed(t *testing.T) {
 	}
 }
 
-// TestGenerateUsesEveryField counts the fields of PodSpec, Container and VolumeSource that come.
+// TestGenerateUsesEveryField checks that every field of PodSpec, Container and VolumeSource is generated.
 func TestGenerateUsesEveryField(t *testing.T) {
 	missing := map[string]bool{}
 	for _, of := range []reflect.Type{reflect.TypeFor[corev1.PodSpec](), reflect.TypeFor[corev1.Container](), reflect.TypeFor[corev1.VolumeSource]()} {
@@ -210,12 +210,12 @@ func TestGenerateUsesEveryField(t *testing.T) {
 		}
 	}
 	if len(missing) > 0 {
-		t.Errorf("fields that never come: %v", missing)
+		t.Errorf("fields that were never generated: %v", missing)
 	}
 }
 
-// TestMuchOfWhatIsGeneratedFitsTheTypes is about half of the accepted share: types. Rules are seen on servers only.
-func TestMuchOfWhatIsGeneratedFitsTheTypes(t *testing.T) {
+// This checks only that objects decode. Whether they pass validation can only be measured against a server.
+func TestMostGeneratedObjectsDecode(t *testing.T) {
 	fits := 0
 	const all = 2000
 	for n := range uint64(all) {
@@ -224,7 +224,7 @@ func TestMuchOfWhatIsGeneratedFitsTheTypes(t *testing.T) {
 		}
 	}
 	if share := percent(fits, all); share < 70 || share > 99 {
-		t.Errorf("%d%% fit", share)
+		t.Errorf("%d%% of the objects decode, want 70%% to 99%%", share)
 	}
 }
 
@@ -240,8 +240,6 @@ func parse(t *testing.T, text string) map[string]any {
 func text(t *testing.T, value any) string {
 	t.Helper()
 	data, err := json.Marshal(value)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(data)
 }

@@ -13,21 +13,21 @@ import (
 )
 
 const (
-	// most is how many items a list or map has at most.
-	most = 3
-	// unknown is one in how many objects with mistakes an unknown field or a wrong type comes with.
-	unknown = 400
+	// maxItems is the maximum length of a generated list or map.
+	maxItems = 3
+	// In an object that may be invalid, one in malformedOneIn values has the wrong type or an unknown field.
+	malformedOneIn = 400
 )
 
-// Generate returns the DaemonSet of a seed and a number, as JSON. Some are valid, some break a rule or a few.
+// Generate returns the unstructured DaemonSet for a seed and sequence number. It may be valid or invalid.
 func Generate(seed, n uint64) map[string]any {
-	random := rand.New(rand.NewPCG(seed, n)) //nolint:gosec // it has to be the same each time
+	random := rand.New(rand.NewPCG(seed, n)) //nolint:gosec // the output must be reproducible
 	g := &generator{Rand: random, values: newValues(), density: pick(random, 0.05, 0.1, 0.2, 0.35)}
 	if g.IntN(3) > 0 {
-		g.mistakes = pick(random, 0.004, 0.015, 0.05)
+		g.invalidRate = pick(random, 0.004, 0.015, 0.05)
 	}
 	object := g.daemonSet()
-	if g.mistakes == 0 || g.IntN(3) > 0 {
+	if g.invalidRate == 0 || g.IntN(3) > 0 {
 		repair(object)
 	}
 	return object
@@ -37,14 +37,14 @@ func Generate(seed, n uint64) map[string]any {
 type generator struct {
 	*rand.Rand
 
-	values   *values
-	density  float64 // the share of optional fields that are there
-	mistakes float64 // the share of values that break a rule
+	values      *values
+	density     float64 // the probability that an optional field is set
+	invalidRate float64 // the probability that a value is invalid
 }
 
 func pick[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }
 
-func (g *generator) maybe(share float64) bool { return g.Float64() < share }
+func (g *generator) maybe(probability float64) bool { return g.Float64() < probability }
 
 func (g *generator) daemonSet() map[string]any {
 	spec, _ := g.fill(place{typ: reflect.TypeFor[appsv1.DaemonSetSpec](), field: "DaemonSet.spec"}).(map[string]any)
@@ -52,10 +52,10 @@ func (g *generator) daemonSet() map[string]any {
 		spec = map[string]any{}
 	}
 	labels := map[string]any{"app": "x"}
-	if !g.maybe(g.mistakes) {
+	if !g.maybe(g.invalidRate) {
 		spec["selector"] = map[string]any{"matchLabels": labels}
 	}
-	if template, ok := spec["template"].(map[string]any); ok && !g.maybe(g.mistakes) {
+	if template, ok := spec["template"].(map[string]any); ok && !g.maybe(g.invalidRate) {
 		meta, _ := template["metadata"].(map[string]any)
 		if meta == nil {
 			meta = map[string]any{}
@@ -66,18 +66,18 @@ func (g *generator) daemonSet() map[string]any {
 	return map[string]any{"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": map[string]any{"name": "x"}, "spec": spec}
 }
 
-// place is where a value goes.
+// place describes the field for which a value is generated.
 type place struct {
 	typ   reflect.Type
-	field string // of the nearest struct: Container.image
+	field string // the enclosing struct and field, such as Container.image
 }
 
-// fill makes a value of a type.
+// fill generates a value for a field.
 func (g *generator) fill(at place) any {
 	if at.typ.Kind() == reflect.Pointer {
 		at.typ = at.typ.Elem()
 	}
-	if g.mistakes > 0 && g.IntN(unknown) == 0 {
+	if g.invalidRate > 0 && g.IntN(malformedOneIn) == 0 {
 		return pick[any](g.Rand, nil, "text", int64(7), true, []any{}, map[string]any{}, map[string]any{"nobodyKnows": "this"})
 	}
 	if value, ok := g.listed(at); ok {
@@ -101,7 +101,7 @@ func (g *generator) fill(at place) any {
 	}
 }
 
-// listed takes a value from the lists: of the field, of its type, or of all fields of this name.
+// listed picks a predefined value, looked up by qualified field name, then by type, then by bare field name.
 func (g *generator) listed(at place) (any, bool) {
 	_, name, _ := strings.Cut(at.field, ".")
 	for _, key := range []string{at.field, at.typ.Name(), name} {
@@ -109,19 +109,20 @@ func (g *generator) listed(at place) (any, bool) {
 		if !ok || key == name && !fits(at.typ, from) {
 			continue
 		}
-		if len(from.wrong) > 0 && g.maybe(g.mistakes) {
-			return g.clone(pick(g.Rand, from.wrong...)), true
+		if len(from.invalid) > 0 && g.maybe(g.invalidRate) {
+			return g.clone(pick(g.Rand, from.invalid...)), true
 		}
-		if len(from.right) > 0 && !(at.typ.Kind() == reflect.Struct && g.maybe(g.mistakes)) {
-			return g.clone(pick(g.Rand, from.right...)), true
+		if len(from.valid) > 0 && !(at.typ.Kind() == reflect.Struct && g.maybe(g.invalidRate)) {
+			return g.clone(pick(g.Rand, from.valid...)), true
 		}
 	}
 	return nil, false
 }
 
-// fits says whether choices for all fields of a name are for a type as well: mode is a number here and a text there.
+// fits reports whether the choices for a bare field name suit type t. For example, "mode" is a number in some structs
+// and a string in others.
 func fits(t reflect.Type, from choice) bool {
-	text := len(from.right) > 0 && strings.HasPrefix(from.right[0], `"`)
+	text := len(from.valid) > 0 && strings.HasPrefix(from.valid[0], `"`)
 	switch t.Kind() {
 	case reflect.String:
 		return text
@@ -132,7 +133,7 @@ func fits(t reflect.Type, from choice) bool {
 	}
 }
 
-// clone reads a value that the lists have as JSON.
+// clone decodes a predefined JSON value.
 func (g *generator) clone(text string) any {
 	var out any
 	decoder := json.NewDecoder(strings.NewReader(text))
@@ -143,14 +144,14 @@ func (g *generator) clone(text string) any {
 	return withIntegers(out)
 }
 
-// withIntegers turns numbers into int64 or float64, as the rest of an object has them.
+// withIntegers converts each json.Number to int64 or float64, the types used in unstructured objects.
 func withIntegers(value any) any {
 	switch value := value.(type) {
 	case json.Number:
 		if n, err := value.Int64(); err == nil {
 			return n
 		}
-		f, _ := value.Float64() // infinity will do as well
+		f, _ := value.Float64() // an overflow to infinity is acceptable
 		return f
 	case map[string]any:
 		for key, item := range value {
@@ -164,12 +165,12 @@ func withIntegers(value any) any {
 	return value
 }
 
-// object fills a struct: what has to be there, and some of the rest; one member of a union.
+// object generates a struct with its required fields and some optional ones, or one member if it is a union.
 func (g *generator) object(t reflect.Type) any {
 	out := map[string]any{}
 	fields := fieldsOf(t)
 	only := ""
-	if g.values.unions[t.Name()] && !g.maybe(g.mistakes) {
+	if g.values.unions[t.Name()] && !g.maybe(g.invalidRate) {
 		only = g.fieldToFill(t, fields)
 	}
 	for _, f := range fields {
@@ -187,14 +188,14 @@ func (g *generator) object(t reflect.Type) any {
 			continue
 		case only == f.name:
 		case g.values.never[key]:
-			if !g.maybe(g.mistakes) {
+			if !g.maybe(g.invalidRate) {
 				continue
 			}
 		case f.required || g.values.required[key]:
-			if g.maybe(g.mistakes / 2) {
+			if g.maybe(g.invalidRate / 2) {
 				continue
 			}
-		case !g.maybe(g.share(t)):
+		case !g.maybe(g.optionalRate(t)):
 			continue
 		}
 		out[f.name] = g.fill(place{f.typ, key})
@@ -202,8 +203,8 @@ func (g *generator) object(t reflect.Type) any {
 	return out
 }
 
-// share is how many optional fields a type gets: less where there are many.
-func (g *generator) share(t reflect.Type) float64 {
+// optionalRate returns the probability of setting each optional field. It is lower for large structs.
+func (g *generator) optionalRate(t reflect.Type) float64 {
 	if t.NumField() < 10 {
 		return min(1, 3*g.density)
 	}
@@ -224,8 +225,8 @@ func (g *generator) fieldToFill(t reflect.Type, fields []field) string {
 }
 
 func (g *generator) list(at place) any {
-	n := 1 + g.IntN(most)
-	if g.maybe(g.mistakes) {
+	n := 1 + g.IntN(maxItems)
+	if g.maybe(g.invalidRate) {
 		n = 0
 	}
 	out := make([]any, 0, n)
@@ -237,7 +238,7 @@ func (g *generator) list(at place) any {
 
 func (g *generator) table(at place) any {
 	out := map[string]any{}
-	for range 1 + g.IntN(most) {
+	for range 1 + g.IntN(maxItems) {
 		key, ok := g.fill(place{at.typ.Key(), at.field + "[key]"}).(string)
 		if !ok {
 			continue
@@ -247,7 +248,7 @@ func (g *generator) table(at place) any {
 	return out
 }
 
-// field is one of a struct, as JSON has it.
+// field describes a struct field's JSON encoding.
 type field struct {
 	name             string
 	typ              reflect.Type

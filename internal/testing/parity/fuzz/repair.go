@@ -5,7 +5,7 @@ package fuzz
 
 import "strconv"
 
-// repair makes parts of an object fit together that were made apart: names are unique, and what is mounted exists.
+// repair makes independently generated fields consistent, so that names are unique and mounted volumes exist.
 func repair(object map[string]any) {
 	spec := under(object, "spec", "template", "spec")
 	if spec == nil {
@@ -72,7 +72,7 @@ func hasVolume(spec map[string]any, name string) bool {
 	return false
 }
 
-// unique changes texts under a key so that no two are the same.
+// unique renames items so that their values for key are distinct.
 func unique(list any, key string) {
 	seen := map[string]bool{}
 	for _, item := range objects(list) {
@@ -103,7 +103,7 @@ func objects(list any) []map[string]any {
 	return out
 }
 
-// under goes down into an object, nil where that isn't possible.
+// under returns the nested object at a path of keys, or nil.
 func under(object map[string]any, keys ...string) map[string]any {
 	for _, key := range keys {
 		object, _ = object[key].(map[string]any)

@@ -9,14 +9,14 @@ import (
 	"strings"
 )
 
-// edit changes one place of an object.
+// edit removes or replaces one value in an object.
 type edit struct {
 	path   []any // keys and indexes
 	remove bool
-	value  any // what is put there when it isn't removed
+	value  any // the replacement, unless remove is set
 }
 
-// shrink makes an object smaller while it stays interesting, with at most so many tries. The object isn't changed.
+// shrink returns a smaller copy of object for which interesting is still true, calling it at most tries times.
 func shrink(object map[string]any, tries int, interesting func(map[string]any) bool) map[string]any {
 	for changed := true; changed; {
 		changed = false
@@ -28,7 +28,7 @@ func shrink(object map[string]any, tries int, interesting func(map[string]any) b
 				i++
 				continue
 			}
-			// What follows has moved; places before it were tried and are tried again in the next round.
+			// Later edits have shifted, so keep i. Earlier edits are retried in the next round.
 			object, changed = candidate, true
 			edits = editsOf(object)
 		}
@@ -36,7 +36,7 @@ func shrink(object map[string]any, tries int, interesting func(map[string]any) b
 	return object
 }
 
-// editsOf lists what to try: big parts first, then their own parts, then shorter values.
+// editsOf lists the candidate edits: removals in breadth-first order, then shorter values.
 func editsOf(object map[string]any) []edit {
 	var removals, values []edit
 	places := [][]any{{}}
@@ -64,7 +64,7 @@ func editsOf(object map[string]any) []edit {
 	return append(removals, values...)
 }
 
-// shorterValues are values that say less, the shortest first.
+// shorterValues returns simpler replacements for a scalar, shortest first.
 func shorterValues(value any) []any {
 	switch value := value.(type) {
 	case string:
@@ -128,7 +128,7 @@ func (e edit) rebuild(value any, path []any) any {
 	return value
 }
 
-// at is the value at a path.
+// at returns the value at a path.
 func at(value any, path []any) any {
 	for _, step := range path {
 		switch of := value.(type) {

@@ -8,18 +8,19 @@ import (
 	"strings"
 )
 
-// choice is what a place may get, each as JSON.
-type choice struct{ right, wrong []string }
+// choice holds the valid and invalid values for a field, as JSON.
+type choice struct{ valid, invalid []string }
 
-// values are what generated objects are made of.
+// values holds the predefined values and constraints that the generator uses.
 type values struct {
-	// of has choices by "Type.field", by type, or by field.
+	// of holds choices keyed by "Type.field", by type name, or by field name.
 	of map[string]choice
-	// unions are types of which one member is there.
+	// unions holds the types in which exactly one field must be set.
 	unions map[string]bool
-	// common are members of a union that come more often.
+	// common lists the union members to pick more often.
 	common map[string][]string
-	// required are optional fields that a rule wants; never those that a rule forbids here.
+	// required holds the optional fields that validation requires. never holds the fields that are set only to make an
+	// object invalid.
 	required, never map[string]bool
 }
 
@@ -59,32 +60,32 @@ func set(names string) map[string]bool {
 	return out
 }
 
-// words adds texts for places, with spaces between them; what comes after a | breaks a rule.
+// words registers space-separated strings for the given fields. Strings after "|" are invalid.
 func (v *values) words(places, words string) {
-	right, wrong, _ := strings.Cut(words, "|")
+	valid, invalid, _ := strings.Cut(words, "|")
 	var c choice
-	for _, word := range strings.Fields(right) {
-		c.right = append(c.right, strconv.Quote(word))
+	for _, word := range strings.Fields(valid) {
+		c.valid = append(c.valid, strconv.Quote(word))
 	}
-	for _, word := range strings.Fields(wrong) {
+	for _, word := range strings.Fields(invalid) {
 		if word == "''" {
 			word = ""
 		}
-		c.wrong = append(c.wrong, strconv.Quote(word))
+		c.invalid = append(c.invalid, strconv.Quote(word))
 	}
 	v.put(places, c)
 }
 
-// numbers is words without quotes.
+// numbers is like words, but does not quote the values.
 func (v *values) numbers(places, numbers string) {
-	right, wrong, _ := strings.Cut(numbers, "|")
-	v.put(places, choice{strings.Fields(right), strings.Fields(wrong)})
+	valid, invalid, _ := strings.Cut(numbers, "|")
+	v.put(places, choice{strings.Fields(valid), strings.Fields(invalid)})
 }
 
-// lines adds JSON, a value a line; those after a line that is | break a rule.
+// lines registers JSON values, one per line. Values after the line "|" are invalid.
 func (v *values) lines(places, lines string) {
-	right, wrong, _ := strings.Cut(lines, "|\n")
-	v.put(places, choice{nonEmpty(right), nonEmpty(wrong)})
+	valid, invalid, _ := strings.Cut(lines, "|\n")
+	v.put(places, choice{nonEmpty(valid), nonEmpty(invalid)})
 }
 
 func nonEmpty(lines string) []string {
@@ -103,7 +104,7 @@ func (v *values) put(places string, c choice) {
 	}
 }
 
-// types are enumerations.
+// types registers the values of enum types.
 func (v *values) types() {
 	v.words("RestartPolicy", "Always | OnFailure Never always ''")
 	v.words("DNSPolicy", "ClusterFirst Default ClusterFirstWithHostNet | None None Bad ''")
@@ -140,7 +141,7 @@ func (v *values) types() {
 	v.words("PodConditionType", "example.com/ready Ready | a/b/c ''")
 }
 
-// fields are texts and numbers that have rules of their own.
+// fields registers values for string and number fields that have their own validation rules.
 func (v *values) fields() {
 	v.words("name", "a b c d1 x-y | A_b '' -x x- a.b a/b ünï "+strings.Repeat("n", 64)+" "+strings.Repeat("n", 254))
 	v.words("EnvVar.name", "A B PATH x.y a-b | '' 1A A=B ü")
@@ -197,7 +198,7 @@ func (v *values) fields() {
 	v.numbers("user defaultUser", "0 1000 | -1")
 }
 
-// structs are whole objects, for types whose fields have to fit together.
+// structs registers whole objects for types whose fields must be consistent with each other.
 func (v *values) structs() {
 	v.lines("Quantity", `"1"
 "100m"

@@ -28,10 +28,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// fleet keeps one server for each need.
-type fleet struct {
+// pool holds one server for each distinct set of requirements.
+type pool struct {
 	mu      sync.Mutex
-	targets map[parity.Need]*started
+	targets map[parity.Requirements]*started
 	stops   []func(context.Context) error
 }
 
@@ -41,30 +41,30 @@ type started struct {
 	err    error
 }
 
-// get returns the server for a need, and starts it when there is none.
-func (f *fleet) get(need parity.Need, start func() (*parity.Target, error)) (*parity.Target, error) {
+// get returns the server for the requirements, starting it on first use.
+func (f *pool) get(requirements parity.Requirements, start func() (*parity.Target, error)) (*parity.Target, error) {
 	f.mu.Lock()
 	if f.targets == nil {
-		f.targets = map[parity.Need]*started{}
+		f.targets = map[parity.Requirements]*started{}
 	}
-	s := f.targets[need]
+	s := f.targets[requirements]
 	if s == nil {
 		s = &started{}
-		f.targets[need] = s
+		f.targets[requirements] = s
 	}
 	f.mu.Unlock()
 	s.once.Do(func() { s.target, s.err = start() })
 	return s.target, s.err
 }
 
-func (f *fleet) onStop(stop func(context.Context) error) {
+func (f *pool) onStop(stop func(context.Context) error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.stops = append(f.stops, stop)
 }
 
-// Stop ends all servers, the last one first.
-func (f *fleet) Stop(ctx context.Context) error {
+// Stop stops all servers in reverse order of startup.
+func (f *pool) Stop(ctx context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var errs []error
@@ -75,21 +75,21 @@ func (f *fleet) Stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// Kube starts kube-apiservers. The data of each can be reached.
+// Kube starts kube-apiservers, each with direct access to its etcd.
 type Kube struct {
-	fleet
+	pool
 
-	// Assets is the directory of the binaries, that of kube.Assets when empty.
+	// Assets is the directory of the Kubernetes binaries. It defaults to kube.Assets().
 	Assets string
-	// Log tells what is being waited for.
+	// Log receives progress messages.
 	Log func(format string, args ...any)
 }
 
 // Target implements parity.Servers.
-func (k *Kube) Target(ctx context.Context, need parity.Need) (*parity.Target, error) {
-	need.Etcd = true
-	return k.get(need, func() (*parity.Target, error) {
-		gates, _ := parity.FeatureGates(need.Profile)
+func (k *Kube) Target(ctx context.Context, requirements parity.Requirements) (*parity.Target, error) {
+	requirements.Etcd = true
+	return k.get(requirements, func() (*parity.Target, error) {
+		gates, _ := parity.FeatureGates(requirements.Profile)
 		since := time.Now()
 		k.Log("starting kube-apiserver with --feature-gates=%s", gates)
 		cluster := &kube.Cluster{Assets: k.Assets, Args: []string{"--feature-gates=" + gates}}
@@ -109,7 +109,7 @@ func (k *Kube) Target(ctx context.Context, need parity.Need) (*parity.Target, er
 	})
 }
 
-// checkVersion asks a server for its version. One of another version has other answers than those that Pinnace gives.
+// checkVersion verifies the server's version, because responses differ between Kubernetes releases.
 func checkVersion(ctx context.Context, config *rest.Config, want string) error {
 	client, err := discovery.NewDiscoveryClientForConfig(config)
 	if err != nil {
@@ -126,29 +126,28 @@ func checkVersion(ctx context.Context, config *rest.Config, want string) error {
 	return nil
 }
 
-// Pinnace starts servers of ours: in this process, but for profiles with feature gates of their own, which are a matter
-// of the whole process.
+// Pinnace starts standalone servers. They run in process unless the profile sets feature gates, which are global.
 type Pinnace struct {
-	fleet
+	pool
 
-	// Program is a built pinnace, for the profiles that need another process.
+	// Program is the path of the pinnace binary, for profiles that need a separate process.
 	Program string
-	// Kubectl is the program for scripts, "" where there is none.
+	// Kubectl is the path of kubectl, or "" if it is not installed.
 	Kubectl string
-	// Etcd starts an etcd for a server whose data has to be reached, and returns a client and how to stop it.
+	// Etcd starts an external etcd for scenarios that access it directly. It returns a client and a stop function.
 	Etcd func(ctx context.Context) (client *clientv3.Client, stop func(context.Context) error, err error)
-	// Log tells what is being waited for.
+	// Log receives progress messages.
 	Log func(format string, args ...any)
 }
 
 // Target implements parity.Servers.
-func (p *Pinnace) Target(ctx context.Context, need parity.Need) (*parity.Target, error) {
-	return p.get(need, func() (*parity.Target, error) {
+func (p *Pinnace) Target(ctx context.Context, requirements parity.Requirements) (*parity.Target, error) {
+	return p.get(requirements, func() (*parity.Target, error) {
 		ctx := context.WithoutCancel(ctx)
 		target := &parity.Target{Name: "pinnace", Kubectl: p.Kubectl}
-		// The kube-apiserver that it is compared with has no kube-controller-manager.
+		// Disable the controllers, because the reference kube-apiserver runs without kube-controller-manager.
 		args := []string{"--controllers="}
-		if need.Etcd {
+		if requirements.Etcd {
 			client, stop, err := p.Etcd(ctx)
 			if err != nil {
 				return nil, err
@@ -157,7 +156,7 @@ func (p *Pinnace) Target(ctx context.Context, need parity.Need) (*parity.Target,
 			target.Etcd = client
 			args = append(args, "--etcd-servers="+client.Endpoints()[0])
 		}
-		if _, gates := parity.FeatureGates(need.Profile); gates != "" {
+		if _, gates := parity.FeatureGates(requirements.Profile); gates != "" {
 			user, err := p.process(ctx, append(args, "--feature-gates="+gates))
 			target.User = user
 			return target, err
@@ -174,10 +173,10 @@ func (p *Pinnace) Target(ctx context.Context, need parity.Need) (*parity.Target,
 
 const (
 	processStartTimeout = time.Minute
-	userLife            = 24 * time.Hour
+	clientCertLifetime  = 24 * time.Hour
 )
 
-// process starts the program and returns how to get users.
+// process starts Pinnace as a subprocess and returns a function that creates client configs for it.
 func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...string) (*rest.Config, error), error) {
 	dir, err := os.MkdirTemp("", "parity-pinnace-")
 	if err != nil {
@@ -198,10 +197,10 @@ func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...s
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		_ = cmd.Wait() // the output tells
+		_ = cmd.Wait() // the output explains any failure
 	}()
 	p.onStop(func(context.Context) error {
-		// One that has ended can't be told to.
+		// Signal fails only if the process has already exited.
 		_ = cmd.Process.Signal(os.Interrupt)
 		<-ended
 		return nil
@@ -220,7 +219,7 @@ func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...s
 		return nil, err
 	}
 	return func(name string, groups ...string) (*rest.Config, error) {
-		client, err := ca.IssueClient(name, groups, userLife)
+		client, err := ca.IssueClient(name, groups, clientCertLifetime)
 		if err != nil {
 			return nil, err
 		}
@@ -255,7 +254,7 @@ func freePort() (string, error) {
 	return port, errors.Join(err, listener.Close())
 }
 
-// RealEtcd starts the etcd of the binaries.
+// RealEtcd returns a Pinnace.Etcd function that runs the etcd binary in assets.
 func RealEtcd(assets string) func(context.Context) (*clientv3.Client, func(context.Context) error, error) {
 	return func(ctx context.Context) (*clientv3.Client, func(context.Context) error, error) {
 		cluster := &kube.Cluster{Assets: assets, EtcdOnly: true}

@@ -12,30 +12,30 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// behindTimeout bounds a start: the machine plays on another server meanwhile.
-const behindTimeout = 2 * time.Minute
+// aggregatedStartTimeout is long because scenarios run against other servers during startup.
+const aggregatedStartTimeout = 2 * time.Minute
 
-// Behind starts Pinnace behind kube-apiservers, one of each a profile. Requests go to kube-apiserver.
-type Behind struct {
-	fleet
+// Aggregated starts one kube-apiserver per profile, with Pinnace in aggregated mode. Requests go to kube-apiserver.
+type Aggregated struct {
+	pool
 
-	// Assets is the directory of the binaries, that of kube.Assets when empty.
+	// Assets is the directory of the Kubernetes binaries. It defaults to kube.Assets().
 	Assets string
-	// Program is a built pinnace: feature gates are a matter of the whole process.
+	// Program is the path of the pinnace binary. Each server needs its own process because feature gates are global.
 	Program string
-	// Renamed serves the groups under names of their own. Otherwise certificates.k8s.io/v1 is taken over, and the other group is
-	// kube-apiserver's.
+	// Renamed makes Pinnace serve renamed API groups. Otherwise it takes over certificates.k8s.io/v1, and
+	// kube-apiserver serves apps.
 	Renamed bool
-	// Log tells what is being waited for.
+	// Log receives progress messages.
 	Log func(format string, args ...any)
 }
 
 // Target implements parity.Servers.
-func (b *Behind) Target(ctx context.Context, need parity.Need) (*parity.Target, error) {
-	need.Etcd = true
-	return b.get(need, func() (*parity.Target, error) {
+func (b *Aggregated) Target(ctx context.Context, requirements parity.Requirements) (*parity.Target, error) {
+	requirements.Etcd = true
+	return b.get(requirements, func() (*parity.Target, error) {
 		ctx := context.WithoutCancel(ctx)
-		theirs, ours := parity.FeatureGates(need.Profile)
+		theirs, ours := parity.FeatureGates(requirements.Profile)
 		clusterArgs, args := kube.HostArgs("--feature-gates="+theirs), []string{}
 		if !b.Renamed {
 			// Not kube.TakeoverArgs: its feature gate makes the host drop podCertificate volumes from its own DaemonSets,
@@ -56,8 +56,8 @@ func (b *Behind) Target(ctx context.Context, need parity.Need) (*parity.Target, 
 		if err != nil {
 			return nil, err
 		}
-		// One etcd for both, as scenarios look into it.
-		server := &envtest.Environment{Cluster: admin, Program: b.Program, Args: append(args, "--etcd-servers="+cluster.EtcdEndpoint()), StartTimeout: behindTimeout}
+		// Both servers share one etcd, because scenarios access it directly.
+		server := &envtest.Environment{Cluster: admin, Program: b.Program, Args: append(args, "--etcd-servers="+cluster.EtcdEndpoint()), StartTimeout: aggregatedStartTimeout}
 		if _, err := server.Start(ctx); err != nil {
 			return nil, err
 		}

@@ -18,11 +18,11 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// server is one of the two.
+// server is a client for one of the two servers being compared.
 type server struct {
-	client *http.Client
-	url    string
-	made   *regexp.Regexp
+	client    *http.Client
+	url       string
+	generated *regexp.Regexp
 }
 
 func newServer(config *rest.Config, namespace string) (*server, error) {
@@ -36,46 +36,46 @@ func newServer(config *rest.Config, namespace string) (*server, error) {
 	}
 	target := base.JoinPath("apis/apps/v1/namespaces", namespace, "daemonsets")
 	target.RawQuery = url.Values{"dryRun": {"All"}, "fieldManager": {"fuzz"}}.Encode()
-	return &server{client: client, url: target.String(), made: regexp.MustCompile(`"(uid|creationTimestamp|time)":"[^"]*"`)}, nil
+	return &server{client: client, url: target.String(), generated: regexp.MustCompile(`"(uid|creationTimestamp|time)":"[^"]*"`)}, nil
 }
 
-// answer is what is compared.
-type answer struct {
+// reply holds the compared parts of an HTTP response.
+type reply struct {
 	code     int
-	warnings string // a line each
-	body     string // without what each server makes anew
+	warnings string // one per line
+	body     string // with UIDs and timestamps masked
 }
 
-// create creates an object without storing it.
-func (s *server) create(ctx context.Context, object map[string]any) (answer, error) {
+// create sends a dry-run create request.
+func (s *server) create(ctx context.Context, object map[string]any) (reply, error) {
 	data, err := json.Marshal(object)
 	if err != nil {
-		return answer{}, err
+		return reply{}, err
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(data))
 	if err != nil {
-		return answer{}, err
+		return reply{}, err
 	}
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("Accept", "application/json")
 	response, err := s.client.Do(request)
 	if err != nil {
-		return answer{}, err
+		return reply{}, err
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
-		return answer{}, fmt.Errorf("reading response: %w", err)
+		return reply{}, fmt.Errorf("reading response: %w", err)
 	}
-	return answer{
+	return reply{
 		code:     response.StatusCode,
 		warnings: strings.Join(response.Header.Values("Warning"), "\n"),
-		body:     s.made.ReplaceAllString(string(body), `"$1":"<$1>"`),
+		body:     s.generated.ReplaceAllString(string(body), `"$1":"<$1>"`),
 	}, nil
 }
 
-// text is an answer for people, a field a line.
-func (a answer) text() string {
+// text formats the reply for display, with one field per line.
+func (a reply) text() string {
 	var body bytes.Buffer
 	if err := json.Indent(&body, []byte(a.body), "", "  "); err != nil {
 		body.Reset()
