@@ -19,7 +19,8 @@ func Write(path string, content []byte, mode os.FileMode) error {
 	return WriteWith(path, content, func(file *os.File) error { return file.Chmod(mode) })
 }
 
-// WriteWith is Write, but setAccess sets the file's owner and permissions before it gets its name. It starts with mode 0600.
+// WriteWith is like Write, but calls setAccess to set the owner and permissions before the rename. The initial mode is
+// 0600.
 func WriteWith(path string, content []byte, setAccess func(*os.File) error) error {
 	if err := write(path, content, setAccess); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)

@@ -7,17 +7,15 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestWrite(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "web.key")
-	if err := os.WriteFile(path, []byte("old content"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if err := Write(path, []byte("new"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte("old content"), 0o644))
+	require.NoError(t, Write(path, []byte("new"), 0o600))
 	if content, err := os.ReadFile(path); err != nil || string(content) != "new" {
 		t.Errorf("content = %q, %v; want new", content, err)
 	}
@@ -26,9 +24,7 @@ func TestWrite(t *testing.T) {
 	}
 
 	occupied := filepath.Join(dir, "directory")
-	if err := os.Mkdir(occupied, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir(occupied, 0o700))
 	if err := Write(occupied, []byte("new"), 0o600); err == nil {
 		t.Error("Write replaced a directory")
 	}

@@ -5,7 +5,6 @@ package configfiles
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -15,9 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	"k8s.io/apimachinery/pkg/util/wait"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
@@ -31,13 +28,6 @@ import (
 func writeWithBOM(t *testing.T, path, content string) {
 	t.Helper()
 	require.NoError(t, errors.Join(os.WriteFile(path+".new", []byte("\ufeff"+content), 0o600), os.Rename(path+".new", path)))
-}
-
-func eventually(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	if wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) { return done(), nil }) != nil {
-		t.Fatalf("timed out waiting for %s", what)
-	}
 }
 
 func TestCertificatesAreReloaded(t *testing.T) {
@@ -74,7 +64,7 @@ func TestCertificatesAreReloaded(t *testing.T) {
 	}
 
 	want := rotate()
-	eventually(t, "the new certificate", func() bool {
+	require.Until(t, "the new certificate", func() bool {
 		_, err := tls.X509KeyPair(serving.CurrentCertKeyContent())
 		require.NoError(t, err)
 		servingCert, _ := serving.CurrentCertKeyContent()
@@ -100,7 +90,7 @@ func TestReloadedYAML(t *testing.T) {
 	require.NoError(t, err)
 	for _, step := range []struct{ content, want string }{{"a: 1", "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4", "a: 4"}} {
 		writeWithBOM(t, path, step.content)
-		eventually(t, step.content, func() bool {
+		require.Until(t, step.content, func() bool {
 			got, err := os.ReadFile(copied)
 			return err == nil && string(got) == step.want
 		})

@@ -101,7 +101,8 @@ func (c *Copies) Close() error {
 	return errors.Join(errs...)
 }
 
-// static keeps the original path if it can, so that the reader's errors name the user's file.
+// static returns a path for content. It reuses the original path if the file is unchanged, so that the reader's errors
+// name the user's file.
 func (c *Copies) static(path string, content []byte) (string, error) {
 	if original, err := userfile.Read(path); err == nil && bytes.Equal(original, content) && !userfile.IsPipe(path) {
 		return path, nil

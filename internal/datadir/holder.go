@@ -88,14 +88,14 @@ func flockHolder(path string) int {
 	return parseLocks(locks, fmt.Sprintf("%02x:%02x:%d", unix.Major(device), unix.Minor(device), stat.Ino))
 }
 
-// parseLocks finds the process that holds the flock on a file in the text of /proc/locks (proc(5)), whose lines read
-// "1: FLOCK  ADVISORY  WRITE 4711 fe:00:1234 0 EOF": the process, then device and inode of the file.
+// parseLocks returns the PID that holds an flock on file, given as "major:minor:inode", in the content of /proc/locks.
+// Each line looks like "1: FLOCK ADVISORY WRITE 4711 fe:00:1234 0 EOF"; see proc(5).
 func parseLocks(locks []byte, file string) int {
 	scanner := bufio.NewScanner(bytes.NewReader(locks))
 	for scanner.Scan() {
 		fields := strings.Fields(scanner.Text())
 		if len(fields) < 6 || fields[1] != "FLOCK" {
-			continue // a blocked waiter ("1: -> FLOCK …") among others
+			continue // skips other lock types and blocked waiters ("1: -> FLOCK …")
 		}
 		if fields[5] != file {
 			continue

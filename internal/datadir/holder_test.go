@@ -6,6 +6,7 @@ package datadir
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -48,11 +49,14 @@ func TestUnknownHolder(t *testing.T) {
 }
 
 func TestLockHolderWithStaleFile(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("needs /proc/locks")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	lock, err := Acquire(t.Context(), dir, time.Second)
 	require.NoError(t, err)
-	// The file names a process that is gone, and /proc/locks this one.
+	// The lock file names a process that has exited, while /proc/locks names this one.
 	require.NoError(t, os.WriteFile(filepath.Join(dir, LockName), []byte("pid: 1073741824\nsince: 2026-01-02T03:04:05Z\ncommand: gone\n"), FileMode))
 	if got := lockHolder(dir, lock.file); got.PID != os.Getpid() || got.Command != strings.Join(os.Args, " ") || !got.Since.IsZero() {
 		t.Errorf("holder: %+v", got)

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"k8s.io/klog/v2/textlogger"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func dirWithFiles(t *testing.T, files ...string) string {
@@ -17,12 +19,8 @@ func dirWithFiles(t *testing.T, files ...string) string {
 	dir := t.TempDir()
 	for _, file := range files {
 		path := filepath.Join(dir, file)
-		if err := os.MkdirAll(filepath.Dir(path), DirMode); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, make([]byte, 1000), FileMode); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), DirMode))
+		require.NoError(t, os.WriteFile(path, make([]byte, 1000), FileMode))
 	}
 	return dir
 }

@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	// cgroupShare leaves room for what the runtime does not count: socket buffers, the executable and etcd's mapped database.
+	// cgroupShare leaves headroom for memory that the runtime does not count: socket buffers, the executable and etcd's
+	// mapped database.
 	cgroupShare = 0.85
 	// cgroupPeriod is how often the limit is read again, because a Pod can be resized in place.
 	cgroupPeriod = 30 * time.Second
@@ -33,8 +34,8 @@ func FollowCgroup(ctx context.Context) {
 
 var isServer atomic.Bool //nolint:gochecknoglobals // the memory limit is process-wide too
 
-// EnforcesLimit reports whether servers should refuse requests to stay within the memory limit. They do not inside another
-// program, such as a test, whose own memory would count.
+// EnforcesLimit reports whether the server should reject requests to stay within the memory limit. It is false when the
+// server is embedded in another program, such as a test, whose memory would also be counted.
 func EnforcesLimit() bool { return isServer.Load() && HasMemoryLimit() }
 
 func follow(ctx context.Context, provider memlimit.Provider) {
@@ -66,7 +67,7 @@ func DescribeLimit() string {
 	return fmt.Sprintf("the server's memory limit of %d MiB (GOMEMLIMIT)", limit>>20)
 }
 
-// Memory is the state of the process.
+// Memory describes the memory use of the process.
 type Memory struct {
 	// Live is the heap that was live at the last collection, and the goroutine stacks. Limit is the Go memory limit.
 	Live, Limit int64

@@ -16,7 +16,8 @@ var (
 	pemMarker = regexp.MustCompile(`-----(BEGIN|END) ([A-Za-z0-9 #.]+)-----`)
 	// pemFragment matches what is left of a block whose BEGIN line is damaged: part of a marker, or the start of base64 DER.
 	pemFragment = regexp.MustCompile(`^[> ]*(-----(BEGIN|END|(B|BE|BEG|BEGI)$)|MI[A-Za-z0-9+/]{58})`)
-	// pemComment matches only comment signs. With words after them, the comment more likely lost its final newline.
+	// pemComment matches a prefix of only comment characters. If words follow them, the marker is more likely joined to
+	// a comment that lost its newline than commented out.
 	pemComment = regexp.MustCompile(`^(#|;|//)[#;/\s]*$`)
 	pemData    = regexp.MustCompile(`[A-Za-z0-9+/]{60}`)
 )

@@ -9,14 +9,14 @@ import (
 	"testing"
 
 	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func newChain(t testing.TB) (leaf, root, key string) {
 	t.Helper()
 	chain, keyPEM, err := cert.GenerateSelfSignedCertKey("example.com", nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	first, rest := pem.Decode(chain)
 	return string(pem.EncodeToMemory(first)), string(rest), string(keyPEM)
 }
@@ -24,9 +24,7 @@ func newChain(t testing.TB) (leaf, root, key string) {
 func TestPEMLayouts(t *testing.T) {
 	leaf, root, key := newChain(t)
 	want, err := ParseKeyPair("cert", []byte(leaf+root), "key", []byte(key))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	all := leaf + root + key
 	for name, content := range map[string]string{
 		"BOM on every part": byteOrderMark + leaf + byteOrderMark + root + byteOrderMark + key,

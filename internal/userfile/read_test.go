@@ -10,14 +10,14 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestReadPipe(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "pipe")
 	for _, want := range []string{"first", "a new pipe at the same path"} {
-		if err := errors.Join(os.RemoveAll(path), syscall.Mkfifo(path, 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(os.RemoveAll(path), syscall.Mkfifo(path, 0o600)))
 		go func() { _ = os.WriteFile(path, []byte(want), 0o600) }()
 		for range 2 {
 			if got, err := Read(path); err != nil || string(got) != want {
@@ -29,9 +29,7 @@ func TestReadPipe(t *testing.T) {
 
 func TestReadLimit(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "sparse")
-	if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, maxSize+1)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, maxSize+1)))
 	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "larger than 256 MiB") {
 		t.Errorf("got %v", err)
 	}

@@ -12,14 +12,14 @@ import (
 	"encoding/pem"
 	"strings"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestCertificateRequest(t *testing.T) {
 	t.Parallel()
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{DNSNames: []string{"a.test"}}, ed25519.NewKeyFromSeed(make([]byte, 32)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	armor := func(label string) string { return string(pem.EncodeToMemory(&pem.Block{Type: label, Bytes: der})) }
 	plain, certreq := armor("CERTIFICATE REQUEST"), strings.ReplaceAll(armor("NEW CERTIFICATE REQUEST"), "\n", "\r\n")
 	wide := "\xff\xfe" + strings.Join(strings.Split(certreq, ""), "\x00") + "\x00"

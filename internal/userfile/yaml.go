@@ -124,7 +124,7 @@ func explainSyntax(err error, lines []string) error {
 			continue
 		}
 		attempts--
-		// The line is to blame only if the file fails in the same way when it ends there.
+		// This line is the cause only if the file, truncated after it, fails with the same error.
 		if _, _, partial := parseDocuments(strings.Join(lines[:i+1], "\n") + "\n"); partial != nil && partial.Error() == err.Error() {
 			return fmt.Errorf("line %d: invalid YAML: %s; %s", i+1, problem, advice)
 		}

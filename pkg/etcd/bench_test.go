@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// benchPod is a pod of some 2 KiB, as a certificate signing request is.
+// benchPod returns a pod of about 2 KiB, the size of a typical CSR.
 func benchPod(name string) *example.Pod {
 	return &example.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "ns", Name: name, Annotations: map[string]string{"request": strings.Repeat("r", 2000)},
@@ -50,7 +50,7 @@ func forEachTransport(b *testing.B, run func(b *testing.B, s storage.Interface))
 	})
 }
 
-// inParallel calls f with increasing numbers from some goroutines for each processor.
+// inParallel calls f with increasing numbers, using the given number of goroutines per CPU.
 func inParallel(b *testing.B, goroutines int, f func(n int64) error) {
 	b.Helper()
 	var next atomic.Int64
@@ -96,7 +96,7 @@ func BenchmarkGet(b *testing.B) {
 	}
 }
 
-// BenchmarkStart is the time from an empty data directory to ready.
+// BenchmarkStart measures the time from an empty data directory to readiness.
 func BenchmarkStart(b *testing.B) {
 	for b.Loop() {
 		e := start(b)

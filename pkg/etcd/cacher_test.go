@@ -15,7 +15,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/apis/example"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
@@ -29,7 +28,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// backends start etcd, and return it with a client.
+// backends returns a constructor for each backend type. Each starts etcd and also returns a client.
 func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 	return map[string]func(t *testing.T) (Backend, *clientv3.Client){
 		"embedded": func(t *testing.T) (Backend, *clientv3.Client) {
@@ -48,8 +47,8 @@ func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 	}
 }
 
-// A write to another resource leaves the watch cache behind etcd's revision. Consistent reads miss nothing, and do not
-// wait for upstream's 100 ms progress period.
+// A write to another resource leaves the watch cache behind etcd's revision. Consistent reads must still see every
+// object, without waiting for upstream's 100 ms progress period.
 func TestReadsWhileOthersWrite(t *testing.T) {
 	cachermetrics.Register() // unregistered metrics record nothing
 	for name, connected := range backends() {
@@ -57,11 +56,9 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 			resetFeatures(t)
 			backend, client := connected(t)
 			s := decorated(t, backend, name+"pods", true)
-			for deadline := time.Now().Add(20 * time.Second); !feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress); time.Sleep(time.Millisecond) {
-				if time.Now().After(deadline) {
-					t.Fatal("consistent reads are not from the cache")
-				}
-			}
+			require.Until(t, "consistent reads from the watch cache", func() bool {
+				return feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress)
+			})
 			writeUnrelatedKey(t, client)
 			const count = 20
 			before := consistentReads(t, name+"pods", "true")
@@ -76,11 +73,11 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 					names := read(t, s)
 					took = append(took, time.Since(begin))
 					if !slices.Contains(names, pod.Name) {
-						t.Errorf("%s: %s was created before, and is not among %v", reading, pod.Name, names)
+						t.Errorf("%s: the newly created %s is missing from %v", reading, pod.Name, names)
 					}
 				}
 				if slices.Sort(took); took[count/2] > 50*time.Millisecond {
-					t.Errorf("%s: half of them took more than %s", reading, took[count/2])
+					t.Errorf("%s: the median latency is %s", reading, took[count/2])
 				}
 			}
 			if got := consistentReads(t, name+"pods", "true") - before; got != count {
@@ -131,7 +128,7 @@ func TestProgressIsPerWatch(t *testing.T) {
 	}
 }
 
-// writeUnrelatedKey changes a key of no resource until the test ends.
+// writeUnrelatedKey keeps writing a key outside the registry until the test ends.
 func writeUnrelatedKey(t *testing.T, client *clientv3.Client) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -193,9 +190,9 @@ func TestCacherMatchesUpstream(t *testing.T) {
 	upstream, destroy, err := genericregistry.StorageWithCacher()(config, podsPrefix, keyFunc, newPod, newPodList, podAttrs, nil, nil)
 	require.NoError(t, err)
 	t.Cleanup(destroy)
-	require.NoError(t, wait.PollUntilContextTimeout(t.Context(), time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
-		return upstream.ReadinessCheck() == nil && feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress), nil
-	}))
+	require.Until(t, "the upstream watch cache", func() bool {
+		return upstream.ReadinessCheck() == nil && feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress)
+	})
 	compareStorage(t, x.client, upstream, ours)
 }
 

@@ -74,7 +74,7 @@ func (s *swappableTransformer) TransformToStorage(ctx context.Context, data []by
 	return s.get().TransformToStorage(ctx, data, dataCtx)
 }
 
-// rawStore is the etcd3 storage over a client in process, without a watch cache.
+// rawStore is the etcd3 store over an in-process client, without a watch cache.
 type rawStore struct {
 	storage.Interface
 	embedded    *Embedded
@@ -89,7 +89,7 @@ func newRawStore(t *testing.T) *rawStore {
 	t.Helper()
 	s := &rawStore{embedded: start(t), transformer: &swappableTransformer{}}
 	s.transformer.set(storagetesting.NewPrefixTransformer([]byte(valuePrefix), false))
-	config := podConfig(t, true) // a test stores what JSON only allows, a leading space
+	config := podConfig(t, true) // JSON, because one test stores a value with a leading space
 	config.Transformer = s.transformer
 	s.codec = config.Codec
 	var err error
@@ -126,7 +126,7 @@ func (s *rawStore) UpdateTransformer(modify storagetesting.TransformerModifier) 
 	return func() { s.transformer.set(original) }
 }
 
-// validateKey checks what is stored under a key.
+// validateKey checks the value that is stored under a key.
 func (s *rawStore) validateKey(ctx context.Context, t *testing.T, key string) {
 	t.Helper()
 	got, err := s.client.KV.Get(ctx, DefaultPrefix+key)
@@ -141,7 +141,7 @@ func (s *rawStore) validateKey(ctx context.Context, t *testing.T, key string) {
 	}
 }
 
-// validateCalls checks that pages grow: as many objects are read as were looked at, in few calls.
+// validateCalls checks that the store read only the processed objects, and doubled its page size on each call.
 func (s *rawStore) validateCalls(t *testing.T, pageSize, processed uint64) {
 	t.Helper()
 	prefix := s.transformer.get().(*storagetesting.PrefixTransformer) //nolint:forcetypeassert // a test
@@ -160,7 +160,7 @@ func (s *rawStore) validateCalls(t *testing.T, pageSize, processed uint64) {
 	}
 }
 
-// compact compacts etcd as another API server does, and waits until the store has seen it.
+// compact returns a function that compacts etcd as another API server would, and waits until the store observes it.
 func compact(client *clientv3.Client, store interface{ CompactRevision() int64 }) storagetesting.Compaction {
 	return func(ctx context.Context, t *testing.T, resourceVersion string) {
 		t.Helper()
@@ -171,11 +171,7 @@ func compact(client *clientv3.Client, store interface{ CompactRevision() int64 }
 			_, _, _, err = etcd3.Compact(ctx, client, version, int64(revision))
 		}
 		require.NoError(t, err)
-		for deadline := time.Now().Add(20 * time.Second); store.CompactRevision() != int64(revision); time.Sleep(20 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("the store's compaction is at %d, want %d", store.CompactRevision(), revision)
-			}
-		}
+		require.Until(t, "the store to observe the compaction", func() bool { return store.CompactRevision() == int64(revision) })
 	}
 }
 
@@ -197,49 +193,30 @@ func sequential(name string) bool {
 	return false
 }
 
-// TestStoreConformance runs upstream's suite for storages over the in-process client. Three of its tests can't be
-// run from outside the store's package (TransformationFailure, GetListWithErrorAggregation, …WithoutErrorAggregation): they
-// put their failing transformer below the one that marks errors as those of corrupt objects, and we build both.
+// TestStoreConformance runs upstream's storage test suite over the in-process client. It omits TransformationFailure
+// and GetListWith[out]ErrorAggregation, which must insert a failing transformer beneath the corrupt-object transformer.
+// That is possible only from inside the etcd3 package.
 func TestStoreConformance(t *testing.T) {
+	onStore := func(run func(context.Context, *testing.T, storage.Interface)) func(context.Context, *testing.T, *rawStore) {
+		return func(ctx context.Context, t *testing.T, s *rawStore) { run(ctx, t, s) }
+	}
 	for name, run := range map[string]func(ctx context.Context, t *testing.T, s *rawStore){
 		"Create": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestCreate(ctx, t, s, s.validateKey)
 		},
-		"CreateWithTTL": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestCreateWithTTL(ctx, t, s) },
-		"CreateWithKeyExist": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestCreateWithKeyExist(ctx, t, s)
-		},
-		"Get": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestGet(ctx, t, s) },
-		"UnconditionalDelete": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestUnconditionalDelete(ctx, t, s)
-		},
-		"ConditionalDelete": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestConditionalDelete(ctx, t, s)
-		},
-		"DeleteWithSuggestion": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDeleteWithSuggestion(ctx, t, s)
-		},
-		"DeleteWithSuggestionAndConflict": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDeleteWithSuggestionAndConflict(ctx, t, s)
-		},
-		"DeleteWithConflict": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDeleteWithConflict(ctx, t, s)
-		},
-		"DeleteWithSuggestionOfDeleted": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDeleteWithSuggestionOfDeletedObject(ctx, t, s)
-		},
-		"ValidateDeletionWithSuggestion": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestValidateDeletionWithSuggestion(ctx, t, s)
-		},
-		"ValidateDeletionOnlySuggestion": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestValidateDeletionWithOnlySuggestionValid(ctx, t, s)
-		},
-		"PreconditionalDeleteWithSuggestion": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestPreconditionalDeleteWithSuggestion(ctx, t, s)
-		},
-		"PreconditionalDeleteOnlySuggestion": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestPreconditionalDeleteWithOnlySuggestionPass(ctx, t, s)
-		},
+		"CreateWithTTL":                      onStore(storagetesting.RunTestCreateWithTTL),
+		"CreateWithKeyExist":                 onStore(storagetesting.RunTestCreateWithKeyExist),
+		"Get":                                onStore(storagetesting.RunTestGet),
+		"UnconditionalDelete":                onStore(storagetesting.RunTestUnconditionalDelete),
+		"ConditionalDelete":                  onStore(storagetesting.RunTestConditionalDelete),
+		"DeleteWithSuggestion":               onStore(storagetesting.RunTestDeleteWithSuggestion),
+		"DeleteWithSuggestionAndConflict":    onStore(storagetesting.RunTestDeleteWithSuggestionAndConflict),
+		"DeleteWithConflict":                 onStore(storagetesting.RunTestDeleteWithConflict),
+		"DeleteWithSuggestionOfDeleted":      onStore(storagetesting.RunTestDeleteWithSuggestionOfDeletedObject),
+		"ValidateDeletionWithSuggestion":     onStore(storagetesting.RunTestValidateDeletionWithSuggestion),
+		"ValidateDeletionOnlySuggestion":     onStore(storagetesting.RunTestValidateDeletionWithOnlySuggestionValid),
+		"PreconditionalDeleteWithSuggestion": onStore(storagetesting.RunTestPreconditionalDeleteWithSuggestion),
+		"PreconditionalDeleteOnlySuggestion": onStore(storagetesting.RunTestPreconditionalDeleteWithOnlySuggestionPass),
 		"DeleteCorruptWithoutSuggestion": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestDeleteWithSuggestionAndMissingExpectedTransformOrDecodeError(ctx, t, s)
 		},
@@ -252,17 +229,13 @@ func TestStoreConformance(t *testing.T) {
 		"List": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestList(ctx, t, s, compact(s.client.Client, s), false, s.lists)
 		},
-		"ListPaging": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestListPaging(ctx, t, s) },
-		"NamespaceScopedList": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestNamespaceScopedList(ctx, t, s)
-		},
+		"ListPaging":          onStore(storagetesting.RunTestListPaging),
+		"NamespaceScopedList": onStore(storagetesting.RunTestNamespaceScopedList),
 		"GetListNonRecursive": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestGetListNonRecursive(ctx, t, increaseRV(s.client.Client), s)
 		},
-		"GetListRecursivePrefix": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestGetListRecursivePrefix(ctx, t, s)
-		},
-		"KeySchema": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestKeySchema(ctx, t, s) },
+		"GetListRecursivePrefix": onStore(storagetesting.RunTestGetListRecursivePrefix),
+		"KeySchema":              onStore(storagetesting.RunTestKeySchema),
 		"ConsistentList": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestConsistentList(ctx, t, s, increaseRV(s.client.Client), false, true, false)
 		},
@@ -287,64 +260,36 @@ func TestStoreConformance(t *testing.T) {
 		"GuaranteedUpdate": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestGuaranteedUpdate(ctx, t, s, s.validateKey)
 		},
-		"GuaranteedUpdateWithTTL": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestGuaranteedUpdateWithTTL(ctx, t, s)
-		},
+		"GuaranteedUpdateWithTTL": onStore(storagetesting.RunTestGuaranteedUpdateWithTTL),
 		"GuaranteedUpdateChecksData": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestGuaranteedUpdateChecksStoredData(ctx, t, s)
 		},
-		"GuaranteedUpdateConflict": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestGuaranteedUpdateWithConflict(ctx, t, s)
-		},
-		"GuaranteedUpdateSuggestion": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestGuaranteedUpdateWithSuggestionAndConflict(ctx, t, s)
-		},
+		"GuaranteedUpdateConflict":   onStore(storagetesting.RunTestGuaranteedUpdateWithConflict),
+		"GuaranteedUpdateSuggestion": onStore(storagetesting.RunTestGuaranteedUpdateWithSuggestionAndConflict),
 		"Stats": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestStats(ctx, t, s, s.codec, s.transformer, false)
 		},
-		"Watch": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestWatch(ctx, t, s) },
-		"ClusterScopedWatch": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestClusterScopedWatch(ctx, t, s)
-		},
-		"NamespaceScopedWatch": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestNamespaceScopedWatch(ctx, t, s)
-		},
-		"DeleteTriggerWatch": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDeleteTriggerWatch(ctx, t, s)
-		},
+		"Watch":                onStore(storagetesting.RunTestWatch),
+		"ClusterScopedWatch":   onStore(storagetesting.RunTestClusterScopedWatch),
+		"NamespaceScopedWatch": onStore(storagetesting.RunTestNamespaceScopedWatch),
+		"DeleteTriggerWatch":   onStore(storagetesting.RunTestDeleteTriggerWatch),
 		"WatchFromZero": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestWatchFromZero(ctx, t, s, compact(s.client.Client, s))
 		},
-		"WatchFromNonZero": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestWatchFromNonZero(ctx, t, s)
-		},
-		"DelayedWatchDelivery": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestDelayedWatchDelivery(ctx, t, s)
-		},
-		"WatchError": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestWatchError(ctx, t, s) },
-		"WatchContextCancel": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestWatchContextCancel(ctx, t, s)
-		},
-		"WatcherTimeout": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestWatcherTimeout(ctx, t, s) },
-		"WatchDeleteEventHasLatestRV": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestWatchDeleteEventObjectHaveLatestRV(ctx, t, s)
-		},
-		"WatchInitializationSignal": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunTestWatchInitializationSignal(ctx, t, s)
-		},
+		"WatchFromNonZero":            onStore(storagetesting.RunTestWatchFromNonZero),
+		"DelayedWatchDelivery":        onStore(storagetesting.RunTestDelayedWatchDelivery),
+		"WatchError":                  func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunTestWatchError(ctx, t, s) },
+		"WatchContextCancel":          onStore(storagetesting.RunTestWatchContextCancel),
+		"WatcherTimeout":              onStore(storagetesting.RunTestWatcherTimeout),
+		"WatchDeleteEventHasLatestRV": onStore(storagetesting.RunTestWatchDeleteEventObjectHaveLatestRV),
+		"WatchInitializationSignal":   onStore(storagetesting.RunTestWatchInitializationSignal),
 		"WatchWithUnsafeDelete": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunTestWatchWithUnsafeDelete(ctx, t, s, errors.New("bits flipped"))
 		},
-		"SendInitialEventsCompatible": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunSendInitialEventsBackwardCompatibility(ctx, t, s)
-		},
-		"WatchSemantics": func(ctx context.Context, t *testing.T, s *rawStore) { storagetesting.RunWatchSemantics(ctx, t, s) },
-		"WatchSemanticInitialEventsExtended": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunWatchSemanticInitialEventsExtended(ctx, t, s)
-		},
-		"WatchListMatchSingle": func(ctx context.Context, t *testing.T, s *rawStore) {
-			storagetesting.RunWatchListMatchSingle(ctx, t, s)
-		},
+		"SendInitialEventsCompatible":        onStore(storagetesting.RunSendInitialEventsBackwardCompatibility),
+		"WatchSemantics":                     onStore(storagetesting.RunWatchSemantics),
+		"WatchSemanticInitialEventsExtended": onStore(storagetesting.RunWatchSemanticInitialEventsExtended),
+		"WatchListMatchSingle":               onStore(storagetesting.RunWatchListMatchSingle),
 		"WatchErrorIsBlockingFurtherEvents": func(ctx context.Context, t *testing.T, s *rawStore) {
 			storagetesting.RunWatchErrorIsBlockingFurtherEvents(ctx, t, s)
 		},
@@ -376,7 +321,7 @@ func (brokenTransformer) TransformFromStorage(context.Context, []byte, value.Con
 	return nil, false, errors.New("synthetic error")
 }
 
-// podAttrs is what pods can be selected by.
+// podAttrs returns a pod's labels and selectable fields.
 func podAttrs(obj runtime.Object) (labels.Set, fields.Set, error) {
 	pod, ok := obj.(*example.Pod)
 	if !ok {
@@ -391,20 +336,16 @@ func podAttrs(obj runtime.Object) (labels.Set, fields.Set, error) {
 	}, nil
 }
 
-// decorated builds a storage of pods, under the name of a resource, through a backend's decorator, and destroys it with
-// the test.
+// decorated returns a ready watch cache for pods, registered under the given resource name and destroyed at test
+// cleanup.
 func decorated(t testing.TB, b Backend, resource string, namespaced bool) storage.Interface {
 	t.Helper()
 	s := pods(t, b.Decorator(), resource, namespaced)
-	for deadline := time.Now().Add(20 * time.Second); s.ReadinessCheck() != nil; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal(s.ReadinessCheck())
-		}
-	}
+	require.Eventually(t, s.ReadinessCheck)
 	return s
 }
 
-// pods returns a storage of pods that ends with the test.
+// pods returns a storage for pods that is destroyed at test cleanup.
 func pods(t testing.TB, decorator generic.StorageDecorator, resource string, namespaced bool) storage.Interface {
 	t.Helper()
 	keyFunc := func(obj runtime.Object) (string, error) {
@@ -429,7 +370,7 @@ func pods(t testing.TB, decorator generic.StorageDecorator, resource string, nam
 	return s
 }
 
-// cachedStore creates objects that the watch cache has when Create returns, as the suite's watch tests expect.
+// cachedStore makes Create wait until the watch cache has the object, as upstream's watch tests expect.
 type cachedStore struct{ storage.Interface }
 
 func (s cachedStore) Create(ctx context.Context, key string, obj, out runtime.Object, ttl uint64) error {
@@ -453,77 +394,49 @@ func (s cachedStore) Create(ctx context.Context, key string, obj, out runtime.Ob
 	}
 }
 
-// TestDecoratorConformance runs the suite over what the server gets: a watch cache over the store.
+// TestDecoratorConformance runs upstream's suite over the storage that the server uses: the watch cache on top of the
+// store.
 func TestDecoratorConformance(t *testing.T) {
+	onStore := func(run func(context.Context, *testing.T, storage.Interface)) func(context.Context, *testing.T, storage.Interface, *clientv3.Client) {
+		return func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) { run(ctx, t, s) }
+	}
 	noValidation := func(context.Context, *testing.T, string) {}
 	noCalls := func(*testing.T, uint64, uint64) {}
 	for name, run := range map[string]func(ctx context.Context, t *testing.T, s storage.Interface, client *clientv3.Client){
 		"Create": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
 			storagetesting.RunTestCreate(ctx, t, s, noValidation)
 		},
-		"Get": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestGet(ctx, t, s)
-		},
-		"ConditionalDelete": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestConditionalDelete(ctx, t, s)
-		},
+		"Get":               onStore(storagetesting.RunTestGet),
+		"ConditionalDelete": onStore(storagetesting.RunTestConditionalDelete),
 		"ConsistentList": func(ctx context.Context, t *testing.T, s storage.Interface, client *clientv3.Client) {
 			storagetesting.RunTestConsistentList(ctx, t, s, increaseRV(client), true, true, true)
 		},
 		"GetListNonRecursive": func(ctx context.Context, t *testing.T, s storage.Interface, client *clientv3.Client) {
 			storagetesting.RunTestGetListNonRecursive(ctx, t, increaseRV(client), s)
 		},
-		"GetListRecursivePrefix": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestGetListRecursivePrefix(ctx, t, s)
-		},
-		"ListPaging": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestListPaging(ctx, t, s)
-		},
+		"GetListRecursivePrefix": onStore(storagetesting.RunTestGetListRecursivePrefix),
+		"ListPaging":             onStore(storagetesting.RunTestListPaging),
 		"ListContinuation": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
 			storagetesting.RunTestListContinuation(ctx, t, s, noCalls)
 		},
 		"ListContinuationWithFilter": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
 			storagetesting.RunTestListContinuationWithFilter(ctx, t, s, noCalls)
 		},
-		"NamespaceScopedList": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestNamespaceScopedList(ctx, t, s)
-		},
-		"GuaranteedUpdateWithConflict": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestGuaranteedUpdateWithConflict(ctx, t, s)
-		},
-		"KeySchema": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestKeySchema(ctx, t, s)
-		},
-		"Watch": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestWatch(ctx, t, s)
-		},
-		"DeleteTriggerWatch": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestDeleteTriggerWatch(ctx, t, s)
-		},
-		"WatchFromNonZero": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestWatchFromNonZero(ctx, t, s)
-		},
-		"DelayedWatchDelivery": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestDelayedWatchDelivery(ctx, t, s)
-		},
-		"WatchDeleteEventHasLatestRV": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestWatchDeleteEventObjectHaveLatestRV(ctx, t, s)
-		},
-		"WatchInitializationSignal": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestWatchInitializationSignal(ctx, t, s)
-		},
-		"NamespaceScopedWatch": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestNamespaceScopedWatch(ctx, t, s)
-		},
+		"NamespaceScopedList":          onStore(storagetesting.RunTestNamespaceScopedList),
+		"GuaranteedUpdateWithConflict": onStore(storagetesting.RunTestGuaranteedUpdateWithConflict),
+		"KeySchema":                    onStore(storagetesting.RunTestKeySchema),
+		"Watch":                        onStore(storagetesting.RunTestWatch),
+		"DeleteTriggerWatch":           onStore(storagetesting.RunTestDeleteTriggerWatch),
+		"WatchFromNonZero":             onStore(storagetesting.RunTestWatchFromNonZero),
+		"DelayedWatchDelivery":         onStore(storagetesting.RunTestDelayedWatchDelivery),
+		"WatchDeleteEventHasLatestRV":  onStore(storagetesting.RunTestWatchDeleteEventObjectHaveLatestRV),
+		"WatchInitializationSignal":    onStore(storagetesting.RunTestWatchInitializationSignal),
+		"NamespaceScopedWatch":         onStore(storagetesting.RunTestNamespaceScopedWatch),
 		"WatchDispatchBookmarkEvents": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
 			storagetesting.RunTestWatchDispatchBookmarkEvents(ctx, t, s, true)
 		},
-		"WatchBookmarksWithCorrectRV": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunTestOptionalWatchBookmarksWithCorrectResourceVersion(ctx, t, s)
-		},
-		"SendInitialEventsCompatible": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
-			storagetesting.RunSendInitialEventsBackwardCompatibility(ctx, t, s)
-		},
+		"WatchBookmarksWithCorrectRV": onStore(storagetesting.RunTestOptionalWatchBookmarksWithCorrectResourceVersion),
+		"SendInitialEventsCompatible": onStore(storagetesting.RunSendInitialEventsBackwardCompatibility),
 		"WatchSemantics": func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) {
 			storagetesting.RunWatchSemantics(ctx, t, cachedStore{s})
 		},

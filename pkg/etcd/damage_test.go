@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// On these directories etcd itself hangs or panics, so it is started in a child process.
+// etcd itself hangs or panics on these directories, so the test runs it in a child process.
 func TestDamageIsReportedWithFileAndRemedy(t *testing.T) {
 	t.Parallel()
 	const fromDB = "pinnace restore --from-db --overwrite"

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -36,7 +37,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 		t.Errorf("exit status %d", code)
 	}
 	if took := time.Since(begin); took > 15*time.Second {
-		t.Errorf("it took %s", took)
+		t.Errorf("the second process took %s to exit", took)
 	}
 	prefix := fmt.Sprintf("data directory %s is in use by process %d (%s) since ", dir, first.Process.Pid, os.Args[0])
 	suffix := ": stop that process, or choose another data directory\n"
@@ -58,7 +59,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 	time.AfterFunc(300*time.Millisecond, func() { _ = first.stdin.Close() })
 	start(t, inDir(dir))
 	if code := first.exitCode(t); code != 0 {
-		t.Errorf("the first ends with %d: %s", code, first.stderr)
+		t.Errorf("the first process exited with %d: %s", code, first.stderr)
 	}
 }
 
@@ -67,9 +68,7 @@ func TestDataDirOfAKilledProcess(t *testing.T) {
 	dir := newDir(t)
 	c := startChild(t, "start", dir)
 	c.awaitReady(t)
-	if err := c.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Process.Kill())
 	c.exitCode(t)
 	start(t, inDir(dir), func(c *EmbeddedConfig) { c.LockTimeout = time.Nanosecond })
 }
@@ -85,21 +84,22 @@ func TestDataDirHeldByThisProcess(t *testing.T) {
 }
 
 func TestDataDirHeldByPlainEtcd(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("needs /proc/locks")
+	}
 	t.Parallel()
 	dir := newDir(t)
 	closeBackend(t, start(t, inDir(dir)))
-	// A plain etcd locks its database, and knows nothing of our lock.
+	// A plain etcd locks only its database file, not Pinnace's LOCK file.
 	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer db.Close()
 	// A running etcd exits if its defragmentation file is removed.
 	copied := etcddatadir.ToBackendFileName(dir) + ".tmp.1"
 	writeFile(t, copied, "x")
 	defer func() {
 		if _, err := os.Stat(copied); err != nil {
-			t.Errorf("what it writes: %v", err)
+			t.Errorf("the other etcd's defragmentation file is gone: %v", err)
 		}
 	}()
 	_, err = Start(t.Context(), EmbeddedConfig{DataDir: dir, LockTimeout: 100 * time.Millisecond})
@@ -231,7 +231,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 		prepare func(t *testing.T, dir string)
 		want    string
 	}{
-		"it can't be made": {
+		"cannot be created": {
 			func(*testing.T, string) {},
 			"data directory %s cannot be created: permission denied\n",
 		},
@@ -284,10 +284,10 @@ func testDataDirUnprivileged(t *testing.T) {
 	}
 }
 
-// publicDir returns a temporary directory that others can look into, unlike t.TempDir's parent.
+// publicDir returns a temporary directory that other users can access. The parent of t.TempDir is private.
 func publicDir(t *testing.T) string {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "pinnace-etcd-") //nolint:usetesting // others must be able to look into its parent
+	dir, err := os.MkdirTemp("", "pinnace-etcd-") //nolint:usetesting // other users must be able to traverse its parent
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, os.RemoveAll(dir)) })
 	require.NoError(t, os.Chmod(dir, 0o755))
@@ -323,18 +323,18 @@ func TestLockDirChecksPermissions(t *testing.T) {
 		want           string
 	}
 	tests := map[string]directory{
-		"it is new and open":              {mode: 0o777, wantMode: 0o700},
-		"our own group writes to it":      {mode: 0o775, wantMode: 0o775, shared: true},
-		"it is shared":                    {mode: 0o755, wantMode: 0o755, shared: true},
+		"empty and world-writable":        {mode: 0o777, wantMode: 0o700},
+		"writable by the process's group": {mode: 0o775, wantMode: 0o775, shared: true},
+		"world-readable":                  {mode: 0o755, wantMode: 0o755, shared: true},
 		"world-writable":                  {mode: 0o777 | os.ModeSticky, wantMode: 0o777, shared: true, want: "data directory DIR is world-writable (mode 0777): use a dedicated directory such as DIR/pinnace, or run chmod 700 on it"},
-		"it is closed, and has been used": {mode: 0o700, wantMode: 0o700, shared: true},
+		"private and not empty":           {mode: 0o700, wantMode: 0o700, shared: true},
 	}
 	if os.Geteuid() == 0 { // chown requires root
 		tests["owned by another user"] = directory{
 			mode: 0o700, wantMode: 0o700, owner: 65534,
 			want: "data directory DIR belongs to user 65534, but this process runs as user 0: run it as that user, or change the owner",
 		}
-		tests["another group writes to it"] = directory{
+		tests["writable by another group"] = directory{
 			mode: 0o770, wantMode: 0o770, group: 65534, shared: true,
 			want: "data directory DIR is writable by group 65534, which this process is not a member of (mode 0770): use a dedicated directory such as DIR/pinnace, or run chmod 700 on it",
 		}
@@ -359,7 +359,7 @@ func TestLockDirChecksPermissions(t *testing.T) {
 				require.NoError(t, lock.Release())
 			}
 			if info, err := os.Stat(dir); err != nil || info.Mode().Perm() != tt.wantMode {
-				t.Errorf("afterwards it is %v %v, want mode %s", info.Mode(), err, tt.wantMode)
+				t.Errorf("got mode %v, error %v, want mode %s", info.Mode(), err, tt.wantMode)
 			}
 		})
 	}
@@ -398,6 +398,6 @@ func TestFreeSpaceCheck(t *testing.T) {
 		t.Errorf("freeBytes: %d %v", free, err)
 	}
 	if _, err := datadir.FreeBytes(filepath.Join(dir, "missing")); err == nil {
-		t.Error("freeBytes of nothing")
+		t.Error("FreeBytes succeeded on a missing path")
 	}
 }

@@ -6,6 +6,7 @@ package etcd
 import (
 	"fmt"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -21,8 +22,8 @@ func TestDiskFailureWhileWriting(t *testing.T) {
 		t.Errorf("exit status %d", code)
 	}
 	output := c.stderr.String()
-	// Which file is the first to fail is a matter of timing: the log (its segment was made in wal.tmp, and etcd still
-	// calls it by that name), or the database.
+	// Timing decides whether the WAL or the database fails first. etcd reports the WAL segment under wal.tmp, where it
+	// was created.
 	want := regexp.MustCompile(`"Fatal etcd error; exiting. Fix the cause and restart; acknowledged writes are not lost" ` +
 		`err="(failed to save Raft hard state and entries: write ` + etcddatadir.ToWALDir(dir) + `\S*/0000000000000000-0000000000000000.wal|failed to commit tx: write ` + etcddatadir.ToBackendFileName(dir) + `): file too large" ` +
 		`logger="etcd" dataDir="` + dir + `"`)
@@ -30,20 +31,23 @@ func TestDiskFailureWhileWriting(t *testing.T) {
 		t.Errorf("got\n%swant once\n%s", output, want)
 	}
 	if strings.Contains(output, "panic") || strings.Contains(output, "goroutine") {
-		t.Errorf("it panics:\n%s", output)
+		t.Errorf("the process panicked:\n%s", output)
 	}
 	start(t, inDir(dir))
 }
 
 // A fatal error during startup is returned by Start.
 func TestDiskFailureDuringStartup(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("needs fallocate to fail at the file size limit")
+	}
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		limit int
 		want  string
 	}{
-		"the log can't be made":      {1 << 20, "etcd in %s cannot start: failed to create WAL: file too large\n"},
-		"the database can't be made": {4 << 10, "etcd in %[1]s cannot start: failed to open database: write %[1]s/member/snap/db: file too large\n"},
+		"the WAL cannot be created":      {1 << 20, "etcd in %s cannot start: failed to create WAL: file too large\n"},
+		"the database cannot be created": {4 << 10, "etcd in %[1]s cannot start: failed to open database: write %[1]s/member/snap/db: file too large\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

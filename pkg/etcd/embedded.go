@@ -152,7 +152,8 @@ func validatePrefix(prefix string) error {
 
 // Settings for a single in-process member.
 const (
-	// memberName and peerHost go into the cluster's identity, and into `etcdctl member list`. Nothing listens there.
+	// memberName and peerHost determine the cluster ID and appear in `etcdctl member list`. Nothing listens on
+	// peerHost.
 	memberName = "pinnace"
 	peerHost   = "127.0.0.1:2380"
 
@@ -368,7 +369,7 @@ func (e *Embedded) initialize(ctx context.Context) error {
 	return nil
 }
 
-// progressProbe stands in for the client in k8s.io/apiserver's feature check, which needs an endpoint.
+// progressProbe replaces the etcd client in k8s.io/apiserver's feature check, which needs an endpoint.
 type progressProbe struct {
 	endpoint string
 }

@@ -15,6 +15,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apiserver/pkg/server/healthz"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestEmbeddedLifecycle(t *testing.T) {
@@ -22,9 +24,7 @@ func TestEmbeddedLifecycle(t *testing.T) {
 	ctx, log := captureLogs(t, 0)
 	dir := newDir(t)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dir})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, e) })
 
 	if err := WaitReady(ctx, e); err != nil {
@@ -73,9 +73,7 @@ func TestEmbeddedLifecycle(t *testing.T) {
 		t.Errorf("Err after Close: %v", err)
 	}
 	again, err := Start(ctx, EmbeddedConfig{DataDir: dir})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, again) })
 	if got, err := again.client.Get(ctx, "/key"); err != nil || len(got.Kvs) != 1 || string(got.Kvs[0].Value) != "value" {
 		t.Errorf("after a restart: %v %v", got, err)
@@ -90,9 +88,7 @@ func TestEmbeddedLogsStartup(t *testing.T) {
 	t.Parallel()
 	ctx, log := captureLogs(t, 4)
 	e, err := Start(ctx, EmbeddedConfig{DataDir: newDir(t)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	closeBackend(t, e)
 	for _, want := range []string{`"etcd is ready" logger="etcd" dataDir="` + e.config.DataDir + `"`, ` took="`, `etcd.go:`, `"closed etcd server"`} {
 		if !strings.Contains(log.String(), want) {
@@ -105,12 +101,10 @@ func TestEmbeddedCloseEndsWatchesAndClients(t *testing.T) {
 	checkLeaks(t)
 	e := start(t)
 	client, err := e.gate.NewClient(e.etcd.Server)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	events := client.Watch(clientv3.WithRequireLeader(t.Context()), "/", clientv3.WithPrefix(), clientv3.WithCreatedNotify())
 	if created := <-events; !created.Created {
-		t.Fatalf("first answer of the watch: %+v", created)
+		t.Fatalf("first watch response: %+v", created)
 	}
 	closeBackend(t, e)
 	deadline := time.After(10 * time.Second)
@@ -121,9 +115,9 @@ func TestEmbeddedCloseEndsWatchesAndClients(t *testing.T) {
 			t.Fatal("the watch is still open")
 		}
 	}
-	e.gate.CloseClient(client.Client) // as a storage does that is destroyed too late
+	e.gate.CloseClient(client.Client) // simulates a storage that is destroyed after Close
 	if _, err := e.gate.NewClient(e.etcd.Server); err == nil {
-		t.Error("a client after Close")
+		t.Error("NewClient succeeded after Close")
 	}
 	if _, err := e.Status(t.Context()); err == nil || !strings.HasSuffix(err.Error(), "server stopped") {
 		t.Errorf("Status after Close: %v", err)
@@ -167,7 +161,7 @@ func TestEmbeddedCloseWhileCallsAreInFlight(t *testing.T) {
 func TestEmbeddedCloseHonorsContext(t *testing.T) {
 	t.Parallel()
 	e := start(t)
-	if err := e.gate.Enter(); err != nil { // a call that does not end
+	if err := e.gate.Enter(); err != nil { // simulates a call that never returns
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -224,7 +218,7 @@ func TestEmbeddedConfigErrors(t *testing.T) {
 				t.Errorf("error:\n%v\nwant:\n%s", err, tt.want)
 			}
 			if _, err := os.Stat("x"); err == nil {
-				t.Error("the directory was made")
+				t.Error("the data directory was created despite the error")
 			}
 		})
 	}
@@ -239,7 +233,7 @@ func TestStartIsCanceled(t *testing.T) {
 	if want := "etcd in " + dir + " cannot start: never mind"; err == nil || err.Error() != want {
 		t.Fatalf("error: %v, want %s", err, want)
 	}
-	start(t, inDir(dir)) // all is released
+	start(t, inDir(dir)) // succeeds only if the lock was released
 }
 
 func TestStartTimeout(t *testing.T) {

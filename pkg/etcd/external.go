@@ -125,7 +125,7 @@ func ValidateEndpoint(endpoint string) error {
 	return nil
 }
 
-// tlsConfig returns the client's TLS configuration. As upstream, it is nil if no file is set.
+// tlsConfig returns the client's TLS configuration, or nil if no file is set.
 func (c ExternalConfig) tlsConfig() (*tls.Config, error) {
 	if c.CertFile == "" && c.KeyFile == "" && c.CAFile == "" {
 		return nil, nil //nolint:nilnil // the client's zero value
@@ -138,7 +138,7 @@ type External struct {
 	config    ExternalConfig
 	transport storagebackend.TransportConfig
 	logger    klog.Logger
-	// client is used for health checks. As upstream, each storage has its own.
+	// client is used for health checks. Each storage has its own client, as in kube-apiserver.
 	client *clientv3.Client
 
 	ready chan struct{} // closed by awaitCluster

@@ -63,7 +63,7 @@ func server(t testing.TB, listen url.URL, change ...func(*embed.Config)) *listen
 	return l
 }
 
-// listener is an etcd that can be closed twice.
+// listener is an etcd server whose close function is idempotent.
 type listener struct {
 	*embed.Etcd
 	close func()
@@ -103,11 +103,7 @@ func TestExternalLifecycle(t *testing.T) {
 	refused := "etcd at " + address.String() + ": rpc error: code = Unavailable desc = connection error: desc = " +
 		"\"transport: Error while dialing: dial tcp " + address.Host + ": connect: connection refused\""
 	wantError(t, x.HealthChecks()[0].Check(request), "%s", refused)
-	for deadline := time.Now().Add(10 * time.Second); !strings.Contains(log.String(), "Waiting for etcd"); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("got\n%s", log)
-		}
-	}
+	require.Until(t, `the log message "Waiting for etcd"`, func() bool { return strings.Contains(log.String(), "Waiting for etcd") })
 	wantError(t, x.ReadyChecks()[0].Check(request), "%s", "waiting for "+x.String()+": "+refused)
 	waiting, cancel := context.WithTimeout(ctx, 10*time.Millisecond)
 	defer cancel()
@@ -173,12 +169,12 @@ func TestExternalCloseHonorsContext(t *testing.T) {
 	close(hang)
 }
 
-// One available member is enough. If there is none, the error names each.
+// One available member is enough. If none is available, the error names each member.
 func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	t.Parallel()
-	there, missing := freePort(t, "http"), freePort(t, "http")
-	server(t, there)
-	x := connect(t, ExternalConfig{Endpoints: []string{missing.Host, there.String()}})
+	available, missing := freePort(t, "http"), freePort(t, "http")
+	server(t, available)
+	x := connect(t, ExternalConfig{Endpoints: []string{missing.Host, available.String()}})
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	require.NoError(t, WaitReady(ctx, x))
@@ -196,7 +192,7 @@ func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	}
 }
 
-// TestExternalWithAMemberThatHangs: its connections stay open, and every other read goes to it.
+// The client keeps its connection to the unresponsive member and sends every second read to it.
 func TestExternalWithAMemberThatHangs(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
@@ -271,18 +267,18 @@ func TestCheckResultsAreCached(t *testing.T) {
 			time.Sleep(time.Second)
 			return ctx.Err()
 		})
-		gone, leave := context.WithCancel(t.Context())
-		leave()
-		for _, ctx := range []context.Context{gone, t.Context(), t.Context()} {
+		canceled, cancel := context.WithCancel(t.Context())
+		cancel()
+		for _, ctx := range []context.Context{canceled, t.Context(), t.Context()} {
 			require.NoError(t, check.Check(httptest.NewRequestWithContext(ctx, "GET", "/", nil)))
 		}
 		if reads != 1 {
-			t.Errorf("three that follow each other made %d reads", reads)
+			t.Errorf("three consecutive checks made %d reads, want 1", reads)
 		}
 		time.Sleep(checkTimeout / 2)
 		require.NoError(t, check.Check(httptest.NewRequestWithContext(t.Context(), "GET", "/", nil)))
 		if reads != 2 {
-			t.Errorf("one later made %d reads in all", reads)
+			t.Errorf("got %d reads after the cached result expired, want 2", reads)
 		}
 	})
 }
@@ -334,7 +330,7 @@ func (r *tcpProxy) copy(to, from net.Conn) {
 	}
 }
 
-// TestExternalDecorator: the same storage over the network, and the data that Embedded writes is what External reads.
+// Data written through External is readable by Embedded in the same directory.
 func TestExternalDecorator(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
@@ -354,7 +350,7 @@ func TestExternalDecorator(t *testing.T) {
 	}
 }
 
-// countingTracerProvider is a tracer provider that counts how often it is asked for a tracer.
+// countingTracerProvider counts the calls to Tracer.
 type countingTracerProvider struct {
 	noop.TracerProvider
 	called atomic.Int32
@@ -365,7 +361,7 @@ func (p *countingTracerProvider) Tracer(name string, options ...oteltrace.Tracer
 	return p.TracerProvider.Tracer(name, options...)
 }
 
-// The spans of the client go where the storage's configuration says.
+// The etcd client uses the tracer provider from the storage's configuration.
 func TestExternalDecoratorTraces(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
@@ -377,7 +373,7 @@ func TestExternalDecoratorTraces(t *testing.T) {
 	traced.Transport.TracerProvider, untraced.Transport.TracerProvider = provider, nil
 	for _, config := range []*storagebackend.ConfigForResource{untraced, traced} {
 		if provider.called.Load() > 0 {
-			t.Error("a storage asked another's provider")
+			t.Error("an untraced storage used another storage's tracer provider")
 		}
 		_, destroy, err := x.Decorator()(config, "/pods", nil, newPod, newPodList, podAttrs, nil, nil)
 		require.NoError(t, err)
@@ -397,7 +393,7 @@ func TestExternalDecoratorErrors(t *testing.T) {
 	wantError(t, err, "%s: storage of pods: resourcePrefix needs to start from /", x)
 }
 
-// pki is a CA with a certificate for both ends, in PEM files.
+// pki holds the paths of a CA certificate and of a key pair for both server and client authentication.
 type pki struct{ ca, cert, key string }
 
 func newPKI(t *testing.T) pki {
@@ -439,7 +435,7 @@ func TestExternalOverTLS(t *testing.T) {
 	address := freePort(t, "https")
 	server(t, address, func(c *embed.Config) {
 		c.ClientTLSInfo.CertFile, c.ClientTLSInfo.KeyFile, c.ClientTLSInfo.TrustedCAFile, c.ClientTLSInfo.ClientCertAuth = p.cert, p.key, p.ca, true
-		c.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop()) // it warns of the handshakes below
+		c.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop()) // silence the warnings about the failed handshakes below
 	})
 	endpoints := []string{address.String()}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -449,7 +445,7 @@ func TestExternalOverTLS(t *testing.T) {
 	s := decorated(t, x, "pods", true)
 	createPods(t, s, 1)
 
-	// The errors say which member, and why.
+	// Errors name the member and the cause.
 	untrusting := connect(t, ExternalConfig{Endpoints: endpoints, CAFile: newPKI(t).ca})
 	if err := untrusting.probe(ctx); err == nil || !strings.HasPrefix(err.Error(), "etcd at "+address.String()+": ") || !strings.Contains(err.Error(), "certificate signed by unknown authority") {
 		t.Errorf("an unknown CA: %v", err)

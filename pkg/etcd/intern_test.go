@@ -36,12 +36,12 @@ func TestOnlyListsAndWatchesAreInterned(t *testing.T) {
 	require.NoError(t, s.GetList(t.Context(), podsPrefix, storage.ListOptions{Predicate: storage.Everything, Recursive: true}, &list))
 	var own example.Pod
 	require.NoError(t, s.Get(t.Context(), podsPrefix+"ns/one", storage.GetOptions{}, &own))
-	place := func(pod *example.Pod) uintptr { return reflect.ValueOf(pod.Labels).Pointer() }
-	if place(seen) != place(&list.Items[0]) || place(seen) != place(&list.Items[1]) {
-		t.Error("the labels of what is listed and what is watched are not shared")
+	address := func(pod *example.Pod) uintptr { return reflect.ValueOf(pod.Labels).Pointer() }
+	if address(seen) != address(&list.Items[0]) || address(seen) != address(&list.Items[1]) {
+		t.Error("listed and watched objects do not share labels")
 	}
-	if place(&own) == place(seen) {
-		t.Error("the labels of an object that was read by itself are shared")
+	if address(&own) == address(seen) {
+		t.Error("an object from Get shares its labels")
 	}
 }
 

@@ -47,7 +47,7 @@ func TestMain(m *testing.M) {
 
 // runChild starts etcd, prints "ready", and runs the given mode until stdin is closed.
 func runChild(mode string) int {
-	signal.Ignore(syscall.SIGXFSZ) // a write beyond the file size limit is to fail, not to kill
+	signal.Ignore(syscall.SIGXFSZ) // make writes beyond the file size limit fail instead of killing the process
 	if mode == "limited start" {
 		limitFileSize()
 	}
@@ -84,7 +84,7 @@ func limitFileSize() {
 	}
 }
 
-// write stores numbered keys from several goroutines for ever, and prints the number of each when it is acknowledged.
+// write stores numbered keys from several goroutines until the process exits, and prints each acknowledged number.
 func write(ctx context.Context, e *Embedded) {
 	var mu sync.Mutex
 	next := time.Now().UnixNano() // greater than in every earlier process
@@ -126,18 +126,12 @@ func startChild(t *testing.T, mode, dir string, change ...func(*exec.Cmd)) *chil
 		f(c.Cmd)
 	}
 	stdin, err := c.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.stdin = stdin
 	stdout, err := c.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.lines = bufio.NewScanner(stdout)
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Start())
 	t.Cleanup(func() {
 		_ = c.Process.Kill() // usually it has already exited
 		_ = c.Wait()
@@ -154,11 +148,11 @@ func fileLimit(bytes int) func(*exec.Cmd) {
 func (c *child) awaitReady(t *testing.T) {
 	t.Helper()
 	if !c.lines.Scan() || c.lines.Text() != "ready" {
-		t.Fatalf("the child says %q and %q", c.lines.Text(), c.stderr)
+		t.Fatalf("the child printed %q, with stderr %q", c.lines.Text(), c.stderr)
 	}
 }
 
-// childTimeout is when a child that should have ended is killed.
+// childTimeout is how long exitCode waits before it kills the child.
 const childTimeout = 2 * time.Minute
 
 // exitCode drains the child's output and waits for it to exit.
@@ -212,7 +206,7 @@ func newDir(t testing.TB) string {
 	return filepath.Join(t.TempDir(), "etcd")
 }
 
-// start starts etcd and closes it with the test.
+// start starts etcd and closes it at test cleanup.
 func start(t testing.TB, change ...func(*EmbeddedConfig)) *Embedded {
 	t.Helper()
 	config := EmbeddedConfig{DataDir: newDir(t)}
@@ -220,9 +214,7 @@ func start(t testing.TB, change ...func(*EmbeddedConfig)) *Embedded {
 		f(&config)
 	}
 	e, err := Start(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { closeBackend(t, e) })
 	return e
 }
@@ -239,7 +231,7 @@ func closeBackend(t testing.TB, b Backend) {
 	}
 }
 
-// checkLeaks fails the test if goroutines that were started after this call are there 10 seconds after its end.
+// checkLeaks fails the test if a goroutine started after this call is still running 10 seconds after the test ends.
 func checkLeaks(t *testing.T) {
 	t.Helper()
 	before := goroutines()
@@ -260,7 +252,7 @@ func checkLeaks(t *testing.T) {
 	})
 }
 
-// goroutines returns the stacks of all goroutines but this one, by their heading up to the state.
+// goroutines returns the stacks of all other goroutines, keyed by "goroutine N".
 func goroutines() map[string]string {
 	buffer := make([]byte, 8<<20)
 	stacks := map[string]string{}
@@ -280,7 +272,7 @@ func wantError(t *testing.T, err error, format string, args ...any) {
 	}
 }
 
-// writeFile writes a file and makes the directories above it.
+// writeFile writes a file, creating its parent directories.
 func writeFile(t *testing.T, path, content string) {
 	t.Helper()
 	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))

@@ -11,7 +11,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -62,7 +61,7 @@ func raiseAlarm(t *testing.T, e *Embedded, alarm pb.AlarmType) {
 	require.NoError(t, err)
 }
 
-// store20MiB writes values of half a mebibyte under some keys, in turn, and then sets the alarm.
+// store20MiB writes 40 values of 512 KiB, cycling through the given number of keys, and then raises the NOSPACE alarm.
 func store20MiB(t *testing.T, e *Embedded, keys int) {
 	t.Helper()
 	value := strings.Repeat("v", 512<<10)
@@ -85,9 +84,9 @@ func TestFullDatabase(t *testing.T) {
 		cleared       bool
 		line          string
 	}{
-		"the quota is raised":              {MinQuotaBackendBytes, 256 << 20, fill, true, clearedLine},
-		"its old revisions take the space": {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 4) }, true, clearedLine},
-		"its objects take the space":       {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 40) }, false, fullLine},
+		"the quota is raised":   {MinQuotaBackendBytes, 256 << 20, fill, true, clearedLine},
+		"full of old revisions": {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 4) }, true, clearedLine},
+		"full of live objects":  {64 << 20, MinQuotaBackendBytes, func(t *testing.T, e *Embedded) { store20MiB(t, e, 40) }, false, fullLine},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -142,7 +141,7 @@ func TestFullOfObjects(t *testing.T) {
 		if _, err := e.client.Put(t.Context(), fmt.Sprintf("/fill/%d", n), value); err == nil {
 			continue
 		}
-		// There may have been free pages in the file: then it isn't full after that.
+		// Recovery may reclaim free pages, in which case more writes are needed to fill the database.
 		if e.recoverSpace(); strings.Contains(log.Errors(), want) {
 			return
 		}
@@ -158,13 +157,14 @@ func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	e.recoverSpace() // may suffice, since old revisions take most of the space
 	_, err := e.client.Delete(t.Context(), "/", clientv3.WithPrefix())
 	require.NoError(t, err)
-	for deadline := time.Now().Add(time.Minute); len(alarms(t, e)) > 0 && time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	require.Until(t, "the NOSPACE alarm to clear", func() bool {
 		e.recoverSpace() // space compacted by one call is seen as free by the next
-	}
+		return len(alarms(t, e)) == 0
+	})
 	if _, err := e.client.Put(t.Context(), "/key", "value"); err != nil || len(alarms(t, e)) != 0 {
 		t.Errorf("a write: %v, alarms %v", err, alarms(t, e))
 	}
-	// The file was full of free pages, and etcd counts the file.
+	// The quota applies to the file size, so this write succeeds only if the file was also defragmented.
 	if _, err := e.client.Put(t.Context(), "/key", strings.Repeat("v", 1<<20)); err != nil || len(alarms(t, e)) != 0 {
 		t.Errorf("a large write: %v, alarms %v", err, alarms(t, e))
 	}
@@ -236,7 +236,7 @@ func TestDefragmentAtStart(t *testing.T) {
 				c.DefragmentBytes, c.free = tt.threshold, func(string) (uint64, error) { return tt.disk, nil }
 			})
 			if _, err := os.Stat(left); !errors.Is(err, os.ErrNotExist) {
-				t.Errorf("what a killed defragmentation has left: %v", err)
+				t.Errorf("the leftover defragmentation file was not removed: %v", err)
 			}
 			got, err := os.Stat(etcddatadir.ToBackendFileName(dir))
 			require.NoError(t, err)

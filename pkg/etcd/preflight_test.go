@@ -70,7 +70,7 @@ func TestKilledWhileWriting(t *testing.T) {
 	}
 }
 
-// Startup succeeds wherever the first startup was killed.
+// etcd starts no matter at which point its first startup was killed.
 func TestKilledDuringFirstStart(t *testing.T) {
 	t.Parallel()
 	discarded := 0
@@ -85,9 +85,7 @@ func TestKilledDuringFirstStart(t *testing.T) {
 		}
 		ctx, log := captureLogs(t, 0)
 		e, err := Start(ctx, EmbeddedConfig{DataDir: dir, StartTimeout: 20 * time.Second})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if strings.Contains(log.String(), "Previous initialization was interrupted") {
 			discarded++
 		}
@@ -95,7 +93,7 @@ func TestKilledDuringFirstStart(t *testing.T) {
 		require.NoError(t, err)
 		closeBackend(t, e)
 	}
-	t.Logf("%d of 20 began again", discarded)
+	t.Logf("%d of 20 directories were reinitialized", discarded)
 }
 
 // populatedDir returns a data directory that was closed after 20 writes, and its one log segment.
@@ -118,8 +116,8 @@ func populatedDir(t *testing.T) (dir, segment string) {
 
 // frame is one record in a log segment.
 type frame struct {
-	offset int // of its length
-	length int // of the record
+	offset int // position of the length field
+	length int // size of the record
 	record *walpb.Record
 }
 
@@ -165,7 +163,7 @@ func overwrite(t *testing.T, path string, offset int, content []byte) {
 	require.NoError(t, errors.Join(err, file.Close()))
 }
 
-// setApplied sets the index of the last entry that the database says it has.
+// setApplied sets the database's consistent index, which is the last WAL entry that it has applied.
 func setApplied(t *testing.T, dir string, index uint64) {
 	t.Helper()
 	setMeta(t, dir, schema.MetaConsistentIndexKeyName, binary.BigEndian.AppendUint64(nil, index))
@@ -239,7 +237,7 @@ func TestDamagedLog(t *testing.T) {
 			},
 			"data directory %[1]s is damaged: write-ahead log %[2]s ends at offset %[3]d with entry ",
 		},
-		"cut, and the database has more": {
+		"truncated behind the database": {
 			func(t *testing.T, _, segment string, all []frame) int {
 				middle := all[len(all)/2]
 				require.NoError(t, os.Truncate(segment, int64(middle.offset+12)))
@@ -342,7 +340,7 @@ func TestTornLog(t *testing.T) {
 			require.NoError(t, os.Truncate(segment, int64(last.end()-100)))
 			return last
 		},
-		"the last entry's first sector is lost, its rest is there": func(t *testing.T, segment string, all []frame) frame {
+		"the last entry lacks its first sector": func(t *testing.T, segment string, all []frame) frame {
 			last := lastEntry(t, all)
 			zeroFrom(t, segment, last.end())
 			overwrite(t, segment, last.offset, make([]byte, 100))
@@ -354,7 +352,7 @@ func TestTornLog(t *testing.T) {
 			dir, segment := populatedDir(t)
 			last := damage(t, segment, frames(t, segment))
 			index := entryIndex(t, last)
-			// etcd commits to its database every 100 ms: the entry had not come that far.
+			// etcd commits its database only every 100 ms, so simulate an entry that had not been applied yet.
 			setApplied(t, dir, index-1)
 
 			ctx, log := captureLogs(t, 0)
@@ -389,7 +387,7 @@ func TestTornLog(t *testing.T) {
 	}
 }
 
-// zeroFrom zeroes what a segment holds from an offset on.
+// zeroFrom zeroes a segment from offset to its end.
 func zeroFrom(t *testing.T, segment string, offset int) {
 	t.Helper()
 	info, err := os.Stat(segment)
@@ -410,12 +408,15 @@ func TestTornLogThatCannotBeSaved(t *testing.T) {
 }
 
 func TestDamagedDatabase(t *testing.T) {
+	if os.Getpagesize() != 4<<10 {
+		t.Skip("the offsets assume 4 KiB pages")
+	}
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		damage func(t *testing.T, dir string)
 		want   string
 	}{
-		"it is cut short": {
+		"truncated": {
 			func(t *testing.T, dir string) {
 				require.NoError(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 16<<10))
 			},
@@ -466,12 +467,12 @@ func TestDamagedDatabase(t *testing.T) {
 func TestMissingDatabase(t *testing.T) {
 	t.Parallel()
 	for name, damage := range map[string]func(t *testing.T, dir string){
-		"it is gone": func(t *testing.T, dir string) { require.NoError(t, os.Remove(etcddatadir.ToBackendFileName(dir))) },
-		"it is cut short": func(t *testing.T, dir string) {
+		"missing": func(t *testing.T, dir string) { require.NoError(t, os.Remove(etcddatadir.ToBackendFileName(dir))) },
+		"truncated": func(t *testing.T, dir string) {
 			require.NoError(t, os.Truncate(etcddatadir.ToBackendFileName(dir), 5000))
 		},
 	} {
-		t.Run(name+", the log is whole", func(t *testing.T) {
+		t.Run(name+", complete WAL", func(t *testing.T) {
 			t.Parallel()
 			dir, _ := populatedDir(t)
 			damage(t, dir)
@@ -487,7 +488,7 @@ func TestMissingDatabase(t *testing.T) {
 				t.Errorf("got\n%s", log)
 			}
 		})
-		t.Run(name+", the log begins later", func(t *testing.T) {
+		t.Run(name+", WAL starts after a snapshot", func(t *testing.T) {
 			t.Parallel()
 			dir := newDir(t)
 			e := start(t, inDir(dir))

@@ -135,7 +135,7 @@ func (r restorer) restore() error {
 			OutputDataDir:       datadir.StagingDir(r.dir),
 			PeerURLs:            []string{"http://" + peerHost},
 			InitialCluster:      memberName + "=http://" + peerHost,
-			InitialClusterToken: "etcd-cluster", // embed.NewConfig's
+			InitialClusterToken: "etcd-cluster", // the default of embed.NewConfig
 			RevisionBump:        r.revisionBump,
 			MarkCompacted:       r.revisionBump > 0,
 		})

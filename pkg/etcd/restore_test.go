@@ -49,7 +49,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 
 	var held *InUseError
 	if err := Restore(shortContext(t), dir, file); err == nil || errors.As(err, &held) {
-		t.Errorf("restoring what runs: %v", err) // ends with the context, before the lock's timeout
+		t.Errorf("restoring into a directory in use: %v", err) // the context expires before the lock timeout
 	}
 	closeBackend(t, restored)
 	wantError(t, Restore(t.Context(), dir, file), "data directory %s already contains data: move %s/member away first", dir, dir)
@@ -72,7 +72,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	wantError(t, Restore(t.Context(), file, file), "data directory %s cannot be created: not a directory", file)
 }
 
-// Clients that have seen later revisions than the restored ones must be made to relist.
+// Clients that saw revisions newer than the backup must be forced to relist.
 func TestRenumber(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)
@@ -97,7 +97,7 @@ func TestRenumber(t *testing.T) {
 	}
 	watch := e.client.Watch(t.Context(), "/", clientv3.WithPrefix(), clientv3.WithRev(seen+10))
 	if got := <-watch; got.CompactRevision == 0 {
-		t.Errorf("a watch from a later revision than the copy has gets %v, and not that it's too old", got)
+		t.Errorf("a watch from a revision newer than the backup got %v, want a compaction error", got)
 	}
 	if got := put(e, "/new"); got <= revision {
 		t.Errorf("the next revision is %d, want one beyond %d", got, revision)
@@ -107,7 +107,7 @@ func TestRenumber(t *testing.T) {
 		t.Errorf("in the directory: %v %v", entries, err)
 	}
 
-	// A kill between two steps loses nothing.
+	// Simulate a kill in the middle of replacing the member directory. No data may be lost.
 	require.NoError(t, os.WriteFile(etcddatadir.ToBackendFileName(dir)+".tmp.1", nil, 0o600))
 	require.NoError(t, os.Rename(etcddatadir.ToMemberDir(dir), filepath.Join(dir, "member.former")))
 	require.NoError(t, os.Mkdir(datadir.StagingDir(dir), 0o700))
@@ -121,10 +121,10 @@ func TestRenumber(t *testing.T) {
 	}
 }
 
-// shortContext returns a context that ends soon.
+// shortContext returns a context that expires after 100 ms.
 func shortContext(t *testing.T) context.Context {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 100e6)
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	t.Cleanup(cancel)
 	return ctx
 }

@@ -20,7 +20,8 @@ import (
 const (
 	// compactRevisionKey is where k8s.io/apiserver records the compacted revision for all replicas.
 	compactRevisionKey = "compact_rev_key"
-	// watchDelay lets watches read the previous values of the latest changes. A watch that cannot do so ends.
+	// watchDelay gives watches time to read the previous values of recent changes before compaction, which would
+	// terminate them.
 	watchDelay = 100 * time.Millisecond
 )
 
@@ -58,7 +59,7 @@ func (x *External) Status(ctx context.Context) (Status, error) {
 		return Status{}, fmt.Errorf("%s: %w", x, err)
 	}
 	status := Status{Revision: response.Header.GetRevision(), DatabaseBytes: response.DbSize, InUseBytes: response.DbSizeInUse, QuotaBytes: response.DbSizeQuota}
-	if status.QuotaBytes == 0 && strings.HasPrefix(response.Version, "3.6.") { // it reports its default as 0
+	if status.QuotaBytes == 0 && strings.HasPrefix(response.Version, "3.6.") { // etcd 3.6 reports the default quota as 0
 		status.QuotaBytes = DefaultQuotaBackendBytes
 	}
 	for _, alarm := range []string{pb.AlarmType_NOSPACE.String(), pb.AlarmType_CORRUPT.String()} {

@@ -45,7 +45,7 @@ func list(t testing.TB, s storage.Interface, opts storage.ListOptions) *example.
 	return out
 }
 
-// everything is a predicate for pages of at most limit objects; 0 is no limit.
+// everything returns a predicate that matches all objects, in pages of at most limit. Zero means no limit.
 func everything(limit int64, continuation string) storage.SelectionPredicate {
 	predicate := storage.Everything
 	predicate.Limit, predicate.Continue = limit, continuation
@@ -53,7 +53,7 @@ func everything(limit int64, continuation string) storage.SelectionPredicate {
 	return predicate
 }
 
-// resetFeatures gives the test a feature check that knows nothing yet, as in a new process.
+// resetFeatures installs an empty etcd feature checker for the test, as in a new process.
 func resetFeatures(t *testing.T) {
 	t.Helper()
 	before := feature.DefaultFeatureSupportChecker
@@ -67,11 +67,11 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 	cachermetrics.Register() // unregistered metrics record nothing
 	resetFeatures(t)
 	if feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress) {
-		t.Fatal("a new check knows the feature already")
+		t.Fatal("a new feature checker already reports support")
 	}
 	e := start(t)
 	if !feature.DefaultFeatureSupportChecker.Supports(storage.RequestWatchProgress) {
-		t.Fatal("Start has not announced the feature")
+		t.Fatal("Start did not register RequestWatchProgress")
 	}
 	s := decorated(t, e, "consistentpods", true)
 	createPods(t, s, 3)
@@ -227,7 +227,7 @@ func TestDecoratorErrors(t *testing.T) {
 	wantError(t, build(podsPrefix, codec), "%s: storage of pods: etcdserver: server stopped", e)
 }
 
-// TestDestroyedTwice: subresources share a storage, and each destroys it.
+// Subresources share their resource's storage, and each of them destroys it.
 func TestDestroyedTwice(t *testing.T) {
 	checkLeaks(t)
 	e := start(t)
@@ -242,7 +242,7 @@ func TestDestroyedTwice(t *testing.T) {
 	}
 }
 
-// TestStorageThatIsDestroyedAfterClose is the wrong order, which must not hang or panic.
+// Destroying storage after Close is the wrong order, but must not hang or panic.
 func TestStorageThatIsDestroyedAfterClose(t *testing.T) {
 	checkLeaks(t)
 	e := start(t)
@@ -265,10 +265,10 @@ func TestRequestsAreCanceled(t *testing.T) {
 	cancel()
 	pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a"}}
 	if err := s.Create(ctx, podsPrefix+"ns/a", pod, &example.Pod{}, 0); err == nil {
-		t.Error("a write with a context that has ended")
+		t.Error("a write with a canceled context succeeded")
 	}
 	if err := s.Get(ctx, podsPrefix+"ns/a", storage.GetOptions{}, &example.Pod{}); err == nil || storage.IsNotFound(err) {
-		t.Errorf("a read with a context that has ended: %v", err)
+		t.Errorf("a read with a canceled context: %v", err)
 	}
 }
 
@@ -280,11 +280,7 @@ func TestCompaction(t *testing.T) {
 	require.NoError(t, err)
 	_, err = e.client.Put(t.Context(), "/key", "2")
 	require.NoError(t, err)
-	for deadline := time.Now().Add(20 * time.Second); e.compactor.CompactRevision() < first.Header.Revision+1; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("compacted up to %d, want %d", e.compactor.CompactRevision(), first.Header.Revision+1)
-		}
-	}
+	require.Until(t, "compaction", func() bool { return e.compactor.CompactRevision() > first.Header.Revision })
 	if _, err := e.client.Get(t.Context(), "/key", clientv3.WithRev(first.Header.Revision)); err == nil || !strings.Contains(err.Error(), "compacted") {
 		t.Errorf("a read of an old revision: %v", err)
 	}

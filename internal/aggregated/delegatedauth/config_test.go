@@ -36,6 +36,8 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/ktesting"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // fakeCluster starts a kube-apiserver stub that serves data as the authentication ConfigMap, or fails with code.
@@ -66,9 +68,7 @@ func fakeCluster(t *testing.T, code int, data map[string]string, args ...func(*C
 		t.Fatal(err)
 	}
 	clientConfig, err := clientcmd.BuildConfigFromFlags("", path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c := &Config{
 		ClientConfig:   clientConfig,
 		Authentication: genericoptions.NewDelegatingAuthenticationOptions(),
@@ -167,9 +167,7 @@ func TestAuthorizer(t *testing.T) {
 	c, _ := fakeCluster(t, http.StatusOK, nil)
 	c.ClientConfig = &rest.Config{Host: host.URL, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}}
 	reviewer, err := c.newAuthorizer()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	check := func(want authorizer.Decision, of authorizer.AttributesRecord) {
 		if got, _, err := reviewer.Authorize(t.Context(), of); got != want || err != nil {
 			t.Errorf("%s %s%s: decision %v, want %v; error %v", of.User.GetName(), of.Path, of.Name, got, want, err)
@@ -204,9 +202,7 @@ func TestAuthorizer(t *testing.T) {
 func TestCALoadedCheck(t *testing.T) {
 	t.Parallel()
 	loaded, err := dynamiccertificates.NewStaticCAContent("loaded", caPEM(t))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	published := map[string]string{clientCAKey: "x"}
 	missing := dynamiccertificates.NewUnionCAContentProvider()
 	for name, test := range map[string]struct {

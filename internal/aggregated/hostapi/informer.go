@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package hostapi lets an aggregated server run behind a kube-apiserver that lacks some of the APIs it reads.
+// Package hostapi lets Pinnace run in aggregated mode with a kube-apiserver that lacks some of the APIs that Pinnace
+// reads.
 package hostapi
 
 import (
@@ -31,9 +32,9 @@ import (
 type optionalResource struct {
 	client   rest.Interface
 	resource schema.GroupVersionResource
-	// effect tells the operator what the absence means.
+	// effect describes, for the log, what is disabled while the resource is absent.
 	effect string
-	// recheck is how long an absence is trusted.
+	// recheck is how long to wait before checking again for an absent resource.
 	recheck time.Duration
 
 	// served never reverts: during an upgrade, an older kube-apiserver replica must not empty the informer.

@@ -4,7 +4,6 @@
 package hostapi
 
 import (
-	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -18,9 +17,10 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	admissionregistrationclient "k8s.io/client-go/kubernetes/typed/admissionregistration/v1"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -80,12 +80,12 @@ func TestInformerFollowsHostUpgrade(t *testing.T) {
 	go informer.RunWithContext(t.Context())
 	awaitKeys := func(want []string) {
 		t.Helper()
-		err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
-			return informer.HasSynced() && cmp.Equal(want, informer.GetStore().ListKeys()), nil
+		require.Poll(t, func() string {
+			if !informer.HasSynced() {
+				return "the informer has not synced"
+			}
+			return cmp.Diff(want, informer.GetStore().ListKeys())
 		})
-		if err != nil {
-			t.Fatalf("synced: %t, policies: %q, want %q", informer.HasSynced(), informer.GetStore().ListKeys(), want)
-		}
 	}
 	awaitKeys([]string{})
 	upgraded.Store(true)

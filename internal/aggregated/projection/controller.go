@@ -20,7 +20,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// controller is the state of one term as the leader.
+// controller holds the state of one leadership term.
 type controller struct {
 	*Projector
 	queue  *queue
@@ -59,7 +59,7 @@ func (c *controller) enqueue(object metav1.Object) {
 	}
 }
 
-// warn emits an Event. Sources and copies have the same Go type, so gv tells them apart.
+// warn emits a warning Event. Sources and copies have the same Go type, so gv distinguishes them.
 func (c *controller) warn(gv schema.GroupVersion, ds *appsv1.DaemonSet, reason, message string) {
 	reference := &corev1.ObjectReference{APIVersion: gv.String(), Kind: "DaemonSet", Namespace: ds.Namespace, Name: ds.Name, UID: ds.UID}
 	c.events.Event(reference, corev1.EventTypeWarning, reason, message)

@@ -62,7 +62,7 @@ type Config struct {
 	KeyNamespace string
 }
 
-// Projector provides the parts of projection: Install for every replica, and Run for the leader.
+// Projector implements projection. Every replica calls Install, and the leader calls Run.
 type Projector struct {
 	namespaces   sets.Set[string]
 	key          signingKey

@@ -35,11 +35,12 @@ type record struct {
 	// SourceGeneration and Template identify the spec and the pod template that were written then.
 	SourceGeneration int64  `json:"sourceGeneration,omitempty"`
 	Template         string `json:"template,omitempty"`
-	// Adopting means that CopyUID and CopyGeneration describe a native DaemonSet that a user has asked to overwrite instead.
+	// Adopting means that CopyUID and CopyGeneration instead describe an existing native DaemonSet, which a user has
+	// asked to overwrite.
 	Adopting bool `json:"adopting,omitempty"`
 
-	// Deletion is the policy that the source was deleted with. The garbage collector removes the finalizers that
-	// express it at once, because the source has no dependents.
+	// Deletion is the propagation policy that the source was deleted with. It is recorded here because the garbage
+	// collector removes the corresponding finalizer immediately: the source has no dependents.
 	Deletion metav1.DeletionPropagation `json:"deletion,omitempty"`
 }
 

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
@@ -45,9 +46,7 @@ spec:
 		t.Fatal(err)
 	}
 	apps.SetObjectDefaults_DaemonSet(source)
-	if err := testKey.sign(source, r); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, testKey.sign(source, r))
 	return source
 }
 
@@ -76,17 +75,11 @@ func TestSignatureCoverage(t *testing.T) {
 		`spec: {template: {spec: {hostPID: true}}}`:                false,
 	} {
 		source := signedSource(t, record{})
-		if err := yaml.Unmarshal([]byte(patch), source); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, yaml.Unmarshal([]byte(patch), source))
 		encoded, err := source.Marshal()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		stored := &appsv1.DaemonSet{}
-		if err := stored.Unmarshal(encoded); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, stored.Unmarshal(encoded))
 		if _, valid := testKey.verify(stored); valid != want {
 			t.Errorf("after %s: valid = %t, want %t", patch, valid, want)
 		}
@@ -116,9 +109,7 @@ func TestLargestRecordFits(t *testing.T) {
 func TestOwnersChangeRevision(t *testing.T) {
 	source := signedSource(t, record{})
 	current, err := testKey.revision(source)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	source.OwnerReferences = []metav1.OwnerReference{{Name: "former"}}
 	if restored, err := testKey.revision(source); err != nil || restored == current {
 		t.Errorf("revision = %s, %v; want one other than %s", restored, err, current)

@@ -12,14 +12,14 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes/fake"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestReleasedRecord requires a source that a release has signed to stay valid, and to keep its copy unchanged.
 func TestReleasedRecord(t *testing.T) {
 	fixture, err := zip.OpenReader("../../../test/integration/upgrade/testdata/09c8497/secrets.zip")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer fixture.Close()
 	var secret corev1.Secret
 	var source, native appsv1.DaemonSet
@@ -28,14 +28,10 @@ func TestReleasedRecord(t *testing.T) {
 		if err == nil {
 			err = json.Unmarshal(content, object)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	key, err := loadKey(t.Context(), fake.NewClientset(&secret).CoreV1(), secret.Namespace)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if r, valid := key.verify(&source); !valid || !r.owns(&source, &native) {
 		t.Errorf("record = %+v, valid = %t; want a valid record that owns the copy", r, valid)
 	}

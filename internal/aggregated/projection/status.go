@@ -79,7 +79,7 @@ func mirrorStatus(source, native *appsv1.DaemonSet, upToDate bool) {
 	if upToDate && native.Status.ObservedGeneration >= native.Generation {
 		status.ObservedGeneration = source.Generation
 	} else if status.ObservedGeneration >= source.Generation {
-		// The counters of a recreated or reverted copy must not pass for a completed rollout.
+		// Do not let the counters of a recreated or reverted copy look like a completed rollout.
 		status.ObservedGeneration = source.Generation - 1
 	}
 	source.Status = status

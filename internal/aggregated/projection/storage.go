@@ -114,7 +114,7 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 			return err
 		}
 	case !valid && old.UID != "":
-		// A user who changes one field does not vouch for the others.
+		// Changing one field does not authorize the others, so the source stays unsigned.
 		if !deleting {
 			warning.AddWarning(ctx, "", "not projected: "+s.notAuthorized(source).message)
 		}
@@ -132,8 +132,8 @@ func (s signingStorage) prepareUserWrite(ctx context.Context, source, old *appsv
 	return s.key.sign(source, r)
 }
 
-// adoptionRecord permits overwriting the native DaemonSet in its present state only. The permission is thus
-// harmless if a backup brings it back. previous is the source's record, or empty.
+// adoptionRecord permits overwriting only the current UID and generation of the native DaemonSet, so the permission is
+// harmless if it is restored from a backup. previous is the source's record, or empty.
 func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.DaemonSet, previous record) (record, error) {
 	native, err := s.getNative(ctx, source.Namespace, source.Name)
 	if err != nil {

@@ -9,6 +9,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/fake"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // These states last only for a moment, so test/integration/aggregated cannot produce them reliably.
@@ -61,9 +63,7 @@ func TestDeletionWithOtherFinalizer(t *testing.T) {
 		for _, others := range test.writes {
 			old := source.DeepCopy()
 			source.DeletionTimestamp, source.Finalizers = &now, append([]string{finalizer}, others...)
-			if err := store.prepareUserWrite(t.Context(), source, old); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, store.prepareUserWrite(t.Context(), source, old))
 		}
 		if _, err := c.deleteCopy(t.Context(), source); err != nil {
 			t.Fatal(err)

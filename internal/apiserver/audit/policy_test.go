@@ -16,6 +16,8 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestRequestReceivedStage(t *testing.T) {
@@ -40,16 +42,12 @@ func TestRequestReceivedStage(t *testing.T) {
 			o.LogOptions.Path, o.LogOptions.BatchOptions.Mode = "-", test.mode
 			if test.policy != "" {
 				o.PolicyFile = filepath.Join(t.TempDir(), "policy.yaml")
-				if err := os.WriteFile(o.PolicyFile, []byte(test.policy), 0o600); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, os.WriteFile(o.PolicyFile, []byte(test.policy), 0o600))
 			}
 			var logged string
 			ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { logged += args }, funcr.Options{}))
 			var config genericapiserver.Config
-			if err := (Config{Options: *o}).ApplyTo(ctx, &config); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, (Config{Options: *o}).ApplyTo(ctx, &config))
 			rule := config.AuditPolicyRuleEvaluator.EvaluatePolicyRule(authorizer.AttributesRecord{
 				ResourceRequest: true, Verb: "update", APIGroup: "certificates.k8s.io", Resource: "certificatesigningrequests", Subresource: "approval",
 			})

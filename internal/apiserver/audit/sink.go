@@ -77,7 +77,7 @@ func (s *monitoredSink) begin() {
 	}
 }
 
-// write completes a call of begin.
+// write sends events to the sink and ends the pending write that begin recorded.
 func (s *monitoredSink) write(events []*auditinternal.Event) bool {
 	ok := s.Backend.ProcessEvents(events...)
 	s.mu.Lock()

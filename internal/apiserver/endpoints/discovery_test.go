@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/kube-openapi/pkg/handler3"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -54,9 +55,7 @@ func TestDiscovery(t *testing.T) {
 		"OpenAPI v2":                           {path: "/openapi/v2", code: http.StatusTeapot, want: delegate},
 	}
 	s, err := scheme.New(native(), scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	handler := WithDiscovery(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == openAPIV3Root {
 			_, _ = w.Write([]byte(documents))
@@ -95,9 +94,7 @@ func TestDiscovery(t *testing.T) {
 func TestOpenAPIIndexErrors(t *testing.T) {
 	t.Parallel()
 	s, err := scheme.New(native(), scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, response := range map[string]http.HandlerFunc{
 		"error status": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) },
 		"invalid JSON": func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("<")) },
@@ -122,9 +119,7 @@ func TestOpenAPIIndexIsCached(t *testing.T) {
 	h := &discoveryHandler{next: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(list)) })}
 	fetch := func() *handler3.OpenAPIV3Discovery {
 		documents, err := h.documents(httptest.NewRequestWithContext(t.Context(), http.MethodGet, openAPIV3Root, nil))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return documents
 	}
 	first := fetch()

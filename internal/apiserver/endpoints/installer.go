@@ -40,7 +40,7 @@ import (
 type API struct {
 	scheme.Served
 	Storage map[string]rest.Storage
-	// ServedAsStored promises that lists and watches return stored objects unmodified, whoever asks. Only then may one
+	// ServedAsStored promises that lists and watches return stored objects unmodified to every user. Only then may one
 	// request be served the bytes that were encoded for another.
 	ServedAsStored bool
 }
@@ -161,7 +161,7 @@ func (i installer) installGroup(a API, converter managedfields.TypeConverter) er
 	return nil
 }
 
-// installVersion adjusts the codecs in its own copy of the installer.
+// installVersion installs one group version. Its value receiver keeps changes to the codecs local to that version.
 func (i installer) installVersion(a API, gv schema.GroupVersion, converter managedfields.TypeConverter) ([]apidiscoveryv2.APIResourceDiscovery, error) {
 	// The cache holds one encoding per hub object, so only the hub version can use it.
 	if gv != a.As || !a.ServedAsStored {
@@ -195,7 +195,7 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	return resources, nil
 }
 
-// storageFor returns the endpoints of the kinds that gv has. All versions share the stores, and so the watch caches.
+// storageFor returns the endpoints of the kinds that exist in gv. All versions share the same stores and watch caches.
 func (i installer) storageFor(a API, gv schema.GroupVersion) map[string]rest.Storage {
 	storage := maps.Clone(a.Storage)
 	for _, r := range a.Resources {
@@ -240,7 +240,7 @@ func (i installer) groupVersion(a API, gv schema.GroupVersion, converter managed
 	}
 }
 
-// discoverCore lists the core group, at /api.
+// discoverCore adds the core group to discovery at /api.
 func (i installer) discoverCore(version apidiscoveryv2.APIVersionDiscovery) {
 	manager := i.server.AggregatedLegacyDiscoveryGroupManager
 	manager.AddGroupVersion("", version)
@@ -249,7 +249,7 @@ func (i installer) discoverCore(version apidiscoveryv2.APIVersionDiscovery) {
 	i.server.Handler.GoRestfulContainer.Add(handler.GenerateWebService(genericapiserver.DefaultLegacyAPIPrefix, metav1.APIVersions{}))
 }
 
-// discoverGroup lists a named group, at /apis and at /apis/<group>.
+// discoverGroup adds a named group to discovery at /apis and /apis/<group>.
 func (i installer) discoverGroup(served scheme.Served, versions []apidiscoveryv2.APIVersionDiscovery) {
 	manager, group := i.server.AggregatedDiscoveryGroupManager, discoveryGroup(served)
 	for rank, version := range versions {

@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
-// Groups are in the order of the list that is in the source of kube-apiserver, whichever of them are served; others come after them by name.
+// Kubernetes groups are listed in kube-apiserver's order, followed by all other groups sorted by name.
 func TestOrderOfGroups(t *testing.T) {
 	t.Parallel()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()

@@ -21,7 +21,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
@@ -97,9 +96,7 @@ func newServerPair(t *testing.T) *serverPair {
 	for _, resource := range api.Storage {
 		t.Cleanup(resource.Destroy)
 	}
-	require.NoError(t, wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
-		return api.Storage["daemonsets"].(rest.StorageWithReadiness).ReadinessCheck() == nil, nil
-	}))
+	require.Eventually(t, api.Storage["daemonsets"].(rest.StorageWithReadiness).ReadinessCheck)
 	serve := func(handler http.Handler) *httptest.Server {
 		running := httptest.NewServer(filters.WithAuditInit(filters.WithRequestInfo(filters.WithWarningRecorder(handler), config.RequestInfoResolver)))
 		running.Client().Timeout = time.Minute

@@ -29,6 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/unvalidated"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/parity/fuzz"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	generatedopenapi "github.com/pinnace-io/pinnace/pkg/generated/openapi"
@@ -40,15 +41,11 @@ import (
 func converters(t testing.TB) (s *scheme.Scheme, ours, upstream managedfields.TypeConverter) {
 	t.Helper()
 	s, err := scheme.New(native(), scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config := genericapiserver.NewConfig(s.Codecs)
 	openapi.Apply(config, s, native(), generatedopenapi.GetOpenAPIDefinitions)
 	converter, err := NewTypeConverter(config.OpenAPIV3Config, s, native(), patchcost.NewEstimator(nil))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ours = converter
 	return s, ours, converter.(sizeLimitedConverter).TypeConverter.(*unvalidated.Converter).TypeConverter
 }
@@ -59,9 +56,7 @@ func randomObject(t testing.TB, random *rand.Rand, kind schema.GroupVersionKind)
 	switch kind.Kind {
 	case "DaemonSet":
 		text, err := json.Marshal(fuzz.Generate(random.Uint64(), random.Uint64()))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		ds := &appsv1.DaemonSet{}
 		if err := json.Unmarshal(text, ds); err != nil {
 			return &appsv1.DaemonSet{} // the decoder would have rejected the request
@@ -89,9 +84,7 @@ func TestManagedFieldsMatchUpstream(t *testing.T) {
 			written := 0
 			for i := range 400 {
 				empty, err := s.New(kind)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				lives := [2]runtime.Object{empty, empty}
 				for step := range 4 {
 					next, operation := randomObject(t, random, kind), random.IntN(4)
@@ -118,9 +111,7 @@ func fieldManager(t testing.TB, s *scheme.Scheme, converter managedfields.TypeCo
 	t.Helper()
 	hub := schema.GroupVersion{Group: kind.Group, Version: runtime.APIVersionInternal}
 	manager, err := managedfields.NewDefaultFieldManager(converter, s.UnsafeConvertor, s, s, kind, hub, "", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return manager
 }
 
@@ -132,7 +123,7 @@ type writeRequest struct {
 	manager   string
 }
 
-// write returns the object afterwards, and what there is to compare: its managedFields without times, or the error.
+// write returns the resulting object and a string to compare: its managedFields without timestamps, or the error.
 func write(manager *managedfields.FieldManager, kind schema.GroupVersionKind, w writeRequest) (runtime.Object, string) {
 	next := w.next.DeepCopyObject()
 	live, _ := meta.Accessor(w.live)
@@ -193,18 +184,12 @@ func TestConflictWithDuplicateKeys(t *testing.T) {
 				t.Parallel()
 				manager := fieldManager(t, s, converter, kind)
 				created := &appsv1.DaemonSet{}
-				if err := json.Unmarshal([]byte(object("one", test.env)), created); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, json.Unmarshal([]byte(object("one", test.env)), created))
 				created.Annotations = map[string]string{corev1.LastAppliedConfigAnnotation: object("one", "")}
 				live, err := manager.Update(&appsv1.DaemonSet{}, created, "kubectl-client-side-apply")
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				applied := &unstructured.Unstructured{}
-				if err := json.Unmarshal([]byte(object("two", "")), &applied.Object); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, json.Unmarshal([]byte(object("two", "")), &applied.Object))
 				if _, err := manager.Apply(live, applied, "kubectl", false); apierrors.IsConflict(err) != test.conflict {
 					t.Errorf("got error %v, want a conflict: %t", err, test.conflict)
 				}
@@ -223,9 +208,7 @@ func TestBuiltInKindsSkipValidation(t *testing.T) {
 		for _, resource := range group.Resources {
 			kind := group.As.WithKind(resource.Kind)
 			object, err := s.New(kind)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			object.GetObjectKind().SetGroupVersionKind(kind)
 			if value, err := ours.ObjectToTyped(object, typed.AllowDuplicates); err != nil || value.Schema() == typed.DeducedParseableType.Schema {
 				t.Errorf("%s was passed to the wrapped converter; error: %v", kind, err)
@@ -246,9 +229,7 @@ func BenchmarkManagedFields(b *testing.B) {
 	for name, converter := range map[string]managedfields.TypeConverter{"upstream": upstream, "ours": ours} {
 		manager := fieldManager(b, s, converter, kind)
 		created, err := manager.Update(&appsv1.DaemonSet{}, ds.DeepCopy(), "m")
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		changed := created.DeepCopyObject().(*appsv1.DaemonSet)
 		changed.Spec.MinReadySeconds = 7
 		for what, w := range map[string][2]runtime.Object{"create": {&appsv1.DaemonSet{}, ds}, "update": {created, changed}, "no change": {created, created}} {

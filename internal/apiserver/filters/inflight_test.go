@@ -40,7 +40,7 @@ func TestInFlightWritesWait(t *testing.T) {
 				start := time.Now()
 				writes.Wait(ctx)
 				if took := time.Since(start); took != test.want {
-					t.Errorf("it took %s, want %s", took, test.want)
+					t.Errorf("Wait took %s, want %s", took, test.want)
 				}
 				// Completed writes are no longer tracked.
 				time.Sleep(time.Minute)

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -21,9 +22,7 @@ func TestWithPartialMetadata(t *testing.T) {
 		groups = append(groups, group.Group)
 	}
 	s, err := scheme.New(scheme.Native(groups), scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	tests := map[string]struct {
 		accept string
 		want   bool

@@ -68,7 +68,7 @@ func (c *controller) scaleByMemory(work flowcontrolrequest.WorkEstimate) flowcon
 // would admit too many LISTs just after a restart, when all clients relist.
 type conservativeTracker struct {
 	flowcontrolrequest.StorageObjectCountTracker
-	// alwaysLarge also distrusts known sizes, which can be two minutes old.
+	// alwaysLarge ignores known sizes too, because they can be two minutes old.
 	alwaysLarge bool
 }
 

@@ -22,6 +22,8 @@ import (
 	genericfilters "k8s.io/apiserver/pkg/server/filters"
 	"k8s.io/apiserver/pkg/storage"
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // newFilter wraps next as the server's handler chain does.
@@ -35,9 +37,7 @@ func newFilter(t *testing.T, c Config, reads, writes int, next http.HandlerFunc)
 	hook := c.ApplyTo(config)
 	controller := config.FlowControl
 	go func() { _ = controller.Run(t.Context().Done()) }()
-	if err := hook(genericapiserver.PostStartHookContext{Context: t.Context()}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, hook(genericapiserver.PostStartHookContext{Context: t.Context()}))
 	estimator := flowcontrolrequest.NewWorkEstimator(config.StorageObjectCountTracker.Get, controller.GetInterestedWatchCount,
 		flowcontrolrequest.DefaultWorkEstimatorConfig(), controller.GetMaxSeats)
 	return genericfilters.WithPriorityAndFairness(WithWatchSeatTimeout(next), nil, controller, estimator, time.Minute)

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// A response is stalled if its client takes longer than stallTimeout to accept stallChunk bytes. Seats then change
-	// hands several times in the 15 s that a request waits by default.
+	// A response is stalled if its client takes longer than stallTimeout to accept stallChunk bytes. The timeout is
+	// short enough to free a seat several times during the 15 s that a request waits in a queue by default.
 	stallTimeout = 4 * time.Second
 	stallChunk   = 128 << 10
 	stallRecheck = time.Second

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
@@ -34,9 +35,7 @@ func TestCostDependsOnRequestedVersion(t *testing.T) {
 		out.(*corev1.ConfigMap).Data = data
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	limiter := NewLimiter(&scheme.Scheme{Scheme: s, Convertor: s}, patchcost.NewEstimator(nil))
 	check := func(version string) error {
 		p := &patch{kind: types.ApplyYAMLPatchType, target: kind.WithVersion(version), Limiter: limiter}

@@ -20,7 +20,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// maxReserve caps each of the two reserves of file descriptors, which are an eighth of the limit otherwise.
+// maxReserve caps each of the two file descriptor reserves. Below the cap, each is an eighth of the open file limit.
 const maxReserve = 512
 
 // fileLimitListener keeps connections from using up the file descriptors: etcd exits if it cannot open a file.

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // fakeConn records whether it was closed.
@@ -109,9 +111,7 @@ func TestRequestMarksConnectionUsed(t *testing.T) {
 			t.Errorf("%s: a connection is marked as used before any request", protocol)
 		}
 		response, err := server.Client().Get(server.URL) //nolint:noctx // a test
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		_ = response.Body.Close()
 	}
 }

@@ -88,8 +88,8 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	return nil
 }
 
-// withoutCache returns the resources that are too numerous to keep in memory: those with a TTL, and certificate records.
-// Revocations are mirrored by their own component, which tolerates an unreadable object as a watch cache does not.
+// withoutCache returns the resources that get no watch cache. Those with a TTL and certificate records are too numerous
+// to keep in memory. Revocations have their own mirror, which unlike a watch cache tolerates an unreadable object.
 func (c Config) withoutCache() map[schema.GroupResource]bool {
 	resources := map[schema.GroupResource]bool{}
 	for _, group := range c.Served {

@@ -14,8 +14,8 @@ import (
 	encryptionmetrics "k8s.io/apiserver/pkg/server/options/encryptionconfig/metrics"
 )
 
-// applyEncryption loads a static encryption configuration, because only the loader gets its KMS health checks. With automatic
-// reload, k8s.io/apiserver loads the file and its transformers implement the check.
+// applyEncryption loads a static encryption configuration itself, because that is the only way to get its KMS health
+// checks. With automatic reload, k8s.io/apiserver loads the file and its transformers implement the check.
 func applyEncryption(o genericoptions.EtcdOptions, config *genericapiserver.Config) (err error) {
 	if o.EncryptionProviderConfigFilepath == "" || o.EncryptionProviderConfigAutomaticReload {
 		return nil

@@ -59,8 +59,9 @@ func (s failFastStorage) do(ctx context.Context, message string, request func(co
 	return err
 }
 
-// endedByOutage reports whether a request ended because etcd is down. A member without a quorum may time out first, which
-// would be a 500. It also ends the watch of the watch cache, which then responds with 429.
+// endedByOutage reports whether a request failed because etcd is down. A member without a quorum may return its own
+// timeout first, which would become a 500. Losing quorum also breaks the watch cache's etcd watch, and the cache then
+// responds with 429.
 func (s failFastStorage) endedByOutage(ctx context.Context, err error) bool {
 	if (isUnavailable(err) || apierrors.IsTooManyRequests(err)) && s.detector.confirmOutage(ctx) {
 		return true

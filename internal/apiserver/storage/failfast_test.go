@@ -20,6 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // slowStorage takes 30 seconds to respond.
@@ -154,9 +156,7 @@ func TestFailFastWatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := newFailFast(func(at time.Duration) error { return timesOutIf(at > time.Minute) })
 		established, err := store.Watch(t.Context(), "", storage.ListOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		time.Sleep(time.Hour)
 		if _, err := store.Watch(t.Context(), "", storage.ListOptions{}); !apierrors.IsServiceUnavailable(err) {
 			t.Errorf("a new watch got %v, want 503", err)

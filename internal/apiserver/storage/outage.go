@@ -17,14 +17,14 @@ import (
 const (
 	// probeInterval is how long a request is pending before it checks etcd's health.
 	probeInterval = 2 * time.Second
-	// retryInterval is the pause between further checks. The backend caches a result for as long.
+	// retryInterval is the pause between later checks. It equals the time for which the backend caches a result.
 	retryInterval = time.Second
 	// electionGrace is how long health checks may fail before etcd counts as down. An election takes 1 to 2 s by default.
 	electionGrace = 4 * time.Second
 )
 
-// outageDetector tells an etcd outage from a leader election. Requests share it, so only the first ones of an outage wait
-// for electionGrace.
+// outageDetector distinguishes an etcd outage from a leader election. All requests share it, so only the first ones in
+// an outage wait for electionGrace.
 type outageDetector struct {
 	checks []healthz.HealthChecker
 

@@ -32,7 +32,7 @@ func (emptyStorage) Watch(context.Context, string, storage.ListOptions) (watch.I
 	return watch.NewEmptyWatch(), nil
 }
 
-// route is what a route saw of a request.
+// route records the query and the storage errors that a route handler observed.
 type route struct {
 	query       string
 	list, watch error

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package dbfile reads and changes the files of an etcd without starting it, which needs free disk space and can end
-// the process if they are damaged.
+// Package dbfile reads and modifies etcd's files without starting etcd, which would need free disk space and can exit
+// the process if the files are damaged.
 //
 // The package depends on etcd's key bucket and on bbolt's page format.
 package dbfile
@@ -71,8 +71,9 @@ func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue))
 	return logErr
 }
 
-// loggedWrite is a transaction of the API server, which writes one key if it has the expected revision. A conflicting
-// update is retried, so replaying all of them gives the same result. A conflicting create is not.
+// loggedWrite is an API server transaction from the WAL, which writes one key if the key has the expected revision.
+// Updates can be replayed unconditionally, because the API server retries those that conflict. A create that conflicts
+// is not retried, so it applies only if the key does not exist.
 type loggedWrite struct {
 	create bool
 	// result is nil for a deletion.

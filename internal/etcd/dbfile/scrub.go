@@ -34,7 +34,7 @@ const (
 type Scrubber struct {
 	w    io.Writer
 	file *os.File
-	// size is that of the database, which its SHA-256 follows.
+	// size is the length of the database. In the snapshot, a SHA-256 checksum follows it.
 	size, position int64
 	sum            hash.Hash
 
@@ -88,7 +88,7 @@ func (s *Scrubber) Write(p []byte) (int, error) {
 	return s.w.Write(out)
 }
 
-// scan finds what is reachable from a meta page.
+// scan walks the pages reachable from a meta page, and records the used pages and superseded values.
 func (s *Scrubber) scan(meta []byte) (err error) {
 	defer func() {
 		if recovered := recover(); recovered != nil { // an offset is out of range

@@ -23,7 +23,7 @@ const batchBytes = 4 << 20
 // ignores the quota. After an error it does nothing, and Close reports the error.
 type Writer struct {
 	db *bbolt.DB
-	// batch has no Value for a deletion.
+	// batch holds the pending writes. A nil Value is a deletion.
 	batch []*mvccpb.KeyValue
 	size  int
 	err   error

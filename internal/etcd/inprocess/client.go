@@ -65,8 +65,9 @@ func (g *Gate) Close() {
 	g.calls.Wait()
 }
 
-// NewClient returns a client of server, to be closed with CloseClient. As upstream, each storage needs its own: a
-// client's watches share a stream, and etcd answers a progress request only when all of them are synced.
+// NewClient returns a client of server, to be closed with CloseClient. Each storage needs its own client, as in
+// kube-apiserver: a client's watches share a stream, and etcd responds to a progress request only when all of them are
+// synced.
 func (g *Gate) NewClient(server *etcdserver.EtcdServer) (*kubernetes.Client, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

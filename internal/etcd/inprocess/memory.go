@@ -20,7 +20,8 @@ const rangeStep = 8
 // paddingKey is never stored.
 const paddingKey = "\x01padding"
 
-// boundedRange reads a range, and stops early after about Gate.BufferBytes. Callers continue as after a page.
+// boundedRange reads a range, but stops after about Gate.BufferBytes and sets More, so that the caller fetches the rest
+// as another page.
 func (s *gatedKV) boundedRange(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
 	first := proto.CloneOf(r)
 	first.Limit = rangeStep
@@ -44,7 +45,7 @@ func (s *gatedKV) boundedRange(ctx context.Context, r *pb.RangeRequest) (*pb.Ran
 		if missing <= 0 || size >= s.gate.BufferBytes {
 			break
 		}
-		// Unlike the server, the store does not count the whole range at each call.
+		// Call the MVCC store directly, because the server would count the whole range again on each call.
 		next := []byte(string(added[len(added)-1].Key) + "\x00")
 		result, err := s.etcd.KV().Range(ctx, next, r.RangeEnd, mvcc.RangeOptions{Limit: min(missing, rangeStep), Rev: revision})
 		if errors.Is(err, mvcc.ErrCompacted) {

@@ -75,7 +75,7 @@ func TestEqualValuesAreShared(t *testing.T) {
 		t.Error("the maps are not shared")
 	}
 	if first.ManagedFields[0].FieldsV1 != second.ManagedFields[0].FieldsV1 {
-		t.Error("the names of fields are not shared")
+		t.Error("the managedFields field sets are not shared")
 	}
 	if unsafe.StringData(first.Spec.SignerName) != unsafe.StringData(second.Spec.SignerName) {
 		t.Error("the signer's name is not shared")
@@ -131,7 +131,7 @@ func TestOnlyEqualValuesAreShared(t *testing.T) {
 		}
 	}
 	if limit := maxFieldsBytes; cap(p.scratch) > 2*limit {
-		t.Errorf("%d bytes are kept to compare with, of values of at most %d", cap(p.scratch), limit)
+		t.Errorf("the scratch buffer holds %d bytes, for values of at most %d", cap(p.scratch), limit)
 	}
 }
 
@@ -190,7 +190,7 @@ func TestSharingChangesNothing(t *testing.T) {
 	var p Pool
 	for seed := range int64(300) {
 		for _, object := range []runtime.Object{&appsv1.DaemonSet{}, &certificatesv1.CertificateSigningRequest{}} {
-			// A few values each, many of which are the same.
+			// Use few distinct strings, so that many values are equal.
 			filler := fuzzer.FuzzerFor(fuzzer.MergeFuzzerFuncs(metafuzzer.Funcs, func(serializer.CodecFactory) []any {
 				return []any{func(s *string, c randfill.Continue) { *s = strings.Repeat("s", []int{0, 1, 2, 200, 300}[c.Intn(5)]) }}
 			}), rand.NewSource(seed), serializer.NewCodecFactory(scheme)).NumElements(0, 3)
@@ -215,7 +215,7 @@ func TestPoolIsBounded(t *testing.T) {
 		}
 	}
 	if limit := generationBytes / entryOverhead; len(p.young) > limit || len(p.old) > limit {
-		t.Errorf("%d and %d values are kept, at most %d each are right", len(p.young), len(p.old), limit)
+		t.Errorf("the generations hold %d and %d values, want at most %d each", len(p.young), len(p.old), limit)
 	}
 	if _, ok := p.young[poolKey{reflect.TypeFor[string](), "\x05agent"}]; !ok {
 		t.Error("a value that every object uses was evicted")

@@ -21,10 +21,11 @@ const (
 	verbosityDebug = 6
 )
 
-// boltLogger is the name of bbolt's logger. etcd logs the errors that it reports a second time.
+// boltLogger is the name of bbolt's logger. Its errors are demoted, because etcd logs them again.
 const boltLogger = "bbolt"
 
-// writeDepth is the number of frames between etcd's call of the logger and Write below, so that klog names etcd's line.
+// writeDepth is the number of stack frames between etcd's logging call and Write, so that klog reports etcd's file and
+// line.
 const writeDepth = 3
 
 // NewZapLogger returns a zap logger that writes to logger and passes panic and fatal entries to hook.

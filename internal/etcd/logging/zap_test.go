@@ -40,8 +40,8 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 		"an expected warning": {0, func(l *zap.Logger) {
 			l.Warn("Running http and grpc server on single port. This is not recommended for production.")
 		}, ``},
-		"a warning of what was cancelled":      {0, func(l *zap.Logger) { l.Warn("failed", zap.Error(fmt.Errorf("x: %w", context.Canceled))) }, ``},
-		"a warning of what etcd has cancelled": {0, func(l *zap.Logger) { l.Warn("failed", zap.Error(etcderrors.ErrCanceled)) }, ``},
+		"a warning about a canceled context": {0, func(l *zap.Logger) { l.Warn("failed", zap.Error(fmt.Errorf("x: %w", context.Canceled))) }, ``},
+		"a warning about etcd's ErrCanceled": {0, func(l *zap.Logger) { l.Warn("failed", zap.Error(etcderrors.ErrCanceled)) }, ``},
 		"the error of every first start": {0, func(l *zap.Logger) {
 			l.Error("failed to update storage version", zap.Error(errors.New("cannot detect storage schema version: missing term information")))
 		}, ``},
@@ -58,7 +58,7 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 			got := strings.TrimSuffix(buffer.String(), "\n")
 			if header, line, ok := strings.Cut(got, "] "); ok {
 				if !strings.Contains(header, "zap_test.go:") {
-					t.Errorf("the line is said to come from %s", header)
+					t.Errorf("the line is attributed to %s", header)
 				}
 				got = header[:1] + " " + line
 			}
@@ -72,7 +72,7 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 // During startup, a fatal entry terminates its goroutine, and only the first is recorded.
 func TestFatalDuringStartup(t *testing.T) {
 	t.Parallel()
-	hook := NewFatalHook(klog.Background(), "/dir", func(int) { t.Error("the process was ended") })
+	hook := NewFatalHook(klog.Background(), "exit was called", func(int) { t.Error("the process was ended") })
 	logger := NewZapLogger(klog.Background(), hook)
 	for _, log := range []func(){
 		func() { logger.Fatal("failed to open", zap.Error(errors.New("why"))) },
@@ -82,7 +82,7 @@ func TestFatalDuringStartup(t *testing.T) {
 		go func() {
 			defer func() {
 				if recover() != nil {
-					t.Error("it panics")
+					t.Error("the logger panicked")
 				}
 				close(resumed)
 			}()

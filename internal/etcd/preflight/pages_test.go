@@ -14,15 +14,15 @@ import (
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/server/v3/storage/schema"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestCheckSnapshotDetectsEachDamagedPage(t *testing.T) {
 	const pageSize, pageHeader = 4096, 16
 	path := filepath.Join(t.TempDir(), "db")
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{PageSize: pageSize, NoFreelistSync: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	filled := db.Update(func(tx *bbolt.Tx) error {
 		meta, metaErr := tx.CreateBucket(schema.Meta.Name())
 		keys, err := tx.CreateBucket(schema.Key.Name())
@@ -56,9 +56,7 @@ func TestCheckSnapshotDetectsEachDamagedPage(t *testing.T) {
 		} {
 			content := bytes.Clone(intact)
 			copy(content[(id+1)*pageSize-len(damage):], damage)
-			if err := os.WriteFile(path, content, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(path, content, 0o600))
 			if CheckSnapshot(path) == nil {
 				t.Errorf("page %d %s was accepted", id, name)
 			}

@@ -75,7 +75,7 @@ func readWAL(dir string, names []string, detectLegacy bool) (*walState, error) {
 	return (&walState{detectLegacy: detectLegacy}).read(dir, names)
 }
 
-// ReadLog passes the requests that follow the entry applied to visit. It returns an error if any may be missing.
+// ReadLog calls visit for each request in the WAL after index applied. It returns an error if any may be missing.
 func ReadLog(dir string, applied uint64, visit func(*etcdserverpb.InternalRaftRequest)) error {
 	names, err := walNames(dir)
 	if err != nil {
@@ -110,7 +110,7 @@ func (s *walState) read(dir string, names []string) (*walState, error) {
 			break
 		}
 	}
-	// A snapshot record that is ahead of what is known to be committed is not used (wal.ValidSnapshotEntries).
+	// Like wal.ValidSnapshotEntries, ignore snapshot records beyond the commit index.
 	for _, index := range s.snapshots {
 		if index <= s.committed {
 			s.snapshot = index
@@ -119,7 +119,7 @@ func (s *walState) read(dir string, names []string) (*walState, error) {
 	return s, nil
 }
 
-// readSegment reads one segment, whose records continue the checksum of the ones before, and returns the checksum.
+// readSegment reads one segment. The checksum is cumulative: it takes the value so far and returns the new one.
 func (s *walState) readSegment(path string, crc uint32, last bool) (uint32, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -223,7 +223,7 @@ func (s *walState) setDamage(file *os.File, offset int64, err error) error {
 	return readErr
 }
 
-// seekData is Linux's SEEK_DATA (lseek(2)): it skips what is preallocated but was never written.
+// seekData is Linux's SEEK_DATA from lseek(2). It skips preallocated space that was never written.
 const seekData = 3
 
 // nonZeroFrom returns the offset of the first byte that is not zero at or after an offset, -1 when there is none.

@@ -92,10 +92,10 @@ func TestNonZeroFrom(t *testing.T) {
 	}
 	require.NoError(t, file.Close())
 	if _, err := nonZeroFrom(file, 0); err == nil {
-		t.Error("no error of a closed file")
+		t.Error("nonZeroFrom succeeded on a closed file")
 	}
 	if _, err := committedBeyond(file, 0); err == nil {
-		t.Error("no error of a closed file")
+		t.Error("committedBeyond succeeded on a closed file")
 	}
 }
 

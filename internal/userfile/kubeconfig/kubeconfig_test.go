@@ -14,6 +14,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const sample = `
@@ -27,15 +29,11 @@ users: [{name: u, user: {client-certificate: tls.crt, client-key: tls.key, token
 
 func TestLoad(t *testing.T) {
 	chain, key, err := cert.GenerateSelfSignedCertKey("example.com", nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := t.TempDir()
 	write := func(name, content string) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
 		return path
 	}
 	writeAll := func(prefix string) string {
@@ -46,21 +44,15 @@ func TestLoad(t *testing.T) {
 	}
 	load := func(paths ...string) (*rest.Config, []string) {
 		file, err := Load(paths...)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		config, err := file.RESTConfig()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return config, file.Warnings
 	}
 
 	paths := []string{writeAll(""), write("second", strings.ReplaceAll(sample, "example.com", "example.net"))}
 	want, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{Precedence: paths}, nil).ClientConfig()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	got, warnings := load(paths...)
 	if diff := cmp.Diff(want, got); diff != "" || len(warnings) > 0 {
 		t.Errorf("plain files: warnings %q, difference from client-go:\n%s", warnings, diff)

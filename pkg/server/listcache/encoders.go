@@ -16,7 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// chunk is the write size. Upstream writes each item separately, which costs an HTTP/2 frame and a wait per item.
+// chunk is the size of each write. Upstream writes each item separately, which costs an HTTP/2 frame and a wait per
+// item.
 const chunk = 64 << 10
 
 // prefix is the magic number of the Kubernetes protobuf encoding.
@@ -165,7 +166,7 @@ func (e protobufEncoder) writeItems(out io.Writer, items []item, sizes []int) er
 	return nil
 }
 
-// sizes returns how long each item is.
+// sizes returns the encoded size of each item.
 func (e protobufEncoder) sizes(items []item) ([]int, error) {
 	sizes := e.cache.lengths(items)
 	for i, item := range items {

@@ -92,17 +92,17 @@ func (k eventEncoder) encode(obj runtime.Object) (_ []byte, err error) {
 	return out.Bytes(), err
 }
 
-// write passes all to w, which may take ownership of it.
-func write(w io.Writer, all []byte) error {
+// write writes data to w, which may take ownership of it.
+func write(w io.Writer, data []byte) error {
 	if to, ok := w.(runtime.Splice); ok {
-		to.Splice(all)
+		to.Splice(data)
 		return nil
 	}
-	_, err := w.Write(all)
+	_, err := w.Write(data)
 	return err
 }
 
-// jsonEvents encodes the object of an event, and then the event with it.
+// jsonEvents encodes JSON watch events. It is called first for the object and then for the WatchEvent that wraps it.
 type jsonEvents struct{ eventEncoder }
 
 // Encode implements runtime.Encoder.
@@ -144,7 +144,7 @@ func (e jsonEvents) encodeEvent(event *metav1.WatchEvent, w io.Writer) error {
 	return write(w, append(append(all, object...), "}\n"...))
 }
 
-// protobufEvents encodes the object of an event. The event around it is cheap.
+// protobufEvents caches the protobuf encoding of an event's object. The WatchEvent wrapper is cheap to encode.
 type protobufEvents struct{ eventEncoder }
 
 // Encode implements runtime.Encoder.

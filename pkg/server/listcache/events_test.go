@@ -13,9 +13,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// event encodes an object and then an event with it, as upstream's watches do.
+// event encodes an object and then wraps it in a watch event, as upstream's watch handler does.
 func event(t *testing.T, codecs runtime.NegotiatedSerializer, mediaType string, object runtime.Object) []byte {
 	t.Helper()
 	info, ok := runtime.SerializerInfoForMediaType(codecs.SupportedMediaTypes(), mediaType)
@@ -27,20 +29,16 @@ func event(t *testing.T, codecs runtime.NegotiatedSerializer, mediaType string, 
 		gv.Group = certificatesv1.GroupName
 	}
 	inner, outer := runtime.NewSpliceBuffer(), runtime.NewSpliceBuffer()
-	if err := codecs.EncoderForVersion(info.Serializer, gv).Encode(object, inner); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, codecs.EncoderForVersion(info.Serializer, gv).Encode(object, inner))
 	whole := &metav1.WatchEvent{Type: "MODIFIED", Object: runtime.RawExtension{Raw: inner.Bytes()}}
-	if err := codecs.EncoderForVersion(info.StreamSerializer.Serializer, gv).Encode(whole, outer); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, codecs.EncoderForVersion(info.StreamSerializer.Serializer, gv).Encode(whole, outer))
 	return outer.Bytes()
 }
 
 func TestEventsMatchUpstream(t *testing.T) {
 	theirs := upstreamCodecs(t)
 	objects := []runtime.Object{
-		// An error, and a bookmark, which has next to nothing.
+		// The objects of an ERROR event and of a BOOKMARK event.
 		&metav1.Status{Status: metav1.StatusFailure, Message: "<gone>", Code: 410},
 		&appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "7"}},
 	}
@@ -86,7 +84,7 @@ func TestEventsAndListsShareCache(t *testing.T) {
 	}
 }
 
-// Informers list with a watch, and do so again after a restart.
+// Informers get their initial list from a watch, and request it again after a restart.
 func TestInitialEventsFillCache(t *testing.T) {
 	object := &sets("a").Items[0]
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {
@@ -106,11 +104,11 @@ func TestInitialEventsFillCache(t *testing.T) {
 	}
 }
 
-// Many watches see an event at once, and each may have encoded it.
+// Several watches may encode and store the same event concurrently.
 func TestAnObjectCountsOnce(t *testing.T) {
 	c := newCache(nil, DefaultSize)
 	c.activate()
-	first, other := one(1000), one(2000)
+	first, other := newEntry(1000), newEntry(2000)
 	for range 3 {
 		c.store(first.key, first.encoded)
 		c.store(other.key, other.encoded)
@@ -118,7 +116,7 @@ func TestAnObjectCountsOnce(t *testing.T) {
 	if want := 3000; c.size != want {
 		t.Errorf("%d bytes are counted, want %d", c.size, want)
 	}
-	// The last state in a selector comes with the resource version of the next.
+	// When an object stops matching a selector, its previous state is sent with the new resource version.
 	first.key.resourceVersion = "2"
 	c.store(first.key, first.encoded[:300])
 	if want := 2500; c.size != want {

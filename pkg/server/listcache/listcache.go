@@ -33,7 +33,7 @@ type Codecs struct {
 	runtime.NegotiatedSerializer
 	// encoders maps upstream encoders to caching ones.
 	encoders map[runtime.Encoder]runtime.Encoder
-	caches   []*cache // of the encoders
+	caches   []*cache // one per caching encoder
 }
 
 // New returns codecs that cache up to size bytes each of JSON and protobuf for the types of objects. The kind of each must be
@@ -200,23 +200,23 @@ func (c *cache) freeSpace() int {
 }
 
 // put adds an entry if it fits. Duplicates count once: several watches may encode an event concurrently.
-func (c *cache) put(one entry) {
-	before, replaces := c.young[one.key.identity]
+func (c *cache) put(newEntry entry) {
+	before, replaces := c.young[newEntry.key.identity]
 	if replaces {
-		if before.key == one.key {
+		if before.key == newEntry.key {
 			return
 		}
 		c.size -= before.size()
-		delete(c.young, one.key.identity)
+		delete(c.young, newEntry.key.identity)
 	}
-	if one.size() > c.freeSpace() {
+	if newEntry.size() > c.freeSpace() {
 		return
 	}
-	if c.young == nil || c.size+one.size() > c.limit {
+	if c.young == nil || c.size+newEntry.size() > c.limit {
 		c.young, c.old, c.size, c.youngSince = map[identity]entry{}, c.young, 0, time.Now()
 	}
-	c.young[one.key.identity] = one
-	c.size += one.size()
+	c.young[newEntry.key.identity] = newEntry
+	c.size += newEntry.size()
 }
 
 // activate enables caching for idleTimeout. The caller holds mu.
@@ -241,10 +241,10 @@ func (c *cache) store(k key, parts ...[]byte) {
 		size += len(part)
 	}
 	if c.fits(size) {
-		one := entry{k, slices.Concat(parts...)}
+		newEntry := entry{k, slices.Concat(parts...)}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.put(one)
+		c.put(newEntry)
 	}
 }
 

@@ -31,16 +31,16 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// upstreamCodecs returns codecs as every API server has them.
+// upstreamCodecs returns the codecs of an unmodified API server.
 func upstreamCodecs(t testing.TB) serializer.CodecFactory {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{appsv1.AddToScheme, certificatesv1.AddToScheme} {
-		if err := add(scheme); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, add(scheme))
 	}
 	return serializer.NewCodecFactory(scheme, serializer.WithStreamingCollectionEncodingToJSON(), serializer.WithStreamingCollectionEncodingToProtobuf())
 }
@@ -68,7 +68,7 @@ func encode(t testing.TB, codecs runtime.NegotiatedSerializer, choose func(runti
 	return all.Bytes()
 }
 
-// usual selects the cached media types. YAML is not cached, and its output is not deterministic.
+// usual selects the serializers of the cached media types. YAML is not cached, and its output is not deterministic.
 func usual(info runtime.SerializerInfo) runtime.Serializer {
 	if info.MediaType == runtime.ContentTypeYAML {
 		return nil
@@ -78,7 +78,7 @@ func usual(info runtime.SerializerInfo) runtime.Serializer {
 
 func pretty(info runtime.SerializerInfo) runtime.Serializer { return info.PrettySerializer }
 
-// random fills list, and gives each item what it has in etcd.
+// random fills list with random items that look as if they were read from etcd.
 func random(t testing.TB, seed int64, list runtime.Object) runtime.Object {
 	t.Helper()
 	filler := fuzzer.FuzzerFor(metafuzzer.Funcs, rand.NewSource(seed), upstreamCodecs(t)).NumElements(2, 5)
@@ -131,15 +131,15 @@ func TestCacheKey(t *testing.T) {
 		change func(*appsv1.DaemonSet)
 		cached bool
 	}{
-		"an object with the same UID and resource version is the same": {change: func(*appsv1.DaemonSet) {}, cached: true},
-		"another resource version is another object":                   {change: func(set *appsv1.DaemonSet) { set.ResourceVersion = "2" }},
-		"another UID is another object":                                {change: func(set *appsv1.DaemonSet) { set.UID = "uid-2" }},
-		"an object that was decoded again may be another state, reported with this resource version": {
+		"same UID and resource version": {change: func(*appsv1.DaemonSet) {}, cached: true},
+		"different resource version":    {change: func(set *appsv1.DaemonSet) { set.ResourceVersion = "2" }},
+		"different UID":                 {change: func(set *appsv1.DaemonSet) { set.UID = "uid-2" }},
+		"decoded again with the same resource version": {
 			change: func(set *appsv1.DaemonSet) { set.UID = types.UID(strings.Clone(string(set.UID))) }},
-		"a copy with other annotations is another object":   {change: func(set *appsv1.DaemonSet) { set.Annotations = map[string]string{"a": "b"} }},
-		"a copy with other managedFields is another object": {change: func(set *appsv1.DaemonSet) { set.ManagedFields = make([]metav1.ManagedFieldsEntry, 1) }},
-		"an object that isn't from etcd is not cached":      {change: func(set *appsv1.DaemonSet) { set.ResourceVersion = "" }},
-		"an object that says its kind is not cached":        {change: func(set *appsv1.DaemonSet) { set.Kind = "DaemonSet" }},
+		"copy with different annotations":   {change: func(set *appsv1.DaemonSet) { set.Annotations = map[string]string{"a": "b"} }},
+		"copy with different managedFields": {change: func(set *appsv1.DaemonSet) { set.ManagedFields = make([]metav1.ManagedFieldsEntry, 1) }},
+		"no resource version":               {change: func(set *appsv1.DaemonSet) { set.ResourceVersion = "" }},
+		"kind is set":                       {change: func(set *appsv1.DaemonSet) { set.Kind = "DaemonSet" }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ours, theirs := newCodecs(t, DefaultSize), upstreamCodecs(t)
@@ -170,8 +170,8 @@ func TestListsWithoutItems(t *testing.T) {
 	}
 }
 
-// one is an object of its own that counts as size bytes.
-func one(size int) entry {
+// newEntry returns a unique cache entry of the given size.
+func newEntry(size int) entry {
 	return entry{key{identity: identity{uid: new(byte)}}, make([]byte, size-overhead)}
 }
 
@@ -186,23 +186,23 @@ func TestTheCacheHasALimit(t *testing.T) {
 		}
 		return size
 	}
-	often, first := one(1000), one(1000)
+	often, first := newEntry(1000), newEntry(1000)
 	c.activate()
 	c.put(often)
 	c.put(first)
 	for range 1000 {
-		c.put(one(1000))
+		c.put(newEntry(1000))
 	}
 	if held() != limit/2 || c.get(first.key) == nil {
-		t.Fatalf("after more than fits, %d bytes are held, of %d; the first object is there: %v", held(), limit/2, c.get(first.key) != nil)
+		t.Fatalf("a full cache holds %d bytes, want %d; first entry cached: %v", held(), limit/2, c.get(first.key) != nil)
 	}
 	for i := range 500 {
 		if i%25 == 0 { // half a generation
 			c.youngSince = c.youngSince.Add(-minGenerationAge)
 		}
-		c.put(one(1000))
+		c.put(newEntry(1000))
 		if c.get(often.key) == nil {
-			t.Fatalf("after %d others, what is asked for often is gone", i)
+			t.Fatalf("a frequently used entry was evicted after %d insertions", i)
 		}
 		if held() > limit {
 			t.Fatalf("after %d objects, %d bytes are held", i, held())
@@ -214,11 +214,11 @@ func TestTheCacheHasALimit(t *testing.T) {
 	c.lastUsed = time.Now().Add(-idleTimeout)
 	c.evictIfIdle()
 	if held() != 0 {
-		t.Errorf("after all is forgotten, %d bytes are held", held())
+		t.Errorf("an idle cache holds %d bytes, want 0", held())
 	}
 	c.store(first.key, first.encoded)
 	if held() != 0 {
-		t.Errorf("a list that has begun before keeps %d bytes", held())
+		t.Errorf("a store after idle eviction cached %d bytes, want 0", held())
 	}
 }
 
@@ -293,15 +293,15 @@ func TestStalledReader(t *testing.T) {
 				}
 				reader := &blockingWriter{after: 300_000, begun: make(chan struct{}), end: make(chan struct{})}
 				done := make(chan error)
-				one := *list // its kind is set while it's encoded
+				listCopy := *list // the encoder temporarily sets the list's kind
 				go func() {
-					done <- ours.EncoderForVersion(info.Serializer, appsv1.SchemeGroupVersion).Encode(&one, reader)
+					done <- ours.EncoderForVersion(info.Serializer, appsv1.SchemeGroupVersion).Encode(&listCopy, reader)
 				}()
 				<-reader.begun
 				known, ok := cache.key(&list.Items[0])
 				encoded := cache.load(known)
 				if !ok || encoded == nil {
-					t.Fatal("another list wouldn't find the first object")
+					t.Fatal("the first object is not cached while the reader is stalled")
 				}
 				held := weak.Make(&encoded[0])
 				encoded = nil
@@ -311,7 +311,7 @@ func TestStalledReader(t *testing.T) {
 				cache.evictIfIdle()
 				goruntime.GC()
 				if held.Value() != nil {
-					t.Error("it holds the bytes of the first object")
+					t.Error("the stalled reader pins the first object's bytes")
 				}
 				close(reader.end)
 				if err := <-done; err != nil {
@@ -338,7 +338,7 @@ func (w *blockingWriter) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// The audit log may leave managedFields out. It gets its copy before the response is written.
+// The audit log encodes a copy that may lack managedFields, before the response is written.
 func TestRedactedCopies(t *testing.T) {
 	ours, list := newCodecs(t, DefaultSize), sets("a", "b")
 	for i := range list.Items {
@@ -349,7 +349,7 @@ func TestRedactedCopies(t *testing.T) {
 		audited.Items[i].ManagedFields = nil
 	}
 	for range 2 {
-		for name, list := range map[string]*appsv1.DaemonSetList{"audited": audited, "answered": list} {
+		for name, list := range map[string]*appsv1.DaemonSetList{"audited": audited, "response": list} {
 			if want, got := encode(t, upstreamCodecs(t), usual, list), encode(t, ours, usual, list); !bytes.Equal(want, got) {
 				t.Errorf("%s: %s", name, cmp.Diff(string(want), string(got)))
 			}
@@ -363,7 +363,7 @@ func TestRedactedCopies(t *testing.T) {
 }
 
 func TestConcurrentLists(t *testing.T) {
-	ours := newCodecs(t, 20_000) // too little for all
+	ours := newCodecs(t, 20_000) // too small for all lists
 	var lists []*appsv1.DaemonSetList
 	var responses [][]byte
 	for i := range 20 {
@@ -374,7 +374,7 @@ func TestConcurrentLists(t *testing.T) {
 	for i := range 16 {
 		group.Go(func() {
 			for j := range 50 {
-				// k8s.io/apiserver gives the list a kind while it encodes it. Each request has its own list, of the same items.
+				// k8s.io/apiserver sets a list's kind while encoding it, so each request needs its own shallow copy.
 				list, want := *lists[i*j%len(lists)], responses[i*j%len(lists)]
 				if got := encode(t, ours, usual, &list); !bytes.Equal(got, want) {
 					t.Error(cmp.Diff(string(want), string(got)))
@@ -385,7 +385,7 @@ func TestConcurrentLists(t *testing.T) {
 	group.Wait()
 }
 
-// k8s.io/apiserver compresses a list by how long its first write is.
+// k8s.io/apiserver decides whether to compress a list from the length of its first write.
 func TestCompression(t *testing.T) {
 	for name, test := range map[string]struct {
 		list *appsv1.DaemonSetList
@@ -409,9 +409,7 @@ func TestCompression(t *testing.T) {
 						t.Errorf("%s: %s has the encoding %q, want %q", accept, who, got, test.want)
 					}
 					body, err := io.ReadAll(response.Body)
-					if err != nil {
-						t.Fatal(err)
-					}
+					require.NoError(t, err)
 					responses[who] = fmt.Sprint(len(body) > 100_000)
 				}
 				if responses["ours"] != responses["theirs"] {
@@ -430,7 +428,7 @@ func BenchmarkList(b *testing.B) {
 			spec.Containers = append(spec.Containers, corev1.Container{Name: "agent", Image: "registry.example/agent:1", Args: []string{"--verbose"}})
 		}
 	}
-	for name, codecs := range map[string]runtime.NegotiatedSerializer{"library": upstreamCodecs(b), "kept": newCodecs(b, DefaultSize)} {
+	for name, codecs := range map[string]runtime.NegotiatedSerializer{"upstream": upstreamCodecs(b), "cached": newCodecs(b, DefaultSize)} {
 		for _, info := range codecs.SupportedMediaTypes() {
 			if info.MediaType == runtime.ContentTypeYAML {
 				continue
@@ -438,9 +436,7 @@ func BenchmarkList(b *testing.B) {
 			b.Run(name+"/"+info.MediaTypeSubType, func(b *testing.B) {
 				b.ReportAllocs()
 				for b.Loop() {
-					if err := codecs.EncoderForVersion(info.Serializer, appsv1.SchemeGroupVersion).Encode(list, io.Discard); err != nil {
-						b.Fatal(err)
-					}
+					require.NoError(b, codecs.EncoderForVersion(info.Serializer, appsv1.SchemeGroupVersion).Encode(list, io.Discard))
 				}
 			})
 		}

@@ -22,11 +22,12 @@ import (
 	"k8s.io/kube-openapi/pkg/common"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
-// stored is a DaemonSet with a container "c" that has so many variables.
+// stored returns a DaemonSet whose container "c" has the given number of environment variables.
 func stored(variables int) *appsv1.DaemonSet {
 	d := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "1"}}
 	container := corev1.Container{Name: "c"}
@@ -37,7 +38,7 @@ func stored(variables int) *appsv1.DaemonSet {
 	return d
 }
 
-// managed gives an object managers that own all variables.
+// managed adds four field managers that each own all environment variables.
 func managed(d *appsv1.DaemonSet) *appsv1.DaemonSet {
 	var fields strings.Builder
 	for _, variable := range d.Spec.Template.Spec.Containers[0].Env {
@@ -51,12 +52,12 @@ func managed(d *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return d
 }
 
-// sets are those of the kinds that are served.
+// sets returns the set fields of the served kinds.
 func sets() patchcost.Sets {
 	return patchcost.SetsOf(openapi.GetOpenAPIDefinitions(func(string) spec.Ref { return spec.Ref{} }))
 }
 
-// finalized is a Namespace with so many finalizers.
+// finalized returns a Namespace with the given number of finalizers.
 func finalized(finalizers int) *corev1.Namespace {
 	n := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "1"}}
 	for i := range finalizers {
@@ -65,7 +66,7 @@ func finalized(finalizers int) *corev1.Namespace {
 	return n
 }
 
-// list is a JSON list of so many items, each made from its number.
+// list returns a JSON list of count items, with "#" in each replaced by its index.
 func list(count int, item string) string {
 	items := make([]string, count)
 	for i := range items {
@@ -74,19 +75,19 @@ func list(count int, item string) string {
 	return "[" + strings.Join(items, ",") + "]"
 }
 
-// turned is a list of items without commas, the last one first.
-func turned(list string) string {
+// reversed reverses a JSON list whose items contain no commas.
+func reversed(list string) string {
 	items := strings.Split(strings.Trim(list, "[]"), ",")
 	slices.Reverse(items)
 	return "[" + strings.Join(items, ",") + "]"
 }
 
-// containers is a strategic merge patch.
+// containers returns a patch that sets the pod template's containers.
 func containers(list string) string {
 	return `{"spec":{"template":{"spec":{"containers":` + list + `}}}}`
 }
 
-// labels are many, in YAML whose lines end like this.
+// labels returns YAML with 20,000 labels and the given line ending.
 func labels(end string) string {
 	return "metadata:" + end + "  labels:" + end + strings.ReplaceAll(strings.Trim(list(20_000, "    a#: b"), "[]"), ",", end)
 }
@@ -109,20 +110,20 @@ func TestCheck(t *testing.T) {
 	sets, estimator := sets(), newEstimator(t)
 	long, path := `"`+strings.Repeat("a", 1<<20)+`"`, strings.Repeat("/x", 1000)
 	for name, test := range map[string]struct {
-		kind    types.PatchType
-		patch   string
-		object  runtime.Object
-		refused bool
+		kind     types.PatchType
+		patch    string
+		object   runtime.Object
+		rejected bool
 	}{
-		"1,000 variables for 1,000 others":         {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(1000, variable) + `}]`), stored(1000), false},
-		"3,000 variables for as many others":       {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(2000, variable) + `}]`), stored(2000), false},
-		"2,000 variables that are there":           {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(2000, old) + `}]`), stored(2000), false},
-		"the same, the last one first":             {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + turned(list(2000, old)) + `}]`), stored(2000), true},
-		"their order, the last one first":          {types.StrategicMergePatchType, containers(`[{"name":"c","$setElementOrder/env":` + turned(list(2000, old)) + `}]`), stored(2000), true},
-		"200 variables, the last one first":        {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + turned(list(200, old)) + `}]`), stored(2000), false},
+		"1,000 new variables merged into 1,000":    {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(1000, variable) + `}]`), stored(1000), false},
+		"2,000 new variables merged into 2,000":    {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(2000, variable) + `}]`), stored(2000), false},
+		"2,000 existing variables":                 {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(2000, old) + `}]`), stored(2000), false},
+		"2,000 existing variables, reversed":       {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + reversed(list(2000, old)) + `}]`), stored(2000), true},
+		"a reversed $setElementOrder of 2,000":     {types.StrategicMergePatchType, containers(`[{"name":"c","$setElementOrder/env":` + reversed(list(2000, old)) + `}]`), stored(2000), true},
+		"200 existing variables, reversed":         {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + reversed(list(200, old)) + `}]`), stored(2000), false},
 		"many variables where there were none":     {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(20_000, variable) + `}]`), stored(0), false},
 		"many variables":                           {types.StrategicMergePatchType, containers(`[{"name":"c","env":` + list(20_000, variable) + `}]`), stored(1), true},
-		"a variable for many others":               {types.StrategicMergePatchType, containers(`[{"name":"c","env":[{"name":"a"}]}]`), stored(20_000), true},
+		"one variable merged into many":            {types.StrategicMergePatchType, containers(`[{"name":"c","env":[{"name":"a"}]}]`), stored(20_000), true},
 		"a label beside many variables":            {types.StrategicMergePatchType, `{"metadata":{"labels":{"a":"b"}}}`, stored(20_000), false},
 		"many labels":                              {types.StrategicMergePatchType, `{"metadata":{"labels":{` + strings.Trim(list(20_000, `"#":"a"`), "[]") + `}}}`, stored(1), false},
 		"many containers, each with few variables": {types.StrategicMergePatchType, containers(list(2000, `{"name":"c#","env":`+list(10, variable)+`}`)), stored(1), false},
@@ -162,60 +163,58 @@ func TestCheck(t *testing.T) {
 		"a merge patch as deep as can be": {types.MergePatchType, nested(9999, `1`), stored(1), true},
 		"a deep and long merge patch":     {types.MergePatchType, nested(1000, long), stored(1), true},
 
-		"10,000 insertions":                  {types.JSONPatchType, list(10_000, `{"op":"add","path":"/spec/template/spec/containers/0/env/0","value":`+variable+`}`), stored(100), false},
-		"10,000 labels":                      {types.JSONPatchType, list(10_000, `{"op":"add","path":"/metadata/labels/a#","value":"a"}`), stored(1000), false},
-		"insertions into a long list":        {types.JSONPatchType, `[{"op":"add","path":"/x","value":` + list(500_000, `0`) + `},` + list(1000, `{"op":"add","path":"/x/0","value":0}`)[1:], stored(1), true},
-		"removals from a long list":          {types.JSONPatchType, list(10_000, `{"op":"remove","path":"/spec/template/spec/containers/0/env/0"}`), stored(20_000), true},
-		"moves within a long list":           {types.JSONPatchType, list(10_000, `{"op":"move","from":"/spec/template/spec/containers/0/env/0","path":"/x"}`), stored(20_000), true},
-		"copies into a long list":            {types.JSONPatchType, list(10_000, `{"op":"copy","from":"/kind","path":"/spec/template/spec/containers/0/env/0"}`), stored(20_000), true},
-		"replacements in a long list":        {types.JSONPatchType, list(10_000, `{"op":"replace","path":"/spec/template/spec/containers/0/env/0","value":{}}`), stored(20_000), false},
-		"a look into something deep":         {types.JSONPatchType, `[{"op":"add","path":"/x","value":` + nested(1000, long) + `},{"op":"test","path":"` + path + `","value":0}]`, stored(1), true},
-		"something long put deep down":       {types.JSONPatchType, `[{"op":"add","path":"/x","value":` + nested(1000, `{}`) + `},{"op":"add","path":"` + path + `/x","value":` + long + `}]`, stored(1), true},
-		"something long carried ever deeper": {types.JSONPatchType, `[{"op":"add","path":"/a","value":` + long + `},` + list(1000, `{"op":"move","from":"/a","path":"/b/c/d/e"}`)[1:], stored(1), true},
-		"labels that get other names":        {types.JSONPatchType, list(5000, `{"op":"move","from":"/metadata/labels/a#","path":"/metadata/labels/b#"}`), stored(1000), false},
+		"10,000 insertions":                     {types.JSONPatchType, list(10_000, `{"op":"add","path":"/spec/template/spec/containers/0/env/0","value":`+variable+`}`), stored(100), false},
+		"10,000 labels":                         {types.JSONPatchType, list(10_000, `{"op":"add","path":"/metadata/labels/a#","value":"a"}`), stored(1000), false},
+		"insertions into a long list":           {types.JSONPatchType, `[{"op":"add","path":"/x","value":` + list(500_000, `0`) + `},` + list(1000, `{"op":"add","path":"/x/0","value":0}`)[1:], stored(1), true},
+		"removals from a long list":             {types.JSONPatchType, list(10_000, `{"op":"remove","path":"/spec/template/spec/containers/0/env/0"}`), stored(20_000), true},
+		"moves within a long list":              {types.JSONPatchType, list(10_000, `{"op":"move","from":"/spec/template/spec/containers/0/env/0","path":"/x"}`), stored(20_000), true},
+		"copies into a long list":               {types.JSONPatchType, list(10_000, `{"op":"copy","from":"/kind","path":"/spec/template/spec/containers/0/env/0"}`), stored(20_000), true},
+		"replacements in a long list":           {types.JSONPatchType, list(10_000, `{"op":"replace","path":"/spec/template/spec/containers/0/env/0","value":{}}`), stored(20_000), false},
+		"a test of a deeply nested value":       {types.JSONPatchType, `[{"op":"add","path":"/x","value":` + nested(1000, long) + `},{"op":"test","path":"` + path + `","value":0}]`, stored(1), true},
+		"a long value added deep in the object": {types.JSONPatchType, `[{"op":"add","path":"/x","value":` + nested(1000, `{}`) + `},{"op":"add","path":"` + path + `/x","value":` + long + `}]`, stored(1), true},
+		"a long value moved deeper repeatedly":  {types.JSONPatchType, `[{"op":"add","path":"/a","value":` + long + `},` + list(1000, `{"op":"move","from":"/a","path":"/b/c/d/e"}`)[1:], stored(1), true},
+		"renamed labels":                        {types.JSONPatchType, list(5000, `{"op":"move","from":"/metadata/labels/a#","path":"/metadata/labels/b#"}`), stored(1000), false},
 
-		"what is no JSON patch":      {types.JSONPatchType, containers(list(20_000, variable)), stored(1), false},
-		"what is no strategic patch": {types.StrategicMergePatchType, list(20_000, variable), stored(1), false},
-		"an object that isn't there": {types.StrategicMergePatchType, containers(list(20_000, variable)), &appsv1.DaemonSet{}, false},
+		"a malformed JSON patch":            {types.JSONPatchType, containers(list(20_000, variable)), stored(1), false},
+		"a malformed strategic merge patch": {types.StrategicMergePatchType, list(20_000, variable), stored(1), false},
+		"a missing object":                  {types.StrategicMergePatchType, containers(list(20_000, variable)), &appsv1.DaemonSet{}, false},
 
-		"a long list to apply":                    {types.ApplyYAMLPatchType, containers(list(20_000, variable)), &appsv1.DaemonSet{}, true},
-		"a long list to apply, in YAML":           {types.ApplyYAMLPatchType, "x:\n" + strings.Repeat("- a: b\n", 20_000), stored(1), true},
-		"a long list to apply, in CBOR":           {types.ApplyCBORPatchType, "\x99\x4e\x20" + strings.Repeat("\xa1\x41a\x01", 20_000), stored(1), true},
-		"10,000 variables to apply":               {types.ApplyYAMLPatchType, containers(list(10_000, variable)), stored(1), false},
-		"10,000 variables to apply to as many":    {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":` + list(10_000, variable) + `}]`), stored(10_000), true},
-		"7,000 variables to apply to as many":     {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":` + list(7000, variable) + `}]`), stored(7000), false},
-		"the same, which has four managers":       {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":` + list(7000, variable) + `}]`), managed(stored(7000)), false},
-		"a variable to apply to very many others": {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":[{"name":"a"}]}]`), stored(20_000), true},
-		"10 lists of 10,000 variables to apply":   {types.ApplyYAMLPatchType, containers(list(10, `{"name":"c#","env":`+list(10_000, variable)+`}`)), stored(1), true},
-		"100 lists of 1000 variables to apply":    {types.ApplyYAMLPatchType, containers(list(100, `{"name":"c#","env":`+list(1000, variable)+`}`)), stored(1), false},
-		"many annotations to apply":               {types.ApplyYAMLPatchType, `{"metadata":{"annotations":{` + strings.Trim(list(20_000, `"#":"a"`), "[]") + `}}}`, stored(1), true},
-		"a long list of strings to apply":         {types.ApplyYAMLPatchType, `{"resourceNames":` + list(50_000, `"#"`) + `}`, stored(1), false},
-		"many finalizers to apply":                {types.ApplyYAMLPatchType, `{"metadata":{"finalizers":` + list(50_000, `"a/#"`) + `}}`, stored(1), true},
-		"many strings of a set to apply":          {types.ApplyYAMLPatchType, containers(`[{"name":"c","volumeMounts":[{"bindMountOptions":` + list(20_000, `"#"`) + `}]}]`), stored(1), true},
-		"many labels, without a line feed":        {types.ApplyYAMLPatchType, labels("\r"), stored(1), true},
-		"many labels in lines of a mainframe":     {types.ApplyYAMLPatchType, labels("\u0085"), stored(1), true},
-		"many labels in UTF-16":                   {types.ApplyYAMLPatchType, inUTF16(labels("\u2028")), stored(1), true},
-		"a long list often, by its name":          {types.ApplyYAMLPatchType, `{x: &x ` + list(5000, `{a: b}`) + `, y: [` + strings.Repeat("*x,", 20) + `]}`, stored(1), true},
+		"a long list to apply":                         {types.ApplyYAMLPatchType, containers(list(20_000, variable)), &appsv1.DaemonSet{}, true},
+		"a long list to apply, in YAML":                {types.ApplyYAMLPatchType, "x:\n" + strings.Repeat("- a: b\n", 20_000), stored(1), true},
+		"a long list to apply, in CBOR":                {types.ApplyCBORPatchType, "\x99\x4e\x20" + strings.Repeat("\xa1\x41a\x01", 20_000), stored(1), true},
+		"10,000 variables to apply":                    {types.ApplyYAMLPatchType, containers(list(10_000, variable)), stored(1), false},
+		"10,000 variables to apply to as many":         {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":` + list(10_000, variable) + `}]`), stored(10_000), true},
+		"7,000 variables to apply to as many":          {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":` + list(7000, variable) + `}]`), stored(7000), false},
+		"7,000 variables to apply, with four managers": {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":` + list(7000, variable) + `}]`), managed(stored(7000)), false},
+		"a variable to apply to very many others":      {types.ApplyYAMLPatchType, containers(`[{"name":"c","env":[{"name":"a"}]}]`), stored(20_000), true},
+		"10 lists of 10,000 variables to apply":        {types.ApplyYAMLPatchType, containers(list(10, `{"name":"c#","env":`+list(10_000, variable)+`}`)), stored(1), true},
+		"100 lists of 1000 variables to apply":         {types.ApplyYAMLPatchType, containers(list(100, `{"name":"c#","env":`+list(1000, variable)+`}`)), stored(1), false},
+		"many annotations to apply":                    {types.ApplyYAMLPatchType, `{"metadata":{"annotations":{` + strings.Trim(list(20_000, `"#":"a"`), "[]") + `}}}`, stored(1), true},
+		"a long list of strings to apply":              {types.ApplyYAMLPatchType, `{"resourceNames":` + list(50_000, `"#"`) + `}`, stored(1), false},
+		"many finalizers to apply":                     {types.ApplyYAMLPatchType, `{"metadata":{"finalizers":` + list(50_000, `"a/#"`) + `}}`, stored(1), true},
+		"many strings of a set to apply":               {types.ApplyYAMLPatchType, containers(`[{"name":"c","volumeMounts":[{"bindMountOptions":` + list(20_000, `"#"`) + `}]}]`), stored(1), true},
+		"many labels, without a line feed":             {types.ApplyYAMLPatchType, labels("\r"), stored(1), true},
+		"many labels separated by NEL":                 {types.ApplyYAMLPatchType, labels("\u0085"), stored(1), true},
+		"many labels in UTF-16":                        {types.ApplyYAMLPatchType, inUTF16(labels("\u2028")), stored(1), true},
+		"a long list repeated by a YAML alias":         {types.ApplyYAMLPatchType, `{x: &x ` + list(5000, `{a: b}`) + `, y: [` + strings.Repeat("*x,", 20) + `]}`, stored(1), true},
 		"a list very often, in a short patch": {
 			types.ApplyYAMLPatchType, `{bindMountOptions: &x ` + list(1500, `#`) + `, y: [` + strings.Repeat("{bindMountOptions: *x},", 120) + `]}`, &appsv1.DaemonSet{}, true,
 		},
-		"what is no YAML": {types.ApplyYAMLPatchType, strings.Repeat("[,", 20_000), stored(1), false},
+		"malformed YAML": {types.ApplyYAMLPatchType, strings.Repeat("[,", 20_000), stored(1), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			before, err := json.Marshal(test.object)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			err = estimator.Check(test.kind, []byte(test.patch), test.object)
-			if schemaless := patchcost.Check(test.kind, []byte(test.patch), test.object, sets); (schemaless != nil) != test.refused {
-				t.Errorf("without schemas: got %v, want rejected: %t", schemaless, test.refused)
+			if schemaless := patchcost.Check(test.kind, []byte(test.patch), test.object, sets); (schemaless != nil) != test.rejected {
+				t.Errorf("without schemas: got %v, want rejected: %t", schemaless, test.rejected)
 			}
-			if !test.refused && err != nil {
+			if !test.rejected && err != nil {
 				t.Errorf("got %v, want no error", err)
 			}
-			if test.refused && !apierrors.IsRequestEntityTooLargeError(err) {
-				t.Errorf("got %v, want a refusal", err)
+			if test.rejected && !apierrors.IsRequestEntityTooLargeError(err) {
+				t.Errorf("got %v, want a 413 error", err)
 			}
 			if after, err := json.Marshal(test.object); err != nil || string(after) != string(before) {
 				t.Errorf("the object has changed, or there is an error: %v", err)
@@ -224,7 +223,7 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// Whose items have an owner each is measured in what managedFields look at, and in nothing else.
+// Keyed counts only the items whose ownership managedFields tracks individually.
 func TestKeyed(t *testing.T) {
 	t.Parallel()
 	strings := make([]string, 20_000)
@@ -252,9 +251,7 @@ func TestKeyed(t *testing.T) {
 				t.Errorf("without schemas: got %d items, error %v", items, err)
 			}
 			items, err := newEstimator(t).Keyed(test.object)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if tooLong := items > patchcost.MaxKeyed; tooLong != test.tooLong {
 				t.Errorf("got %d items", items)
 			}
@@ -262,7 +259,7 @@ func TestKeyed(t *testing.T) {
 	}
 }
 
-// Types of others may say it as old ones of Kubernetes do.
+// Out-of-tree types may declare a set with only a patch strategy, as older Kubernetes types do.
 func TestSetsOf(t *testing.T) {
 	t.Parallel()
 	const listType, strategy, key = "x-kubernetes-list-type", "x-kubernetes-patch-strategy", "x-kubernetes-patch-merge-key"
@@ -292,9 +289,7 @@ func BenchmarkCheck(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if err := estimator.Check(types.StrategicMergePatchType, patch, object); err != nil {
-					b.Fatal(err)
-				}
+				require.NoError(b, estimator.Check(types.StrategicMergePatchType, patch, object))
 			}
 		})
 	}

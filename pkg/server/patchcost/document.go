@@ -3,7 +3,7 @@
 
 package patchcost
 
-// maxDepth is how deep JSON may be nested (encoding/json).
+// maxDepth is the nesting limit of encoding/json.
 const maxDepth = 10_000
 
 // document holds the statistics of a JSON document.

@@ -43,7 +43,7 @@ func SetsOf(definitions map[string]common.OpenAPIDefinition) Sets {
 	return sets
 }
 
-// isSet decides as k8s.io/kube-openapi/pkg/schemaconv does.
+// isSet reports whether a list is a set, by the rules of k8s.io/kube-openapi/pkg/schemaconv.
 func isSet(list spec.Extensions) bool {
 	kind, declared := list.GetString("x-kubernetes-list-type")
 	strategy, _ := list.GetString("x-kubernetes-patch-strategy")

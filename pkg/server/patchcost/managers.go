@@ -6,7 +6,7 @@ package patchcost
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 const (
-	// minFieldSize is the length of a field in managedFields, in bytes.
+	// minFieldSize is the minimum length of a field in managedFields, in bytes.
 	minFieldSize = 8
 	// managerMergeCost is the cost per byte and manager of merging the oldest entries, which the field manager does to cap their
 	// number. The unit is the cost of shifting one item.

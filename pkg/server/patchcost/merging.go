@@ -43,7 +43,7 @@ func strategicMergePatchCost(patch []byte, object runtime.Object) (int64, error)
 	return cost, nil
 }
 
-// change is what patches do to a field.
+// change summarizes the patches to one field.
 type change struct {
 	// patches is the number of patches that set the field.
 	patches int64
@@ -51,7 +51,7 @@ type change struct {
 	maps, items []map[string]any
 	// The numbers of ordinary items, $patch directives and $setElementOrder entries.
 	written, deleted, ordered int
-	// orders are the lists that others are sorted by.
+	// orders holds the lists that determine the order of the merged items.
 	orders [][]any
 	// directed is true if the field name has a directive prefix. The list is then compared regardless of its patch strategy.
 	directed bool
@@ -144,7 +144,8 @@ func (c *change) sorting(items []any, key string) int64 {
 			if found[i] >= found[j] {
 				return false
 			}
-			// Each comparison searches the order for both items, and half of all comparisons get here.
+			// Each comparison scans the order list for both items. Only about half of the comparisons reach this line,
+			// so count twice.
 			sum += 2 * int64(found[i]+found[j])
 			return true
 		})
@@ -177,7 +178,8 @@ func changes(patches []map[string]any) map[string]*change {
 			list, _ := value.([]any)
 			field, order := strings.CutPrefix(name, orderOf)
 			field, deletion := strings.CutPrefix(field, deleteFrom)
-			// Maps are merged, not deleted. An empty list sorts the one that is there.
+			// Deleting primitives is cheap. A $deleteFromPrimitiveList with maps merges them instead, and an empty one
+			// sorts the stored list, so both must be counted.
 			if deletion && len(list) > 0 && !slices.ContainsFunc(list, isMap) {
 				continue
 			}

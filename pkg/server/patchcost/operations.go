@@ -17,11 +17,11 @@ import (
 type operations struct {
 	// shifts counts list insertions and removals, growing counts additions, and copies counts copy operations.
 	shifts, growing, copies int64
-	// longest is the length of the longest list that is there or is written.
+	// longest is the length of the longest stored or written list.
 	longest int
 	// depth is the maximum nesting of the result, and reach the deepest level that is accessed.
 	depth, reach int
-	// read is as in document, for what is written.
+	// read is document.read for the values that the patch writes.
 	read int64
 	// relocates is true if a value is moved or copied, which can change its depth.
 	relocates bool
@@ -66,7 +66,7 @@ func (o *operations) add(operation jsonpatch.Operation) {
 		written := measure(*value, maxDepth)
 		o.longest = max(o.longest, written.longest)
 		o.depth = max(o.depth, place+written.depth)
-		// A test reads as much of the object as there is in the patch.
+		// A "test" operation decodes the object as deep as its value.
 		o.reach = max(o.reach, place+written.depth)
 		o.read += written.read + int64(len(*value)*place)
 	}

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/applyconfigurations"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
@@ -35,12 +36,8 @@ var (
 func decode(t testing.TB, kind schema.GroupVersionKind, content string) runtime.Object {
 	t.Helper()
 	object, err := scheme.Scheme.New(kind)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal([]byte(content), object); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal([]byte(content), object))
 	object.(metav1.Object).SetUID("1")
 	return object
 }
@@ -51,9 +48,7 @@ func newEstimator(t testing.TB) *patchcost.Estimator {
 	for _, kind := range []schema.GroupVersionKind{daemonSetKind, revisionKind, roleKind, bindingKind} {
 		empty := decode(t, kind, `{}`)
 		empty.GetObjectKind().SetGroupVersionKind(kind)
-		if err := estimator.Register(converter, empty); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, estimator.Register(converter, empty))
 	}
 	return estimator
 }
@@ -81,13 +76,9 @@ func TestAtomicValuesAreNotCounted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			object, configuration := decode(t, test.kind, test.content), &unstructured.Unstructured{}
-			if err := json.Unmarshal([]byte(test.content), &configuration.Object); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, json.Unmarshal([]byte(test.content), &configuration.Object))
 			inCBOR, err := cbor.Marshal(configuration.Object)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for kind, patch := range map[types.PatchType]string{
 				types.ApplyYAMLPatchType: test.content, types.ApplyCBORPatchType: string(inCBOR),
 				types.StrategicMergePatchType: test.content, types.MergePatchType: test.content,

@@ -34,7 +34,7 @@ func NewFormat(codecs runtime.NegotiatedSerializer, info runtime.SerializerInfo,
 type event struct {
 	Type    watch.EventType
 	version uint64
-	// bytes is the encoded size. It is included in the group's total, all, until the event is released.
+	// bytes is the encoded size. It counts toward the group's total, which all points to, until the event is released.
 	bytes atomic.Int64
 	all   *atomic.Int64
 
@@ -44,7 +44,7 @@ type event struct {
 	frames atomic.Pointer[[]frame]
 }
 
-// frame is an event as it's sent.
+// frame is an encoded event, ready to be written.
 type frame struct {
 	format *Format
 	all    []byte
@@ -52,7 +52,7 @@ type frame struct {
 	size int
 }
 
-// frame encodes the event if that hasn't been done.
+// frame returns the event in the given format, encoding it on first use.
 func (e *event) frame(format *Format) (frame, error) {
 	if cached, ok := e.cached(format); ok {
 		return cached, nil

@@ -29,7 +29,7 @@ type group struct {
 	storage  *Storage
 	key      watchKey
 	upstream watch.Interface
-	// shutdown is closed when the server begins to stop.
+	// shutdown is closed when server shutdown begins.
 	shutdown <-chan struct{}
 	// added signals events that have not been dispatched. It is closed after the last event.
 	added chan struct{}

@@ -21,7 +21,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Request is a request to watch that can be served from a shared watch. The caller of NewRequest calls Close.
+// Request is a watch request that may be served from a shared watch. The caller of NewRequest must call Close.
 type Request struct {
 	resource   schema.GroupVersionResource
 	format     *Format
@@ -79,7 +79,7 @@ func (w watcher) Watch(ctx context.Context, options *metainternalversion.ListOpt
 	return w.Watcher.Watch(context.WithValue(ctx, requestKey{}, nil), options)
 }
 
-// lastBookmark is how long before the end of a watch its last bookmark is sent, as by the watch cache.
+// lastBookmark is how long before a watch's deadline the final bookmark is sent. It matches the watch cache.
 const lastBookmark = 2 * time.Second
 
 // Serve writes events until the watch ends, and returns the number of bytes written. It does nothing for an unshared watch.

@@ -32,13 +32,15 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/util/flowcontrol"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // source is a storage that only implements Watch.
 type source struct {
 	storage.Interface
 	lock sync.Mutex
-	// begun are all watches, and first is what each begins with.
+	// begun holds every watch that was started. first, if set, is the first event of each.
 	begun []*watch.RaceFreeFakeWatcher
 	first *watch.Event
 }
@@ -67,9 +69,7 @@ func newStorage(s *source) *Storage {
 func newFormat(t testing.TB) *Format {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := examplev1.AddToScheme(scheme); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, examplev1.AddToScheme(scheme))
 	metav1.AddToGroupVersion(scheme, examplev1.SchemeGroupVersion)
 	codecs := serializer.NewCodecFactory(scheme).WithoutConversion()
 	info, ok := runtime.SerializerInfoForMediaType(codecs.SupportedMediaTypes(), runtime.ContentTypeJSON)
@@ -88,7 +88,7 @@ type watchParams struct {
 	namespace, name, key, labels string
 	after                        int
 	bookmarks                    bool
-	lasts                        time.Duration
+	timeout                      time.Duration
 }
 
 func (a watchParams) options() storage.ListOptions {
@@ -102,15 +102,13 @@ func (a watchParams) options() storage.ListOptions {
 // startWatch starts a watch that ends with the test, and reports whether it is shared.
 func startWatch(t *testing.T, s *Storage, format *Format, a watchParams) (r *Request, shared bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), max(a.lasts, time.Minute))
+	ctx, cancel := context.WithTimeout(t.Context(), max(a.timeout, time.Minute))
 	t.Cleanup(cancel)
 	ctx = request.WithRequestInfo(request.WithNamespace(ctx, a.namespace), &request.RequestInfo{Name: a.name})
 	r = NewRequest(schema.GroupVersionResource{Version: "v1", Resource: "pods"})
 	t.Cleanup(r.Close)
 	w, err := s.Watch(r.With(ctx, format), a.key, a.options())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(w.Stop)
 	return r, r.subscriber != nil
 }
@@ -121,14 +119,14 @@ func TestSharingConditions(t *testing.T) {
 		change func(*watchParams)
 		want   bool
 	}{
-		"the same":             {func(*watchParams) {}, true},
-		"from another state":   {func(a *watchParams) { a.after = 9 }, true},
-		"with bookmarks":       {func(a *watchParams) { a.bookmarks = true }, true},
-		"with initial events":  {func(a *watchParams) { a.after = 0 }, false},
-		"of another key":       {func(a *watchParams) { a.key = "/pods" }, false},
-		"of another selector":  {func(a *watchParams) { a.labels = "a=c" }, false},
-		"of one object":        {func(a *watchParams) { a.name = "x" }, false},
-		"of another namespace": {func(a *watchParams) { a.namespace = "" }, false},
+		"the same":                      {func(*watchParams) {}, true},
+		"from a later resource version": {func(a *watchParams) { a.after = 9 }, true},
+		"with bookmarks":                {func(a *watchParams) { a.bookmarks = true }, true},
+		"with initial events":           {func(a *watchParams) { a.after = 0 }, false},
+		"of another key":                {func(a *watchParams) { a.key = "/pods" }, false},
+		"of another selector":           {func(a *watchParams) { a.labels = "a=c" }, false},
+		"of one object":                 {func(a *watchParams) { a.name = "x" }, false},
+		"of another namespace":          {func(a *watchParams) { a.namespace = "" }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, format := newStorage(&source{}), newFormat(t)
@@ -169,7 +167,7 @@ func TestLastSubscriberStopsWatch(t *testing.T) {
 		t.Fatal("the watch stopped with a subscriber left")
 	}
 	third.Close()
-	third.Close() // again, which changes nothing
+	third.Close() // Close is idempotent
 	if !shared.IsStopped() {
 		t.Error("the watch is still open without subscribers")
 	}
@@ -186,7 +184,7 @@ func (f filter) Watch(ctx context.Context, _ *metainternalversion.ListOptions) (
 	return watch.Filter(w, func(e watch.Event) (watch.Event, bool) { return e, false }), err
 }
 
-// Priority and fairness counts a watch among the requests that are served until it has begun.
+// Priority and Fairness counts a watch as an executing request until it signals initialization.
 func TestWatchSignalsInitialization(t *testing.T) {
 	s, format := newStorage(&source{}), newFormat(t)
 	startWatch(t, s, format, watchParams{after: 7})
@@ -209,42 +207,40 @@ func TestFiltersAreNotBypassed(t *testing.T) {
 	ctx, cancel := context.WithTimeout(r.With(t.Context(), format), time.Minute)
 	defer cancel()
 	w, err := Watcher(filter{s}).Watch(ctx, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer w.Stop()
 	if r.subscriber != nil {
-		t.Error("events would be served that a filter holds back")
+		t.Error("the watch is shared, which bypasses the filter")
 	}
 }
 
-// shutdown is that of a server that stops when it's closed.
+// shutdown is a server shutdown signal that fires when the channel is closed.
 type shutdown chan struct{}
 
 func (s shutdown) ShuttingDown() <-chan struct{} { return s }
 
-// served is a server of watches that are shared, and upstream the watch that they share.
-type served struct {
+// testServer serves shared watches. upstream is the storage watch that they share.
+type testServer struct {
 	*httptest.Server
 	group    *group
 	upstream *watch.RaceFreeFakeWatcher
 	shutdown shutdown
-	// started is how many requests have got a watch.
+	// started counts the requests that have opened a watch.
 	started *atomic.Int32
-	// holder keeps the group alive, and waits for no event.
+	// holder is a subscriber that keeps the group alive without holding back any event.
 	holder *Request
 }
 
-// serve returns a server whose shared watch has begun at version 1, and lasts as long as the test.
-func serve(t *testing.T) *served {
+// serve starts a server whose shared watch begins at resource version 1 and stays open until the test ends.
+func serve(t *testing.T) *testServer {
 	t.Helper()
 	from, format := &source{}, newFormat(t)
 	s, stop, started := newStorage(from), make(shutdown), &atomic.Int32{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
 		after, _ := strconv.Atoi(query.Get("after"))
-		lasts, _ := time.ParseDuration(query.Get("lasts"))
-		ctx, cancel := context.WithTimeout(r.Context(), lasts)
+		timeout, _ := time.ParseDuration(query.Get("timeout"))
+		ctx, cancel := context.WithTimeout(r.Context(), timeout)
 		defer cancel()
 		shared := NewRequest(schema.GroupVersionResource{Resource: "pods"})
 		defer shared.Close()
@@ -274,11 +270,11 @@ func serve(t *testing.T) *served {
 		t.Fatalf("the second watch isn't shared: %v", err)
 	}
 	r.subscriber.next.Store(math.MaxInt64)
-	return &served{server, r.subscriber.group, from.watches()[1], stop, started, r}
+	return &testServer{server, r.subscriber.group, from.watches()[1], stop, started, r}
 }
 
-// send has an event happen, and waits until the group has it.
-func (s *served) send(kind watch.EventType, version int) {
+// send emits an event and waits until the group has buffered it.
+func (s *testServer) send(kind watch.EventType, version int) {
 	s.upstream.Action(kind, pod(version))
 	for {
 		s.group.lock.RLock()
@@ -292,7 +288,7 @@ func (s *served) send(kind watch.EventType, version int) {
 }
 
 // received returns the events of a whole watch, such as "ADDED 7".
-func received(t *testing.T, server *served, query string) []string {
+func received(t *testing.T, server *testServer, query string) []string {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"?"+query, nil)
 	if err != nil {
@@ -332,12 +328,12 @@ func TestServedEvents(t *testing.T) {
 	server.send(watch.Bookmark, 20)
 	server.send(watch.Deleted, 30)
 	for query, want := range map[string][]string{
-		"after=1&lasts=200ms":            {"MODIFIED 10", "MODIFIED 11", "MODIFIED 12", "MODIFIED 13", "DELETED 30"},
-		"after=12&lasts=200ms":           {"MODIFIED 13", "DELETED 30"},
-		"after=12&lasts=200ms&bookmarks": {"MODIFIED 13", "DELETED 30"}, // those of before are over
-		"after=20&lasts=2.1s&bookmarks":  {"DELETED 30", "BOOKMARK 30"}, // it comes 2 s before the end
-		"after=30&lasts=2.1s&bookmarks":  nil,
-		"after=99&lasts=200ms":           nil,
+		"after=1&timeout=200ms":            {"MODIFIED 10", "MODIFIED 11", "MODIFIED 12", "MODIFIED 13", "DELETED 30"},
+		"after=12&timeout=200ms":           {"MODIFIED 13", "DELETED 30"},
+		"after=12&timeout=200ms&bookmarks": {"MODIFIED 13", "DELETED 30"}, // old bookmarks are not replayed
+		"after=20&timeout=2.1s&bookmarks":  {"DELETED 30", "BOOKMARK 30"}, // the bookmark is sent 2s before the deadline
+		"after=30&timeout=2.1s&bookmarks":  nil,
+		"after=99&timeout=200ms":           nil,
 	} {
 		t.Run(query, func(t *testing.T) {
 			t.Parallel()
@@ -353,7 +349,7 @@ func TestNothingIsMissed(t *testing.T) {
 	const last = 3000
 	server := serve(t)
 	var watching sync.WaitGroup
-	var served atomic.Int32
+	var testServer atomic.Int32
 	for version := 2; version <= last; version++ {
 		kind := watch.Added
 		if version%10 == 0 {
@@ -365,11 +361,11 @@ func TestNothingIsMissed(t *testing.T) {
 		}
 		after := version - version%historyEvents/2
 		watching.Go(func() {
-			got := received(t, server, fmt.Sprintf("bookmarks&lasts=1m&after=%d", after))
+			got := received(t, server, fmt.Sprintf("bookmarks&timeout=1m&after=%d", after))
 			if slices.Equal(got, []string{"404 Not Found"}) {
 				return // its events left the history before it joined
 			}
-			served.Add(1)
+			testServer.Add(1)
 			seen := after
 			for _, event := range got {
 				kind, text, _ := strings.Cut(event, " ")
@@ -386,12 +382,10 @@ func TestNothingIsMissed(t *testing.T) {
 		})
 		time.Sleep(time.Millisecond)
 	}
-	for server.started.Load() < last/50 {
-		time.Sleep(time.Millisecond)
-	}
+	require.Until(t, "all watches to start", func() bool { return server.started.Load() >= last/50 })
 	server.upstream.Stop()
 	watching.Wait()
-	if got := served.Load(); got < last/50/2 {
+	if got := testServer.Load(); got < last/50/2 {
 		t.Errorf("%d were served", got)
 	}
 }
@@ -403,8 +397,8 @@ func TestTheLastBookmark(t *testing.T) {
 	for n := range 20 {
 		watching.Go(func() {
 			bookmarks, seen := 0, 1
-			lasts := lastBookmark + time.Duration(n+10)*10*time.Millisecond
-			for _, event := range received(t, server, fmt.Sprint("bookmarks&after=1&lasts=", lasts)) {
+			timeout := lastBookmark + time.Duration(n+10)*10*time.Millisecond
+			for _, event := range received(t, server, fmt.Sprint("bookmarks&after=1&timeout=", timeout)) {
 				if event == fmt.Sprint("BOOKMARK ", seen) {
 					bookmarks++
 					continue
@@ -414,7 +408,7 @@ func TestTheLastBookmark(t *testing.T) {
 				}
 			}
 			if bookmarks != 1 {
-				t.Errorf("%d bookmarks tell of the last event, want 1", bookmarks)
+				t.Errorf("got %d bookmarks for the latest event, want 1", bookmarks)
 			}
 		})
 	}
@@ -425,20 +419,14 @@ func TestTheLastBookmark(t *testing.T) {
 	watching.Wait()
 }
 
-// waitForHistory waits until a group has as many events.
-func (s *served) waitForHistory(t *testing.T, want int) {
+// waitForHistory waits until the group buffers exactly want events.
+func (s *testServer) waitForHistory(t *testing.T, want int) {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+	require.Poll(t, func() string {
 		s.group.lock.RLock()
-		got := len(s.group.events)
-		s.group.lock.RUnlock()
-		if got == want {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%d events are kept, want %d", got, want)
-		}
-	}
+		defer s.group.lock.RUnlock()
+		return cmp.Diff(want, len(s.group.events))
+	})
 }
 
 func TestResourceVersionOlderThanHistory(t *testing.T) {
@@ -448,7 +436,7 @@ func TestResourceVersionOlderThanHistory(t *testing.T) {
 	}
 	server.waitForHistory(t, historyEvents)
 	for query, want := range map[string]int{"after=1": 1, fmt.Sprint("after=", 2*historyEvents): 1, fmt.Sprint("after=", 2*historyEvents+1): historyEvents} {
-		if got := received(t, server, query+"&lasts=100ms"); len(got) != want {
+		if got := received(t, server, query+"&timeout=100ms"); len(got) != want {
 			t.Errorf("%s: got %d events, %.3q, want %d", query, len(got), got, want)
 		}
 	}
@@ -456,7 +444,7 @@ func TestResourceVersionOlderThanHistory(t *testing.T) {
 
 func TestSlowSubscriberIsTerminated(t *testing.T) {
 	group := &group{storage: newStorage(&source{}), upstream: watch.NewRaceFreeFake(), added: make(chan struct{}, 1), consumed: make(chan struct{}, 1)}
-	group.begin.Do(func() {}) // or it collects
+	group.begin.Do(func() {}) // keep join from starting collect
 	slow := group.join(nil, 1, time.Now().Add(time.Minute), false)
 	group.join(nil, 1, time.Now().Add(time.Minute), false).next.Store(maxLagEvents + 1)
 	event := watch.Event{Type: watch.Added, Object: pod(2)}
@@ -478,17 +466,15 @@ func TestSlowSubscriberIsTerminated(t *testing.T) {
 	}
 }
 
-// A watch may begin with all that the watch cache knows of. That comes faster than it can be sent.
+// A watch may start by replaying the watch cache's whole history, which arrives faster than it can be sent.
 func TestLongHistory(t *testing.T) {
 	const last = 20_000
 	server := serve(t)
 	history := make(chan []string)
-	go func() { history <- received(t, server, "after=1&lasts=1m") }()
-	for server.started.Load() < 1 {
-		time.Sleep(time.Millisecond)
-	}
+	go func() { history <- received(t, server, "after=1&timeout=1m") }()
+	require.Until(t, "the watch to start", func() bool { return server.started.Load() > 0 })
 	server.holder.Close()
-	// The group doesn't collect more than it can hand out, so the source has to wait.
+	// The group stops reading while it is backlogged, so wait for space in the source's channel.
 	for version := 2; version <= last; version++ {
 		for len(server.upstream.ResultChan()) == cap(server.upstream.ResultChan()) {
 			time.Sleep(10 * time.Microsecond)
@@ -516,7 +502,7 @@ func TestLargeEventsAreNotKept(t *testing.T) {
 		full = server.group.first > 0 || server.group.bytes.Load() > maxLagBytes
 		server.group.lock.RUnlock()
 	}
-	// It's done when more comes after they have been encoded.
+	// The slow subscriber is terminated when another event arrives after the large ones were encoded.
 	for version := 50; ; version++ {
 		server.send(watch.Added, version)
 		if _, ok := server.group.take(slow); !ok {
@@ -534,10 +520,8 @@ func TestLargeEventsAreNotKept(t *testing.T) {
 func TestLargeEventsAreWaitedFor(t *testing.T) {
 	server := serve(t)
 	got := make(chan []string)
-	go func() { got <- received(t, server, "after=1&lasts=1m") }()
-	for server.started.Load() < 1 {
-		time.Sleep(time.Millisecond)
-	}
+	go func() { got <- received(t, server, "after=1&timeout=1m") }()
+	require.Until(t, "the watch to start", func() bool { return server.started.Load() > 0 })
 	server.holder.Close()
 	const last = 100
 	for version := 2; version <= last; version++ {
@@ -552,17 +536,15 @@ func TestLargeEventsAreWaitedFor(t *testing.T) {
 }
 
 func TestTermination(t *testing.T) {
-	for name, end := range map[string]func(*served){
-		"of the watch":  func(s *served) { s.upstream.Stop() },
-		"of the server": func(s *served) { close(s.shutdown) },
+	for name, end := range map[string]func(*testServer){
+		"of the watch":  func(s *testServer) { s.upstream.Stop() },
+		"of the server": func(s *testServer) { close(s.shutdown) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := serve(t)
 			ended := make(chan []string)
-			go func() { ended <- received(t, server, "after=1&lasts=1m") }()
-			for server.started.Load() < 1 {
-				time.Sleep(time.Millisecond)
-			}
+			go func() { ended <- received(t, server, "after=1&timeout=1m") }()
+			require.Until(t, "the watch to start", func() bool { return server.started.Load() > 0 })
 			end(server)
 			if got := <-ended; got != nil {
 				t.Errorf("got %q", got)

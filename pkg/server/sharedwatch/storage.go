@@ -56,7 +56,7 @@ func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOption
 	}
 	if g := s.group(ctx, id, after, opts); g != nil {
 		if r.subscriber = g.join(r.format, after, deadline, opts.Predicate.AllowWatchBookmarks); r.subscriber != nil {
-			// Priority and fairness counts a watch until it has begun.
+			// Priority and Fairness counts a watch as executing until it is initialized.
 			flowcontrol.WatchInitialized(ctx)
 			return placeholderWatch{r}, nil
 		}
@@ -122,7 +122,7 @@ func (s *Storage) removeGroup(g *group) {
 	g.upstream.Stop()
 }
 
-// unsharedWatch is a watch that isn't shared.
+// unsharedWatch wraps an ordinary watch and calls stopped when it ends.
 type unsharedWatch struct {
 	watch.Interface
 	stopped func()

@@ -18,6 +18,7 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
@@ -28,28 +29,22 @@ import (
 func newConfig(t *testing.T, served []scheme.Served) (*genericapiserver.Config, *openapinamer.DefinitionNamer) {
 	t.Helper()
 	s, err := scheme.New(served, scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config := genericapiserver.NewConfig(s.Codecs)
 	Apply(config, s, served, openapi.GetOpenAPIDefinitions)
 	return config, openapinamer.NewDefinitionNamer(s.Scheme)
 }
 
-// kindsOf are the kinds in the extension of a definition.
+// kindsOf returns the kinds in a definition's x-kubernetes-group-version-kind extension.
 func kindsOf(t *testing.T, extensions spec.Extensions) []string {
 	t.Helper()
 	if extensions == nil {
 		return nil
 	}
 	data, err := json.Marshal(extensions[groupVersionKinds])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var kinds []schema.GroupVersionKind
-	if err := json.Unmarshal(data, &kinds); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(data, &kinds))
 	var out []string
 	for _, kind := range kinds {
 		out = append(out, kind.String())
@@ -57,7 +52,7 @@ func kindsOf(t *testing.T, extensions spec.Extensions) []string {
 	return out
 }
 
-// definitionNames are the names of all definitions that were generated.
+// definitionNames returns the sorted names of all generated definitions.
 func definitionNames() []string {
 	var names []string
 	for name := range openapi.GetOpenAPIDefinitions(func(path string) spec.Ref { return spec.Ref{} }) {
@@ -67,7 +62,7 @@ func definitionNames() []string {
 	return names
 }
 
-// inEveryGroup is a kind that all groups have.
+// inEveryGroup returns the given kind in each built-in group.
 func inEveryGroup(kind string) []string {
 	var kinds []string
 	for _, group := range native() {
@@ -84,10 +79,10 @@ func TestDefinitionNamer(t *testing.T) {
 		definition string
 		want       []string
 	}{
-		"a served kind has its served version alone": {
+		"a served kind lists only its served version": {
 			definition: "io.k8s.api.apps.v1.DaemonSet", want: []string{"apps/v1, Kind=DaemonSet"},
 		},
-		"a list as well": {
+		"a list kind": {
 			definition: "io.k8s.api.apps.v1.DaemonSetList", want: []string{"apps/v1, Kind=DaemonSetList"},
 		},
 		"a kind with versions that are only decoded": {
@@ -103,7 +98,7 @@ func TestDefinitionNamer(t *testing.T) {
 		"a meta kind": {
 			definition: "io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList", want: []string{"/v1, Kind=APIResourceList"},
 		},
-		"a part of a kind has none": {definition: "io.k8s.api.apps.v1.DaemonSetSpec"},
+		"a nested type has no kind": {definition: "io.k8s.api.apps.v1.DaemonSetSpec"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -158,12 +153,11 @@ func TestIsServed(t *testing.T) {
 		"another version of a served group": {kind: map[string]any{"group": "apps", "version": "v1beta2", "kind": "DaemonSet"}},
 	} {
 		if got := n.isServed(test.kind); got != test.want {
-			t.Errorf("%s: shown is %t, want %t", name, got, test.want)
+			t.Errorf("%s: isServed = %t, want %t", name, got, test.want)
 		}
 	}
 }
 
-// No definition anywhere names a version that clients can't use.
 func TestNoDefinitionNamesAnInternalVersion(t *testing.T) {
 	t.Parallel()
 	config, _ := newConfig(t, native())
@@ -188,15 +182,11 @@ func TestDefinitionsAreComplete(t *testing.T) {
 	t.Parallel()
 	config, _ := newConfig(t, native())
 	s, err := scheme.New(native(), scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var names, kinds []string
 	add := func(kind schema.GroupVersionKind) {
 		object, err := s.New(kind) // the served type, which may differ from the hub
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		names, kinds = append(names, openapiutil.GetCanonicalTypeName(object)), append(kinds, kind.String())
 	}
 	for _, group := range native() {
@@ -208,9 +198,7 @@ func TestDefinitionsAreComplete(t *testing.T) {
 		}
 	}
 	definitions, err := openapibuilder3.BuildOpenAPIDefinitionsForResources(config.OpenAPIV3Config, names...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	described := map[string]string{}
 	reference := regexp.MustCompile(`"\$ref":"#/components/schemas/([^"]+)"`)
 	reached := map[string]bool{}
@@ -219,9 +207,7 @@ func TestDefinitionsAreComplete(t *testing.T) {
 			described[kind] = name
 		}
 		data, err := json.Marshal(definition)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, match := range reference.FindAllStringSubmatch(string(data), -1) {
 			reached[match[1]] = true
 			if _, ok := definitions[match[1]]; !ok {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestMayLackKeys(t *testing.T) {
@@ -29,16 +31,16 @@ func TestMayLackKeys(t *testing.T) {
 		keys, preset string
 		want         bool
 	}{
-		"a key that is always written":       {object: struct{ Items []written }{}, keys: "key"},
-		"a key that may be left out":         {object: struct{ Items []omitted }{}, keys: "key", want: true},
-		"one that has a default":             {object: struct{ Items []omitted }{}, keys: "key", preset: "default: x"},
-		"one beside another that is written": {object: struct{ Items []omitted }{}, keys: "key, other"},
-		"items that may be null":             {object: struct{ Items []*written }{}, keys: "key", want: true},
-		"a list in a pointer":                {object: struct{ In *inside }{}, keys: "key", want: true},
-		"a list in a map":                    {object: struct{ By map[string]inside }{}, keys: "key", want: true},
-		"a list in an atomic list":           {object: struct{ All []inside }{}, keys: "key", want: true},
-		"a set":                              {object: struct{ Set []string }{}, keys: "key"},
-		"a set whose items may be null":      {object: struct{ Set []*string }{}, keys: "key", want: true},
+		"a key that is always written":        {object: struct{ Items []written }{}, keys: "key"},
+		"a key with omitempty":                {object: struct{ Items []omitted }{}, keys: "key", want: true},
+		"a key with a default":                {object: struct{ Items []omitted }{}, keys: "key", preset: "default: x"},
+		"a second key that is always written": {object: struct{ Items []omitted }{}, keys: "key, other"},
+		"items that may be null":              {object: struct{ Items []*written }{}, keys: "key", want: true},
+		"a list in a pointer":                 {object: struct{ In *inside }{}, keys: "key", want: true},
+		"a list in a map":                     {object: struct{ By map[string]inside }{}, keys: "key", want: true},
+		"a list in an atomic list":            {object: struct{ All []inside }{}, keys: "key", want: true},
+		"a set":                               {object: struct{ Set []string }{}, keys: "key"},
+		"a set whose items may be null":       {object: struct{ Set []*string }{}, keys: "key", want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -61,9 +63,7 @@ func TestMayLackKeys(t *testing.T) {
     - {name: key, type: {scalar: string}, %s}
     - {name: other, type: {scalar: string}}
 `, test.keys, test.preset)))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			object := parser.Type("object")
 			if got := mayLackKeys(reflect.TypeOf(test.object), object.Schema, object.TypeRef, map[reflect.Type]bool{}); got != test.want {
 				t.Errorf("got %t, want %t", got, test.want)

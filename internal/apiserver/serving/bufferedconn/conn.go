@@ -35,7 +35,8 @@ type conn struct {
 	deadline time.Time
 	// err, once set, fails every Write.
 	err error
-	// closed is set by Close. lingers means that the sender closes the underlying connection when it is done.
+	// closed is set by Close. lingers is true if the sending goroutine must close the underlying connection when it
+	// finishes.
 	closed, lingers bool
 	// cond wakes a blocked Write.
 	cond sync.Cond

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // withConn runs test on an unbuffered pipe with a fake clock, and then checks that Close releases everything.
@@ -108,9 +110,9 @@ func TestCloseDeliversPendingData(t *testing.T) {
 		after time.Duration
 		want  string
 	}{
-		"the client reads":              {0, "response, close_notify"},
-		"it pauses":                     {lingerTimeout - 1, "response, close_notify"},
-		"it exceeds the linger timeout": {lingerTimeout + 1, ""},
+		"the client reads":                      {0, "response, close_notify"},
+		"the client pauses":                     {lingerTimeout - 1, "response, close_notify"},
+		"the client exceeds the linger timeout": {lingerTimeout + 1, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -151,9 +153,7 @@ func TestCloseDeliversPendingData(t *testing.T) {
 func TestSendErrorFailsNextWrite(t *testing.T) {
 	t.Parallel()
 	withConn(t, func(t *testing.T, c *conn, client net.Conn) {
-		if err := client.Close(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, client.Close())
 		put(t, c, "lost")
 		if _, err := c.Write([]byte("next")); !errors.Is(err, io.ErrClosedPipe) {
 			t.Errorf("the next write gets %v", err)
@@ -165,9 +165,7 @@ func TestDeadlineCanBeCleared(t *testing.T) {
 	t.Parallel()
 	withConn(t, func(t *testing.T, c *conn, client net.Conn) {
 		for _, deadline := range []time.Time{time.Now(), {}} {
-			if err := c.SetDeadline(deadline); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, c.SetDeadline(deadline))
 		}
 		put(t, c, "in time")
 		got := make([]byte, 10)

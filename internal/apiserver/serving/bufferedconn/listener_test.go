@@ -14,13 +14,15 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestFlush(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ reads, want time.Duration }{
-		"a client reads soon": {time.Second / 2, time.Second / 2},
-		"it doesn't":          {time.Hour, time.Second},
+		"a client reads soon":      {time.Second / 2, time.Second / 2},
+		"the client does not read": {time.Hour, time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -67,14 +69,10 @@ func TestResponsesAreUnchanged(t *testing.T) {
 		server.StartTLS()
 		defer server.Close()
 		response, err := server.Client().Get(server.URL)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer response.Body.Close()
 		body, err := io.ReadAll(response.Body)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return body
 	}
 	for _, useHTTP2 := range []bool{false, true} {

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/net/http2"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -46,12 +47,12 @@ func TestIdleConnectionIsClosed(t *testing.T) {
 			t.Error(err)
 		}
 		if lasted := time.Since(began); lasted < s.server.IdleTimeout {
-			t.Errorf("the connection was closed after %s already", lasted)
+			t.Errorf("the connection was closed after only %s", lasted)
 		}
 	})
 }
 
-// Headers that take several frames are not interrupted.
+// GOAWAY must not be sent between a HEADERS frame and its CONTINUATION frames.
 func TestGoAwayWaitsForTheEndOfHeaders(t *testing.T) {
 	t.Parallel()
 	server, client := tlsPipe(servingConfig(t))
@@ -75,9 +76,7 @@ func TestGoAwayWaitsForTheEndOfHeaders(t *testing.T) {
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got = append(got, frame.Header().Type.String())
 	}
 	if diff := cmp.Diff([]string{"SETTINGS", "HEADERS", "CONTINUATION", "GOAWAY", "DATA"}, got); diff != "" {
@@ -89,17 +88,11 @@ func servingConfig(t *testing.T) *tls.Config {
 	t.Helper()
 	now := time.Now()
 	ca, err := pki.NewCA(pki.Terms{Name: "ca", NotBefore: now, NotAfter: now.Add(time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	serving, err := ca.IssueServing(pki.Terms{Name: "server", NotBefore: now, NotAfter: now.Add(time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	certificate, err := tls.X509KeyPair(serving.CertPEM, serving.KeyPEM)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return &tls.Config{Certificates: []tls.Certificate{certificate}, MinVersion: tls.VersionTLS12}
 }
 

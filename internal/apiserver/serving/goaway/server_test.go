@@ -105,7 +105,7 @@ func TestRebalance(t *testing.T) {
 	clients.Wait()
 }
 
-// Clients that are drained while they send reconnect without losing a request.
+// Draining a connection while its clients are sending loses no request.
 func TestDrain(t *testing.T) {
 	t.Parallel()
 	s, client, loopback := start(t, 0, nil)
@@ -113,9 +113,7 @@ func TestDrain(t *testing.T) {
 	defer cancel()
 	for range 5 {
 		before, err := send(ctx, client, loopback.Host+"/version", "")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var clients, started sync.WaitGroup
 		// Large responses span many frames.
 		for path, body := range map[string]string{createNamespace: namespaceBody, "/openapi/v2": ""} {
@@ -174,24 +172,18 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	ca, err := pki.NewCA(pki.Terms{Name: "proxies", NotBefore: now.Add(-time.Minute), NotAfter: now.Add(time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	proxy, err := ca.IssueClient("aggregator", nil, time.Hour)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	proxies, err := dynamiccertificates.NewStaticCAContent("proxies", ca.CertPEM)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	late := &lateCA{CAContentProvider: proxies}
 	root, intermediate := newRoot(t, ca)
 	for name, c := range map[string]struct {
 		proxies dynamiccertificates.CAContentProvider
 		// chain holds the intermediates that the client presents.
-		chain []byte
-		keeps bool
+		chain     []byte
+		staysOpen bool
 	}{
 		"no front proxy CA":                  {nil, nil, false},
 		"aggregator":                         {proxies, nil, true},
@@ -205,9 +197,7 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 		config.CertData, config.KeyData = slices.Concat(proxy.CertPEM, c.chain), proxy.KeyPEM
 		config.Dial = (&net.Dialer{}).DialContext // prevents transport sharing
 		client, err := rest.HTTPClientFor(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		// Without an identity header the requests are unauthenticated.
 		connections := map[string]bool{}
 		for range 3 {
@@ -217,13 +207,9 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 				late.loaded.Store(true)
 			}}
 			request, err := http.NewRequestWithContext(httptrace.WithClientTrace(t.Context(), trace), http.MethodGet, loopback.Host+"/apis", nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			response, err := client.Do(request)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if _, err := io.Copy(io.Discard, response.Body); err != nil {
 				t.Error(err)
 			}
@@ -232,7 +218,7 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 				t.Errorf("%s: got %s", name, response.Status)
 			}
 		}
-		if keeps := len(connections) == 1; keeps != c.keeps {
+		if staysOpen := len(connections) == 1; staysOpen != c.staysOpen {
 			t.Errorf("%s: three requests took %d connections", name, len(connections))
 		}
 	}
@@ -242,24 +228,18 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 func newRoot(t *testing.T, ca pki.KeyPair) (root dynamiccertificates.CAContentProvider, intermediate []byte) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "root"}, NotBefore: ca.Certificate.NotBefore, NotAfter: ca.Certificate.NotAfter,
 		KeyUsage: x509.KeyUsageCertSign, BasicConstraintsValid: true, IsCA: true,
 	}
 	sign := func(certificate *x509.Certificate, public any) []byte {
 		der, err := x509.CreateCertificate(rand.Reader, certificate, template, public, key)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	}
 	root, err = dynamiccertificates.NewStaticCAContent("root", sign(template, key.Public()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return root, sign(ca.Certificate, ca.Key.Public())
 }
 
@@ -287,21 +267,15 @@ func handshake(t *testing.T, host string) []string {
 		},
 	}}
 	connection, err := dialer.DialContext(t.Context(), "tcp", strings.TrimPrefix(host, "https://"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = connection.Close() }()
 	state := connection.(*tls.Conn).ConnectionState()
 	out = append(out, state.NegotiatedProtocol, tls.VersionName(state.Version))
 	framer := http2.NewFramer(connection, connection)
-	if err := goaway.WritePreface(connection, framer); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, goaway.WritePreface(connection, framer))
 	for {
 		frame, err := framer.ReadFrame()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		switch frame := frame.(type) {
 		case *http2.SettingsFrame:
 			_ = frame.ForeachSetting(func(setting http2.Setting) error {
@@ -319,25 +293,17 @@ func TestGoAwayIsSentOnce(t *testing.T) {
 	t.Parallel()
 	_, _, loopback := start(t, 1, nil)
 	config, err := rest.TLSConfigFor(loopback)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config.NextProtos = []string{http2.NextProtoTLS}
 	connection, err := (&tls.Dialer{Config: config}).DialContext(t.Context(), "tcp", strings.TrimPrefix(loopback.Host, "https://"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = connection.Close() }()
-	if err := connection.SetDeadline(time.Now().Add(time.Minute)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, connection.SetDeadline(time.Now().Add(time.Minute)))
 	if _, err := io.WriteString(connection, http2.ClientPreface); err != nil {
 		t.Fatal(err)
 	}
 	frames := http2.NewFramer(connection, connection)
-	if err := frames.WriteSettings(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, frames.WriteSettings())
 	if err := frames.WriteWindowUpdate(0, 1<<30); err != nil { // enough for all responses
 		t.Fatal(err)
 	}
@@ -350,18 +316,12 @@ func TestGoAwayIsSentOnce(t *testing.T) {
 			{Name: ":method", Value: "GET"}, {Name: ":scheme", Value: "https"}, {Name: ":path", Value: "/version"},
 			{Name: "authorization", Value: "Bearer " + loopback.BearerToken},
 		} {
-			if err := encoder.WriteField(field); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, encoder.WriteField(field))
 		}
-		if err := frames.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: request.Bytes(), EndStream: true, EndHeaders: true}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, frames.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: request.Bytes(), EndStream: true, EndHeaders: true}))
 		for ended := false; !ended; {
 			frame, err := frames.ReadFrame()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if frame.Header().Type == http2.FrameGoAway {
 				goaways++
 			}

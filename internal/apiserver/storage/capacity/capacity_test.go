@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -97,7 +96,7 @@ func TestQuota(t *testing.T) {
 		"old revisions":             {Config{Reclaim: true}, etcd.Status{QuotaBytes: quota, DatabaseBytes: 900 * mib, InUseBytes: 900 * mib}, true, false},
 		"free pages":                {Config{Reclaim: true}, etcd.Status{QuotaBytes: quota, DatabaseBytes: 1000 * mib, InUseBytes: mib}, true, true},
 		"an alarm":                  {Config{Reclaim: true}, etcd.Status{QuotaBytes: quota, DatabaseBytes: mib, Alarms: []string{"NOSPACE"}}, true, true},
-		"maintained by others":      {Config{}, etcd.Status{QuotaBytes: quota, InUseBytes: 900 * mib}, false, false},
+		"Reclaim is off":            {Config{}, etcd.Status{QuotaBytes: quota, InUseBytes: 900 * mib}, false, false},
 		"etcd reports no quota":     {Config{QuotaBytes: quota}, etcd.Status{InUseBytes: 900 * mib}, false, false},
 		"etcd has no quota":         {Config{QuotaBytes: quota}, etcd.Status{QuotaBytes: -1, InUseBytes: 2 * quota}, true, false},
 		"embedded, below the quota": {Config{Embedded: true, QuotaBytes: quota}, etcd.Status{QuotaBytes: EmbeddedQuota(quota), InUseBytes: quota - mib}, true, false},
@@ -137,9 +136,7 @@ func TestTrimHistory(t *testing.T) {
 		defer w.Stop()
 		return <-w.ResultChan()
 	}
-	for s.ReadinessCheck() != nil {
-		time.Sleep(time.Millisecond)
-	}
+	require.Eventually(t, s.ReadinessCheck)
 	var versions []string
 	for round := range 2 { // the buffer has 100 slots, so it grows and shrinks
 		for n := range 105 {
@@ -159,7 +156,7 @@ func TestTrimHistory(t *testing.T) {
 	}
 
 	guarded := &guardedStorage{history: h, largest: new(atomic.Int64)}
-	guarded.largest.Store(1 << 20) // of an object that has been deleted
+	guarded.largest.Store(1 << 20) // simulate a large object that has since been deleted
 	guarded.remeasure()
 	if got := guarded.largest.Load(); got < 20_000 || got > 25_000 {
 		t.Errorf("the largest object has %d bytes, want just over 20,000", got)

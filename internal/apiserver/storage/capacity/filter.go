@@ -32,7 +32,7 @@ const (
 	queueTimeout    = 15 * time.Second
 )
 
-// Shares of the Go memory limit, in millionths, because the limit can change.
+// Shares of the Go memory limit. They are in millionths rather than bytes, because the limit can change.
 const (
 	whole             = 1_000_000
 	requestsShare     = whole / 5
@@ -43,7 +43,7 @@ const (
 
 func shareOf(bytes int64) int64 { return max(bytes/max(gctuner.Limit()/whole, 1), 1) }
 
-// account holds what one user's requests use.
+// account tracks the memory that one user's requests and watches use.
 type account struct {
 	requests        *semaphore.Weighted
 	queued, watches *semaphore.Weighted
@@ -80,7 +80,7 @@ func (a *accounts) close(user string) {
 	}
 }
 
-// requestState is what the filter tells the storage about a list or a watch.
+// requestState passes information about a list or watch from the filter to the storage.
 type requestState struct {
 	account *account
 	format  listFormat
@@ -111,7 +111,7 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 		}
 		release, err := admit(r, info, state.account)
 		if err != nil {
-			if info.Verb == "watch" { // a connection for each refused watch would take as much memory as the watches
+			if info.Verb == "watch" { // otherwise the idle connections would use as much memory as the rejected watches
 				w.Header().Set("Connection", "close")
 			}
 			responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)

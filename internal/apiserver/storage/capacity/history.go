@@ -15,9 +15,9 @@ import (
 // minCapacity is the smallest capacity that k8s.io/apiserver uses.
 const minCapacity = 100
 
-// history is the ring buffer of past events in a watch cache. k8s.io/apiserver limits it to between 100 and 102,400 events
-// whatever their size, and only new events push out old ones, so deleting objects would take memory instead of freeing it.
-// There is no API to shorten it, so this type uses unexported fields.
+// history is a watch cache's ring buffer of past events. k8s.io/apiserver limits it to between 100 and 102,400 events
+// regardless of their size, and only new events evict old ones, so deleting objects would use memory instead of freeing
+// it. There is no API to shorten the buffer, so this type accesses unexported fields.
 type history struct {
 	lock      sync.Locker
 	snapshots *store.WatchCacheStorage
@@ -31,7 +31,7 @@ type history struct {
 	trimmed int
 }
 
-// historyOf returns an error if k8s.io/apiserver has changed the fields.
+// historyOf returns the history of a watch cache. It fails if k8s.io/apiserver has changed the unexported fields.
 func historyOf(delegator *cacher.CacheDelegator) (h *history, err error) {
 	defer func() {
 		if reason := recover(); reason != nil {
@@ -84,7 +84,8 @@ func (h *history) trim(keep int64) {
 	if first == *h.start {
 		return
 	}
-	// The queues of new watches grow with the capacity, so that shrinks too. The watch cache doubles it when needed.
+	// Shrink the capacity too, because it determines the queue size of new watches. The watch cache doubles it when
+	// needed.
 	capacity := min(*h.capacity, max(minCapacity, 2*(*h.end-first)))
 	kept := reflect.MakeSlice(h.events.Type(), capacity, capacity)
 	for i := first; i < *h.end; i++ {

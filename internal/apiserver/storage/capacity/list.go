@@ -30,7 +30,7 @@ const (
 const (
 	// bufferCopies is how many copies of a list exist while it is encoded in memory.
 	bufferCopies = 8
-	// pageShare is the fraction of the memory limit for one page of a resource without a watch cache.
+	// One page of a resource without a watch cache may use 1/pageShare of the memory limit.
 	pageShare = 32
 )
 
@@ -39,7 +39,7 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 	if s.guard.memory == nil || !opts.Recursive {
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
-	if _, ok := request.UserFrom(ctx); !ok { // the server loads its revocations, which must not fail
+	if _, ok := request.UserFrom(ctx); !ok { // no user means that the server is loading its revocations, which must not fail
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
 	if !s.cached {
@@ -64,7 +64,8 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 	}
 }
 
-// isDeleteCollection reports whether all pages end up in one response, so that shorter ones would not help.
+// isDeleteCollection reports whether the request is a deletecollection. All of its pages end up in one response, so
+// shorter pages would not help.
 func isDeleteCollection(ctx context.Context) bool {
 	info, ok := request.RequestInfoFrom(ctx)
 	return ok && info.Verb == "deletecollection"
@@ -105,8 +106,8 @@ func (anyConversion) AllowsMediaTypeTransform(_, _ string, target *schema.GroupV
 	return target == nil || target.Group == metav1.GroupName
 }
 
-// chooseFormat returns how a list is encoded in the response. If memory is short, it turns off the indentation that curl
-// and browsers get without asking for it, which requires r to be a copy.
+// chooseFormat returns how a list response will be encoded. If memory is low, it disables the pretty-printing that curl
+// and browsers get by default. It modifies r, which must be a copy.
 func chooseFormat(r *http.Request, s runtime.NegotiatedSerializer) listFormat {
 	query := r.URL.Query()
 	if memory := gctuner.ReadMemory(); query.Get("pretty") == "" && memory.Live > memory.Limit/5 {

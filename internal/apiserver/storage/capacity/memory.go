@@ -27,7 +27,7 @@ const (
 const (
 	// objectBytes approximates what caches and etcd's index add to each object and to each event.
 	objectBytes = 2 << 10
-	// historyShare is the fraction of the limit that each watch cache keeps as history when it is trimmed.
+	// Each watch cache keeps 1/historyShare of the memory limit as history when it is trimmed.
 	historyShare = 256
 	// remeasurePeriod is how often resources that had large objects are checked for them again.
 	remeasurePeriod = 30 * time.Second

@@ -21,11 +21,11 @@ const (
 	reclaimWait = 20 * time.Second
 	// reclaimPause is the pause after reclaiming, as a multiple of its duration.
 	reclaimPause = 3
-	// reclaimValidity is how long a reclaim need not be repeated if this server changes nothing.
+	// reclaimValidity is how long to skip further reclaims if this server has written nothing since the last one.
 	reclaimValidity = time.Second
 )
 
-// reading is the state of a limited resource, in bytes.
+// reading is one measurement of a limited resource, in bytes.
 type reading struct {
 	used int64
 	// ceilings is the usage up to which each priority is admitted. Zero means no limit.
@@ -34,18 +34,18 @@ type reading struct {
 	stale bool
 }
 
-// source is a limited resource.
+// source is a limited resource: process memory or etcd space.
 type source interface {
 	// read returns false if the state is unknown. It may be called concurrently.
 	read(ctx context.Context) (reading, bool)
-	// reclaim frees what it can, so that the next reading is exact. It is not called concurrently.
+	// reclaim frees as much as possible, so that the next reading is exact. It is not called concurrently.
 	reclaim(ctx context.Context)
-	// refusal is the error for a request that does not fit below ceiling.
+	// refusal returns the error for a request that would exceed ceiling.
 	refusal(used, ceiling int64) error
 }
 
-// meter admits requests while a source has space for them. Readings lag, so it adds what it has recently admitted. That
-// overestimates usage, so it reclaims space and reads again before it refuses a request.
+// meter admits requests while a source has space for them. Readings lag behind, so the meter adds the bytes that it has
+// recently admitted. That overestimates usage, so it reclaims space and measures again before it rejects a request.
 type meter struct {
 	source source
 	// minPause is the shortest time between two reclaims.
@@ -54,11 +54,12 @@ type meter struct {
 	mu     sync.Mutex
 	last   reading
 	readAt time.Time
-	// Admitted bytes are in flight, then recent until the next reading, and then previous until the one after that.
+	// Admitted bytes count as inFlight until the request ends, then as recent until the next reading, and then as
+	// previous until the reading after that.
 	inFlight, recent, previous int64
 	// reclaimed is closed after the next reclaim that has not started yet. It is nil if none is scheduled.
 	reclaimed chan struct{}
-	// reclaimedAt is when the last reclaim ended, unless changes has grown since it started.
+	// reclaimedAt is when the last reclaim ended. It is zero if changes has increased since that reclaim started.
 	reclaimedAt time.Time
 	changes     uint64
 
@@ -111,7 +112,7 @@ func (m *meter) take(size int64, p priority) (used, ceiling int64, ok bool) {
 	return used, ceiling, ok
 }
 
-// refresh replaces an old reading. Concurrent requests go on with the old one.
+// refresh takes a new reading if the last one is older than readPeriod. Concurrent requests keep using the old one.
 func (m *meter) refresh(ctx context.Context) {
 	m.mu.Lock()
 	due := time.Since(m.readAt) >= readPeriod

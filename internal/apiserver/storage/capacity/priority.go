@@ -18,14 +18,14 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// priority orders requests: the lowest are refused first. Users who can only edit objects cannot make essential
-// requests, so they cannot use up the space of those.
+// priority ranks requests when space is low; the lowest is rejected first. Users who can only edit objects cannot make
+// essential requests, so they cannot exhaust the space reserved for them.
 type priority int
 
 const (
 	// ordinary writes add data.
 	ordinary priority = iota
-	// maintenance is reading, and the writes that deleting and leader election need.
+	// maintenance covers reads, and the writes that deletion and leader election need.
 	maintenance
 	// essential writes revoke certificates, rotate CAs and keep the server running.
 	essential
@@ -63,7 +63,7 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	}
 	_, isLease := obj.(*coordinationv1.Lease)
 	size, oldSize := heapSize(obj), heapSize(old)
-	if object, ok := old.(metav1.Object); ok { // the storage has cleared that of obj
+	if object, ok := old.(metav1.Object); ok { // the storage has already cleared obj's resource version
 		oldSize -= int64(len(object.GetResourceVersion()))
 	}
 	// Removing a finalizer or an owner shrinks an object. The garbage collector also clears blockOwnerDeletion.

@@ -22,9 +22,10 @@ const (
 
 	statusTimeout      = 500 * time.Millisecond
 	maintenanceTimeout = 10 * time.Minute
-	// externalPause is the time between compactions of an external etcd, each of which all replicas have to follow.
+	// externalPause is the minimum time between compactions of an external etcd, because each one affects all replicas.
 	externalPause = 3 * time.Second
-	// recompactAfter is when an unchanged database is compacted again. A backup keeps pages from being freed.
+	// recompactAfter is how soon an unchanged database may be compacted again. A running backup can keep the first
+	// compaction from freeing pages.
 	recompactAfter = 10 * time.Second
 )
 
@@ -35,18 +36,19 @@ type Database interface {
 	Defragment(ctx context.Context) error
 }
 
-// reserveFor returns how much space is kept from ordinary writes. Even a small write can take several MiB, because etcd
+// reserveFor returns the space that ordinary writes may not use. Even a small write can take several MiB, because etcd
 // copies the page that it changes, and a page holds up to four objects.
 func reserveFor(quota int64) int64 { return min(max(quota/8, 64<<20), 256<<20) }
 
 // EmbeddedQuota returns the quota to give embedded etcd so that ordinary writes can use quota bytes.
 func EmbeddedQuota(quota int64) int64 { return min(quota+reserveFor(quota), etcd.MaxQuotaBackendBytes) }
 
-// quotaSource keeps a database below etcd's quota, at which etcd would refuse all writes alike.
+// quotaSource keeps the database below etcd's quota. At the quota, etcd would reject all writes regardless of priority.
 type quotaSource struct {
 	Config
 
-	// compacted is the revision of the database after the last compaction, unless it was written to meanwhile.
+	// compacted is the revision expected after the last compaction. Any other revision means that there were new
+	// writes.
 	compacted   int64
 	compactedAt time.Time
 }
@@ -108,7 +110,7 @@ func (q *quotaSource) compactAndDefragment(ctx context.Context) error {
 	if status, err = q.Database.Status(ctx); err != nil {
 		return err
 	}
-	// Defragmentation blocks etcd, so it runs only if free pages are what keeps writes out.
+	// Defragmentation blocks etcd, so it runs only if writes are being rejected because of free pages.
 	ceiling, reserve := q.limits(status)
 	file, inUse := status.DatabaseBytes-reserve/2, status.InUseBytes+reserve/8
 	if file > inUse && file+maxEntryBytes > ceiling || isAlarmed(status) && inUse < ceiling+reserve {

@@ -99,22 +99,22 @@ func (g *Guard) Decorate(decorate generic.StorageDecorator) generic.StorageDecor
 	}
 }
 
-// guardedStorage is both a wrapper of a storage and its transformer. The wrapper sees the objects. The transformer sees
-// their stored size, and is not called for an update that changes nothing.
+// guardedStorage wraps a storage and also acts as its value.Transformer. As the wrapper it sees the objects. As the
+// transformer it sees their stored size, and is skipped for no-op updates.
 type guardedStorage struct {
 	storage.Interface
 	guard       *Guard
 	transformer value.Transformer
 	// cached is true if the storage has a watch cache.
 	cached bool
-	// The rest is used only if there is a memory limit. history is nil without a watch cache.
+	// The remaining fields are used only if there is a memory limit. history is nil without a watch cache.
 	history *history
-	// largest is at least the size of the largest object, and observed that of the largest one since the last remeasure.
+	// largest is an upper bound on the size of any object. observed is the largest size seen since the last remeasure.
 	largest  *atomic.Int64
 	observed atomic.Int64
 }
 
-// operation is the context of a call to the storage, and links it to the calls to the transformer.
+// operation is the context of one storage call. It passes state between that call and the transformer.
 type operation struct {
 	context.Context
 	// obj is the object to write, and old the one that it replaces.
@@ -123,7 +123,7 @@ type operation struct {
 	transient, list bool
 	// disk and memory are the reserved bytes.
 	disk, memory int64
-	// refusal is the transformer's error, which the storage turns into a 500.
+	// refusal keeps the transformer's error, which the storage would otherwise turn into a 500.
 	refusal error
 }
 
@@ -254,13 +254,13 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 	p, err := op.admit(&s.guard.disk, size+entryBytes)
 	if err == nil {
 		op.disk = size + entryBytes
-	} else if p != essential { // only etcd refuses those
+	} else if p != essential { // essential writes proceed until etcd itself rejects them
 		return err
 	}
 	return nil
 }
 
-// admit classifies the write only if space is short.
+// admit reserves size bytes. It computes the write's priority only if space is low.
 func (o *operation) admit(m *meter, size int64) (priority, error) {
 	if m.tryAdmit(o, size, ordinary) {
 		return ordinary, nil

@@ -22,19 +22,21 @@ import (
 const (
 	// watchBytes approximates the memory of an idle watch.
 	watchBytes = 64 << 10
-	// A user's first fewWatches watches count as reads, so they are admitted when memory is full of objects.
+	// A user's first fewWatches watches have maintenance priority, so they are admitted even when ordinary writes are
+	// not.
 	fewWatches = 16
 
-	// eventCopies is how many copies of an object a watch holds until its client has read it. Before that, the watch cache
-	// queues a copy of each of the next initial events, which makes initialCopies.
+	// eventCopies is how many copies of an object a watch holds until its client has read it. initialCopies is the
+	// number during initial events, when the watch cache also queues copies of the upcoming ones.
 	eventCopies, initialCopies = 5, 20
 	// Without a watch cache, each watch has its own etcd watch, decoders and queues.
 	uncachedCopies, uncachedWatchBytes = 200, 512 << 10
-	// The initial events are over after a pause of initialPause. A client must accept each within stallTimeout.
+	// Initial events count as finished after a pause of initialPause. The client must accept each within stallTimeout.
 	initialPause, stallTimeout = 100 * time.Millisecond, 5 * time.Second
 )
 
-// admitWatch responds with 429 whichever limit is reached, because informers then back off instead of listing again.
+// admitWatch reserves memory for a watch. It returns 429 for every limit, because informers then back off instead of
+// relisting.
 func (g *Guard) admitWatch(r *http.Request, _ *request.RequestInfo, user *account) (release func(), _ error) {
 	share := shareOf(watchBytes)
 	if !user.watches.TryAcquire(share) {
@@ -116,7 +118,8 @@ type largeWatch struct {
 	// Unless cached is true, events after initialUntil count as live.
 	cached       bool
 	initialUntil time.Time
-	// reserved is the share of the largest event. It is kept, because a client that has stopped reading looks like an idle one.
+	// reserved is the memory share for the largest event so far. It is held until the watch ends, because a stalled
+	// client is indistinguishable from an idle one.
 	reserved int64
 }
 
@@ -165,7 +168,7 @@ func (w *largeWatch) send(ctx context.Context, event watch.Event, stalled <-chan
 	return false
 }
 
-// reserve raises what the watch takes of the user's share to size bytes.
+// reserve raises the watch's reservation in the user's account to size bytes.
 func (w *largeWatch) reserve(size int64) bool {
 	share := min(shareOf(size), userWatchesShare/2)
 	if size <= watchBytes || share <= w.reserved {
