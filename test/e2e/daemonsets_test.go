@@ -21,7 +21,7 @@ const (
 // The agent's readiness probe succeeds only on openPort.
 const openPort, closedPort = 8443, 1
 
-// awaitAgent waits for pods with the given sorted versions, and for the status that Pinnace mirrors.
+// awaitAgent waits for pods with the given sorted versions, and for Pinnace to copy their status to the source DaemonSet.
 func awaitAgent(sh *shell, versions string, ready, updated int) {
 	sh.Helper()
 	sh.eventually(`kubectl get`+agentPods+`--sort-by=.metadata.labels.version -o 'jsonpath={..metadata.labels.version}'`, versions)

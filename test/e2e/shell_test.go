@@ -70,7 +70,7 @@ func (sh *shell) try(script string) (string, error) {
 	cmd.Dir = sh.dir
 	tools := filepath.Join(sh.root, "bin", "e2e", "tools")
 	for _, variable := range cmd.Environ() {
-		// HELM_KUBEAPISERVER and its like would override the kubeconfig.
+		// Variables such as HELM_KUBEAPISERVER would override the kubeconfig.
 		if !strings.HasPrefix(variable, "HELM_") {
 			cmd.Env = append(cmd.Env, variable)
 		}

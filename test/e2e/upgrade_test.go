@@ -86,7 +86,7 @@ func upgradeRenamed(sh *shell) {
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
 }
 
-// enableFeatures checks that a DaemonSet that was only stored does not start until someone asks for it.
+// enableFeatures checks that enabling projection does not start a previously stored DaemonSet until a user requests it.
 func enableFeatures(sh *shell) {
 	sh.run(`kind load docker-image pinnace-mtls:dev`)
 	rollOut(sh, sh.docs(kindPage, "Signers and DaemonSets", 1))

@@ -22,9 +22,9 @@ import (
 
 // Issuer is a provider that serves its keys until the test ends.
 type Issuer struct {
-	// URL is its name in tokens, and where its discovery document is.
+	// URL is the issuer's name in tokens and the base URL of its discovery document.
 	URL string
-	// CA is a PEM bundle that clients trust it by.
+	// CA is the PEM bundle that verifies the issuer's serving certificate.
 	CA string
 
 	key *ecdsa.PrivateKey
@@ -55,7 +55,7 @@ func answer(w http.ResponseWriter, body any) {
 	_ = json.NewEncoder(w).Encode(body)
 }
 
-// webKey is the public key in the form of RFC 7517.
+// webKey returns the public key as a JSON Web Key (RFC 7517).
 func (i *Issuer) webKey() map[string]any {
 	point, err := i.key.PublicKey.Bytes()
 	if err != nil {
@@ -65,7 +65,7 @@ func (i *Issuer) webKey() map[string]any {
 	return map[string]any{"kty": "EC", "crv": "P-256", "alg": "ES256", "use": "sig", "kid": "1", "x": encode(point[1:33]), "y": encode(point[33:])}
 }
 
-// Token signs claims, by ES256 of RFC 7518. Without others in claims, it is valid for an hour.
+// Token signs claims with ES256 (RFC 7518). The token is valid for an hour unless claims set other times.
 func (i *Issuer) Token(t testing.TB, claims map[string]any) string {
 	t.Helper()
 	all := map[string]any{"iss": i.URL, "iat": time.Now().Unix(), "exp": time.Now().Add(time.Hour).Unix()}

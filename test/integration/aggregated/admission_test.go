@@ -24,7 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// both sends a call about one of kube-apiserver's own groups, and the same about ours, and checks that the answers are the same.
+// both sends a request for a native group and the same one for the renamed group, and checks that the responses match.
 func both(t *testing.T, config *rest.Config, c call) answer {
 	t.Helper()
 	native := send(t, config, c)
@@ -34,7 +34,7 @@ func both(t *testing.T, config *rest.Config, c call) answer {
 	return ours
 }
 
-// daemonSet is the smallest one that is accepted, with labels.
+// daemonSet returns a minimal valid DaemonSet with the given labels.
 func nativeSet(name, labels string) string {
 	return "{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: " + name + ", labels: {" + labels + "}}, spec: {selector: {matchLabels: {app: x}}, " +
 		"template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: 'img:1'}]}}}}"
@@ -46,7 +46,7 @@ func nativeSets(namespace string) string {
 	return "/apis/apps/v1/namespaces/" + namespace + "/daemonsets"
 }
 
-// install makes objects that are gone after the test.
+// install creates objects and deletes them when the test ends.
 func install(t *testing.T, path string, objects ...string) {
 	t.Helper()
 	config := admin(t)
@@ -70,7 +70,7 @@ func install(t *testing.T, path string, objects ...string) {
 	}
 }
 
-// Namespaces are the cluster's: nothing is created where there is none, or in one that is going away.
+// Objects cannot be created in a host namespace that is missing or terminating.
 func TestNamespaceLifecycle(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	create := call{method: http.MethodPost, path: nativeSets(in + "-missing"), body: nativeSet("a", "")}
@@ -81,7 +81,7 @@ func TestNamespaceLifecycle(t *testing.T) {
 	if a := both(t, config, create); a.code != http.StatusCreated {
 		t.Errorf("a namespace: got %d: %s", a.code, a.raw)
 	}
-	// It stays, since no kube-controller-manager empties it.
+	// The namespace stays terminating, because no kube-controller-manager runs.
 	mustSend(t, config, call{method: http.MethodDelete, path: "/api/v1/namespaces/" + in})
 	create.body = nativeSet("b", "")
 	eventually(t, func(context.Context) error {
@@ -100,11 +100,11 @@ func TestNamespaceLifecycle(t *testing.T) {
 
 const admissionAPI = "/apis/admissionregistration.k8s.io/v1/"
 
-// rules are the requests that a webhook or policy is for: kube-apiserver's own kinds, and ours.
+// rules are admission rules that match both the native and the renamed kinds.
 const rules = "[{apiGroups: [apps, apps.pinnace.dev], apiVersions: [v1], resources: [daemonsets], operations: [CREATE, UPDATE]}, " +
 	"{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], apiVersions: [v1], resources: [certificatesigningrequests], operations: [CREATE]}]"
 
-// Policies of the cluster hold for our kinds.
+// The host's admission policies apply to the renamed kinds.
 func TestPolicies(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	matching := "matchConstraints: {objectSelector: {matchLabels: {test: " + in + "}}, resourceRules: " + rules + "}"
@@ -140,7 +140,7 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-// awaitBoth waits until the answers of both servers contain text: each learns of rules by itself.
+// awaitBoth waits until the responses of both servers contain text. Each server loads admission rules independently.
 func awaitBoth(t *testing.T, config *rest.Config, c call, text string) {
 	t.Helper()
 	ours := c
@@ -160,7 +160,7 @@ func signingRequest(name, signer, labels string, pem []byte) string {
 		"spec: {signerName: " + signer + ", usages: [client auth], request: " + base64.StdEncoding.EncodeToString(pem) + "}}"
 }
 
-// reviewer is two webhooks that note what they are asked: /mutate gives objects a label, /validate refuses those with the label refuse.
+// reviewer serves two webhooks and records their requests: /mutate adds a label, and /validate rejects objects labeled "refuse".
 type reviewer struct {
 	*httptest.Server
 	lock  sync.Mutex
@@ -193,7 +193,7 @@ func newReviewer(t *testing.T) *reviewer {
 	return r
 }
 
-// take returns what was asked since the last time.
+// take returns the requests received since the last call.
 func (r *reviewer) take() []any {
 	r.lock.Lock()
 	defer r.lock.Unlock()
@@ -202,7 +202,7 @@ func (r *reviewer) take() []any {
 	return out
 }
 
-// Webhooks of the cluster are asked about our kinds as they are about the cluster's, and without an answer of one nothing is written.
+// The host's webhooks are called for renamed kinds as for native ones, and an unreachable webhook blocks the write.
 func TestWebhooks(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	server := newReviewer(t)
@@ -245,12 +245,12 @@ func TestWebhooks(t *testing.T) {
 	}
 }
 
-// FlowSchemas of the cluster sort requests at our server, and its priority levels hold them back.
+// The host's FlowSchemas and priority levels classify and throttle requests to Pinnace.
 func TestPriorityAndFairness(t *testing.T) {
 	config, name := admin(t), fresh(t)
 	const flowControl = "/apis/flowcontrol.apiserver.k8s.io/v1/"
 	grant(t, "{apiGroups: [apps.pinnace.dev], resources: [daemonsets], verbs: [create, list]}", name)
-	// A level for one request at a time.
+	// This priority level allows one request at a time.
 	install(t, flowControl+"prioritylevelconfigurations", "{metadata: {name: "+name+"}, spec: {type: Limited, limited: {nominalConcurrencyShares: 0, "+
 		"lendablePercent: 0, borrowingLimitPercent: 0, limitResponse: {type: Reject}}}}")
 	install(t, flowControl+"flowschemas", "{metadata: {name: "+name+"}, spec: {matchingPrecedence: 100, priorityLevelConfiguration: {name: "+name+"}, rules: [{"+
@@ -259,7 +259,7 @@ func TestPriorityAndFairness(t *testing.T) {
 	schema := mustSend(t, config, call{path: flowControl + "flowschemas/" + name})
 	level := mustSend(t, config, call{path: flowControl + "prioritylevelconfigurations/" + name})
 
-	// Past kube-apiserver, which would hold requests back itself.
+	// Bypass kube-apiserver, which would throttle the requests itself.
 	ours := as(direct(t), shared.cluster.FrontProxyClient())
 	list := call{path: "/apis/" + renamedApps + "/v1/daemonsets", header: http.Header{"X-Remote-User": {name}}}
 	want := []string{schema.text("metadata.uid"), level.text("metadata.uid")}
@@ -283,7 +283,8 @@ func TestPriorityAndFairness(t *testing.T) {
 	end()
 }
 
-// startCreate begins a request whose body goes on until the returned function is called. It returns when the server reads that.
+// startCreate starts a request whose body stays open until the returned function is called. It returns once the server reads the
+// body.
 func startCreate(t *testing.T, config *rest.Config, header http.Header) (end func(), err error) {
 	t.Helper()
 	client, err := rest.HTTPClientFor(config)
@@ -320,7 +321,7 @@ func startCreate(t *testing.T, config *rest.Config, header http.Header) (end fun
 	}, nil
 }
 
-// Who may approve, sign, and ask for which subject is for the cluster's RBAC to say.
+// The host's RBAC decides who may approve, sign, and request each subject.
 func TestSignerPermissions(t *testing.T) {
 	name := fresh(t)
 	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], verbs: [get, create, update, patch], "+
@@ -383,7 +384,7 @@ func TestSignerPermissions(t *testing.T) {
 	})
 }
 
-// requestOf is a request for a client certificate of somebody in a group.
+// requestOf returns a client certificate request for a member of the given group.
 func requestOf(t *testing.T, group string) []byte {
 	t.Helper()
 	return gen.RequestFor(t, pkix.Name{CommonName: "bob", Organization: []string{group}})

@@ -62,7 +62,7 @@ func TestCertificateCommands(t *testing.T) {
 		return err
 	})
 
-	// The cluster signs the certificate that logs in to it.
+	// The host signs the client certificate in this kubeconfig.
 	ada, err := clientcmd.RESTConfigFromKubeConfig(run(0, "kubeconfig create ada --group=dev --approve", "Issued"))
 	if err != nil {
 		t.Fatal(err)

@@ -37,7 +37,7 @@ const (
 	strategicPatch = "application/strategic-merge-patch+json"
 )
 
-// call is a request. What isn't set has a default: GET, JSON.
+// call is an HTTP request. The method defaults to GET and the content type to JSON.
 type call struct {
 	method, path        string
 	contentType, accept string
@@ -51,7 +51,7 @@ type answer struct {
 	code   int
 	header http.Header
 	raw    []byte
-	// object is the decoded body, nil when that is no JSON object.
+	// object is the decoded body, or nil if the body is not a JSON object.
 	object map[string]any
 }
 
@@ -87,7 +87,7 @@ func open(t *testing.T, config *rest.Config, c call) *http.Response {
 	return response
 }
 
-// send sends c as the user of config and returns the answer, whatever its status code.
+// send sends c as the user of config and returns the response, whatever its status code.
 func send(t *testing.T, config *rest.Config, c call) answer {
 	t.Helper()
 	response := open(t, config, c)
@@ -97,12 +97,12 @@ func send(t *testing.T, config *rest.Config, c call) answer {
 		t.Fatalf("%s %s: %v", c.method, c.path, err)
 	}
 	out := answer{code: response.StatusCode, header: response.Header, raw: raw}
-	// A body that is no JSON object is looked at through raw.
+	// Tests use raw if the body is not a JSON object.
 	_ = json.Unmarshal(raw, &out.object)
 	return out
 }
 
-// mustSend is send for a call that has to succeed.
+// mustSend is like send, but stops the test unless the request succeeds.
 func mustSend(t *testing.T, config *rest.Config, c call) answer {
 	t.Helper()
 	a := send(t, config, c)
@@ -112,13 +112,13 @@ func mustSend(t *testing.T, config *rest.Config, c call) answer {
 	return a
 }
 
-// post makes an object of the shared cluster.
+// post creates an object in the shared cluster.
 func post(t *testing.T, path, object string) answer {
 	t.Helper()
 	return mustSend(t, admin(t), call{method: http.MethodPost, path: path, body: object})
 }
 
-// field is the value at a path such as spec.containers.0.name, nil when there is none.
+// field returns the value at a path such as spec.containers.0.name, or nil.
 func (a answer) field(path string) any {
 	var value any = a.object
 	for key := range strings.SplitSeq(path, ".") {
@@ -138,7 +138,7 @@ func (a answer) field(path string) any {
 	return value
 }
 
-// text is field for a string.
+// text returns the string at path.
 func (a answer) text(path string) string {
 	text, _ := a.field(path).(string)
 	return text
@@ -151,13 +151,13 @@ func orElse(value, fallback string) string {
 	return value
 }
 
-// admin is an administrator of the shared cluster.
+// admin returns an administrator's client config for the shared cluster.
 func admin(t *testing.T) *rest.Config {
 	t.Helper()
 	return user(t, "admin", "system:masters")
 }
 
-// direct returns the way to the server behind the shared cluster that kube-apiserver takes, without credentials.
+// direct returns a client config without credentials that reaches the shared Pinnace server directly, bypassing kube-apiserver.
 func direct(t *testing.T) *rest.Config {
 	t.Helper()
 	client, err := dynamic.NewForConfig(admin(t))
@@ -181,13 +181,13 @@ func direct(t *testing.T) *rest.Config {
 		CAData: decodeBase64(t, ca), ServerName: service["name"].(string) + "." + service["namespace"].(string) + ".svc"}}
 }
 
-// fresh makes a name that nothing has, even when the test runs again.
+// fresh returns a name that is unique, even if the test runs repeatedly.
 func fresh(t *testing.T) string {
 	t.Helper()
 	return unique(t) + "-" + utilrand.String(5)
 }
 
-// namespace makes a namespace of the shared cluster for one test.
+// namespace creates a namespace in the shared cluster for one test.
 func namespace(t *testing.T) string {
 	t.Helper()
 	name := fresh(t)
@@ -204,14 +204,14 @@ func decodeBase64(t *testing.T, text string) []byte {
 	return data
 }
 
-// withoutEnd is the test's context for what its Cleanup does.
+// withoutEnd returns the test's context without cancellation, for use in Cleanup functions.
 func withoutEnd(t *testing.T) context.Context {
 	t.Helper()
 	return context.WithoutCancel(t.Context())
 }
 
-// startServer starts a server with flags of "pinnace aggregated" that no APIService leads to, and returns the way to it without
-// credentials. The server ends with the test.
+// startServer runs "pinnace aggregated" without an APIService until the test ends, and returns a client config without
+// credentials.
 func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	t.Helper()
 	files, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki"), Names: []string{"pinnace.pinnace-system.svc"}})
@@ -222,7 +222,7 @@ func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.ServerRun.ShutdownDelayDuration = 0 // nobody comes from an aggregator
+	o.ServerRun.ShutdownDelayDuration = 0 // there are no aggregator connections to drain
 	if err := o.Parse(append([]string{"--bind-address=127.0.0.1", "--secure-port=0", "--data-dir=" + t.TempDir(), "--api-group-suffix=pinnace.dev",
 		"--tls-cert-file=" + files.ServingCertFile, "--tls-private-key-file=" + files.ServingKeyFile}, args...)); err != nil {
 		t.Fatal(err)
@@ -256,8 +256,8 @@ func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	return &rest.Config{Host: s.URL(), QPS: -1, TLSClientConfig: rest.TLSClientConfig{CAData: files.CA.CertPEM}}, s.WaitReady(ready)
 }
 
-// grant lets users do what an RBAC rule says, everywhere, and returns when kube-apiserver knows. A server behind it remembers a
-// refusal for some seconds, so that a user's grants come before his requests.
+// grant binds users to an RBAC rule cluster-wide and waits until kube-apiserver enforces it. Pinnace caches denials for several
+// seconds, so call it before the user's first request.
 func grant(t *testing.T, rules string, users ...string) {
 	t.Helper()
 	config := admin(t)
@@ -269,7 +269,7 @@ func grant(t *testing.T, rules string, users ...string) {
 	if err := yaml.Unmarshal([]byte("["+rules+"]"), &role.Rules); err != nil {
 		t.Fatal(err)
 	}
-	// This one tells when the others are in force.
+	// Once this marker binding is in effect, the earlier ones are too.
 	marker := fresh(t)
 	role.Rules = append(role.Rules, rbacv1.PolicyRule{NonResourceURLs: []string{"/" + marker}, Verbs: []string{"get"}})
 	if role, err = client.RbacV1().ClusterRoles().Create(t.Context(), role, metav1.CreateOptions{}); err != nil {

@@ -30,19 +30,19 @@ const (
 	hostService   = "pinnace"
 )
 
-// host is a cluster for tests that stop its parts, with a kube-controller-manager that has the rights which clusters give it. It
-// doesn't serve certificates.k8s.io/v1: one server has taken that over. Two others serve renamed groups from one etcd.
+// host is a cluster whose components tests may stop. Its kube-controller-manager has the default permissions. One Pinnace server
+// has taken over certificates.k8s.io/v1, and two replicas that share an etcd serve the renamed groups.
 type host struct {
 	cluster  *kube.Cluster
 	takeover *envtest.Environment
 	etcd     *kube.Cluster
 	service  *endpoints
 	replicas []*replica
-	// config is an administrator's.
+	// config authenticates as an administrator.
 	config *rest.Config
 }
 
-// ownHost starts when the first test asks for it, and is stopped by TestMain.
+// ownHost is started by the first test that needs it and stopped by TestMain.
 var ownHost struct {
 	host
 	once sync.Once
@@ -60,7 +60,7 @@ func needHost(t *testing.T) *host {
 }
 
 func hostArgs() []string {
-	// Without this flag, kube-apiserver would wait a minute for watches that it has passed on.
+	// Without this flag, kube-apiserver would wait a minute for proxied watches at shutdown.
 	return kube.TakeoverArgs("--shutdown-send-retry-after=true")
 }
 
@@ -90,8 +90,8 @@ func (h *host) start(ctx context.Context) (err error) {
 	return h.cluster.StartControllerManager(ctx, "--use-service-account-credentials=true", kube.TakeoverControllers)
 }
 
-// awaitDiscovery waits until the replicas are asked, and everybody finds their groups: controllers look for new ones every half minute
-// only.
+// awaitDiscovery waits until the replicas receive traffic and their groups are discoverable. Controllers repeat discovery only
+// every 30 seconds.
 func (h *host) awaitDiscovery(ctx context.Context) error {
 	if err := h.lookAgain(ctx); err != nil {
 		return err
@@ -107,7 +107,7 @@ func (h *host) awaitDiscovery(ctx context.Context) error {
 	return nil
 }
 
-// lookAgain has kube-apiserver look at once how the replicas are: it does when an APIService changes, and else tries more and more rarely.
+// lookAgain modifies the APIServices so that kube-apiserver checks their availability immediately instead of backing off.
 func (h *host) lookAgain(ctx context.Context) error {
 	client, err := dynamic.NewForConfig(h.config)
 	if err != nil {
@@ -122,7 +122,7 @@ func (h *host) lookAgain(ctx context.Context) error {
 	return nil
 }
 
-// discover asks the replicas for each of their groups, and kube-apiserver for all there are.
+// discover runs discovery for each group of the replicas, and for all groups of kube-apiserver.
 func (h *host) discover() error {
 	client, err := discovery.NewDiscoveryClientForConfig(h.config)
 	if err != nil {
@@ -137,7 +137,7 @@ func (h *host) discover() error {
 	return err
 }
 
-// register makes what leads to the replicas. They add the caBundle.
+// register creates the objects that route requests to the replicas. The replicas set the APIServices' caBundle.
 func (h *host) register(ctx context.Context) error {
 	if err := h.cluster.Route(ctx, hostNamespace, hostService, h.service.port()); err != nil {
 		return err
@@ -177,7 +177,7 @@ func (h *host) addReplica(ctx context.Context) error {
 	return err
 }
 
-// stop ends what has been started.
+// stop stops the components that have started.
 func (h *host) stop(ctx context.Context) error {
 	var errs []error
 	for _, r := range h.replicas {
@@ -198,7 +198,7 @@ func (h *host) stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// becomes waits until a call is answered with a code, and returns the answer.
+// becomes repeats a request until it gets the given status code, and returns the response.
 func (h *host) becomes(t *testing.T, code int, c call) (last answer) {
 	t.Helper()
 	eventually(t, func(context.Context) error {

@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// A watch that begins with all objects says where they end, as kube-apiserver says it of its own.
+// A watch with initial events marks their end in the same way as kube-apiserver.
 func TestInitialEvents(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	const query = "?watch=true&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan"
@@ -51,7 +51,7 @@ func TestInitialEvents(t *testing.T) {
 	t.Run("one object", same)
 }
 
-// Informers of client-go ask for a watch that begins with all objects, and have to list where the end of these is not marked.
+// client-go informers request a watch with initial events, and fall back to a list if the end of those events is not marked.
 func TestInformers(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	empty, err := serveBehind(t.Context(), shared.cluster, "--api-group-suffix=empty.example", "--service=empty/pinnace")
@@ -109,7 +109,7 @@ func TestInformers(t *testing.T) {
 	}
 }
 
-// recorder notes what a client asks for.
+// recorder records a client's requests.
 type recorder struct {
 	lock    sync.Mutex
 	queries []url.Values
@@ -124,7 +124,7 @@ func (r *recorder) record(next http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// kinds are the kinds of requests, in order.
+// kinds returns the type of each recorded request, in order.
 func (r *recorder) kinds() []string {
 	r.lock.Lock()
 	defer r.lock.Unlock()

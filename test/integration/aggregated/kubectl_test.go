@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// kubectl runs the program as an administrator of the shared cluster, and returns what it printed. It has to succeed.
+// kubectl runs kubectl as an administrator of the shared cluster and returns its output. The command must succeed.
 func kubectl(t *testing.T, home, stdin string, arguments ...string) string {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), shared.cluster.Kubectl(), arguments...) //nolint:gosec // the program is the test's
@@ -27,7 +27,7 @@ func kubectl(t *testing.T, home, stdin string, arguments ...string) string {
 	return string(out)
 }
 
-// kubectl knows nothing of renamed kinds but what the cluster tells it.
+// kubectl learns about the renamed kinds only through discovery and OpenAPI.
 func TestKubectl(t *testing.T) {
 	in, home := namespace(t), t.TempDir()
 	const sets, requests = "daemonsets." + renamedApps, "certificatesigningrequests." + renamedCertificates
@@ -62,7 +62,7 @@ spec: {signerName: example.com/robot, usages: [client auth], request: ` + base64
 		{"server-side apply", daemon("img:3"), "apply -f - --server-side --force-conflicts", "serverside-applied"},
 		{"columns", "", "get " + sets + " -o wide", "NODE SELECTOR"},
 		{"columns of requests", "", "get " + requests, "REQUESTEDDURATION"},
-		// Without the flag kubectl takes daemonsets.apps for the kind and the rest for fields.
+		// Without --api-version, kubectl reads daemonsets.apps as the kind and the rest as a field path.
 		{"explain", "", "explain daemonsets.spec.updateStrategy --api-version=apps.pinnace.dev/v1",
 			"GROUP:      apps.pinnace.dev\nKIND:       DaemonSet\nVERSION:    v1"},
 		{"explain requests", "", "explain " + requests + ".spec.signerName", "GROUP:      certificates.pinnace.dev\nKIND:       CertificateSigningRequest"},

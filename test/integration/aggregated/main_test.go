@@ -19,16 +19,15 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// patience is how long a test waits for what has to happen: the machine may be busy.
 const patience = 2 * time.Minute
 
-// shared is the cluster that tests use which harm neither it nor the server behind it. TestMain sets it.
+// shared is the cluster for tests that disrupt neither kube-apiserver nor Pinnace. TestMain sets it.
 var shared struct {
 	cluster *kube.Cluster
 	server  *envtest.Environment
-	// openAPI is kube-apiserver's /openapi/v2 without a server behind it.
+	// openAPI is kube-apiserver's /openapi/v2 before Pinnace is registered.
 	openAPI []byte
-	// missing says why there is no cluster.
+	// missing is the reason why no cluster could be started.
 	missing error
 }
 
@@ -65,7 +64,7 @@ func startShared(ctx context.Context) (err error) {
 	return nil
 }
 
-// start starts a kube-apiserver with further flags, and a server with renamed groups behind it.
+// start starts a kube-apiserver with extra flags, and an aggregated Pinnace that serves the renamed groups.
 func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Cluster, *envtest.Environment, error) {
 	cluster := &kube.Cluster{Args: kube.HostArgs(clusterArgs...)}
 	if err := cluster.Start(ctx); err != nil {
@@ -78,7 +77,7 @@ func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Clu
 	return cluster, server, nil
 }
 
-// serveBehind starts a server behind a cluster.
+// serveBehind starts Pinnace in aggregated mode for a cluster.
 func serveBehind(ctx context.Context, cluster *kube.Cluster, args ...string) (*envtest.Environment, error) {
 	config, err := cluster.User("admin", "system:masters")
 	if err != nil {
@@ -89,7 +88,7 @@ func serveBehind(ctx context.Context, cluster *kube.Cluster, args ...string) (*e
 	return server, err
 }
 
-// openAPI returns what a cluster answers for /openapi/v2.
+// openAPI returns a cluster's /openapi/v2 document.
 func openAPI(ctx context.Context, cluster *kube.Cluster) ([]byte, error) {
 	config, err := cluster.User("admin", "system:masters")
 	if err != nil {
@@ -110,7 +109,7 @@ func stop(ctx context.Context, cluster *kube.Cluster, server *envtest.Environmen
 	return serverErr
 }
 
-// needCluster skips a test where there are no binaries.
+// needCluster skips the test if the Kubernetes binaries are missing.
 func needCluster(t *testing.T) {
 	t.Helper()
 	if shared.missing != nil {
@@ -118,7 +117,7 @@ func needCluster(t *testing.T) {
 	}
 }
 
-// user returns the configuration of a user of the shared cluster.
+// user returns the client config of a user of the shared cluster.
 func user(t *testing.T, name string, groups ...string) *rest.Config {
 	t.Helper()
 	needCluster(t)
@@ -129,7 +128,7 @@ func user(t *testing.T, name string, groups ...string) *rest.Config {
 	return config
 }
 
-// unique makes a name that no other test has.
+// unique returns a name that no other test uses.
 func unique(t *testing.T) string {
 	t.Helper()
 	name := strings.ToLower(strings.Map(func(r rune) rune {
@@ -141,7 +140,7 @@ func unique(t *testing.T) string {
 	return name[:min(len(name), 50)]
 }
 
-// eventually asks until there is no error.
+// eventually is require.Eventually with a context that also ends a blocked check.
 func eventually(t *testing.T, ask func(context.Context) error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

@@ -22,8 +22,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestNeighbour checks that the rest of a cluster works with renamed groups as with its own, and isn't harmed when they are away.
-// Its steps follow each other, since some stop what all need.
+// TestNeighbour checks that the host's controllers treat renamed groups like native ones, and keep working while Pinnace is
+// unavailable. The steps run in order, because some stop shared components.
 func TestNeighbour(t *testing.T) {
 	h := needHost(t)
 	t.Run("controllers", func(t *testing.T) {
@@ -48,10 +48,10 @@ const (
 	namespaces   = "/api/v1/namespaces"
 )
 
-// daemonSetRest is the rest of a body whose metadata come first.
+// daemonSetRest is the part of a DaemonSet manifest that follows the metadata.
 const daemonSetRest = ", spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}"
 
-// create makes an object, with metadata in YAML, and returns it.
+// create creates an object with the given YAML metadata and returns it.
 func (h *host) create(t *testing.T, collection, metadata string) answer {
 	t.Helper()
 	body := "{metadata: {" + metadata + "}"
@@ -63,7 +63,7 @@ func (h *host) create(t *testing.T, collection, metadata string) answer {
 	return mustSend(t, h.config, call{method: http.MethodPost, path: collection, body: body})
 }
 
-// newNamespace makes a namespace for one test.
+// newNamespace creates a namespace for one test.
 func (h *host) newNamespace(t *testing.T) string {
 	t.Helper()
 	return h.create(t, namespaces, "generateName: neighbour-").text("metadata.name")
@@ -84,7 +84,8 @@ func (h *host) namespaceIsEmptied(t *testing.T) {
 	}
 }
 
-// quotaCounts looks at what kube-controller-manager counts: anew when a quota changes, and when something counted is deleted.
+// quotaCounts checks the quota usage. kube-controller-manager recalculates it when the quota changes or a counted object is
+// deleted.
 func (h *host) quotaCounts(t *testing.T) {
 	t.Parallel()
 	in := h.newNamespace(t)
@@ -105,7 +106,7 @@ func (h *host) quotaCounts(t *testing.T) {
 	eventually(t, func(context.Context) error {
 		err := used("2")
 		if err != nil {
-			// It may have counted before it had heard of both.
+			// The controller may have counted before its cache had both objects.
 			hard++
 			mustSend(t, h.config, call{method: http.MethodPatch, path: quota, contentType: mergePatch, body: fmt.Sprintf("{spec: {hard: {%s: %d}}}", counted, hard)})
 		}
@@ -115,7 +116,7 @@ func (h *host) quotaCounts(t *testing.T) {
 	eventually(t, func(context.Context) error { return used("1") })
 }
 
-// garbageIsCollected deletes an object that owns another.
+// garbageIsCollected deletes an owner and checks what happens to its dependent.
 func (h *host) garbageIsCollected(t *testing.T, policy, owners, dependents string) {
 	t.Parallel()
 	in := h.newNamespace(t)
@@ -126,7 +127,7 @@ func (h *host) garbageIsCollected(t *testing.T, policy, owners, dependents strin
 			name, owner.text("apiVersion"), owner.text("kind"), uid)
 	}
 	h.create(t, dependents, "finalizers: [example.com/hold], "+owned("dependent", owner.text("metadata.uid")))
-	// The collector has heard of the dependent when it has taken away what was made after it, and has no owner.
+	// Once the garbage collector deletes this later object, whose owner is missing, it has also seen the dependent.
 	h.create(t, dependents, owned("garbage", "nobody"))
 	h.becomes(t, http.StatusNotFound, call{path: dependents + "/garbage"})
 	owners, dependents = owners+"/owner", dependents+"/dependent"
@@ -154,7 +155,7 @@ func (h *host) garbageIsCollected(t *testing.T, policy, owners, dependents strin
 	h.becomes(t, http.StatusNotFound, call{path: owners})
 }
 
-// directTo is the way of an administrator to one replica.
+// directTo returns an administrator's client config for one replica.
 func (h *host) directTo(t *testing.T, r *replica) *rest.Config {
 	t.Helper()
 	client, err := dynamic.NewForConfig(h.config)
@@ -198,7 +199,7 @@ func (h *host) replicasShare(t *testing.T) {
 	}
 }
 
-// replicasLeave replaces all replicas, one after the other, while clients write and read. None of them notices.
+// replicasLeave replaces the replicas one at a time while clients read and write. No request may fail.
 func (h *host) replicasLeave(t *testing.T) {
 	in := h.newNamespace(t)
 	client, err := rest.HTTPClientFor(h.config)
@@ -230,7 +231,7 @@ func (h *host) replicasLeave(t *testing.T) {
 	send := func(method, body string) {
 		answer, err := request(method, body)
 		if strings.Contains(answer, "cannot rewind body after connection loss") {
-			// Go's client has lost it before it was sent: https://github.com/golang/go/issues/62450.
+			// The Go client lost the connection before it sent the request: https://github.com/golang/go/issues/62450.
 			answer, err = request(method, body)
 		}
 		if err != nil {
@@ -273,8 +274,8 @@ func (h *host) replicasLeave(t *testing.T) {
 	}
 }
 
-// etcdIsAway stops the etcd of the replicas: they say so soon, and still tell the cluster which kinds there are, without which it would
-// collect no garbage.
+// etcdIsAway stops the replicas' etcd. They must report the outage quickly and keep serving discovery, which the host's garbage
+// collector needs.
 func (h *host) etcdIsAway(t *testing.T) {
 	in, emptied := h.newNamespace(t), h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
@@ -310,7 +311,7 @@ func (h *host) etcdIsAway(t *testing.T) {
 	h.becomesEmpty(t, emptied)
 }
 
-// allAreAway stops all replicas. Nobody can say then that a namespace is empty, and its deletion waits for them.
+// allAreAway stops all replicas. Namespace deletion then waits for them, because it cannot verify that the namespace is empty.
 func (h *host) allAreAway(t *testing.T) {
 	in := h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
@@ -352,11 +353,12 @@ func (h *host) allAreAway(t *testing.T) {
 	h.becomesEmpty(t, in)
 }
 
-// becomesEmpty waits until a deleted namespace is gone. Who deletes it tries more and more rarely, but looks when it changes.
+// becomesEmpty waits until a deleted namespace is gone. The namespace controller backs off, but retries when the namespace
+// changes.
 func (h *host) becomesEmpty(t *testing.T, namespace string) {
 	t.Helper()
 	path := namespaces + "/" + namespace
-	// It may be gone already.
+	// The namespace may already be gone.
 	send(t, h.config, call{method: http.MethodPatch, path: path, contentType: mergePatch, body: "{metadata: {annotations: {example.com/look: again}}}"})
 	h.becomes(t, http.StatusNotFound, call{path: path})
 }

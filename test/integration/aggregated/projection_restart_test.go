@@ -79,7 +79,7 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 	mustSend(t, unprivileged, call{method: http.MethodDelete, path: c.source(t, "deleted-unchecked").path()})
 }
 
-// testRestored enables projection again, with the values of backup in etcd and without any admission plugin.
+// testRestored enables projection again, with the values of backup in etcd and all admission plugins disabled.
 func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string) {
 	for key, value := range backup {
 		if _, err := c.Etcd().Put(t.Context(), key, value); err != nil {

@@ -16,8 +16,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// TestProjection takes one cluster through the life of an installation. Each phase restarts Pinnace, and depends on
-// the phases before it. projection_restart_test.go has the later ones.
+// TestProjection follows one installation through several phases. Each phase restarts Pinnace and depends on the earlier ones.
+// The later phases are in projection_restart_test.go.
 func TestProjection(t *testing.T) {
 	c := startProjectionCluster(t)
 	backup := map[string]string{}
@@ -170,7 +170,7 @@ func testCopyNameConflict(_ *testing.T, source daemonSetRef) {
 	uid := source.awaitProblem("NameConflict", "adopt=true").UID
 	source.awaitEvent("NameConflict", "does not belong")
 
-	// Forged markers neither get the native DaemonSet overwritten nor deleted.
+	// Forged labels and annotations must not cause Pinnace to overwrite or delete the native DaemonSet.
 	native.patch(fmt.Sprintf("{metadata: {labels: {%ssource-uid: %q}}}", projectionPrefix, uid))
 	source.resync()
 	source.awaitProblem("NameConflict", "")
@@ -394,7 +394,7 @@ func testUnprojectedNamespaces(t *testing.T, source daemonSetRef) {
 	unbound.remove()
 }
 
-// The namespace controller deletes resources in no particular order. This is the worst one.
+// The namespace controller deletes resources in no particular order. This test uses the worst case.
 func testTerminatingProjectedNamespace(t *testing.T, source daemonSetRef) {
 	source = source.in("deleted-enabled")
 	source.start()

@@ -26,7 +26,7 @@ const (
 	pkiGroup            = "pki.pinnace.dev"
 )
 
-// renamed is a text of kube-apiserver about its own groups, as it reads for ours.
+// renamed replaces the native group names in a kube-apiserver response with the renamed ones.
 func renamed(text string) string {
 	return strings.NewReplacer(
 		"group=certificates.k8s.io", "group=certificates.k8s.io", // field descriptions keep upstream's text
@@ -40,7 +40,7 @@ func renamed(text string) string {
 	).Replace(text)
 }
 
-// always takes out of an answer what no two answers have in common.
+// always removes the values that differ between any two responses.
 func always(t *testing.T, text string) any {
 	t.Helper()
 	text = regexp.MustCompile(`"(uid|resourceVersion|creationTimestamp|deletionTimestamp|time|lastUpdateTime|lastTransitionTime|storageVersionHash)": ?"[^"]+"`).
@@ -53,7 +53,7 @@ func always(t *testing.T, text string) any {
 	return out
 }
 
-// wantSame fails the test unless what our server answers is what kube-apiserver answers about its own group.
+// wantSame fails the test unless Pinnace's response matches kube-apiserver's for the native group.
 func wantSame(t *testing.T, native, ours answer) {
 	t.Helper()
 	if native.code != ours.code {
@@ -76,7 +76,7 @@ func merge(path, patch string) call {
 	return call{method: http.MethodPatch, contentType: mergePatch, path: path, body: patch}
 }
 
-// Every answer is that of kube-apiserver about its own group, with the other name wherever that one has its own.
+// Every response equals kube-apiserver's for the native group, except for the group name.
 func TestRenamedAnswers(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	const (
@@ -89,7 +89,8 @@ func TestRenamedAnswers(t *testing.T) {
 		return `{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: a}, spec: {selector: {matchLabels: {app: x}}, ` + change +
 			`template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: "img:1"}]}}}}`
 	}
-	// Managers are in the order of their names as well as of their times, which may be in one second here and in two there.
+	// The managers' names are in chronological order, so their order does not depend on whether two writes fall in the same
+	// second.
 	for _, step := range []struct {
 		what string
 		code int
@@ -122,7 +123,7 @@ func TestRenamedAnswers(t *testing.T) {
 		{"withdraw an approval", http.StatusUnprocessableEntity, merge(nativeRequests+"/"+in+"/approval", "{status: {conditions: []}}")},
 		{"apply a status", http.StatusOK, apply(nativeRequests+"/"+in+"/status?fieldManager=eve", "{apiVersion: certificates.k8s.io/v1, "+
 			"kind: CertificateSigningRequest, status: {certificate: "+base64.StdEncoding.EncodeToString(gen.RobotCertificate())+"}}")},
-		// Tables of requests have more columns than kube-apiserver's. The parity corpus compares the others.
+		// Pinnace's CSR tables have more columns than kube-apiserver's. The parity corpus compares the common ones.
 		{"metadata of requests", http.StatusOK, call{path: nativeRequests + "/" + in, accept: part}},
 		{"delete a request", http.StatusOK, call{method: http.MethodDelete, path: nativeRequests + "/" + in}},
 		{"read a deleted one", http.StatusNotFound, call{path: nativeRequests + "/" + in}},
@@ -135,7 +136,7 @@ func TestRenamedAnswers(t *testing.T) {
 	}
 }
 
-// TestRenamedDiscovery compares all forms of discovery with those of the groups that kube-apiserver has itself.
+// TestRenamedDiscovery compares every discovery format with that of kube-apiserver's native groups.
 func TestRenamedDiscovery(t *testing.T) {
 	config := admin(t)
 	all := mustSend(t, config, call{path: "/apis", accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"})
@@ -183,7 +184,7 @@ func TestRenamedDiscovery(t *testing.T) {
 	}
 }
 
-// withoutShortNames takes the short names, which stay the cluster's, from resources.
+// withoutShortNames removes short names from resources. Only the native groups have them.
 func withoutShortNames(resources []any) []any {
 	for _, resource := range resources {
 		delete(resource.(map[string]any), "shortNames")
@@ -191,13 +192,13 @@ func withoutShortNames(resources []any) []any {
 	return resources
 }
 
-// only are the objects of a list whose field is as it should be.
+// only returns the list items whose field has the given value.
 func only(list any, field string, keep func(string) bool) []any {
 	all, _ := list.([]any)
 	return slices.DeleteFunc(slices.Clone(all), func(item any) bool { return !keep(answer{object: item.(map[string]any)}.text(field)) })
 }
 
-// encoded is an answer that consists of an object.
+// encoded wraps an object in a response.
 func encoded(t *testing.T, object any) answer {
 	t.Helper()
 	raw, err := json.Marshal(object)
@@ -209,11 +210,11 @@ func encoded(t *testing.T, object any) answer {
 	return out
 }
 
-// groupVersionKinds ties a definition to the kinds it describes.
+// groupVersionKinds is the OpenAPI extension that lists the kinds of a definition.
 const groupVersionKinds = "x-kubernetes-group-version-kind"
 
-// Our definitions have names of their own, and those of the cluster stay as they are: an aggregator merges definitions of one name,
-// and gives one that differs another name.
+// Pinnace's definitions have distinct names and leave the host's unchanged. The aggregator merges definitions that share a name,
+// and renames one if they differ.
 func TestRenamedOpenAPIV2(t *testing.T) {
 	config := admin(t)
 	before := decoded(t, shared.openAPI)
@@ -227,7 +228,7 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 			}
 		}
 		for path := range described {
-			// Another test may have had a server with other groups here.
+			// Another test may have registered other groups in this cluster.
 			if before.object["paths"].(map[string]any)[path] == nil && !strings.Contains(path, ".pinnace.dev/") {
 				return fmt.Errorf("%s is described", path)
 			}
@@ -257,7 +258,7 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 	}
 }
 
-// withoutOurs is a definition that isn't for our kinds, such as DeleteOptions, which is for all.
+// withoutOurs returns a shared definition, such as DeleteOptions, without the renamed kinds.
 func withoutOurs(definition any) any {
 	object, _ := definition.(map[string]any)
 	if _, ok := object[groupVersionKinds].([]any); !ok {
@@ -268,7 +269,7 @@ func withoutOurs(definition any) any {
 	return out
 }
 
-// TestRenamedOpenAPIV3 compares the documents of our groups with those of kube-apiserver's own.
+// TestRenamedOpenAPIV3 compares the documents of the renamed groups with those of the native groups.
 func TestRenamedOpenAPIV3(t *testing.T) {
 	config := admin(t)
 	document := func(group string) answer {

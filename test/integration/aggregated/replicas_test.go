@@ -23,7 +23,7 @@ import (
 // replica is one of several servers behind one Service.
 type replica struct {
 	address string
-	// signal tells it to stop, as SIGTERM does. ended is closed when it has; err tells how.
+	// signal starts a graceful shutdown, like SIGTERM. ended is closed when the server has stopped, and err is its result.
 	signal context.CancelFunc
 	ended  chan struct{}
 	err    error
@@ -51,7 +51,7 @@ func startReplica(ctx context.Context, service *endpoints, args ...string) (*rep
 		return nil, err
 	}
 	r := &replica{address: strings.TrimPrefix(s.URL(), "https://"), ended: make(chan struct{})}
-	// On a busy machine the Service may take longer than any delay to learn who leaves.
+	// On a busy machine, the Service may take longer than any fixed delay to remove the endpoint.
 	err = s.Generic.AddPreShutdownHook("endpoints", func() error {
 		return service.await(func(ready []*replica) bool { return !slices.Contains(ready, r) })
 	})
@@ -68,7 +68,7 @@ func startReplica(ctx context.Context, service *endpoints, args ...string) (*rep
 	return r, service.await(func(ready []*replica) bool { return slices.Contains(ready, r) })
 }
 
-// stop tells a replica to stop, and waits until it has.
+// stop shuts a replica down and waits until it has stopped.
 func (r *replica) stop() error {
 	r.signal()
 	select {
@@ -79,8 +79,7 @@ func (r *replica) stop() error {
 	}
 }
 
-// endpoints is to kube-apiserver what a Service is that has endpoints: a new connection leads to a replica that is ready, and
-// stays there.
+// endpoints simulates a Service: it forwards each new connection to a ready replica for the life of the connection.
 type endpoints struct {
 	listener net.Listener
 	probe    *http.Client
@@ -115,7 +114,7 @@ func newEndpoints(ctx context.Context) (*endpoints, error) {
 
 func (e *endpoints) port() int { return e.listener.Addr().(*net.TCPAddr).Port }
 
-// watch asks a replica whether it's ready, as artifacts/aggregated has kubelet ask, until it has ended.
+// watch probes a replica's readiness until it stops, as the kubelet does with the manifests in artifacts/.
 func (e *endpoints) watch(r *replica) {
 	for ended := false; !ended; {
 		select {
@@ -144,7 +143,7 @@ func (e *endpoints) isReady(r *replica) bool {
 	return err == nil && response.StatusCode == http.StatusOK
 }
 
-// await waits until those that are ready are as they should be.
+// await waits until the set of ready replicas meets a condition.
 func (e *endpoints) await(enough func(ready []*replica) bool) error {
 	late := false
 	timer := time.AfterFunc(patience, func() {
@@ -190,7 +189,7 @@ func (e *endpoints) forward(client net.Conn) {
 	var both sync.WaitGroup
 	for from, to := range map[net.Conn]net.Conn{client: server, server: client} {
 		both.Go(func() {
-			// Who closes first, or breaks off, is for the two ends to see.
+			// The client and the server detect a closed or broken connection themselves.
 			_, _ = io.Copy(to, from)
 			_ = to.(*net.TCPConn).CloseWrite()
 		})

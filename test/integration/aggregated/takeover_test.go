@@ -39,11 +39,11 @@ const (
 	strangers = "strangers"
 )
 
-// TestTakeover checks that those who ask for certificates, and those who give them, find in Pinnace what they had in kube-apiserver:
-// before kube-apiserver restarts, and after.
+// TestTakeover checks that CSR clients, approvers and signers work with Pinnace as they do with kube-apiserver, both before and
+// after kube-apiserver restarts.
 func TestTakeover(t *testing.T) {
 	h := needHost(t)
-	// As a cluster has it whose nodes join by themselves.
+	// These bindings enable kubelet TLS bootstrapping.
 	const asks, isApproved = "system:node-bootstrapper", "system:certificates.k8s.io:certificatesigningrequests:nodeclient"
 	for name, grant := range map[string]struct{ group, role string }{
 		"nodes-ask": {bootstrap, asks}, "nodes-are-approved": {bootstrap, isApproved}, "strangers-ask": {strangers, asks},
@@ -65,7 +65,7 @@ func (h *host) certificates(t *testing.T) {
 	t.Run("cleaned", h.expiredIsCleaned)
 }
 
-// pemRequest makes a request for a certificate, and its key.
+// pemRequest returns a PEM-encoded certificate request and its key.
 func pemRequest(t *testing.T, name string, groups ...string) (request, key []byte) {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -82,7 +82,7 @@ func pemRequest(t *testing.T, name string, groups ...string) (request, key []byt
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}), key
 }
 
-// ask sends a request for a client certificate as a user, and returns the path of the object.
+// ask creates a client CSR as a user and returns its path.
 func ask(t *testing.T, config *rest.Config, signer string, request []byte) string {
 	t.Helper()
 	a := mustSend(t, config, call{method: http.MethodPost, path: requests, body: fmt.Sprintf(
@@ -91,7 +91,7 @@ func ask(t *testing.T, config *rest.Config, signer string, request []byte) strin
 	return requests + "/" + a.text("metadata.name")
 }
 
-// whoami is the name by which kube-apiserver knows the holder of a certificate.
+// whoami returns the user name that kube-apiserver authenticates a certificate as.
 func (h *host) whoami(t *testing.T, cert, key []byte) string {
 	t.Helper()
 	config := rest.AnonymousClientConfig(h.config)
@@ -139,7 +139,7 @@ func (h *host) deniedByKubectl(t *testing.T) {
 	}
 }
 
-// certificateManager gets a certificate as kubelet does, without a person: kube-controller-manager approves it and signs it.
+// certificateManager obtains a certificate as the kubelet does. kube-controller-manager approves and signs it automatically.
 func (h *host) certificateManager(t *testing.T) {
 	t.Parallel()
 	joining, err := h.cluster.User("joining", bootstrap)
@@ -182,7 +182,7 @@ func (h *host) certificateManager(t *testing.T) {
 	}
 }
 
-// notEveryNode asks as a member of a group that may only ask, and then of one whose requests are approved.
+// notEveryNode creates one CSR as a user who may only create CSRs, and one as a user whose CSRs are approved automatically.
 func (h *host) notEveryNode(t *testing.T) {
 	t.Parallel()
 	request, _ := pemRequest(t, "system:node:two", "system:nodes")
@@ -206,7 +206,8 @@ func (h *host) notEveryNode(t *testing.T) {
 	}
 }
 
-// expiredIsCleaned runs kube-controller-manager's cleaner with its rights: in there it looks once an hour.
+// expiredIsCleaned runs kube-controller-manager's CSR cleaner with its own permissions. Inside kube-controller-manager it runs
+// only hourly.
 func (h *host) expiredIsCleaned(t *testing.T) {
 	t.Parallel()
 	request, _ := pemRequest(t, "old")
@@ -219,7 +220,7 @@ func (h *host) expiredIsCleaned(t *testing.T) {
 	status("status", "{status: {certificate: "+base64.StdEncoding.EncodeToString(expired(t))+"}}")
 	var config *rest.Config
 	eventually(t, func(ctx context.Context) (err error) {
-		config, err = h.cluster.ServiceAccountToken(ctx, metav1.NamespaceSystem, "certificate-controller") // which that one makes
+		config, err = h.cluster.ServiceAccountToken(ctx, metav1.NamespaceSystem, "certificate-controller") // kube-controller-manager creates the service account
 		return err
 	})
 	client, err := kubernetes.NewForConfig(config)
@@ -242,7 +243,7 @@ func (h *host) expiredIsCleaned(t *testing.T) {
 	h.becomes(t, http.StatusNotFound, call{path: path})
 }
 
-// expired is a certificate of long ago.
+// expired returns an expired certificate.
 func expired(t *testing.T) []byte {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -257,7 +258,8 @@ func expired(t *testing.T) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
-// kubeAPIServerIsAway stops kube-apiserver for a while. A server behind it goes on, and lets nobody in whom it would have to ask about.
+// kubeAPIServerIsAway stops kube-apiserver temporarily. Pinnace keeps running and rejects every request that needs delegated
+// authentication or authorization.
 func (h *host) kubeAPIServerIsAway(t *testing.T) {
 	one := h.replicas[0]
 	master := h.directTo(t, one)
@@ -273,7 +275,7 @@ func (h *host) kubeAPIServerIsAway(t *testing.T) {
 	if a := send(t, stranger, call{path: path}); a.code != http.StatusInternalServerError {
 		t.Errorf("nobody can say what the stranger may do, and the answer is %d: %s", a.code, a.raw)
 	}
-	// Of this group kube-apiserver is never asked.
+	// Members of system:masters need no delegated authorization.
 	mustSend(t, master, call{path: path})
 	if err := h.cluster.StartServer(t.Context()); err != nil {
 		t.Fatal(err)

@@ -49,7 +49,7 @@ func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyP
 	return out
 }
 
-// newCA makes an authority that nobody has heard of.
+// newCA creates an untrusted CA.
 func newCA(t *testing.T) pki.KeyPair {
 	t.Helper()
 	ca, err := pki.NewCA(pki.Terms{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
@@ -59,8 +59,8 @@ func newCA(t *testing.T) pki.KeyPair {
 	return ca
 }
 
-// TestWhoAsks sends requests past the aggregator. Our server believes what kube-apiserver, which trusts the same front proxy,
-// believes itself: a request for a certificate shows who it came from.
+// TestWhoAsks sends requests directly to Pinnace, which must authenticate the same user as kube-apiserver with the same front
+// proxy CA. The spec of a CSR shows the authenticated user.
 func TestWhoAsks(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	const create = "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [certificatesigningrequests], verbs: [create]}"
@@ -120,7 +120,7 @@ func TestWhoAsks(t *testing.T) {
 	}
 }
 
-// identity is who a request for a certificate came from.
+// identity returns the requester recorded in a CSR.
 func identity(a answer) string {
 	switch a.code {
 	case http.StatusCreated:
@@ -135,7 +135,7 @@ func identity(a answer) string {
 	}
 }
 
-// What somebody is impersonated with arrives as it would at kube-apiserver.
+// Pinnace sees the same impersonated user as kube-apiserver.
 func TestImpersonation(t *testing.T) {
 	config := rest.CopyConfig(admin(t))
 	config.Impersonate = rest.ImpersonationConfig{UserName: "alice", UID: "77", Groups: []string{"system:masters"}, Extra: map[string][]string{"scopes": {"view"}}}
@@ -147,13 +147,13 @@ func TestImpersonation(t *testing.T) {
 }
 
 const (
-	// trustMap is where kube-apiserver tells servers behind it whom to trust.
+	// trustMap is the ConfigMap in which kube-apiserver publishes its authentication settings for extension servers.
 	trustMap         = "extension-apiserver-authentication"
 	allowedNames     = "requestheader-allowed-names"
 	proxyAuthorities = "requestheader-client-ca-file"
 )
 
-// A ConfigMap that somebody deletes comes back, and nobody notices.
+// kube-apiserver recreates the ConfigMap after a deletion, and requests keep succeeding.
 func TestDeletedTrust(t *testing.T) {
 	client, err := kubernetes.NewForConfig(admin(t))
 	if err != nil {
@@ -183,7 +183,7 @@ func TestDeletedTrust(t *testing.T) {
 	})
 }
 
-// A user who may not read whom to trust is told what to do about it.
+// If Pinnace may not read the ConfigMap, the error names the missing role.
 func TestTrustForbidden(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := kube.WriteKubeconfig(path, user(t, "nobody")); err != nil {
@@ -195,7 +195,7 @@ func TestTrustForbidden(t *testing.T) {
 	}
 }
 
-// webhook is an authorizer that a cluster asks. It lets the user "picky" read what selectors narrow down.
+// webhook is an authorization webhook. It lets the user "picky" read only with certain selectors.
 type webhook struct {
 	*httptest.Server
 	lock  sync.Mutex
@@ -224,12 +224,12 @@ func newWebhook(t *testing.T) *webhook {
 	return w
 }
 
-// caPEM is what clients of w trust.
+// caPEM returns the CA bundle that verifies w.
 func caPEM(server *httptest.Server) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 }
 
-// TestTrust changes whom a cluster of its own trusts. Its steps build on each other.
+// TestTrust changes the front proxy settings of a dedicated cluster. Each step depends on the previous one.
 func TestTrust(t *testing.T) {
 	needCluster(t)
 	authorizer := newWebhook(t)
@@ -262,14 +262,14 @@ func TestTrust(t *testing.T) {
 	t.Run("no front proxy", c.noFrontProxy)
 }
 
-// trusting are the steps of TestTrust.
+// trusting holds the state that the steps of TestTrust share.
 type trusting struct {
 	cluster *kube.Cluster
-	// ours leads to a server that wants names.
+	// ours is the client config for a Pinnace that requires allowed front proxy names.
 	ours *rest.Config
 }
 
-// client is that of an administrator.
+// client returns an administrator's client.
 func (c *trusting) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
 	t.Helper()
 	config, err := c.cluster.User("admin", "system:masters")
@@ -283,7 +283,7 @@ func (c *trusting) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
 	return config, client
 }
 
-// publish changes what the cluster says about its front proxy.
+// publish changes the front proxy settings that the cluster publishes.
 func (c *trusting) publish(t *testing.T, key, value string) {
 	t.Helper()
 	_, client := c.client(t)
@@ -296,14 +296,14 @@ func (c *trusting) publish(t *testing.T, key, value string) {
 	}
 }
 
-// asAdmin asks a server as a front proxy that speaks for an administrator.
+// asAdmin sends a request as a front proxy that asserts an administrator's identity.
 func asAdmin(t *testing.T, ours *rest.Config, proxy pki.KeyPair) answer {
 	t.Helper()
 	return send(t, as(ours, proxy), call{path: "/apis/" + renamedApps + "/v1/daemonsets",
 		header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}})
 }
 
-// becomes waits until a front proxy is answered with a status.
+// becomes waits until a front proxy's request gets the given status code.
 func (c *trusting) becomes(t *testing.T, proxy pki.KeyPair, code int) {
 	t.Helper()
 	eventually(t, func(context.Context) error {
@@ -353,7 +353,7 @@ func (c *trusting) authoritiesChange(t *testing.T) {
 	c.becomes(t, proxy, http.StatusOK)
 	c.becomes(t, c.cluster.FrontProxyClient(), http.StatusOK)
 	eventually(t, func(context.Context) error {
-		// kube-apiserver adds its own again once a minute.
+		// kube-apiserver adds its own CA back once a minute.
 		c.publish(t, proxyAuthorities, string(next.CertPEM))
 		if a := asAdmin(t, c.ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
 			return fmt.Errorf("the former authority is still trusted: %d", a.code)
@@ -379,7 +379,7 @@ func (c *trusting) selectors(t *testing.T, authorizer *webhook) {
 	defer authorizer.lock.Unlock()
 	asked := authorizationv1.ResourceAttributes{Namespace: "default", Verb: "list", Group: renamedApps, Version: "v1", Resource: "daemonsets"}
 	narrowed := asked
-	narrowed.Name = "mine" // a selector of one name is a name, too
+	narrowed.Name = "mine" // a field selector for a single name also sets the name attribute
 	narrowed.FieldSelector = &authorizationv1.FieldSelectorAttributes{Requirements: []metav1.FieldSelectorRequirement{
 		{Key: "metadata.name", Operator: metav1.FieldSelectorOpIn, Values: []string{"mine"}}}}
 	narrowed.LabelSelector = &authorizationv1.LabelSelectorAttributes{Requirements: []metav1.LabelSelectorRequirement{
@@ -389,7 +389,7 @@ func (c *trusting) selectors(t *testing.T, authorizer *webhook) {
 	}
 }
 
-// Whatever needs an answer of the cluster is refused while there is none.
+// Requests that depend on the host are rejected while it is unavailable.
 func (c *trusting) away(t *testing.T) {
 	if err := c.cluster.StopServer(t.Context()); err != nil {
 		t.Fatal(err)
@@ -417,8 +417,8 @@ func (c *trusting) away(t *testing.T) {
 	})
 }
 
-// A cluster whose kube-apiserver has no authority for front proxies is one that nobody can use our groups through: the server stays
-// up, and the APIService says why.
+// If kube-apiserver has no front proxy CA, it cannot proxy requests to Pinnace. Pinnace stays up, and the APIService reports the
+// reason.
 func (c *trusting) noFrontProxy(t *testing.T) {
 	c.cluster.Args = []string{"--requestheader-client-ca-file=", "--requestheader-allowed-names="}
 	if err := c.cluster.StartServer(t.Context()); err != nil {

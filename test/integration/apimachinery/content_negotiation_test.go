@@ -26,12 +26,12 @@ import (
 
 const protobufType = "application/vnd.kubernetes.protobuf"
 
-// as is the Accept header that asks for another representation.
+// as returns the Accept header that requests another representation, such as a Table.
 func as(kind, version string) string {
 	return "application/json;as=" + kind + ";g=meta.k8s.io;v=" + version
 }
 
-// decodeProtobuf is an object in protobuf as it looks in JSON.
+// decodeProtobuf converts a protobuf-encoded object to decoded JSON.
 func decodeProtobuf(t *testing.T, raw []byte) map[string]any {
 	t.Helper()
 	object, _, err := scheme.Codecs.UniversalDeserializer().Decode(raw, nil, nil)
@@ -54,7 +54,7 @@ func inJSON(t *testing.T, object runtime.Object) map[string]any {
 	return out
 }
 
-// inProtobuf is an object of JSON in protobuf.
+// inProtobuf encodes a decoded JSON object as protobuf.
 func inProtobuf(t *testing.T, object map[string]any) []byte {
 	t.Helper()
 	data, err := json.Marshal(object)
@@ -106,12 +106,11 @@ func TestResponseEncodings(t *testing.T) {
 	})
 }
 
-// steady takes out what differs between two dry runs of one write, and between a list in JSON and one that client-go
-// has decoded.
+// steady removes the differences between two dry runs of one write, and between a JSON list and one that client-go decoded.
 func steady(object map[string]any) map[string]any {
 	out := maps.Clone(object)
 	if items, ok := out["items"].([]any); ok {
-		// kube-apiserver leaves kind and version of items out in every format.
+		// kube-apiserver omits the kind and apiVersion of items in every format.
 		out["items"] = len(items)
 		out["metadata"] = nil
 		return out
@@ -128,7 +127,7 @@ func steady(object map[string]any) map[string]any {
 	return out
 }
 
-// TestRequestEncodings covers objects in every format with every way to write its name.
+// TestRequestEncodings sends objects in every encoding, with each spelling of its media type.
 func TestRequestEncodings(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -245,7 +244,6 @@ const (
 	acceptedRoutes = "406: Not Acceptable\n\nAvailable representations: application/json, application/yaml, application/vnd.kubernetes.protobuf"
 )
 
-// TestUnsupportedMediaType covers the formats that no body may have.
 func TestUnsupportedMediaType(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -296,7 +294,6 @@ func TestPatchMediaTypeParameters(t *testing.T) {
 	})
 }
 
-// TestNotAcceptable covers the representations that no operation has.
 func TestNotAcceptable(t *testing.T) {
 	t.Parallel()
 	const m = ";g=meta.k8s.io;v=v1"
@@ -321,7 +318,7 @@ func TestNotAcceptable(t *testing.T) {
 			for accept, message := range cases {
 				want := message
 				if o.collection && o.method == http.MethodGet && message == acceptedRoutes {
-					// A list may be a watch.
+					// A list endpoint also offers the watch media types.
 					want += ", application/json;stream=watch, application/vnd.kubernetes.protobuf;stream=watch"
 				}
 				c.Accept = accept
@@ -342,7 +339,7 @@ func TestNotAcceptable(t *testing.T) {
 	})
 }
 
-// TestAcceptable covers how one of several representations is chosen.
+// TestAcceptable covers how the server chooses among several acceptable media types.
 func TestAcceptable(t *testing.T) {
 	t.Parallel()
 	const m = ";g=meta.k8s.io;v=v1"
@@ -377,7 +374,7 @@ func TestAcceptable(t *testing.T) {
 				t.Errorf("%s: got a %s in %s, want %+v", accept, a.Text("kind"), got, want)
 			}
 		}
-		// No Accept header at all is one for anything.
+		// A missing Accept header accepts any type.
 		a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name), Header: http.Header{"Accept": nil}}, http.StatusOK)
 		if a.Text("kind") != s.kind {
 			t.Errorf("no header: %s", a.Raw)
@@ -385,7 +382,6 @@ func TestAcceptable(t *testing.T) {
 	})
 }
 
-// TestPartialObjectMetadata covers objects and lists with nothing but their metadata.
 func TestPartialObjectMetadata(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -393,7 +389,7 @@ func TestPartialObjectMetadata(t *testing.T) {
 		name := created.Text("metadata.name")
 		want := func(version string) map[string]any {
 			metadata := maps.Clone(created.Object["metadata"].(map[string]any))
-			// Only the whole object shows what kube-apiserver's conversion to v1 makes of an internal field.
+			// kube-apiserver adds this annotation only when it converts the whole object to v1.
 			delete(metadata, "annotations")
 			return map[string]any{"kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/" + version, "metadata": metadata}
 		}
@@ -437,7 +433,7 @@ func TestPartialObjectMetadata(t *testing.T) {
 	})
 }
 
-// goType is how messages name a Go type of the server. kube-apiserver keeps its objects in internal types.
+// goType returns the Go type that error messages name. kube-apiserver uses its internal types.
 func (s fixture) goType(suffix string) string {
 	if !ts.External() {
 		return "*v1." + s.kind + suffix
@@ -445,7 +441,7 @@ func (s fixture) goType(suffix string) string {
 	return "*" + strings.TrimSuffix(s.group, ".k8s.io") + "." + s.kind + suffix
 }
 
-// TestPartialObjectMetadataMismatch checks that a list is asked for as a list and an object as an object.
+// TestPartialObjectMetadataMismatch checks that requesting the list kind for an object, or the object kind for a list, fails.
 func TestPartialObjectMetadataMismatch(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -465,7 +461,7 @@ func TestPartialObjectMetadataMismatch(t *testing.T) {
 	})
 }
 
-// TestTable covers tables in both versions, with the three ways to include the objects.
+// TestTable covers both Table versions and the three values of includeObject.
 func TestTable(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -505,13 +501,13 @@ func TestTable(t *testing.T) {
 					t.Errorf("(-want +got):\n%s", diff)
 				}
 			}
-			// The parameter is one of tables only.
+			// includeObject applies only to tables.
 			ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, "includeObject=Bogus")}, http.StatusOK)
 		}
 	})
 }
 
-// checkTable checks what every table has.
+// checkTable checks the fields that all tables have.
 func (s fixture) checkTable(t *testing.T, a ts.Response, version string, rows int) {
 	t.Helper()
 	if a.Text("kind") != "Table" || a.Text("apiVersion") != "meta.k8s.io/"+version || a.Text("metadata.resourceVersion") == "" {
@@ -532,7 +528,7 @@ func (s fixture) checkTable(t *testing.T, a ts.Response, version string, rows in
 	}
 }
 
-// TestTableForOtherRequests covers tables as the responses of writes and deletions, and where there are none.
+// TestTableForOtherRequests covers tables in responses to writes and deletes, and endpoints that have no tables.
 func TestTableForOtherRequests(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -540,7 +536,7 @@ func TestTableForOtherRequests(t *testing.T) {
 			c, name, _ := o.prepare(t, s)
 			c.Path, c.Accept = ts.WithQuery(c.Path, "dryRun=All"), as("Table", "v1")
 			if o.subresource == "approval" {
-				// It is the one endpoint without tables.
+				// This is the only endpoint without tables.
 				if diff := cmp.Diff(ts.StatusSummary{Code: 406, Reason: "NotAcceptable", Message: acceptedTypes}, ts.Send(t, c).Status()); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
 				}
@@ -573,7 +569,7 @@ func TestTableForOtherRequests(t *testing.T) {
 	})
 }
 
-// TestGzip covers when a response is compressed: when gzip is wanted and there are more than 128 KiB of it.
+// TestGzip checks that a response is compressed only if the client accepts gzip and the body exceeds 128 KiB.
 func TestGzip(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -699,7 +695,7 @@ func (s fixture) checkNamelessBodies(t *testing.T, name string) {
 			ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: ts.WithQuery(s.path(name), "dryRun=All"), ContentType: contentType, Body: object}, http.StatusOK)
 		}
 	}
-	// An empty object, or in YAML nothing at all, is an object without a name.
+	// An empty object, or an empty YAML document, decodes to an object without a name.
 	for contentType, bodies := range map[string][]string{ts.ContentJSON: {"{}", "null"}, ts.ContentYAML: {"{}", "null", "", " ", "# nothing\n", "---\n"}} {
 		for _, body := range bodies {
 			a := ts.Send(t, ts.Request{Method: http.MethodPost, Path: s.root, ContentType: contentType, Body: body})
@@ -715,7 +711,7 @@ func TestBodyOfAnotherKind(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		name := s.new(t).Text("metadata.name")
-		// kube-apiserver has these kinds in these versions, too, but not at this path.
+		// kube-apiserver also knows these versions of the kinds, but does not accept them at this path.
 		older := s.group + map[string]string{"DaemonSet": "/v1beta2", "CertificateSigningRequest": "/v1beta1"}[s.kind]
 		cases := map[string]struct {
 			apiVersion, kind, message string
@@ -741,7 +737,7 @@ func TestBodyOfAnotherKind(t *testing.T) {
 				object["apiVersion"], object["kind"] = tc.apiVersion, tc.kind
 				c.Body = object
 				got := ts.Send(t, c).Status()
-				// The name of the server's scheme is its own.
+				// The scheme's name differs between servers.
 				if before, _, ok := strings.Cut(got.Message, ` in scheme "`); ok {
 					got.Message = before + " in scheme "
 				}

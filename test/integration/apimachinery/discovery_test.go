@@ -23,10 +23,10 @@ import (
 // aggregatedDiscovery is the Accept header for aggregated discovery (KEP-3352).
 const aggregatedDiscovery = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
-// allVerbs are the verbs of a resource that has all of them, in the order of discovery.
+// allVerbs lists every verb, in discovery order.
 var allVerbs = []any{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"}
 
-// TestDiscoveryAPIVersions covers the core group's versions and where to reach them.
+// TestDiscoveryAPIVersions covers the core group's versions and server addresses.
 func TestDiscoveryAPIVersions(t *testing.T) {
 	t.Parallel()
 	host, err := url.Parse(ts.Config().Host)
@@ -77,7 +77,7 @@ func TestDiscoveryGroups(t *testing.T) {
 	}
 }
 
-// TestDiscoveryResources covers the resources of each version. The hash is that of the version that is stored.
+// TestDiscoveryResources covers the resources of each version, including their storage version hashes.
 func TestDiscoveryResources(t *testing.T) {
 	t.Parallel()
 	subresource := func(name, kind string, namespaced bool, verbs ...any) map[string]any {
@@ -270,7 +270,7 @@ func TestDiscoveryAggregatedFormats(t *testing.T) {
 	}
 }
 
-// TestDiscoveryETag checks that a response that a client has already is not sent again.
+// TestDiscoveryETag checks that a request with a matching ETag gets no body.
 func TestDiscoveryETag(t *testing.T) {
 	t.Parallel()
 	for _, path := range []string{"/api", "/apis"} {
@@ -295,7 +295,6 @@ func TestDiscoveryETag(t *testing.T) {
 	}
 }
 
-// TestDiscoveryNotFound covers paths that lead nowhere.
 func TestDiscoveryNotFound(t *testing.T) {
 	t.Parallel()
 	notFound := ts.StatusSummary{Code: 404, Reason: "NotFound", Message: "the server could not find the requested resource"}

@@ -15,7 +15,7 @@ const (
 	newEventCollection = "/apis/events.k8s.io/v1/namespaces/default/events"
 )
 
-// oldEvent is the body of an Event of the core group.
+// oldEvent returns a core/v1 Event body.
 func oldEvent(name string) map[string]any {
 	return map[string]any{
 		"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{"name": name},

@@ -20,22 +20,21 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// fixture is a kind that a test of what all kinds have in common runs for, with a place of its own on the server:
-// what the test makes carries a label that nothing else has.
+// fixture lets a generic test run against one kind. It isolates the test's objects with a unique label.
 type fixture struct {
 	kind, apiVersion, group, resource string
-	// namespace is the place of a namespaced kind, empty for a cluster-scoped one.
+	// namespace is empty for a cluster-scoped kind.
 	namespace string
 	// root is the path of the collection.
 	root string
-	// subresources of the kind, all of which can be read, replaced and patched.
+	// subresources lists the kind's subresources. Each supports get, update and patch.
 	subresources []string
 	// label is the value of the label "test" of every object.
 	label string
-	// spec is the spec of a valid object; number names an optional field of it that holds an int32.
+	// spec is a valid spec. number is the name of an optional int32 field in it.
 	spec   map[string]any
 	number string
-	// config is the client to use, that of the shared server when nil.
+	// config selects the server. It defaults to the shared one.
 	config *rest.Config
 }
 
@@ -94,7 +93,7 @@ func daemonSetFixture(t *testing.T) fixture {
 	}
 }
 
-// object returns a valid object that does not exist yet. It is the caller's to change.
+// object returns a valid object that has not been created. The caller may modify it.
 func (s fixture) object(name string) map[string]any {
 	metadata := map[string]any{"name": name, "labels": map[string]any{"test": s.label}}
 	if s.namespace != "" {
@@ -108,7 +107,7 @@ func (s fixture) object(name string) map[string]any {
 	}
 }
 
-// new creates an object with a name that it makes up.
+// new creates an object with a unique name.
 func (s fixture) new(t *testing.T) ts.Response {
 	t.Helper()
 	return s.create(t, ts.UniqueName("o"))
@@ -119,7 +118,7 @@ func (s fixture) create(t *testing.T, name string) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: s.object(name), Config: s.config}, http.StatusCreated)
 }
 
-// get reads an object that must be there.
+// get reads an object, which must exist.
 func (s fixture) get(t *testing.T, name string) ts.Response {
 	t.Helper()
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK)
@@ -141,24 +140,24 @@ func (s fixture) listPath(query ...string) string {
 	return ts.WithQuery(s.root, append([]string{"labelSelector=test%3D" + s.label}, query...)...)
 }
 
-// qualified is the resource as messages name it, such as daemonsets.apps.
+// qualified returns the resource name used in messages, such as daemonsets.apps.
 func (s fixture) qualified() string { return s.resource + "." + s.group }
 
 // parameter is name=value with the value escaped.
 func parameter(name, value string) string { return name + "=" + url.QueryEscape(value) }
 
-// operation is one way to reach a kind. Ones that write to an object put the label written=yes on it.
+// operation is one API call on a kind. Operations that write an object set the label written=yes.
 type operation struct {
 	method      string
 	contentType string
 	subresource string
-	// options is the kind that the query parameters are read as.
+	// options is the kind that the query parameters decode to.
 	options string
-	// collection means that the path is that of the collection, one object of which is selected.
+	// collection is set if the request goes to the collection, with a selector for one object.
 	collection bool
-	// creates means that the object must not exist before.
+	// creates is set if the object must not exist beforehand.
 	creates bool
-	// query is what the operation always needs in the query.
+	// query holds the query parameters that the operation requires.
 	query string
 	body  func(s fixture, before ts.Response) any
 }
@@ -171,8 +170,8 @@ func (o operation) code() int {
 	return http.StatusOK
 }
 
-// prepare makes the object that the operation works on, if it needs one, and returns the call, the name of the object
-// and the response to its creation.
+// prepare creates the operation's target object, if it needs one. It returns the request, the object's name and the create
+// response.
 func (o operation) prepare(t *testing.T, s fixture) (ts.Request, string, ts.Response) {
 	t.Helper()
 	name := ts.UniqueName("o")
@@ -208,7 +207,7 @@ func (s fixture) reads() map[string]operation {
 	return out
 }
 
-// writes are the operations that store an object, without those that delete.
+// writes returns the operations that create or modify an object.
 func (s fixture) writes() map[string]operation {
 	out := map[string]operation{
 		"create": {method: http.MethodPost, options: "CreateOptions", creates: true, body: labelWritten},
@@ -226,7 +225,7 @@ func (s fixture) writes() map[string]operation {
 	return out
 }
 
-// deletes are the operations that delete.
+// deletes returns the delete operations.
 func (s fixture) deletes() map[string]operation {
 	return map[string]operation{
 		"delete":            {method: http.MethodDelete, options: "DeleteOptions"},
@@ -234,7 +233,7 @@ func (s fixture) deletes() map[string]operation {
 	}
 }
 
-// patches are the patch types.
+// patches returns an operation for each patch type.
 func patches() map[string]operation {
 	merge := func(fixture, ts.Response) any { return `{"metadata":{"labels":{"written":"yes"}}}` }
 	return map[string]operation{
@@ -252,7 +251,7 @@ func patches() map[string]operation {
 	}
 }
 
-// labelWritten is before with the label written=yes.
+// labelWritten returns the object before with the label written=yes.
 func labelWritten(_ fixture, before ts.Response) any {
 	var object map[string]any
 	data, err := json.Marshal(before.Object)
@@ -277,7 +276,7 @@ func forEachOperation(t *testing.T, operations map[string]operation, test func(t
 	}
 }
 
-// allOperations returns all operations of the maps.
+// allOperations merges the given maps of operations.
 func allOperations(operations ...map[string]operation) map[string]operation {
 	out := map[string]operation{}
 	for _, m := range operations {
@@ -286,13 +285,13 @@ func allOperations(operations ...map[string]operation) map[string]operation {
 	return out
 }
 
-// upstreamModule is the directory of the source of kube-apiserver.
+// upstreamModule returns the directory of the k8s.io/kubernetes module.
 var upstreamModule = sync.OnceValues(func() (string, error) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
 	return strings.TrimSpace(string(out)), err
 })
 
-// upstreamFile is the path of a file of the source of kube-apiserver.
+// upstreamFile returns the path of a file in the k8s.io/kubernetes module.
 func upstreamFile(t *testing.T, elements ...string) string {
 	t.Helper()
 	dir, err := upstreamModule()

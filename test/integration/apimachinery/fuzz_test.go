@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// FuzzPatch sends anything as a patch of a DaemonSet: it is applied or rejected, and nothing breaks.
+// FuzzPatch checks that an arbitrary DaemonSet patch is either applied or rejected cleanly.
 func FuzzPatch(f *testing.F) {
 	types := []string{ts.JSONPatch, ts.MergePatch, ts.StrategicPatch, ts.ApplyPatch}
 	for i, bodies := range [][]string{
@@ -36,7 +36,7 @@ func FuzzPatch(f *testing.F) {
 		patched := ts.Send(t, ts.Request{
 			Method: http.MethodPatch, Path: collection + "/x?fieldManager=fuzz&force=true", ContentType: types[int(kind)%len(types)], Body: body,
 		})
-		// Server-side apply has no better code for fields that don't exist, here and in kube-apiserver.
+		// As in kube-apiserver, server-side apply reports an unknown field as an internal error.
 		undeclared := bytes.Contains(patched.Raw, []byte("failed to create typed patch object"))
 		if patched.Code >= http.StatusInternalServerError && !undeclared {
 			t.Errorf("%s %q: %d %s", types[int(kind)%len(types)], body, patched.Code, patched.Raw)
@@ -45,7 +45,7 @@ func FuzzPatch(f *testing.F) {
 	})
 }
 
-// FuzzShardSelector selects by anything: objects come back, or an error.
+// FuzzShardSelector checks that an arbitrary shard selector returns either objects or an error.
 func FuzzShardSelector(f *testing.F) {
 	for _, selector := range []string{
 		"", "shardRange(object.metadata.uid, '0x0', '0x8000000000000000')", "shardRange(object.metadata.uid, '', '')", "x", "1 == 1", "((((((((((",

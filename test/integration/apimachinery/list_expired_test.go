@@ -51,7 +51,7 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 			"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name}}}, http.StatusCreated)
 	}
 	old := namespace("old")
-	// The watch cache of the second start begins after this write, so it can't know the version before it.
+	// After the restart, the watch cache starts after this write, so it cannot serve the earlier version.
 	namespace("newer")
 	version, err := strconv.ParseInt(old.Text("metadata.resourceVersion"), 10, 64)
 	if err != nil {
@@ -117,7 +117,7 @@ func (s fixture) checkExpired(t *testing.T, names []string, version int64) {
 	}
 	rest := list(parameter("continue", page.Text("metadata.continue")))
 	if rest.Code == http.StatusGone {
-		// This server forgets that fast; the new token of each response leads on.
+		// This server compacts so often that the token may expire again. Continue with the token in each response.
 		rest = list(parameter("continue", rest.Text("metadata.continue")))
 	}
 	if diff := cmp.Diff(names[3:], rest.Names()); diff != "" {
@@ -138,7 +138,7 @@ func (s fixture) checkExpired(t *testing.T, names []string, version int64) {
 	s.checkExpiredWatch(t)
 }
 
-// checkExpiredWatch watches from a version that is older than all that the watch cache has events of.
+// checkExpiredWatch watches from a resourceVersion older than the watch cache's history.
 func (s fixture) checkExpiredWatch(t *testing.T) {
 	t.Helper()
 	for _, path := range []string{s.listPath("watch=true&resourceVersion=1"), s.listPath("watch=true&resourceVersion=1&allowWatchBookmarks=true"),
@@ -159,7 +159,7 @@ func (s fixture) checkExpiredWatch(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", path, diff)
 		}
 	}
-	// A watch that begins with the state of now doesn't need the past.
+	// A watch with initial events needs no history.
 	watch := ts.StartWatch(t, ts.Request{Path: s.listPath(watchList, "allowWatchBookmarks=true&resourceVersion=1"), Config: s.config})
 	if got := watch.Next(t).Type; got != "ADDED" {
 		t.Errorf("initial events: got %s", got)

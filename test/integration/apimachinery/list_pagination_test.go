@@ -17,7 +17,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// createSeveral creates n objects, whose names it returns in the order of a list.
+// createSeveral creates n objects and returns their names in list order.
 func (s fixture) createSeveral(t *testing.T, n int) []string {
 	t.Helper()
 	prefix := ts.UniqueName("o")
@@ -29,7 +29,7 @@ func (s fixture) createSeveral(t *testing.T, n int) []string {
 	return names
 }
 
-// token is what a continue parameter holds (k8s.io/apiserver/pkg/storage/continue.go).
+// token is a decoded continue token (k8s.io/apiserver/pkg/storage/continue.go).
 type token struct {
 	Version         string `json:"v"`
 	ResourceVersion int64  `json:"rv"`
@@ -55,8 +55,8 @@ func parseToken(t *testing.T, text string) token {
 	return out
 }
 
-// TestListPagination checks that pages are those of one moment: neither a later write nor a later deletion changes what the
-// next pages hold, and all carry the resourceVersion of the first.
+// TestListPagination checks that all pages come from one snapshot: later writes and deletes do not affect them, and each has the
+// first page's resourceVersion.
 func TestListPagination(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -141,7 +141,7 @@ func TestListPaginationToken(t *testing.T) {
 	}
 }
 
-// TestListPaginationOfAll covers the number of remaining items of a collection that other tests change meanwhile.
+// TestListPaginationOfAll covers remainingItemCount for a collection that other tests modify concurrently.
 func TestListPaginationOfAll(t *testing.T) {
 	t.Parallel()
 	for _, root := range []string{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "/apis/apps/v1/daemonsets"} {
@@ -161,7 +161,7 @@ func TestListPaginationOfAll(t *testing.T) {
 	}
 }
 
-// TestListLimit covers values of the limit, and that lists served from the watch cache have none.
+// TestListLimit covers values of limit, and checks that lists served from the watch cache ignore it.
 func TestListLimit(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -190,7 +190,7 @@ func TestListLimit(t *testing.T) {
 			a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query)}, http.StatusOK)
 			more := a.Text("metadata.continue") != ""
 			if s.namespace == "" && tc.items == 4 {
-				// There may be objects of other tests behind a full page.
+				// Other tests' objects may follow a full page.
 				more = false
 			}
 			if len(a.Names()) != tc.items || more != tc.more {
@@ -240,7 +240,7 @@ func TestListContinueErrors(t *testing.T) {
 				}
 			}
 		}
-		// Version 0 asks for nothing that a token could contradict.
+		// resourceVersion=0 accepts any version, so it cannot conflict with a token.
 		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("limit=1")}, http.StatusOK)
 		version, err := strconv.ParseInt(page.Text("metadata.resourceVersion"), 10, 64)
 		if err != nil {

@@ -18,7 +18,7 @@ import (
 // tooLarge is a resource version that no server reaches.
 const tooLarge = "99999999999"
 
-// TestListResourceVersion covers which state of a collection each resourceVersion and resourceVersionMatch gives.
+// TestListResourceVersion checks which state each combination of resourceVersion and resourceVersionMatch returns.
 func TestListResourceVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -99,7 +99,6 @@ func newer(t *testing.T, version, than string) bool {
 	return a > b
 }
 
-// TestListResourceVersionErrors covers the versions that can't be listed.
 func TestListResourceVersionErrors(t *testing.T) {
 	t.Parallel()
 	invalid := func(message string) ts.StatusSummary {
@@ -146,7 +145,7 @@ func TestListResourceVersionErrors(t *testing.T) {
 				if tc.want.Code != 422 {
 					return
 				}
-				// Options are checked before anything is deleted, too.
+				// DeleteCollection also validates the options before it deletes anything.
 				if diff := cmp.Diff(tc.want, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: s.listPath(tc.query, "dryRun=All")}).Status()); diff != "" {
 					t.Errorf("delete collection (-want +got):\n%s", diff)
 				}
@@ -155,8 +154,7 @@ func TestListResourceVersionErrors(t *testing.T) {
 	})
 }
 
-// TestListResourceVersionTooLarge checks that a version of the future is waited for, and then called a timeout that
-// is worth another try.
+// TestListResourceVersionTooLarge checks that the server waits for a future resourceVersion and then returns a retryable timeout.
 func TestListResourceVersionTooLarge(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -172,7 +170,7 @@ func TestListResourceVersionTooLarge(t *testing.T) {
 			ts.WithQuery(s.root, "fieldSelector=metadata.name%3D"+name, "resourceVersion="+tooLarge),
 			ts.WithQuery(s.path(name), "resourceVersion="+tooLarge),
 			ts.WithQuery(s.path(name, "status"), "resourceVersion="+tooLarge),
-			// A page that follows one of the future.
+			// A continue token with a future resourceVersion.
 			s.listPath("continue=" + token{"meta.k8s.io/v1", 99999999999, "a"}.String()),
 		} {
 			calls = append(calls, ts.Request{Method: http.MethodGet, Path: path})
@@ -195,8 +193,7 @@ func TestListResourceVersionTooLarge(t *testing.T) {
 	})
 }
 
-// TestListGetResourceVersion checks that a get takes a version that the object must not be older than; anything else about
-// versions is none of its parameters.
+// TestListGetResourceVersion checks that a get treats resourceVersion as a minimum and ignores the other version parameters.
 func TestListGetResourceVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -25,7 +25,7 @@ func (s fixture) createLabelled(t *testing.T, name string, labels map[string]str
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: object}, http.StatusCreated)
 }
 
-// initialNames are the names of the objects that a watch begins with, in order.
+// initialNames returns the object names in a watch's initial events, in order.
 func initialNames(t *testing.T, path string) []string {
 	t.Helper()
 	watch := ts.StartWatch(t, ts.Request{Path: ts.WithQuery(path, "watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true")})
@@ -38,8 +38,7 @@ func initialNames(t *testing.T, path string) []string {
 	return names
 }
 
-// TestListLabelSelector covers the grammar of label selectors on lists, watches and collections to delete, which all
-// select the same objects.
+// TestListLabelSelector checks that list, watch and DeleteCollection select the same objects for each form of label selector.
 func TestListLabelSelector(t *testing.T) {
 	t.Parallel()
 	cases := map[string][]string{
@@ -102,7 +101,6 @@ func TestListLabelSelector(t *testing.T) {
 	})
 }
 
-// TestListFieldSelector covers the fields that each kind can be selected by.
 func TestListFieldSelector(t *testing.T) {
 	t.Parallel()
 	check := func(t *testing.T, s fixture, names map[string]string, cases map[string][]string) {
@@ -246,7 +244,7 @@ func TestListSelectorErrors(t *testing.T) {
 	})
 }
 
-// TestListEmpty checks that a list of nothing has an empty array, never null.
+// TestListEmpty checks that an empty list has an empty items array, not null.
 func TestListEmpty(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -27,10 +27,10 @@ func shardRange(field, start, end string) string {
 	return "shardRange(" + field + ", '" + start + "', '" + end + "')"
 }
 
-// hashOf is where in the hash space a value lies.
+// hashOf returns the shard hash of a value.
 func hashOf(value string) string { return "0x" + sharding.HashField(value) }
 
-// after is the hash that follows: the exclusive end of a range of one.
+// after returns the next hash, which is the exclusive end of a range that contains one hash.
 func after(t *testing.T, hash string) string {
 	t.Helper()
 	var n uint64
@@ -43,8 +43,8 @@ func after(t *testing.T, hash string) string {
 	return fmt.Sprintf("0x%016x", n)
 }
 
-// TestListShards checks that shards are parts of a list that together are the whole, by hash of the uid or of the
-// namespace (KEP-5866), and that the list says which part it is.
+// TestListShards checks that shards partition a list by the hash of the UID or namespace (KEP-5866), and that each list reports
+// its shard.
 func TestListShards(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -137,7 +137,7 @@ func sortedLike(all, some []string) []string {
 	return out
 }
 
-// pagesOf are the names of a list that is read in pages of two.
+// pagesOf lists in pages of two and returns the names.
 func (s fixture) pagesOf(t *testing.T, query string) []string {
 	t.Helper()
 	out := []string{}
@@ -155,7 +155,7 @@ func (s fixture) pagesOf(t *testing.T, query string) []string {
 	}
 }
 
-// TestListShardsInOtherFormats covers where the part is named.
+// TestListShardsInOtherFormats checks which response formats report the shard.
 func TestListShardsInOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -222,7 +222,7 @@ func TestListShardErrors(t *testing.T) {
 				}
 			}
 		}
-		// What reads one object has no such parameter.
+		// A get ignores the parameter.
 		name := s.new(t).Text("metadata.name")
 		ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.path(name), "shardSelector=foo")}, http.StatusOK)
 	})
@@ -249,7 +249,7 @@ func TestShardSelectorOnUnknownPath(t *testing.T) {
 	}
 }
 
-// TestWatchShards checks that a watch of a shard is sent the events of its objects and of no others.
+// TestWatchShards checks that a sharded watch receives only the events of its shard.
 func TestWatchShards(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

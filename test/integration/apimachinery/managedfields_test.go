@@ -29,7 +29,7 @@ func managedEntries(t *testing.T, a ts.Response) []managedEntry {
 	return out
 }
 
-// entryOwners are the managers of the entries with their operation, in order.
+// entryOwners returns the manager and operation of each entry, in order.
 func entryOwners(t *testing.T, a ts.Response) []string {
 	t.Helper()
 	var out []string
@@ -60,8 +60,8 @@ func (s fixture) mergeAs(t *testing.T, manager, name, body string) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: ts.WithQuery(s.path(name), parameter("fieldManager", manager)), Body: body}, http.StatusOK)
 }
 
-// TestFieldsV1 covers the forms of fields: f: for a field, k: for an element of a list by its keys, v: for an
-// element of a set, . for the element itself.
+// TestFieldsV1 covers the FieldsV1 prefixes: "f:" for a field, "k:" for a keyed list item, "v:" for a set member, and "." for the
+// item itself.
 func TestFieldsV1(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -98,7 +98,7 @@ func TestFieldsV1(t *testing.T) {
 	if diff := cmp.Diff([]managedEntry{{"applier", "Apply", "", want}}, managedEntries(t, a)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	// What an update writes has the parents of its own in it, too.
+	// An update also owns the parents of the fields that it adds.
 	a = s.mergeAs(t, "updater", name, `{"metadata":{"finalizers":["a.io/b","a.io/a","a.io/c"]},"spec":{"template":{"spec":{"nodeSelector":{"disk":"ssd"}}}}}`)
 	want = `{"f:metadata":{"f:finalizers":{"v:\"a.io/c\"":{}}},"f:spec":{"f:template":{"f:spec":{"f:nodeSelector":{}}}}}`
 	if got := managedEntries(t, a); len(got) != 2 || got[1] != (managedEntry{"updater", "Update", "", want}) {
@@ -129,8 +129,8 @@ func TestFieldsV1CSR(t *testing.T) {
 	}
 }
 
-// TestFieldsV1AsSent checks that entries that a client writes are kept in canonical form: elements in order,
-// keys sorted, no empty leaf in a leaf.
+// TestFieldsV1AsSent checks that client-supplied entries are stored in canonical form: sorted, and without redundant empty
+// leaves.
 func TestFieldsV1AsSent(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -148,7 +148,7 @@ func TestFieldsV1AsSent(t *testing.T) {
 				t.Errorf("%s: time %s", what, got)
 			}
 		}
-		// The same holds in protobuf and YAML.
+		// Protobuf and YAML responses have the same form.
 		for _, accept := range []string{protobufType, ts.ContentYAML} {
 			got := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name), Accept: accept}, http.StatusOK).DecodeYAML(t)
 			if accept == protobufType {
@@ -165,7 +165,7 @@ func TestFieldsV1AsSent(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsClear covers how they are cleared, and what they are then.
+// TestManagedFieldsClear covers the ways to clear managedFields, and later writes to the object.
 func TestManagedFieldsClear(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -242,7 +242,7 @@ func TestManagedFieldsMalformed(t *testing.T) {
 		}
 		cases := map[string]struct {
 			change func(map[string]any)
-			// taken are the owners if the entries are taken.
+			// taken lists the expected owners if the server accepts the entries.
 			taken []string
 		}{
 			"nothing wrong":             {change: func(map[string]any) {}, taken: []string{"w Update"}},
@@ -283,7 +283,7 @@ func TestManagedFieldsMalformed(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsCap checks that no more than ten updaters are kept apart: the oldest ones become one.
+// TestManagedFieldsCap checks that the oldest update entries are merged when there are more than ten.
 func TestManagedFieldsCap(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -319,7 +319,7 @@ func TestManagedFieldsCap(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsTime checks that an entry's time moves when its fields change, and only then.
+// TestManagedFieldsTime checks that an entry's time changes only when its fields do.
 func TestManagedFieldsTime(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

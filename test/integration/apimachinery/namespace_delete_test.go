@@ -11,7 +11,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestNamespaceDeletion: a deletion marks the namespace, and the last finalizer taken out at /finalize removes it.
+// A delete marks the namespace as terminating. Removing its last finalizer through /finalize removes it.
 func TestNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")
@@ -48,21 +48,20 @@ func TestNamespaceDeletion(t *testing.T) {
 	ts.WantNamespace(t, ts.FinalizeNamespace(t, name, "", ts.SpecFinalizers("[]")), http.StatusOK, name, ts.Terminating(), ts.Merge("spec: {finalizers: null}"))
 	ts.WantFailure(t, ts.Send(t, ts.Get(path)), ts.NamespaceNotFound(name))
 	ts.WantFailure(t, remove(""), ts.NamespaceNotFound(name))
-	// The name is free again.
+	// The name can be reused.
 	second := ts.CreateNamespace(t, name)
 	if second.Text("metadata.uid") == created.Text("metadata.uid") {
 		t.Error("the second namespace has the uid of the first one")
 	}
 }
 
-// TestNamespaceDeletionPropagation: what dependents are to become is a finalizer of the object, which stays when those
-// of the spec are gone.
+// A propagation policy adds a metadata finalizer, which remains after the spec finalizers are removed.
 func TestNamespaceDeletionPropagation(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		query string
 		code  int
-		// finalizer is what the deletion adds to the object.
+		// finalizer is the finalizer that the delete adds.
 		finalizer string
 	}{
 		"no policy":                       {"", http.StatusOK, ""},
@@ -93,7 +92,7 @@ func TestNamespaceDeletionPropagation(t *testing.T) {
 			finalized := ts.FinalizeNamespace(t, name, "", ts.SpecFinalizers("[]"), waiting)
 			ts.WantNamespace(t, finalized, http.StatusOK, name, ts.Terminating(), none, waiting)
 			ts.WantUnchanged(t, finalized, ts.MustSend(t, ts.Get(path)))
-			// From here on it is deleted like anything else.
+			// From here on, the namespace is deleted like any other object.
 			again := ts.Send(t, ts.Request{Method: http.MethodDelete, Path: path})
 			ts.WantNamespace(t, again, http.StatusOK, name, ts.Terminating(), none, waiting, ts.Metadata("deletionGracePeriodSeconds: 0"))
 			gone := ts.Send(t, ts.Patch(ts.MergePatch, path, `{"metadata":{"finalizers":null}}`))
@@ -103,7 +102,7 @@ func TestNamespaceDeletionPropagation(t *testing.T) {
 	}
 }
 
-// TestNamespaceDeletionTwoPhases: without finalizers it takes two deletions, too.
+// Even a namespace without finalizers needs two delete requests.
 func TestNamespaceDeletionTwoPhases(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")
@@ -169,7 +168,7 @@ func TestNamespaceDeletionRejected(t *testing.T) {
 	ts.WantNamespace(t, remove("", holds), http.StatusOK, name, ts.Terminating())
 }
 
-// TestNamespaceDeletionAdds: a namespace that has finalizers keeps them beside the one that the deletion adds.
+// A delete adds its finalizer to the existing ones.
 func TestNamespaceDeletionAdds(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")

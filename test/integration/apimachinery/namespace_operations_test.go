@@ -15,7 +15,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// coreEntry is entry for the core group.
+// coreEntry returns an expected managedFields entry for a core/v1 object.
 func coreEntry(t *testing.T, manager, operation, subresource, fields string) any {
 	t.Helper()
 	out := ts.ManagedFieldsEntry(t, manager, operation, subresource, fields)
@@ -73,7 +73,7 @@ func TestNamespaceCreate(t *testing.T) {
 	}
 }
 
-// TestNamespaceGenerateName: the label has the name although the name comes after defaulting.
+// The name label is set even though the name is generated after defaulting.
 func TestNamespaceGenerateName(t *testing.T) {
 	t.Parallel()
 	got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.NamespacesPath + "?fieldManager=p", Body: ts.Namespace(t, "x", ts.Metadata("{name: null, generateName: gn-}"))})
@@ -131,7 +131,7 @@ func TestNamespaceCreateRejected(t *testing.T) {
 	})
 }
 
-// TestNamespaceUpdate changes metadata through the main endpoint, which changes nothing else.
+// An update through the main endpoint changes only metadata.
 func TestNamespaceUpdate(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")
@@ -165,8 +165,8 @@ func TestNamespaceUpdate(t *testing.T) {
 	}
 }
 
-// TestNamespaceApply: status is reset at the main endpoint. The finalizers of spec are not, so that they are owned
-// although only creation takes them.
+// The main endpoint resets status but not spec.finalizers, so an applier owns the finalizers even though only a create can set
+// them.
 func TestNamespaceApply(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")
@@ -348,7 +348,7 @@ func TestNamespaceListAndWatch(t *testing.T) {
 	if diff := cmp.Diff([]string{"ADDED " + terminating, "MODIFIED " + terminating}, []string{byName.Next(t).Summary(), byName.Next(t).Summary()}); diff != "" {
 		t.Errorf("the events by name differ (-want +got):\n%s", diff)
 	}
-	// Leaving the selection is a deletion.
+	// An object that stops matching the selector is reported as deleted.
 	got := []string{byPhase.Next(t).Summary(), byPhase.Next(t).Summary(), byPhase.Next(t).Summary()}
 	if diff := cmp.Diff([]string{"ADDED " + active, "ADDED " + terminating, "DELETED " + terminating}, got); diff != "" {
 		t.Errorf("the events by phase differ (-want +got):\n%s", diff)

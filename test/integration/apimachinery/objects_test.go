@@ -19,7 +19,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestGenerateName covers names that the server makes up: at most 58 characters of the base, and five.
+// TestGenerateName checks that a generated name is up to 58 characters of the prefix plus five random ones.
 func TestGenerateName(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -62,7 +62,7 @@ func TestGenerateName(t *testing.T) {
 	})
 }
 
-// TestCreateSystemFields covers which fields of a new object are the server's.
+// TestCreateSystemFields checks which fields the server sets on create.
 func TestCreateSystemFields(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -159,7 +159,7 @@ func TestReplace(t *testing.T) {
 	})
 }
 
-// TestPatchedVersion: an object that has lost its version is read as one of the internal version, which has other fields.
+// If a patch removes apiVersion, the object is decoded as the internal version, which has different fields.
 func TestPatchedVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -175,7 +175,7 @@ func TestPatchedVersion(t *testing.T) {
 	})
 }
 
-// written is a copy of an object that can be changed.
+// written returns a modifiable copy of an object.
 func written(t *testing.T, a ts.Response) map[string]any {
 	t.Helper()
 	object, ok := labelWritten(fixture{}, a).(map[string]any)
@@ -185,7 +185,7 @@ func written(t *testing.T, a ts.Response) map[string]any {
 	return object
 }
 
-// TestMethods covers the methods that a path does not have.
+// TestMethods covers unsupported HTTP methods.
 func TestMethods(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -229,7 +229,7 @@ func TestMethods(t *testing.T) {
 	})
 }
 
-// large is a DaemonSet with n more bytes of arguments.
+// large returns a DaemonSet with n extra bytes of arguments.
 func large(s fixture, name string, n int) map[string]any {
 	object := s.object(name)
 	object["spec"] = map[string]any{
@@ -307,7 +307,7 @@ func TestSizeLimits(t *testing.T) {
 	})
 }
 
-// sendChunked posts a body in YAML without saying how long it is, and returns the status code.
+// sendChunked posts a YAML body without Content-Length and returns the status code.
 func sendChunked(t *testing.T, path, body string) int {
 	t.Helper()
 	client, err := rest.HTTPClientFor(ts.Config())
@@ -360,7 +360,7 @@ func TestInvalidText(t *testing.T) {
 	})
 }
 
-// TestLabelsAndAnnotations covers what the metadata of every object is checked for.
+// TestLabelsAndAnnotations covers the metadata validation that all kinds share.
 func TestLabelsAndAnnotations(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -397,14 +397,14 @@ func TestLabelsAndAnnotations(t *testing.T) {
 	})
 }
 
-// TestCollisions checks that two writers of one version can't both win.
+// TestCollisions checks that only one of several concurrent updates of a resourceVersion succeeds.
 func TestCollisions(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		before := s.new(t)
 		name := before.Text("metadata.name")
 		const writers = 8
-		// together sends one request per writer concurrently and returns how often each code came.
+		// together sends one request per writer concurrently and counts the status codes.
 		together := func(request func(i int) ts.Request) map[int]int {
 			var calls []ts.Request
 			for i := range writers {
@@ -424,7 +424,7 @@ func TestCollisions(t *testing.T) {
 		if diff := cmp.Diff(map[int]int{200: 1, 409: writers - 1}, replaced); diff != "" {
 			t.Errorf("replacements (-want +got):\n%s", diff)
 		}
-		// Patches that name no version are tried again by the server, so that none is lost.
+		// The server retries patches that have no resourceVersion, so none is lost.
 		patched := together(func(i int) ts.Request {
 			return ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: fmt.Sprintf(`{"metadata":{"labels":{"p%d":"yes"}}}`, i)}
 		})

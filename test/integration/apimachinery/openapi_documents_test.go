@@ -26,7 +26,7 @@ type document struct {
 	Swagger string         `json:"swagger"`
 	Info    map[string]any `json:"info"`
 	Paths   map[string]map[string]any
-	// Definitions and Parameters are those of version 2, Components.Schemas those of version 3.
+	// Definitions and Parameters are set in OpenAPI v2, and Components.Schemas in v3.
 	Definitions map[string]map[string]any
 	Parameters  map[string]any
 	Components  struct{ Schemas map[string]map[string]any }
@@ -48,7 +48,7 @@ func parseDocument(t *testing.T, raw []byte) document {
 	return out
 }
 
-// upstreamDocument is the document of kube-apiserver with all its groups on (k8s.io/kubernetes/api/openapi-spec).
+// upstreamDocument loads kube-apiserver's document with all groups enabled (k8s.io/kubernetes/api/openapi-spec).
 func upstreamDocument(t *testing.T, elements ...string) document {
 	t.Helper()
 	raw, err := os.ReadFile(upstreamFile(t, append([]string{"api", "openapi-spec"}, elements...)...))
@@ -75,7 +75,7 @@ func references(part any, found map[string]bool) {
 	}
 }
 
-// closure are the schemas that parts of a document reach.
+// closure returns the schemas that parts of a document refer to, directly or indirectly.
 func (d document) closure(t *testing.T, parts any) map[string]map[string]any {
 	t.Helper()
 	out := map[string]map[string]any{}
@@ -125,14 +125,14 @@ func servedPrefixes() []string {
 	return prefixes
 }
 
-// isServedResource reports whether the first part of a path below a version is of a resource, or nothing at all.
+// isServedResource reports whether the path below a group version is empty or starts with a served resource.
 func isServedResource(name string) bool {
 	return name == "" || slices.ContainsFunc(registry.Groups(), func(group registry.Group) bool {
 		return slices.ContainsFunc(group.Resources, func(r resource.Resource) bool { return r.Plural == name })
 	})
 }
 
-// servedRoots name the document of kube-apiserver for each group and version that is served.
+// servedRoots names kube-apiserver's document for each served group version.
 func servedRoots() map[string]string {
 	roots := map[string]string{"api/v1": "api__v1_openapi.json"}
 	for _, group := range upstreamGroups {
@@ -141,7 +141,7 @@ func servedRoots() map[string]string {
 	return roots
 }
 
-// hashedURLs are the addresses of the documents of version 3 by group and version.
+// hashedURLs returns the URLs of the OpenAPI v3 documents, by group version.
 func hashedURLs(t *testing.T) map[string]string {
 	t.Helper()
 	a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v3"}, http.StatusOK)
@@ -152,7 +152,7 @@ func hashedURLs(t *testing.T) map[string]string {
 	return out
 }
 
-// TestOpenAPIIndex covers the list of documents, each at an address that changes with its content.
+// TestOpenAPIIndex checks that the index lists each document at a URL that contains its content hash.
 func TestOpenAPIIndex(t *testing.T) {
 	t.Parallel()
 	urls := hashedURLs(t)
@@ -190,7 +190,7 @@ func TestOpenAPICaching(t *testing.T) {
 		if got := a.Header.Get("Content-Type"); got != "application/json" {
 			t.Errorf("%s: Content-Type = %s", root, got)
 		}
-		// The date says UTC where HTTP says GMT; that is how kube-apiserver writes it.
+		// Like kube-apiserver, the server writes UTC where HTTP specifies GMT.
 		if expires, err := time.Parse(time.RFC1123, a.Header.Get("Expires")); err != nil || time.Until(expires) < 360*24*time.Hour {
 			t.Errorf("%s: Expires = %s", root, a.Header.Get("Expires"))
 		}
@@ -224,7 +224,6 @@ func TestOpenAPICaching(t *testing.T) {
 	}
 }
 
-// TestOpenAPIFormats covers the formats of documents.
 func TestOpenAPIFormats(t *testing.T) {
 	t.Parallel()
 	url := hashedURLs(t)["apis/apps/v1"]
@@ -252,8 +251,7 @@ func TestOpenAPIFormats(t *testing.T) {
 	}
 }
 
-// TestOpenAPIV3 checks that the documents of version 3 have the paths and schemas that kube-apiserver's have for the
-// same kinds, and none of others.
+// TestOpenAPIV3 checks that the v3 documents have kube-apiserver's paths and schemas for the served kinds, and no others.
 func TestOpenAPIV3(t *testing.T) {
 	t.Parallel()
 	urls := hashedURLs(t)
@@ -269,7 +267,7 @@ func TestOpenAPIV3(t *testing.T) {
 	}
 }
 
-// TestOpenAPIV2 covers the same for the one document of version 2.
+// TestOpenAPIV2 is TestOpenAPIV3 for the single v2 document.
 func TestOpenAPIV2(t *testing.T) {
 	t.Parallel()
 	served := parseDocument(t, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2"}, http.StatusOK).Raw)
@@ -279,7 +277,7 @@ func TestOpenAPIV2(t *testing.T) {
 	}
 }
 
-// compareDocuments compares what belongs to the served kinds, and checks that Pinnace has nothing else.
+// compareDocuments compares the paths and schemas of the served kinds, and checks that Pinnace has no others.
 func compareDocuments(t *testing.T, served, upstream document) {
 	t.Helper()
 	paths := served.servedPaths()
@@ -319,8 +317,8 @@ func compareDocuments(t *testing.T, served, upstream document) {
 	}
 }
 
-// withoutCBOR leaves the media types out that kube-apiserver has with its gate CBORServingAndStorage on, as it has in the
-// documents of its source.
+// withoutCBOR removes the CBOR media types. kube-apiserver's checked-in documents were generated with CBORServingAndStorage
+// enabled.
 func withoutCBOR(part any) any {
 	isCBOR := func(value any) bool {
 		text, _ := value.(string)
@@ -347,7 +345,7 @@ func withoutCBOR(part any) any {
 	return part
 }
 
-// inlined puts the parameters that operations share in place of references to them.
+// inlined replaces references to shared parameters with their definitions.
 func (d document) inlined(part any) any {
 	switch part := part.(type) {
 	case map[string]any:
@@ -396,14 +394,14 @@ func kindsOf(schema map[string]any) []any {
 	return kinds
 }
 
-// isKindOf reports whether a kind is one of the core group or of those given, and an external one.
+// isKindOf reports whether a kind has an external version and belongs to the core group or one of the given groups.
 func isKindOf(groups []string, kind any) bool {
 	k, _ := kind.(map[string]any)
 	group, ok := k["group"].(string)
 	return ok && k["version"] == versionOf(group) && (group == "" || slices.Contains(groups, group))
 }
 
-// withoutForeignKinds leaves those kinds out that a server of other groups has: options and events are kinds of every
+// withoutForeignKinds removes the kinds of groups that Pinnace does not serve. Options and watch events are registered in every
 // group.
 func withoutForeignKinds(schema map[string]any) map[string]any {
 	kinds := kindsOf(schema)
@@ -421,7 +419,7 @@ func withoutForeignKinds(schema map[string]any) map[string]any {
 	return out
 }
 
-// servedEnums are the values that the schemas list, by schema and property, without io.k8s.api.
+// servedEnums lists the expected enum values by schema and property, without the prefix io.k8s.api.
 var servedEnums = map[string]string{
 	"apps.v1.DaemonSetUpdateStrategy.type":                       "OnDelete|RollingUpdate",
 	"certificates.v1.CertificateSigningRequestSpec.usages.items": "any|cert sign|client auth|code signing|content commitment|crl sign|data encipherment|decipher only|digital signature|email protection|encipher only|ipsec end system|ipsec tunnel|ipsec user|key agreement|key encipherment|microsoft sgc|netscape sgc|ocsp signing|s/mime|server auth|signing|timestamping",
@@ -458,7 +456,6 @@ var servedEnums = map[string]string{
 	"core.v1.VolumeMount.mountPropagation":                       "Bidirectional|HostToContainer|None",
 }
 
-// TestOpenAPIEnums covers the values that fields are known to have.
 func TestOpenAPIEnums(t *testing.T) {
 	t.Parallel()
 	urls := hashedURLs(t)
@@ -475,7 +472,7 @@ func TestOpenAPIEnums(t *testing.T) {
 	}
 }
 
-// enums are the lists of values in the schemas of the served kinds.
+// enums returns the enums in the schemas of the served kinds.
 func (d document) enums(t *testing.T) map[string]string {
 	t.Helper()
 	out := map[string]string{}

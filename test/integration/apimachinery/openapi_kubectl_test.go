@@ -25,8 +25,8 @@ import (
 // kubectlVariable names the kubectl to use instead of that on the PATH.
 const kubectlVariable = "KUBECTL"
 
-// kubectlFor returns a function that runs kubectl as the administrator and returns what it printed on both outputs. A
-// machine without kubectl skips the test.
+// kubectlFor returns a function that runs kubectl as an administrator and returns its combined output. It skips the test if
+// kubectl is missing.
 func kubectlFor(t *testing.T) func(arguments ...string) (string, error) {
 	t.Helper()
 	program := os.Getenv(kubectlVariable)
@@ -50,7 +50,7 @@ func kubectlFor(t *testing.T) func(arguments ...string) (string, error) {
 	}
 }
 
-// kubeconfigOf puts a client's configuration into the form of a file.
+// kubeconfigOf converts a client config to a kubeconfig.
 func kubeconfigOf(c *rest.Config) clientcmdapi.Config {
 	config := clientcmdapi.NewConfig()
 	config.Clusters["test"] = &clientcmdapi.Cluster{
@@ -64,7 +64,7 @@ func kubeconfigOf(c *rest.Config) clientcmdapi.Config {
 	return *config
 }
 
-// TestOpenAPIExplain covers kubectl explain: it finds each kind, by every name it has, and its fields.
+// TestOpenAPIExplain checks that kubectl explain finds each kind by all of its names, and its fields.
 func TestOpenAPIExplain(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)
@@ -110,7 +110,7 @@ func TestOpenAPIExplain(t *testing.T) {
 	}
 }
 
-// TestOpenAPIExplainOtherFormats covers the whole tree, and the form made from version 2.
+// TestOpenAPIExplainOtherFormats covers recursive output and output based on OpenAPI v2.
 func TestOpenAPIExplainOtherFormats(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)
@@ -155,8 +155,7 @@ func TestOpenAPIResources(t *testing.T) {
 	}
 }
 
-// TestOpenAPIClientSide covers what kubectl does with the schemas itself: it rejects unknown fields, and merges lists
-// by their keys.
+// TestOpenAPIClientSide checks that kubectl uses the schemas to reject unknown fields and to merge lists by key.
 func TestOpenAPIClientSide(t *testing.T) {
 	t.Parallel()
 	kubectl := kubectlFor(t)

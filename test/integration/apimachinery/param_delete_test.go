@@ -14,16 +14,16 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// outcome is what has become of an object after a request to delete it.
+// outcome is the state of an object after a delete request.
 type outcome struct {
-	// Code is that of the response.
+	// Code is the status code of the response.
 	Code int
-	// Gone means that the object is not there any more. If it is, the rest is what it looks like.
+	// Gone is set if the object no longer exists. Otherwise the remaining fields describe it.
 	Gone bool
 	// Terminating means that it has a deletionTimestamp, and a deletionGracePeriodSeconds of 0.
 	Terminating bool
 	Finalizers  []any
-	// Bumps is how much the generation has grown, of a kind that has one.
+	// Bumps is the increase in the generation, for kinds that have one.
 	Bumps float64
 }
 
@@ -33,7 +33,7 @@ var (
 	outcomeWaiting  = outcome{Code: 200, Terminating: true, Finalizers: []any{"foregroundDeletion"}, Bumps: 1}
 )
 
-// outcomeOf reads what has become of an object.
+// outcomeOf reads the state of an object after a delete request.
 func (s fixture) outcomeOf(t *testing.T, deletion ts.Response, before ts.Response) outcome {
 	t.Helper()
 	out := outcome{Code: deletion.Code}
@@ -148,7 +148,7 @@ func checkDeleteResponse(t *testing.T, s fixture, o operation, a, before ts.Resp
 	}
 }
 
-// TestParamDeleteInvalid covers what DeleteOptions are rejected, and that nothing is deleted then.
+// TestParamDeleteInvalid checks that invalid DeleteOptions are rejected and delete nothing.
 func TestParamDeleteInvalid(t *testing.T) {
 	t.Parallel()
 	const (
@@ -217,8 +217,8 @@ const (
 	readErrorsWith   = `ignoreStoreReadErrorWithClusterBreakingPotential: Invalid value: true: cannot be set together with .%s`
 )
 
-// TestParamIgnoreStoreReadError covers ignoreStoreReadErrorWithClusterBreakingPotential on objects that can be read:
-// it does not delete those, and it is not for collections.
+// TestParamIgnoreStoreReadError checks that ignoreStoreReadErrorWithClusterBreakingPotential does not delete readable objects and
+// is not allowed for collections.
 func TestParamIgnoreStoreReadError(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -271,7 +271,6 @@ func TestParamIgnoreStoreReadError(t *testing.T) {
 	})
 }
 
-// TestParamPreconditions covers the preconditions of a deletion.
 func TestParamPreconditions(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -305,8 +304,8 @@ func TestParamPreconditions(t *testing.T) {
 	})
 }
 
-// TestParamPreconditionsInQuery checks that both preconditions can be had as parameters, and that this makes the
-// resourceVersion of a collection one of every object in it.
+// TestParamPreconditionsInQuery checks that both preconditions work as query parameters, and that for a collection the
+// resourceVersion applies to every object.
 func TestParamPreconditionsInQuery(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -331,7 +330,7 @@ func TestParamPreconditionsInQuery(t *testing.T) {
 	})
 }
 
-// createWithFinalizer creates an object that a finalizer holds.
+// createWithFinalizer creates an object that has a finalizer.
 func (s fixture) createWithFinalizer(t *testing.T) ts.Response {
 	t.Helper()
 	object := s.object(ts.UniqueName("o"))
@@ -339,14 +338,14 @@ func (s fixture) createWithFinalizer(t *testing.T) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: object}, http.StatusCreated)
 }
 
-// merge sends a merge patch, whatever its response.
+// merge sends a merge patch and returns the response, whatever its status code.
 func (s fixture) merge(t *testing.T, name, body string) ts.Response {
 	t.Helper()
 	return ts.Send(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: body})
 }
 
-// TestParamDeleteWithFinalizer checks that an object with a finalizer stays until it has none, and that to ask again changes
-// nothing.
+// TestParamDeleteWithFinalizer checks that an object remains until its last finalizer is removed, and that repeating the delete
+// changes nothing.
 func TestParamDeleteWithFinalizer(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -375,7 +374,7 @@ func TestParamDeleteWithFinalizer(t *testing.T) {
 	})
 }
 
-// TestParamDeletePolicyChanges checks that a policy takes its finalizer in and that of another out.
+// TestParamDeletePolicyChanges checks that a propagation policy adds its finalizer and removes that of the previous policy.
 func TestParamDeletePolicyChanges(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -403,7 +402,7 @@ func TestParamDeletePolicyChanges(t *testing.T) {
 	})
 }
 
-// TestParamDeleteAndChange covers what can still be done to an object that is being deleted.
+// TestParamDeleteAndChange checks which updates a terminating object accepts.
 func TestParamDeleteAndChange(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -445,7 +444,7 @@ func TestParamDeleteAndChange(t *testing.T) {
 	})
 }
 
-// TestParamDeleteCollection checks that a collection is deleted as far as the selectors reach, page by page if asked.
+// TestParamDeleteCollection checks that DeleteCollection respects selectors and pagination.
 func TestParamDeleteCollection(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -472,7 +471,7 @@ func TestParamDeleteCollection(t *testing.T) {
 		}
 		remove("fieldSelector=metadata.name%3D" + prefix + "-3")
 		left("0", "1", "2", "4")
-		// The selector for labels is given twice; the first counts, so all of the test's are selected.
+		// labelSelector appears twice. The first value wins, so all of this test's objects are selected.
 		ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.WithQuery(s.root, "labelSelector=test%3D"+s.label+"%2Ctier%3D1", "labelSelector=test%3D"+s.label)}, 200)
 		left("0", "2", "4")
 		page := remove("limit=2")

@@ -37,7 +37,7 @@ func TestParamDryRun(t *testing.T) {
 	})
 }
 
-// checkEffect checks that a response is that of the operation when it has an effect.
+// checkEffect checks that a response shows the result of the operation.
 func checkEffect(t *testing.T, s fixture, o operation, a ts.Response) {
 	t.Helper()
 	switch {
@@ -59,7 +59,7 @@ func checkEffect(t *testing.T, s fixture, o operation, a ts.Response) {
 	}
 }
 
-// TestParamDryRunInvalid covers for every operation that writes that no other value is taken, and nothing is done.
+// TestParamDryRunInvalid checks that every write rejects dryRun values other than All and changes nothing.
 func TestParamDryRunInvalid(t *testing.T) {
 	t.Parallel()
 	values := map[string]string{
@@ -99,7 +99,7 @@ func TestParamDryRunInvalid(t *testing.T) {
 	})
 }
 
-// TestParamDryRunRead checks that reading operations do not know the parameter.
+// TestParamDryRunRead checks that reads ignore dryRun.
 func TestParamDryRunRead(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -111,7 +111,7 @@ func TestParamDryRunRead(t *testing.T) {
 	})
 }
 
-// TestParamDryRunChecks checks that a dry run meets everything that can refuse the write itself.
+// TestParamDryRunChecks checks that a dry run fails in the same cases as a real write.
 func TestParamDryRunChecks(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -175,7 +175,7 @@ func TestParamDryRunChecks(t *testing.T) {
 	})
 }
 
-// TestParamDryRunGenerates covers what a dry run makes up, and that it takes no name.
+// TestParamDryRunGenerates checks the fields that a dry run generates, and that it does not reserve the name.
 func TestParamDryRunGenerates(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -198,7 +198,7 @@ func TestParamDryRunGenerates(t *testing.T) {
 	})
 }
 
-// TestParamDryRunInBody covers dryRun in DeleteOptions. A body is all that counts: the query is ignored then.
+// TestParamDryRunInBody covers dryRun in DeleteOptions. If there is a body, the query is ignored.
 func TestParamDryRunInBody(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {

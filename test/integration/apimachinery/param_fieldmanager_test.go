@@ -15,7 +15,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestParamFieldManager checks that every write records the manager, its operation, and through which endpoint.
+// TestParamFieldManager checks that every write records its manager, operation and subresource.
 func TestParamFieldManager(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -87,7 +87,7 @@ func TestParamFieldManagerInvalid(t *testing.T) {
 	})
 }
 
-// TestParamFieldManagerMissing checks that only apply insists on a manager.
+// TestParamFieldManagerMissing checks that only server-side apply requires a field manager.
 func TestParamFieldManagerMissing(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -111,8 +111,8 @@ func TestParamFieldManagerMissing(t *testing.T) {
 	})
 }
 
-// TestParamFieldManagerFromUserAgent covers the manager of a request that names none: the user agent up to the first
-// slash, without what can't be printed, at most 128 bytes in whole characters.
+// TestParamFieldManagerFromUserAgent covers the default manager: the printable characters of the user agent before the first
+// slash, cut to 128 bytes at a character boundary.
 func TestParamFieldManagerFromUserAgent(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct{ userAgent, query, manager string }{
@@ -141,8 +141,8 @@ func TestParamFieldManagerFromUserAgent(t *testing.T) {
 	}
 }
 
-// TestParamForce covers the parameter: for apply it takes conflicting fields over, for other patches it is an error,
-// and other operations don't know it.
+// TestParamForce checks that force takes over conflicting fields in an apply, is an error for other patches, and is ignored by
+// other operations.
 func TestParamForce(t *testing.T) {
 	t.Parallel()
 	t.Run("of other patches", func(t *testing.T) {
@@ -181,7 +181,7 @@ func TestParamForce(t *testing.T) {
 	})
 }
 
-// checkForce has a label that one manager applied changed by another.
+// checkForce lets one manager change a label that another applied.
 func checkForce(t *testing.T, s fixture, subresource string) {
 	t.Helper()
 	name := s.new(t).Text("metadata.name")
@@ -236,7 +236,7 @@ func withSubresource(name string) string {
 	return ` with subresource "` + name + `"`
 }
 
-// TestParamOptionsErrorsTogether checks that all that is wrong with the parameters is named at once, in one order.
+// TestParamOptionsErrorsTogether checks that all invalid parameters are reported together, in a fixed order.
 func TestParamOptionsErrorsTogether(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

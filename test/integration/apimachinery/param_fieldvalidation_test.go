@@ -23,13 +23,13 @@ import (
 type nonStrictBody struct {
 	contentType, body string
 	problems          []string
-	// strict is the response that fieldValidation=Strict gets.
+	// strict is the expected response with fieldValidation=Strict.
 	strict ts.StatusSummary
-	// number is the value of the duplicate field that counts.
+	// number is the value that the duplicate field ends up with.
 	number float64
 }
 
-// nonStrictBodies are objects with such fields.
+// nonStrictBodies returns bodies with unknown and duplicate fields.
 func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrictBody {
 	t.Helper()
 	spec, err := json.Marshal(s.spec)
@@ -64,7 +64,7 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 			"  %s: 700\n  %s: 701\n  replicas: 3\n  %s: 4\n  %sextra: {a: 1}\n",
 			s.apiVersion, s.kind, name, s.label, s.number, s.number, shout,
 			strings.TrimSuffix(strings.ReplaceAll(string(rest), "\n", "\n  "), "  ")),
-		// Duplicates are found while the text is read, unknown fields afterwards, in alphabetical order.
+		// Duplicates are reported in input order, followed by unknown fields in alphabetical order.
 		problems: []string{
 			`line 8: key "test" already set in map`,
 			`line 11: key "` + s.number + `" already set in map`,
@@ -80,7 +80,7 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 	return map[string]nonStrictBody{"JSON": inJSON, "YAML": inYAML}
 }
 
-// bracesLeft gives back the closing braces that Trim took from the inner objects.
+// bracesLeft restores the closing braces that Trim removed from the inner objects.
 func bracesLeft(object []byte) string {
 	trimmed := strings.TrimRight(string(object), "}")
 	return strings.Repeat("}", len(object)-len(trimmed)-1)
@@ -140,7 +140,7 @@ func checkFieldValidation(t *testing.T, s fixture, o operation, c ts.Request, fo
 	}
 }
 
-// TestParamFieldValidationClean checks that no mode finds fault with a proper body.
+// TestParamFieldValidationClean checks that every mode accepts a valid body.
 func TestParamFieldValidationClean(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -156,7 +156,7 @@ func TestParamFieldValidationClean(t *testing.T) {
 	})
 }
 
-// TestParamFieldValidationInvalid checks that there are no other modes.
+// TestParamFieldValidationInvalid checks that an unknown mode is rejected.
 func TestParamFieldValidationInvalid(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -199,7 +199,7 @@ func (s fixture) nonStrictPatches(name string) map[string]nonStrictBody {
 				`json patch duplicate field "[2].value.a"`,
 				`json patch unknown field "[4].OP"`,
 				`unknown field "extra"`,
-				// The value of an operation is put into the object as it was written, so this one is found twice.
+				// An operation's value is copied into the object verbatim, so this duplicate is reported twice.
 				`duplicate field "metadata.labels.a"`,
 				`unknown field "spec.replicas"`,
 			},
@@ -245,8 +245,8 @@ func TestParamFieldValidationPatch(t *testing.T) {
 	})
 }
 
-// checkStrictPatch checks how a patch was rejected. Apply is rejected as a bad request; other patches are as an invalid
-// field "patch", whose value is the patched object in JSON, or for a strategic merge the patch as Go prints it.
+// checkStrictPatch checks the error for a patch in Strict mode. Apply returns BadRequest. Other patches return Invalid for the
+// field "patch", whose value is the patched object in JSON or, for a strategic merge patch, the patch in Go syntax.
 func checkStrictPatch(t *testing.T, a ts.Response, patch nonStrictBody) {
 	t.Helper()
 	if patch.contentType == ts.ApplyPatch {
@@ -314,7 +314,7 @@ func TestParamFieldValidationApplyUnknown(t *testing.T) {
 	})
 }
 
-// TestParamFieldValidationDaemonSet covers the paths of fields deep in a list, in the order of the text.
+// TestParamFieldValidationDaemonSet checks that fields nested in lists are reported with their paths, in input order.
 func TestParamFieldValidationDaemonSet(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -345,8 +345,8 @@ func TestParamFieldValidationDaemonSet(t *testing.T) {
 	}
 }
 
-// TestParamFieldValidationManyWarnings covers where warnings end: the reader names 100 problems, and headers have room
-// for 4096 characters.
+// TestParamFieldValidationManyWarnings covers the limits on warnings: the decoder reports 100 errors, and the headers hold 4096
+// characters.
 func TestParamFieldValidationManyWarnings(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -370,11 +370,11 @@ func TestParamFieldValidationManyWarnings(t *testing.T) {
 	}
 
 	for sentence, tc := range map[string]struct{ fields, padding, warnings, length int }{
-		// 4096 characters are full: nothing is cut.
+		// Exactly 4096 characters fit without truncation.
 		"32 of 128 characters": {fields: 32, padding: 128 - 25, warnings: 32, length: 128},
-		// One that goes over the limit is the last.
+		// The warning that exceeds the limit is the last one sent.
 		"40 of 128 characters": {fields: 40, padding: 128 - 25, warnings: 33, length: 128},
-		// Above the limit all are cut to 256 characters, which makes room for 16.
+		// Above the limit, each warning is truncated to 256 characters, so 16 fit.
 		"30 of 425 characters": {fields: 30, padding: 400, warnings: 16, length: 256},
 		"5 of 825 characters":  {fields: 5, padding: 800, warnings: 5, length: 256},
 		"4 of 825 characters":  {fields: 4, padding: 800, warnings: 4, length: 825},

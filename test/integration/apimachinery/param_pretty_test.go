@@ -83,7 +83,7 @@ func TestParamPrettyEverywhere(t *testing.T) {
 	})
 }
 
-// TestParamPrettyOtherFormats checks that only JSON is changed.
+// TestParamPrettyOtherFormats checks that pretty affects only JSON.
 func TestParamPrettyOtherFormats(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -101,7 +101,7 @@ func TestParamPrettyOtherFormats(t *testing.T) {
 	}
 }
 
-// dryRunOf is a query that makes a write repeatable.
+// dryRunOf returns a dry-run query, which makes a write repeatable.
 func dryRunOf(o operation) string {
 	if o.method == http.MethodGet {
 		return ""
@@ -109,8 +109,7 @@ func dryRunOf(o operation) string {
 	return "dryRun=All"
 }
 
-// indented reports whether the body is JSON with an indentation of two spaces. A body that is neither that nor compact
-// is an error.
+// indented reports whether the body is JSON indented by two spaces. The test fails if it is neither that nor compact.
 func indented(t *testing.T, a ts.Response) bool {
 	t.Helper()
 	var compact bytes.Buffer

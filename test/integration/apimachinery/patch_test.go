@@ -17,7 +17,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// withoutValue leaves the patched object out of a message about an invalid patch, and the name of the server's scheme.
+// withoutValue removes the patched object and the scheme's name from an invalid-patch message.
 func withoutValue(t *testing.T, r ts.StatusSummary) ts.StatusSummary {
 	t.Helper()
 	const start = ` "" is invalid: patch: Invalid value: `
@@ -34,7 +34,7 @@ func withoutValue(t *testing.T, r ts.StatusSummary) ts.StatusSummary {
 	return r
 }
 
-// patchCase is a patch and what becomes of it; ok is code 200.
+// patchCase is a patch and its expected result. Success is status 200.
 type patchCase struct {
 	body string
 	want ts.StatusSummary
@@ -68,7 +68,7 @@ func invalidPatch(message string) ts.StatusSummary {
 	return ts.StatusSummary{Code: 422, Reason: "Invalid", Message: ` "" is invalid: patch: Invalid value: …: ` + message}
 }
 
-// commonPatchErrors are what every patch meets that changes what it must not.
+// commonPatchErrors returns the errors that every patch type gets for a forbidden change.
 func (s fixture) commonPatchErrors(name string) (undeterminable, renamed, immutable, conflict, otherNamespace ts.StatusSummary) {
 	title := s.kind + "." + s.group + ` "` + name + `"`
 	// The namespace of a cluster-scoped object is ignored.
@@ -83,7 +83,7 @@ func (s fixture) commonPatchErrors(name string) (undeterminable, renamed, immuta
 		otherNamespace
 }
 
-// TestJSONPatch covers what JSON patches (RFC 6902) are rejected for.
+// TestJSONPatch covers invalid JSON patches (RFC 6902).
 func TestJSONPatch(t *testing.T) {
 	t.Parallel()
 	const (
@@ -149,7 +149,7 @@ func TestJSONPatch(t *testing.T) {
 	})
 }
 
-// TestMergePatch covers what merge patches (RFC 7386) are rejected for.
+// TestMergePatch covers invalid merge patches (RFC 7386).
 func TestMergePatch(t *testing.T) {
 	t.Parallel()
 	const cannot = `json: cannot unmarshal `
@@ -183,7 +183,7 @@ func TestMergePatch(t *testing.T) {
 	})
 }
 
-// TestStrategicMergePatch covers what strategic merge patches are rejected for.
+// TestStrategicMergePatch covers invalid strategic merge patches.
 func TestStrategicMergePatch(t *testing.T) {
 	t.Parallel()
 	const cannot = `json: cannot unmarshal `
@@ -283,7 +283,7 @@ func TestApplyErrors(t *testing.T) {
 	})
 }
 
-// checkApplyOfNothing applies to objects that don't exist: the object itself is created, subresources are not.
+// checkApplyOfNothing applies to a missing object. The main endpoint creates it; subresources do not.
 func (s fixture) checkApplyOfNothing(t *testing.T) {
 	t.Helper()
 	name := ts.UniqueName("o")
@@ -302,7 +302,7 @@ func (s fixture) checkApplyOfNothing(t *testing.T) {
 		t.Errorf("a uid of nothing (-want +got):\n%s", diff)
 	}
 	delete(metadata, "uid")
-	// A version that is expected of nothing is ignored.
+	// resourceVersion is ignored if the object does not exist.
 	metadata["resourceVersion"] = "1"
 	ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.ApplyPatch, Body: object, Path: ts.WithQuery(s.path(name), "fieldManager=m")}, http.StatusCreated)
 	delete(metadata, "resourceVersion")

@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// withRequests is a DaemonSet whose container asks for resources; quantities are JSON.
+// withRequests returns a DaemonSet whose container requests resources. The quantities are JSON.
 func withRequests(t *testing.T, s fixture, name, resource, quantity string) map[string]any {
 	t.Helper()
 	object := s.object(name)
@@ -34,8 +34,8 @@ func withRequests(t *testing.T, s fixture, name, resource, quantity string) map[
 
 const requestsPath = "spec.template.spec.containers.0.resources.requests"
 
-// TestQuantity covers quantities in every form, and how they come back: in canonical form, with the largest
-// suffix of the same family that leaves no fraction, three decimals at most, no more than 2^63-1.
+// TestQuantity checks that quantities are returned in canonical form: the largest suffix of the same family that leaves no
+// fraction, at most three decimals, and at most 2^63-1.
 func TestQuantity(t *testing.T) {
 	t.Parallel()
 	cases := []struct{ resource, sent, want string }{
@@ -68,11 +68,11 @@ func TestQuantity(t *testing.T) {
 		{"cpu", `"12e2"`, "1200"},
 		{"cpu", `"1e-3"`, "1e-3"},
 		{"cpu", `"1.5e0"`, "1500e-3"},
-		// Some short forms are kept as they came.
+		// Some short forms are returned unchanged.
 		{"cpu", `"+1"`, "+1"},
 		{"cpu", `"1."`, "1."},
 		{"cpu", `"01"`, "01"},
-		// Without digits it is nothing.
+		// A suffix without digits means zero.
 		{"cpu", `"Gi"`, "0"},
 		{"cpu", `"."`, "0"},
 		{"memory", `"1.5Gi"`, "1536Mi"},
@@ -112,7 +112,7 @@ func TestQuantity(t *testing.T) {
 			if got := s.get(t, name).Text(path); got != tc.want {
 				t.Errorf("stored %q, want %q", got, tc.want)
 			}
-			// kube-apiserver takes a number of bytes that has no exact count in milli-units for a fraction.
+			// kube-apiserver treats a byte count that milli-units cannot represent exactly as fractional.
 			var want []string
 			if strings.HasSuffix(tc.want, "Ei") {
 				want = []string{`spec.template.spec.containers[0].resources.requests[memory]: fractional byte value "` + tc.want + `" is invalid, must be an integer`}
@@ -124,7 +124,7 @@ func TestQuantity(t *testing.T) {
 	}
 }
 
-// TestQuantityFractionOfByte checks that parts of a byte are kept, with a warning.
+// TestQuantityFractionOfByte checks that a fractional byte count is stored, with a warning.
 func TestQuantityFractionOfByte(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)

@@ -29,7 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// example is what the tests that walk every resource need to know of one.
+// example is the test data for one resource.
 type example struct {
 	// stub is a valid object without a name.
 	stub map[string]any
@@ -37,11 +37,11 @@ type example struct {
 	changes map[string]any
 	// written lists, by endpoint, reset fields that are still written: kube-apiserver resets only their ownership.
 	written map[string][]string
-	// key is where kube-apiserver stores the object in namespace "default" whose name it ends in.
+	// key is the etcd key of the object in the namespace "default", without the object's name.
 	key string
-	// storedAs is the version that it's stored as, "" for the served one.
+	// storedAs is the storage version, or "" if it is the served version.
 	storedAs string
-	// namespaced means that the object names its namespace a second time, which is the default one here.
+	// namespaced is set if the object repeats its namespace, here "default", in another field.
 	namespaced bool
 }
 
@@ -192,7 +192,7 @@ func examples() map[string]example {
 	}
 }
 
-// servedGroups are the named groups, each with its one version, and upstreamGroups those among them that kube-apiserver has.
+// servedGroups are the named groups, each with its only version. upstreamGroups are the ones that kube-apiserver also serves.
 var servedGroups, upstreamGroups = namedGroups()
 
 func namedGroups() (served, upstream []string) {
@@ -250,7 +250,7 @@ func (s served) path(namespace string) string {
 	return path + "/" + s.Plural
 }
 
-// object is body as an object of this resource called name.
+// object returns body with this resource's type and the given name.
 func (s served) object(name string, body map[string]any) map[string]any {
 	return overlaid(body, map[string]any{
 		"apiVersion": s.group.GroupVersion().String(), "kind": s.Kind, "metadata": map[string]any{"name": name},
@@ -309,14 +309,14 @@ func TestResourceStorage(t *testing.T) {
 		checkStored(t, etcd, config, s, row)
 		keys = append(keys, row.key)
 	})
-	// Whatever else lies in etcd would surprise a kube-apiserver that reads it.
+	// Any other key could confuse a kube-apiserver that uses the same etcd.
 	all, err := etcd.Get(t.Context(), "/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got []string
 	for _, kv := range all.Kvs {
-		if !strings.HasPrefix(string(kv.Key), "/registry/keyrings.pinnace.dev/") { // how replicas share CAs
+		if !strings.HasPrefix(string(kv.Key), "/registry/keyrings.pinnace.dev/") { // replicas share their CAs under this prefix
 			got = append(got, string(kv.Key))
 		}
 	}
@@ -339,8 +339,8 @@ func TestResourceStorage(t *testing.T) {
 	}
 }
 
-// checkStored checks that the object of a row lies under its key in kube-apiserver's protobuf envelope, or in JSON if it has no protobuf, and
-// that it can be read.
+// checkStored checks that an example is readable and is stored under its key in kube-apiserver's protobuf envelope, or as JSON if
+// it has no protobuf form.
 func checkStored(t *testing.T, etcd *clientv3.Client, config *rest.Config, s served, row example) {
 	t.Helper()
 	key := row.key
@@ -361,7 +361,7 @@ func checkStored(t *testing.T, etcd *clientv3.Client, config *rest.Config, s ser
 	}
 }
 
-// storedType is the type that stored bytes name.
+// storedType returns the apiVersion and kind of a stored value.
 func storedType(t *testing.T, s served, value []byte) runtime.TypeMeta {
 	t.Helper()
 	if !s.Protobuf() {

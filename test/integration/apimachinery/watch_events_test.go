@@ -50,7 +50,7 @@ func TestWatchEvents(t *testing.T) {
 		created := s.create(t, name)
 		patched := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{"metadata":{"labels":{"a":"1"}}}`}, 200)
 		status := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name, "status"), Body: `{"metadata":{"labels":{"a":"2"}}}`}, 200)
-		// Neither a write that changes nothing nor a dry run is an event.
+		// A no-op write and a dry run produce no events.
 		ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{"metadata":{"labels":{"a":"2"}}}`}, 200)
 		ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: ts.WithQuery(s.path(name), "dryRun=All"), Body: `{"metadata":{"labels":{"a":"3"}}}`}, 200)
 		ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.WithQuery(s.path(name), "dryRun=All")}, 200)
@@ -81,7 +81,7 @@ func TestWatchEvents(t *testing.T) {
 	})
 }
 
-// TestWatchSelection checks that an object that comes into or out of a selection is added or deleted for the watch.
+// TestWatchSelection checks that an object that starts or stops matching a selector is reported as added or deleted.
 func TestWatchSelection(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -136,7 +136,7 @@ func TestWatchSignerName(t *testing.T) {
 	}
 }
 
-// TestWatchFromEachVersion checks that a watch may begin at the version of any event and then has all later ones.
+// TestWatchFromEachVersion checks that a watch from any event's resourceVersion receives all later events.
 func TestWatchFromEachVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -157,7 +157,7 @@ func TestWatchFromEachVersion(t *testing.T) {
 	})
 }
 
-// TestWatchSingleObjectPath checks that the path of an object is read, never watched.
+// TestWatchSingleObjectPath checks that a GET of an object's path never starts a watch.
 func TestWatchSingleObjectPath(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -221,7 +221,7 @@ func TestWatchFormats(t *testing.T) {
 	})
 }
 
-// TestWatchNotAcceptable covers the forms that a stream does not have.
+// TestWatchNotAcceptable covers media types that watches do not support.
 func TestWatchNotAcceptable(t *testing.T) {
 	t.Parallel()
 	const (
@@ -280,7 +280,7 @@ func (s fixture) checkTableEvents(t *testing.T, events []ts.WatchEvent, version 
 	}
 }
 
-// checkProtobufWatch reads a stream of length-delimited messages, each with an envelope in it.
+// checkProtobufWatch reads a stream of length-delimited protobuf events.
 func (s fixture) checkProtobufWatch(t *testing.T, c ts.Request) {
 	t.Helper()
 	response := ts.Open(t, c)
@@ -311,7 +311,7 @@ func (s fixture) checkProtobufWatch(t *testing.T, c ts.Request) {
 	}
 }
 
-// unknownOf opens the envelope of an object in protobuf (k8s.io/apimachinery/pkg/runtime/serializer/protobuf).
+// unknownOf decodes the runtime.Unknown envelope of a protobuf-encoded object.
 func unknownOf(t *testing.T, raw []byte) runtime.Unknown {
 	t.Helper()
 	body, ok := strings.CutPrefix(string(raw), "k8s\x00")
@@ -325,8 +325,8 @@ func unknownOf(t *testing.T, raw []byte) runtime.Unknown {
 	return out
 }
 
-// TestWatchCompression covers which watches are compressed: those that begin with a state and end that with a
-// bookmark, in one gzip member per flush (gate WatchListCompression).
+// TestWatchCompression checks that only streaming lists are compressed, with one gzip member per flush (feature gate
+// WatchListCompression).
 func TestWatchCompression(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -389,7 +389,7 @@ func (s fixture) checkGzipMembers(t *testing.T, names []string) {
 			events = append(events, e)
 		}
 	}
-	// How many events are in one flush depends on what is ready, so the initial ones may come in several members.
+	// The number of events per flush depends on timing, so the initial events may span several gzip members.
 	var initial []string
 	for len(initial) < len(names)+1 {
 		initial = append(initial, read()...)

@@ -24,7 +24,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// requestLog notes the requests that a client sends.
+// requestLog records a client's requests.
 type requestLog struct {
 	next http.RoundTripper
 	mu   sync.Mutex
@@ -38,7 +38,7 @@ func (l *requestLog) RoundTrip(r *http.Request) (*http.Response, error) {
 	return l.next.RoundTrip(r)
 }
 
-// lists are the requests that were no watches.
+// lists returns the recorded requests other than watches.
 func (l *requestLog) lists() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -51,8 +51,7 @@ func (l *requestLog) lists() []string {
 	return out
 }
 
-// TestWatchInformer checks that the informers of client-go, which begin with a streaming list, are in step soon and
-// never must go back to an ordinary list.
+// TestWatchInformer checks that client-go informers sync quickly from a streaming list and never fall back to a regular list.
 func TestWatchInformer(t *testing.T) {
 	t.Parallel()
 	if !features.FeatureGates().Enabled(features.WatchListClient) {
@@ -72,7 +71,7 @@ func TestWatchInformer(t *testing.T) {
 	request := func(f informers.SharedInformerFactory) cache.SharedIndexInformer {
 		return f.Certificates().V1().CertificateSigningRequests().Informer()
 	}
-	// Each case that changes something does so where no other one counts the objects.
+	// Cases that modify objects use ones that no other case counts.
 	cases := map[string]informerCase{
 		"in all namespaces":             {informer: daemonSet, subject: daemonSetFixture(t), want: names, contains: true},
 		"in a namespace":                {informer: daemonSet, subject: daemonSets, namespace: daemonSets.namespace, want: names},
@@ -99,18 +98,18 @@ func TestWatchInformer(t *testing.T) {
 	}
 }
 
-// informerCase is an informer and what it should hold.
+// informerCase is an informer and its expected contents.
 type informerCase struct {
 	informer         func(informers.SharedInformerFactory) cache.SharedIndexInformer
 	namespace, field string
-	// subject makes further objects for it, if it has a kind.
+	// subject, if its kind is set, creates more objects for the informer.
 	subject fixture
 	want    []string
-	// contains means that objects of other tests may be there, too.
+	// contains is set if the informer may also contain other tests' objects.
 	contains bool
 }
 
-// start starts the informer and waits until it is in step. It stops with the test.
+// start runs the informer until the test ends, and waits for it to sync.
 func (c informerCase) start(t *testing.T) (cache.SharedIndexInformer, *requestLog) {
 	t.Helper()
 	log := &requestLog{}
@@ -138,7 +137,7 @@ func (c informerCase) start(t *testing.T) (cache.SharedIndexInformer, *requestLo
 	return informer, log
 }
 
-// checkChanges has the informer see an object come and go.
+// checkChanges checks that the informer sees an object being created and deleted.
 func (c informerCase) checkChanges(t *testing.T, informer cache.SharedIndexInformer) {
 	t.Helper()
 	created := c.subject.new(t).Text("metadata.name")
@@ -155,7 +154,7 @@ func (c informerCase) checkChanges(t *testing.T, informer cache.SharedIndexInfor
 	ts.Eventually(t, has(0))
 }
 
-// cached are the names in an informer, in the order of like; those that are not in like come last, or are left out.
+// cached returns the names in an informer, in the order of like. Other names are appended or omitted.
 func cached(informer cache.SharedIndexInformer, like []string, leaveOut bool) []string {
 	var all []string
 	for _, key := range informer.GetStore().ListKeys() {

@@ -18,7 +18,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// watchList asks for the state of now and then for what happens.
+// watchList is the query for a streaming list: the current state, followed by changes.
 const (
 	withInitialEvents = "sendInitialEvents=true&resourceVersionMatch=NotOlderThan"
 	watchList         = "watch=true&" + withInitialEvents
@@ -58,14 +58,14 @@ func (s fixture) emptyBookmark(version string, annotations map[string]any) map[s
 func TestWatchInitialEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
-		// Whether a state is the newest, or one that may be a little old, and whether a bookmark follows it.
+		// Each case says whether the initial state must be the latest, and whether a bookmark follows it.
 		type start struct{ newest, bookmark bool }
 		for query, want := range map[string]start{
 			watchList + "&allowWatchBookmarks=true":                      {true, true},
 			watchList + "&allowWatchBookmarks=true&resourceVersion=":     {true, true},
 			watchList + "&allowWatchBookmarks=true&resourceVersion=0":    {false, true},
 			watchList + "&allowWatchBookmarks=true&resourceVersion=LIVE": {true, true},
-			// The server takes an old-fashioned watch from any version for one of these.
+			// The server treats a plain watch without a specific resourceVersion as a streaming list.
 			"watch=true&allowWatchBookmarks=true":                   {true, true},
 			"watch=true&allowWatchBookmarks=true&resourceVersion=0": {false, true},
 			watchList:                                {true, false},
@@ -95,7 +95,7 @@ func TestWatchInitialEvents(t *testing.T) {
 							t.Errorf("the bookmark is at %s, before %s", version, live)
 						}
 					}
-					// That there is nothing else shows in what comes next.
+					// The next event proves that nothing else was sent.
 					created := s.new(t)
 					next := watch.Next
 					if want.bookmark {
@@ -132,7 +132,6 @@ func (s fixture) checkInitialEventsEnd(t *testing.T, watch *ts.Watcher) string {
 	return version
 }
 
-// TestWatchWithoutInitialEvents covers watches that begin with what happens next.
 func TestWatchWithoutInitialEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -152,7 +151,7 @@ func TestWatchWithoutInitialEvents(t *testing.T) {
 		} {
 			watches[query] = ts.StartWatch(t, ts.Request{Path: s.listPath(query)})
 		}
-		// Version 0 and no version begin now, so they don't see what was created before.
+		// With resourceVersion 0 or unset, the watch starts now and misses earlier objects.
 		now := map[string]*ts.Watcher{}
 		for _, query := range []string{
 			"watch=true&sendInitialEvents=false&resourceVersionMatch=NotOlderThan",
@@ -174,7 +173,7 @@ func TestWatchWithoutInitialEvents(t *testing.T) {
 	})
 }
 
-// TestWatchOrList covers which values of the parameter make a request a list.
+// TestWatchOrList checks which values of the watch parameter select a list instead.
 func TestWatchOrList(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -195,7 +194,7 @@ func TestWatchOrList(t *testing.T) {
 	}
 }
 
-// TestWatchErrors covers what can't be watched, on every path that watches.
+// TestWatchErrors covers invalid watch options on every watch path.
 func TestWatchErrors(t *testing.T) {
 	t.Parallel()
 	invalid := func(message string) ts.StatusSummary {
@@ -296,7 +295,7 @@ func TestWatchLegacyPathInitialEvents(t *testing.T) {
 	})
 }
 
-// watchPath is the old path of a watch of the collection.
+// watchPath returns the deprecated watch path of the collection.
 func watchPath(s fixture) string {
 	if s.namespace == "" {
 		return "/apis/" + s.apiVersion + "/watch/" + s.resource
@@ -304,8 +303,8 @@ func watchPath(s fixture) string {
 	return "/apis/" + s.apiVersion + "/watch/namespaces/" + s.namespace + "/" + s.resource
 }
 
-// TestWatchFutureResourceVersion checks that a watch waits for a version that has not come, unless it must begin with a
-// state that new.
+// TestWatchFutureResourceVersion checks that a watch waits for a future resourceVersion, unless it requests initial events at
+// that version.
 func TestWatchFutureResourceVersion(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -330,7 +329,6 @@ func TestWatchFutureResourceVersion(t *testing.T) {
 	})
 }
 
-// TestWatchTimeout covers timeoutSeconds: when the server ends a watch.
 func TestWatchTimeout(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -347,7 +345,7 @@ func TestWatchTimeout(t *testing.T) {
 				watches[path] = limited{ts.StartWatch(t, ts.Request{Path: path}), seconds}
 			}
 		}
-		// Zero is the server's choice, which is half an hour or more.
+		// With zero, the server picks a timeout of at least 30 minutes.
 		endless := ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", "timeoutSeconds=0", from)})
 		over := ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", "timeoutSeconds=-1", from)})
 		for path, watch := range watches {
@@ -367,7 +365,7 @@ func TestWatchTimeout(t *testing.T) {
 	})
 }
 
-// TestWatchBookmarks covers the bookmark that a watch gets shortly before it ends, so that the next can go on from there.
+// TestWatchBookmarks covers the bookmark sent shortly before a watch times out, from which the next watch can resume.
 func TestWatchBookmarks(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -25,11 +25,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// access is a request and whether everyone may make it.
+// access is a request and the users who may make it.
 type access struct {
 	method, path string
 	public       bool
-	// named means that everyone with a name may.
+	// named is set if every authenticated user may make the request.
 	named bool
 	// forbidden is the error message, with %s for the user name.
 	forbidden string

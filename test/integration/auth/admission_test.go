@@ -20,7 +20,7 @@ import (
 // immortal lists the namespaces that cannot be deleted.
 func immortal() []string { return []string{"default", "kube-system", "kube-public"} }
 
-// noDeletion is the failure of a deletion of one of them.
+// noDeletion returns the error for deleting an immortal namespace.
 func noDeletion(name string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusForbidden, Reason: "Forbidden", Message: `namespaces "` + name + `" is forbidden: this namespace may not be deleted`,
@@ -69,7 +69,7 @@ func TestImmortalNamespaces(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: ts.NamespacePath(missing)}), ts.NamespaceNotFound(missing))
 }
 
-// TestMissingNamespace: what creates is rejected, what looks finds nothing.
+// In a missing namespace, creates are rejected and reads find nothing.
 func TestMissingNamespace(t *testing.T) {
 	t.Parallel()
 	namespace := ts.UniqueName("missing")
@@ -149,7 +149,7 @@ func TestTerminatingNamespace(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: old}, http.StatusOK)
 
 	ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: ts.NamespacePath(namespace) + "/finalize", Body: ts.Namespace(t, namespace, ts.SpecFinalizers("[]"))}, http.StatusOK)
-	// The plugin hears a moment later that it's gone, in kube-apiserver as well.
+	// As in kube-apiserver, the admission plugin's cache sees the deletion slightly later.
 	var refused ts.Response
 	ts.Poll(t, func() string {
 		refused = ts.Send(t, ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "new")})
@@ -163,7 +163,7 @@ func TestTerminatingNamespace(t *testing.T) {
 	ts.CreateDaemonSet(t, namespace, "new")
 }
 
-// requestOf is a certificate request of a user in groups.
+// requestOf returns a certificate request for a user in the given groups.
 func requestOf(t *testing.T, groups ...string) []byte {
 	t.Helper()
 	return gen.RequestFor(t, pkix.Name{CommonName: "ada", Organization: groups})
@@ -171,7 +171,7 @@ func requestOf(t *testing.T, groups ...string) []byte {
 
 const clientSigner = "kubernetes.io/kube-apiserver-client"
 
-// noMasters is the error of a request for a client certificate of system:masters.
+// noMasters returns the error for a client CSR for system:masters.
 var noMasters = ts.StatusSummary{
 	Code: http.StatusForbidden, Reason: "Forbidden",
 	Message: `certificatesigningrequests.certificates.k8s.io "$NAME" is forbidden: use of ` + clientSigner + " signer with system:masters group is not allowed",
@@ -221,7 +221,7 @@ func TestSubjectRestriction(t *testing.T) {
 	})
 }
 
-// TestAdministratorApprovesAndSigns: the plugins ask, and an administrator may do everything.
+// An administrator passes the authorization checks of the signer admission plugins.
 func TestAdministratorApprovesAndSigns(t *testing.T) {
 	t.Parallel()
 	for _, signer := range []string{clientSigner, "example.com/x"} {
@@ -234,7 +234,7 @@ func TestAdministratorApprovesAndSigns(t *testing.T) {
 	}
 }
 
-// TestAdmissionPluginsDisabled: each error is one plugin's.
+// Disabling an admission plugin removes only that plugin's error.
 func TestAdmissionPluginsDisabled(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts servers with flags of their own")

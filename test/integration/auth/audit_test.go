@@ -58,7 +58,7 @@ type recorder struct {
 	events map[types.UID]auditv1.Event
 }
 
-// ServeHTTP takes a list of events.
+// ServeHTTP records a list of audit events.
 func (r *recorder) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	var list auditv1.EventList
 	if err := json.NewDecoder(request.Body).Decode(&list); err != nil {
@@ -102,7 +102,7 @@ func bodies(event auditv1.Event) string {
 	return out
 }
 
-// Every level, at both backends at once.
+// This covers every audit level with both the log and the webhook backend.
 func TestAuditLevels(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
@@ -148,7 +148,7 @@ rules:
 	}
 }
 
-// A log without managedFields is one, and clients get theirs.
+// Omitting managedFields from the audit log must not remove them from the response.
 func TestAuditOfListsWithoutManagedFields(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
@@ -269,7 +269,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 			t.Errorf("the log has %s", what)
 		}
 	}
-	// Base64 has three ways to write a text, by where it begins.
+	// Text has three possible base64 encodings, depending on its offset.
 	for _, run := range regexp.MustCompile(`[A-Za-z0-9+/]{40,}={0,2}`).FindAllString(string(content), -1) {
 		if decoded, err := io.ReadAll(base64.NewDecoder(base64.StdEncoding, strings.NewReader(run))); err == nil && strings.Contains(string(decoded), "PRIVATE KEY") {
 			t.Error("the log has a private key in base64")
@@ -280,7 +280,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 	}
 }
 
-// A policy that was printed and passed back does the same.
+// The printed default policy has the same effect when it is passed as a file.
 func TestAuditPolicyCanBeCopied(t *testing.T) {
 	t.Parallel()
 	policy, err := exec.Command(ts.Binary(t), "audit-policy").Output()

@@ -39,7 +39,7 @@ func newCA(t *testing.T) *pki.Bundle {
 	return bundle
 }
 
-// withClientCert is what config describes, with a certificate that ca signs.
+// withClientCert returns config with a client certificate signed by ca.
 func withClientCert(t *testing.T, config *rest.Config, ca *pki.Bundle, name string, groups ...string) *rest.Config {
 	t.Helper()
 	client, err := ca.CA.IssueClient(name, groups, time.Hour)
@@ -51,7 +51,7 @@ func withClientCert(t *testing.T, config *rest.Config, ca *pki.Bundle, name stri
 	return out
 }
 
-// authenticationConfiguration trusts an issuer, and lets anonymous requests see /livez and /readyz alone.
+// authenticationConfiguration trusts an OIDC issuer and limits anonymous requests to /livez and /readyz.
 func authenticationConfiguration(i *issuer.Issuer) string {
 	return fmt.Sprintf(`apiVersion: apiserver.config.k8s.io/v1
 kind: AuthenticationConfiguration
@@ -94,7 +94,7 @@ func TestAuthentication(t *testing.T) {
 
 	claims := map[string]any{"aud": "pinnace", "sub": "ann", "hd": "example.com", "roles": []string{"developers"}}
 	token := provider.Token(t, claims)
-	ts.Poll(t, func() string { // its keys are fetched while the server runs
+	ts.Poll(t, func() string { // the server fetches the issuer's keys asynchronously
 		if a := ts.Send(t, ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/version"}); a.Code != http.StatusOK {
 			return fmt.Sprintf("the issuer's token is answered %d", a.Code)
 		}
@@ -146,7 +146,7 @@ func TestAuthentication(t *testing.T) {
 	}
 }
 
-// withoutCredential leaves out what identifies a credential, which is another one in every run.
+// withoutCredential removes the credential ID, which differs in every run.
 func withoutCredential(extra map[string]authenticationv1.ExtraValue) map[string]authenticationv1.ExtraValue {
 	delete(extra, "authentication.kubernetes.io/credential-id")
 	if len(extra) == 0 {
@@ -155,7 +155,7 @@ func withoutCredential(extra map[string]authenticationv1.ExtraValue) map[string]
 	return extra
 }
 
-// eventOf is the last event in an audit log about a request.
+// eventOf returns the last audit event for a request.
 func eventOf(t *testing.T, log string, a ts.Response) auditv1.Event {
 	t.Helper()
 	events := eventsOf(t, log, a)
@@ -173,7 +173,7 @@ func TestAnonymousAuthDisabled(t *testing.T) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/livez", Accept: "*/*"}, http.StatusOK)
 }
 
-// shown is the certificate that a server shows in a new connection, and what went wrong there.
+// shown returns the serving certificate from a new connection, and any error.
 func shown(ctx context.Context, client *http.Client, url, token string) (*x509.Certificate, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -229,7 +229,7 @@ func TestFilesAreReloaded(t *testing.T) {
 		})
 	}
 
-	// Another certificate of the same CA.
+	// Issue a new serving certificate from the same CA.
 	if err := os.Remove(serving.ServingCertFile); err != nil {
 		t.Fatal(err)
 	}

@@ -65,7 +65,7 @@ func TestBootstrapRolesReconciledAtStartup(t *testing.T) {
 	})
 }
 
-// The roles that are to be bound in a namespace have their rules soon after the start.
+// The namespaced user-facing roles get their aggregated rules soon after startup.
 func TestClusterRoleAggregation(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "kube-apiserver leaves that to kube-controller-manager")

@@ -160,7 +160,7 @@ func checkTLSVersions(t *testing.T, p *ts.Process) string {
 	return ""
 }
 
-// private looks for files that others may read.
+// private checks that only the owner can read the files.
 func private(dir string) string {
 	var open []string
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
@@ -169,7 +169,7 @@ func private(dir string) string {
 		}
 		info, err := entry.Info()
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // etcd tidies up
+			return nil // etcd removed the file
 		}
 		if err == nil && path == dir && info.Mode().Perm()&0o077 != 0 {
 			open = append(open, fmt.Sprintf("%s is %s", path, info.Mode()))
@@ -189,7 +189,7 @@ func message(err error) []string {
 	return []string{err.Error()}
 }
 
-// listening returns the TCP addresses that a process listens on, as Linux writes them.
+// listening returns the TCP addresses that a process listens on, in the format of /proc.
 func listening(pid int) ([]string, error) {
 	const listen = "0A"
 	inodes := map[string]string{}
@@ -212,7 +212,7 @@ func listening(pid int) ([]string, error) {
 	for _, descriptor := range descriptors {
 		target, err := os.Readlink(fmt.Sprintf("/proc/%d/fd/%s", pid, descriptor.Name()))
 		if errors.Is(err, syscall.ENOENT) {
-			continue // closed meanwhile
+			continue // the descriptor was closed in the meantime
 		}
 		if address, ok := inodes[target]; ok {
 			addresses = append(addresses, address)

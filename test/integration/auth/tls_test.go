@@ -14,17 +14,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// Which protocol a client and a server agree on, and which clients are rejected.
 func TestTLS(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts servers with flags")
-	const aes128 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256" // HTTP/2 demands it
+	const aes128 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256" // required by HTTP/2
 	strict := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--tls-min-version=VersionTLS13", "--tls-curve-preferences=24"}})
 	few := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--tls-cipher-suites=" + aes128}})
 	for name, test := range map[string]struct {
 		config *rest.Config
 		client *tls.Config
-		// want is the version, curve and cipher suite (of TLS 1.2) that are agreed on, or how an error begins.
+		// want is the negotiated version, curve and (for TLS 1.2) cipher suite, or the prefix of an error.
 		want string
 	}{
 		"the newest version that both know":           {config: ts.Config(), want: "TLS 1.3 X25519MLKEM768"},
@@ -42,7 +41,7 @@ func TestTLS(t *testing.T) {
 			if test.client != nil {
 				client = test.client.Clone()
 			}
-			client.InsecureSkipVerify = true // the protocol is what is looked at
+			client.InsecureSkipVerify = true // only the negotiated protocol is under test
 			var got string
 			connection, err := tls.Dial("tcp", strings.TrimPrefix(test.config.Host, "https://"), client)
 			if err != nil {

@@ -59,7 +59,7 @@ func TestApprovalByRule(t *testing.T) {
 	if _, err := s.client.RbacV1().ClusterRoleBindings().Create(t.Context(), requester, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	// The authorizer hears of a binding a moment after it has been created.
+	// The authorizer sees a new binding after a short delay.
 	eventually(t, func() string {
 		review, err := s.client.AuthorizationV1().SubjectAccessReviews().Create(t.Context(), &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
 			Groups:             []string{"system:authenticated"},
@@ -83,7 +83,7 @@ func TestApprovalByRule(t *testing.T) {
 		name string
 		request
 		user, group string
-		// want is empty for a request that waits for a person, of which event tells.
+		// want is empty if the CSR needs manual approval. event is then the expected Event.
 		want, event string
 	}{
 		{"somebody else's name", person("bob"), "alice", "people", "", "waiting for manual approval"},
@@ -128,7 +128,7 @@ func TestApprovalByRule(t *testing.T) {
 			})
 		})
 	}
-	// Others were approved meanwhile, which came later than these.
+	// Later CSRs have been approved, so the controller has also processed these.
 	all, err := s.requests.List(t.Context(), metav1.ListOptions{})
 	if err != nil {
 		t.Fatal(err)
@@ -144,7 +144,7 @@ func TestApprovalByRule(t *testing.T) {
 	}
 }
 
-// A controller that has judged one request must not approve another that has come under the same name since.
+// The approver must not apply its decision to a CSR that was recreated with the same name.
 func TestApprovalOfAnotherRequest(t *testing.T) {
 	t.Parallel()
 	s := start(t, "", "--controllers=")
@@ -154,7 +154,7 @@ func TestApprovalOfAnotherRequest(t *testing.T) {
 	}
 	s.create(t, newRequest(t, "request", pkix.Name{CommonName: "mallory"}))
 
-	// The controller hasn't heard of that yet.
+	// The controller's cache still has the old CSR.
 	source := cachetesting.NewFakeControllerSource()
 	source.Add(judged)
 	informer := cache.NewSharedInformer(source, judged, 0)

@@ -26,7 +26,7 @@ signers:
 retention: {pending: 1m}
 `
 
-// Requests were decided on at different times. The test waits a minute, since no configuration can ask for less.
+// The CSRs were approved or denied at different times. The test waits for a minute, the shortest configurable retention.
 func TestCleaning(t *testing.T) {
 	t.Parallel()
 	s := start(t, cleaned, "--controllers=csrcleaner")
@@ -36,9 +36,9 @@ func TestCleaning(t *testing.T) {
 		name, signer string
 		verdict      certificatesv1.RequestConditionType
 		ago          time.Duration
-		// end is when the certificate ends from now on; zero for none.
+		// end is the certificate's remaining lifetime, or zero for no certificate.
 		end time.Duration
-		// late is how long after the verdict the certificate has come.
+		// late is the delay between approval and issuance.
 		late  time.Duration
 		stays bool
 	}{
@@ -64,7 +64,7 @@ func TestCleaning(t *testing.T) {
 			csr = s.decide(t, csr, test.verdict, time.Now().Add(-test.ago))
 		}
 		if test.end != 0 {
-			// As signers do, it begins five minutes before the issue.
+			// Like a signer, backdate the certificate by five minutes.
 			begin := time.Now().Add(test.late - test.ago - 5*time.Minute)
 			csr.Status.Certificate = gen.CertificateBetween(t, begin, time.Now().Add(test.end))
 			if _, err := s.requests.UpdateStatus(t.Context(), csr, metav1.UpdateOptions{}); err != nil {

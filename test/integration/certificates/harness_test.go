@@ -29,10 +29,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// patience is how long a test waits for what has to happen: the machine may be busy.
 const patience = 2 * time.Minute
 
-// server is one that a test has for itself.
+// server is a server dedicated to one test.
 type server struct {
 	*envtest.Environment
 	config   *rest.Config
@@ -42,7 +41,7 @@ type server struct {
 	signers string
 }
 
-// start starts a server that has a configuration of signers, without its head; empty for the one that is built in.
+// start starts a server with a signers configuration, given without apiVersion and kind. If it is empty, the default applies.
 func start(t *testing.T, signers string, args ...string) *server {
 	t.Helper()
 	s := &server{Environment: &envtest.Environment{Args: args, StartTimeout: patience, StopTimeout: patience}}
@@ -73,7 +72,7 @@ func (s *server) connect(t *testing.T, config *rest.Config) {
 	s.config, s.client, s.requests = config, client, client.CertificatesV1().CertificateSigningRequests()
 }
 
-// configure writes the file of signers.
+// configure writes the signers configuration file.
 func (s *server) configure(t *testing.T, signers string) {
 	t.Helper()
 	text := "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n" + strings.TrimSpace(signers) + "\n"
@@ -82,7 +81,7 @@ func (s *server) configure(t *testing.T, signers string) {
 	}
 }
 
-// as returns a client of somebody else.
+// as returns a client for another user.
 func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Interface {
 	t.Helper()
 	config := rest.CopyConfig(s.config)
@@ -94,7 +93,7 @@ func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Inte
 	return client
 }
 
-// request is a CertificateSigningRequest that isn't sent yet, and its key.
+// request is a CSR that has not been created yet, and its key.
 type request struct {
 	*certificatesv1.CertificateSigningRequest
 	key []byte
@@ -125,7 +124,7 @@ func newRequest(t *testing.T, name string, subject pkix.Name, dnsNames ...string
 	}}
 }
 
-// create sends a request, by the administrator.
+// create creates a CSR as the administrator.
 func (s *server) create(t *testing.T, csr request) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	created, err := s.requests.Create(t.Context(), csr.CertificateSigningRequest, metav1.CreateOptions{})
@@ -135,7 +134,7 @@ func (s *server) create(t *testing.T, csr request) *certificatesv1.CertificateSi
 	return created
 }
 
-// decide approves a request, or denies it, at a time; the zero one is now. It returns what has become of it.
+// decide approves or denies a CSR with the given timestamp (zero means now), and returns the updated CSR.
 func (s *server) decide(
 	t *testing.T, csr *certificatesv1.CertificateSigningRequest, verdict certificatesv1.RequestConditionType, at time.Time,
 ) *certificatesv1.CertificateSigningRequest {
@@ -151,7 +150,7 @@ func (s *server) decide(
 	return decided
 }
 
-// await returns a request when it is as it's wanted.
+// await waits until a CSR meets a condition, and returns it.
 func (s *server) await(t *testing.T, name string, what string, is func(*certificatesv1.CertificateSigningRequest) bool) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	var found *certificatesv1.CertificateSigningRequest
@@ -176,7 +175,7 @@ func hasFailed(csr *certificatesv1.CertificateSigningRequest) bool {
 	return strings.Contains(statusOf(csr), "Failed")
 }
 
-// statusOf lists the conditions, as type, reason and message, and tells whether there is a certificate.
+// statusOf formats the type, reason and message of each condition, and whether there is a certificate.
 func statusOf(csr *certificatesv1.CertificateSigningRequest) string {
 	var status []string
 	for _, c := range csr.Status.Conditions {
@@ -202,7 +201,7 @@ func eventually(t *testing.T, ask func() string) {
 	}
 }
 
-// recorded tells how approvals were answered.
+// recorded records the results of UpdateApproval calls.
 type recorded struct {
 	certificatesclient.CertificateSigningRequestInterface
 	approvals chan error
@@ -212,7 +211,7 @@ func (r *recorded) UpdateApproval(ctx context.Context, name string, csr *certifi
 	updated, err := r.CertificateSigningRequestInterface.UpdateApproval(ctx, name, csr, o)
 	select {
 	case r.approvals <- err:
-	default: // enough is known
+	default: // the test needs no more results
 	}
 	return updated, err
 }

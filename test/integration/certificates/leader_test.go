@@ -26,17 +26,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// prefix is where requests are in etcd.
+// prefix is the etcd key prefix of CSRs.
 const prefix = "/registry/certificatesigningrequests/"
 
-// history is what etcd has seen of each request, in all its versions.
+// history records every version of each CSR in etcd.
 type history struct {
 	lock sync.Mutex
-	// certificates and approvals are those that a request has ever had, by its name.
+	// certificates and approvals hold every value that a CSR has had, by CSR name.
 	certificates, approvals map[string]map[string]bool
 }
 
-// follow reads from etcd until ctx ends.
+// follow watches etcd until ctx is done.
 func (h *history) follow(ctx context.Context, t *testing.T, client *clientv3.Client) {
 	for changes := range client.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(1)) {
 		if err := changes.Err(); err != nil {
@@ -79,7 +79,7 @@ func (h *history) issued() int {
 	return issued
 }
 
-// TestLeaders kills one leader after another, while requests come without a pause. Each gets one certificate.
+// TestLeaders repeatedly kills the leader while clients create CSRs. Each CSR must get exactly one certificate.
 func TestLeaders(t *testing.T) {
 	t.Parallel()
 	if _, missing := kube.Assets(); missing != nil {
@@ -98,7 +98,7 @@ func TestLeaders(t *testing.T) {
 	following.Go(func() { seen.follow(ctx, t, etcd.Etcd()) })
 	defer func() { end(); following.Wait() }()
 
-	// Each asks a replica until that is stopped, and then the next.
+	// Each client uses one replica until it stops, and then the next.
 	var asked atomic.Int64
 	stopping := make(chan struct{})
 	template := newRequest(t, "", pkix.Name{CommonName: "robot"})
@@ -164,7 +164,7 @@ func TestLeaders(t *testing.T) {
 	}
 }
 
-// newReplicas starts three servers with one authority.
+// newReplicas starts three servers that share a CA.
 func newReplicas(t *testing.T, args ...string) []*replica {
 	t.Helper()
 	program, signers := testserver.Binary(t), &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}

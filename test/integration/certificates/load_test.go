@@ -31,12 +31,12 @@ import (
 )
 
 const (
-	// leaked are the requests that nobody needs any more.
+	// leaked is the number of abandoned CSRs.
 	leaked = 100_000
-	// windows are how often ordinary requests are measured for a window, every second time while the cleaner works. Whatever else the machine does
-	// befalls both alike.
+	// Latency is measured in this many windows, and the cleaner runs in every second one, so that machine noise affects both
+	// cases equally.
 	windows, window = 20, 5 * time.Second
-	// pause is between two rounds of ordinary requests, of which each has four.
+	// pause is the interval between rounds of four ordinary requests.
 	pause = 20 * time.Millisecond
 )
 
@@ -62,7 +62,7 @@ func BenchmarkCleaning(b *testing.B) {
 		begin := time.Now()
 		leak(b, config)
 		b.ReportMetric(leaked/time.Since(begin).Seconds(), "created/s")
-		time.Sleep(time.Until(begin.Add(2 * time.Minute))) // some are due by then
+		time.Sleep(time.Until(begin.Add(2 * time.Minute))) // some CSRs have expired by then
 
 		requests := &paused{CertificateSigningRequestInterface: connect(b, config).CertificatesV1().CertificateSigningRequests()}
 		requests.gate.Lock()
@@ -99,7 +99,7 @@ func BenchmarkCleaning(b *testing.B) {
 	}
 }
 
-// paused deletes nothing while somebody holds its gate.
+// paused blocks deletes while its gate is locked.
 type paused struct {
 	certificatesclient.CertificateSigningRequestInterface
 	gate    sync.RWMutex
@@ -116,7 +116,7 @@ func (p *paused) Delete(ctx context.Context, name string, o metav1.DeleteOptions
 	return err
 }
 
-// leak creates requests that nobody decides on.
+// leak creates CSRs that stay pending.
 func leak(b *testing.B, config *rest.Config) {
 	b.Helper()
 	client := connect(b, config)
@@ -135,8 +135,8 @@ func leak(b *testing.B, config *rest.Config) {
 	creating.Wait()
 }
 
-// ordinary creates, reads, changes and deletes DaemonSets for a window, and returns how long each request took. They begin when it's their time,
-// however long others take.
+// ordinary creates, reads, updates and deletes DaemonSets for one window, and returns the latencies. Requests start on schedule,
+// however long earlier ones take.
 func ordinary(b *testing.B, config *rest.Config) []time.Duration {
 	b.Helper()
 	client := connect(b, config).AppsV1().DaemonSets(metav1.NamespaceDefault)

@@ -24,11 +24,11 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// monitoring is where the dashboard and the rules are.
+// monitoring is the directory of the dashboard and the alert rules.
 var monitoring = filepath.Join("..", "..", "..", "artifacts", "monitoring")
 
-// TestMonitoring holds the dashboard and the alerts to what a server shows that has issued, refused and left requests: a metric or a label with
-// another name would leave a panel empty, and an alert silent, without anybody noticing.
+// TestMonitoring checks the dashboard and alerts against the metrics of a server with issued, failed and pending CSRs. A renamed
+// metric or label would silently break a panel or an alert.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	shown := showEverything(t)
@@ -58,10 +58,10 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// use is a query in its place.
+// use is a query and the panel or alert that uses it.
 type use struct {
 	name, query string
-	// labels are those that a legend, a column or a message shows.
+	// labels are the labels used in a legend, column or message.
 	labels []string
 }
 
@@ -157,8 +157,8 @@ func readRules(t *testing.T) []use {
 	return used
 }
 
-// showEverything returns the metrics of a server that has seen requests of all sorts. It's a process of its own, as metrics are the process's,
-// and its etcd is none of its own, since it takes part in no election otherwise.
+// showEverything returns the metrics of a server that has handled every kind of CSR. It runs as a subprocess because metrics are
+// global, and uses external etcd so that leader election runs.
 func showEverything(t *testing.T) testutil.Metrics {
 	t.Helper()
 	signers := &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
@@ -194,7 +194,7 @@ func showEverything(t *testing.T) testutil.Metrics {
 		if err := testutil.ParseMetrics(string(content), &shown); err != nil {
 			return err.Error()
 		}
-		// The informer that is counted from may be a moment behind.
+		// The counts come from an informer, which may lag.
 		counted := map[string]float64{}
 		for _, sample := range shown["pinnace_certificate_requests"] {
 			counted[string(sample.Metric["state"])] += float64(sample.Value)

@@ -14,14 +14,14 @@ import (
 	"k8s.io/component-base/metrics/testutil"
 )
 
-// query is what a query of Prometheus wants of the server.
+// query holds the metrics and labels that a PromQL query uses.
 type query struct {
 	selectors []selector
-	// grouped are the labels that series are put together by, made those that the query makes itself.
+	// grouped are the labels that the query aggregates by, and made are the labels that it creates.
 	grouped, made []string
 }
 
-// selector is a metric with what its labels have to be.
+// selector is a metric name and its label matchers.
 type selector struct {
 	metric   string
 	matchers []matcher
@@ -29,7 +29,8 @@ type selector struct {
 
 type matcher struct{ label, operator, value string }
 
-// parseQuery finds the names in a query. It knows the part of PromQL that our queries are made of, and tells of anything else.
+// parseQuery extracts the names from a query. It supports only the PromQL that the dashboard and alerts use, and fails on
+// anything else.
 func parseQuery(text string) (query, error) {
 	var q query
 	take := func(pattern string, use func(match []string)) {
@@ -50,7 +51,7 @@ func parseQuery(text string) (query, error) {
 	take(`\b(?:by|on)\s*\(([^)]*)\)`, func(match []string) {
 		q.grouped = append(q.grouped, regexp.MustCompile(`\w+`).FindAllString(match[1], -1)...)
 	})
-	take(`,\s*"(\w+)",\s*"[^"]*",\s*"[^"]*",\s*"[^"]*"`, func(match []string) { q.made = append(q.made, match[1]) }) // of label_replace
+	take(`,\s*"(\w+)",\s*"[^"]*",\s*"[^"]*",\s*"[^"]*"`, func(match []string) { q.made = append(q.made, match[1]) }) // the arguments of label_replace
 	take(`\[[^\]]*\]`, func([]string) {})
 	take(`\b(?:\w+\s*\(|and|or|unless|[\d.]+)`, func([]string) {}) // functions, operators, numbers
 	if rest := regexp.MustCompile(`[^\s()+*/<>=,-]+`).FindString(text); rest != "" {
@@ -59,7 +60,7 @@ func parseQuery(text string) (query, error) {
 	return q, nil
 }
 
-// labels are all that the metrics of a query have, if shown is what the server shows.
+// labels returns all labels of the query's metrics, given the samples that the server exports.
 func (q query) labels(shown testutil.Metrics) []string {
 	labels := append([]string{"job", "instance"}, q.made...) // Prometheus adds the first two
 	for _, s := range q.selectors {
@@ -72,7 +73,7 @@ func (q query) labels(shown testutil.Metrics) []string {
 	return labels
 }
 
-// answered are the labels that the answer to a query can have.
+// answered returns the labels that the query's result can have.
 func (q query) answered(shown testutil.Metrics) []string {
 	if len(q.grouped) > 0 {
 		return q.grouped
@@ -80,11 +81,11 @@ func (q query) answered(shown testutil.Metrics) []string {
 	return q.labels(shown)
 }
 
-// check returns what the query asks for, and the server doesn't show.
+// check returns the metrics and labels that the query uses but the server does not export.
 func (q query) check(shown testutil.Metrics) []string {
 	var missing []string
 	for _, s := range q.selectors {
-		if s.metric != "up" { // Prometheus makes it
+		if s.metric != "up" { // Prometheus generates this metric
 			missing = append(missing, s.check(shown)...)
 		}
 	}
@@ -97,7 +98,8 @@ func (q query) check(shown testutil.Metrics) []string {
 	return missing
 }
 
-// check wants one sample that has all labels, with the values that are asked for. Patterns may be of what a server that is well doesn't show.
+// check requires one sample with all the selector's labels and values. A regular expression may match only values that a healthy
+// server does not export.
 func (s selector) check(shown testutil.Metrics) []string {
 	samples := shown[s.metric]
 	if len(samples) == 0 {

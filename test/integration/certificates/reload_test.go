@@ -35,7 +35,7 @@ func replaceAuthority(t *testing.T, dir string) *x509.Certificate {
 	return made.CA.Certificate
 }
 
-// What the file says holds for the requests that are there already as well.
+// A reloaded configuration also applies to existing CSRs.
 func TestReload(t *testing.T) {
 	t.Parallel()
 	s := start(t, "signers: []")
@@ -69,7 +69,7 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 	s.configure(t, with(`{name: b, expression: request.username == 'nobody'}`))
 	issuedBy("a", first)
 
-	// One that is wrong changes nothing.
+	// An invalid configuration is ignored.
 	s.configure(t, with(`{name: b, expression: "true"}, {name: c, expresion: "true"}`))
 	eventually(t, func() string {
 		shown, err := s.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
@@ -89,7 +89,7 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 	s.decide(t, csr, certificatesv1.CertificateApproved, time.Time{})
 	issuedBy("c", first)
 
-	// The same file names the same files, and what is in them is another authority.
+	// The configuration is unchanged, but the files that it names now contain another CA.
 	second := replaceAuthority(t, dir)
 	s.configure(t, with(`{name: b, expression: "true"}`))
 	issuedBy("b", second)

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// replica is a server that is a process of its own, and can be killed. Its fields change with each start.
+// replica is a server subprocess that the test can kill. Its fields change on each start.
 type replica struct {
 	program string
 	args    []string
@@ -65,7 +65,7 @@ func (r *replica) start(t *testing.T) {
 	}
 }
 
-// end ends the process by a signal, and returns when it has ended.
+// end sends a signal and waits for the process to exit.
 func (r *replica) end(t *testing.T, signal os.Signal) {
 	t.Helper()
 	if err := r.command.Process.Signal(signal); err != nil {
@@ -74,14 +74,14 @@ func (r *replica) end(t *testing.T, signal os.Signal) {
 	_ = r.command.Wait() // it was killed
 }
 
-// leads tells whether the replica is the one that approves and signs.
+// leads reports whether the replica is the leader, which approves and signs.
 func (r *replica) leads(t *testing.T) bool {
 	t.Helper()
 	shown, err := r.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
 	return err == nil && strings.Contains(string(shown), `leader_election_master_status{name="pinnace-certificates"} 1`)
 }
 
-// awaitLeader returns the one that leads.
+// awaitLeader waits for a leader and returns it.
 func awaitLeader(t *testing.T, replicas []*replica) *replica {
 	t.Helper()
 	var leader *replica
@@ -101,7 +101,7 @@ func without(replicas []*replica, one *replica) []*replica {
 	return slices.DeleteFunc(slices.Clone(replicas), func(r *replica) bool { return r == one })
 }
 
-// addresses are clients of the replicas that serve.
+// addresses holds the clients of the running replicas.
 type addresses struct {
 	lock    sync.Mutex
 	clients []kubernetes.Interface

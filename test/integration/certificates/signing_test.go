@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// whoami asks a server who the holder of a certificate is.
+// whoami returns the user that a server authenticates a certificate as.
 func (s *server) whoami(t *testing.T, certificate, key []byte) authenticationv1.UserInfo {
 	t.Helper()
 	config := rest.AnonymousClientConfig(s.config)
@@ -61,7 +61,7 @@ func TestFromARequestToACertificate(t *testing.T) {
 	if got := statusOf(s.await(t, "server", "failed", hasFailed)); len(got) <= len(refusal) || got[:len(refusal)] != refusal {
 		t.Errorf("the request that is refused has %s", got)
 	}
-	// Both were decided on before Alice's request.
+	// The controllers processed both CSRs before Alice's.
 	for name, want := range map[string]string{"elsewhere": "Approved True Checked: ", "denied": "Denied True Checked: "} {
 		left, err := s.requests.Get(t.Context(), name, metav1.GetOptions{})
 		if err != nil {
@@ -99,7 +99,7 @@ func TestDroppedNamesAreReported(t *testing.T) {
 	})
 }
 
-// eventsOf returns the beginnings of what events say of a request, as "kubectl describe" finds them.
+// eventsOf returns the start of each Event for a CSR, selected as by "kubectl describe".
 func (s *server) eventsOf(t *testing.T, name string, most int) []string {
 	t.Helper()
 	events, err := s.client.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{

@@ -32,7 +32,7 @@ func (s session) csrClient() certificatesclient.CertificateSigningRequestInterfa
 	return kubernetes.NewForConfigOrDie(s.restConfig()).CertificatesV1().CertificateSigningRequests()
 }
 
-// deleteCSR stands in for the cleaner.
+// deleteCSR deletes a CSR as the cleaner would.
 func (s session) deleteCSR(name string) {
 	s.t.Helper()
 	if err := s.csrClient().Delete(s.t.Context(), name, metav1.DeleteOptions{}); err != nil {
@@ -139,7 +139,7 @@ func testRenewBefore(_ *testing.T, s session) {
 	}
 }
 
-// testCompromisedKey plays an external signer that refuses a key.
+// testCompromisedKey acts as an external signer that refuses a key.
 func testCompromisedKey(t *testing.T, s session) {
 	refuse := func(name string) {
 		s.ok("certificate approve "+name, "approved")

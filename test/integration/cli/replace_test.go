@@ -84,7 +84,7 @@ func (s session) ring(dir string) keyring.Ring {
 	return ring
 }
 
-// acceptsAdminFrom reports whether a CA key can make an administrator.
+// acceptsAdminFrom reports whether the server accepts an administrator's certificate signed by a CA key.
 func (s session) acceptsAdminFrom(key keyring.Key) bool {
 	s.t.Helper()
 	admin := certify(s.t, &x509.Certificate{
@@ -146,7 +146,7 @@ func TestReplaceAllOnTwoReplicas(t *testing.T) {
 	if _, stderr := ts.RunFailing(t, "standalone", "--secure-port=0", "--data-dir="+leaked, etcd); !strings.Contains(stderr, "does not have the new keys") {
 		t.Errorf("the leaked copy fails for another reason: %s", stderr)
 	}
-	_ = process.Stop(t, syscall.SIGKILL) // the error is the signal
+	_ = process.Stop(t, syscall.SIGKILL) // the error only reports the signal
 	ts.StartProcess(t, follower.dir, etcd)
 	follower.ok("certificate request @web --dns=web.test --approve", "Issued")
 	follower.verify("web")

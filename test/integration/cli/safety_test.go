@@ -37,7 +37,7 @@ func testRevokedNextKey(t *testing.T, s session) {
 	}
 }
 
-// testLeakedNextKey has a next key from before the revocation, which may have leaked with the directory.
+// testLeakedNextKey covers a pending new key that predates the revocation, and so may have leaked with the directory.
 func testLeakedNextKey(t *testing.T, s session) {
 	for name, command := range map[string]string{"stolen-a": "renew @stolen-a --force", "stolen-b": "request @stolen-b --dns=stolen.test"} {
 		s.ok("certificate request --dns=stolen.test --approve @"+name, "^Issued")

@@ -22,33 +22,33 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// Kinds of a family's members. The zero value is a ControllerRevision.
+// The kinds that a graph can contain. The zero value is a ControllerRevision.
 const (
 	daemonSet = "daemonsets"
-	request   = "certificatesigningrequests" // has no namespace
+	request   = "certificatesigningrequests" // cluster-scoped
 	revision  = "controllerrevisions"
-	event     = "events" // the collector doesn't watch them
+	event     = "events" // not watched by the garbage collector
 )
 
-// member is an object. Those that it refers to come before it in a family.
+// member is an object in an ownership graph. Its owners must be listed before it.
 type member struct {
 	name, kind string
 	owners     []owner
 	finalizers []string
-	// elsewhere puts it into another namespace.
+	// elsewhere puts the object in a second namespace.
 	elsewhere bool
 }
 
-// owner is a reference to a member.
+// owner describes an owner reference.
 type owner struct {
 	name string
-	// blocks has the member's deletion in the foreground wait.
+	// blocks sets blockOwnerDeletion.
 	blocks bool
-	// but changes the reference.
+	// but modifies the reference.
 	but func(*metav1.OwnerReference)
 }
 
-// family is a group of objects of one test, in namespaces of its own.
+// family is one test's set of owners and dependents, in dedicated namespaces.
 type family struct {
 	*testing.T
 	client          dynamic.Interface
@@ -68,7 +68,7 @@ func newFamily(t *testing.T, config *rest.Config, members ...member) *family {
 	return f
 }
 
-// connect leads the family to a server.
+// connect points the graph's clients at a server.
 func (f *family) connect(config *rest.Config) {
 	f.Helper()
 	client, err := dynamic.NewForConfig(config)
@@ -100,7 +100,7 @@ func parse(t *testing.T, text string) *unstructured.Unstructured {
 	return out
 }
 
-// body is the smallest object of a kind that is accepted.
+// body returns a minimal valid object of a kind.
 func body(t *testing.T, kind string) *unstructured.Unstructured {
 	t.Helper()
 	switch kind {
@@ -141,7 +141,7 @@ func (f *family) resource(m member) dynamic.ResourceInterface {
 	return resource.Namespace(f.here)
 }
 
-// called is a member's name on the server. Those without a namespace must differ from those of other tests.
+// called returns an object's name on the server. Cluster-scoped names must be unique across tests.
 func (f *family) called(m member) string {
 	if m.kind == request {
 		return f.here + "-" + m.name
@@ -183,7 +183,7 @@ func (f *family) add(m member) {
 	f.members[m.name], f.made[m.name] = m, made
 }
 
-// settle returns when the collector has heard of all that was done before: it has taken away what was made after that.
+// settle waits until the garbage collector has seen all earlier writes, by waiting for it to delete an object created after them.
 func (f *family) settle() {
 	f.Helper()
 	for _, kind := range []string{daemonSet, request, revision} {
@@ -202,7 +202,7 @@ func (f *family) settle() {
 	}
 }
 
-// fates tells what has become of the members: gone, deleted, or there, and who owns them.
+// fates describes each object as gone, deleted (terminating) or present, with its owners.
 func (f *family) fates() map[string]string {
 	f.Helper()
 	fates := map[string]string{}
@@ -231,7 +231,7 @@ func (f *family) fates() map[string]string {
 	return fates
 }
 
-// want waits until the members have met their fates, and looks whether it stays so.
+// want waits until the objects have the expected states, and checks that those states persist.
 func (f *family) want(fates map[string]string) {
 	f.Helper()
 	eventually(f.T, func() string { return cmp.Diff(fates, f.fates()) })
@@ -241,10 +241,10 @@ func (f *family) want(fates map[string]string) {
 	}
 }
 
-// act is what somebody does to a member.
+// act is an action on an object in a graph.
 type act func(f *family)
 
-// remove deletes a member, unless the collector has been faster.
+// remove deletes an object, unless the garbage collector already has.
 func remove(name string, policy metav1.DeletionPropagation) act {
 	return func(f *family) {
 		m := f.members[name]
@@ -255,7 +255,7 @@ func remove(name string, policy metav1.DeletionPropagation) act {
 	}
 }
 
-// change patches the metadata of a member.
+// change patches an object's metadata.
 func change(name string, metadata func(*family) map[string]any) act {
 	return func(f *family) {
 		patch, err := json.Marshal(map[string]any{"metadata": metadata(f)})
@@ -269,12 +269,12 @@ func change(name string, metadata func(*family) map[string]any) act {
 	}
 }
 
-// free takes the finalizers out of a member.
+// free removes an object's finalizers.
 func free(name string) act {
 	return change(name, func(*family) map[string]any { return map[string]any{"finalizers": nil} })
 }
 
-// own replaces the owners of a member.
+// own replaces an object's owners.
 func own(name string, owners ...owner) act {
 	return change(name, func(f *family) map[string]any {
 		references := []metav1.OwnerReference{}

@@ -23,13 +23,13 @@ const (
 	orphan     = metav1.DeletePropagationOrphan
 )
 
-// step is something that is done to a family, and what comes of it.
+// step is an action on a graph and the expected states afterwards.
 type step struct {
 	do   act
 	want map[string]string
 }
 
-// held is a finalizer of somebody else.
+// held is a third-party finalizer.
 func held() []string { return []string{"example.com/held"} }
 
 func TestOwnersAreDeleted(t *testing.T) {
@@ -124,7 +124,7 @@ func TestOwnersAreDeleted(t *testing.T) {
 	}
 }
 
-// TestCircles has objects that own each other, and are all deleted in the foreground. kube-controller-manager leaves them there, as a rule.
+// TestCircles deletes objects in an ownership cycle in the foreground. kube-controller-manager usually leaves them in place.
 func TestCircles(t *testing.T) {
 	t.Parallel()
 	for name, config := range servers {
@@ -146,7 +146,7 @@ func TestCircles(t *testing.T) {
 	}
 }
 
-// TestOwnersAreAbsent has references to what isn't there, or can't be.
+// TestOwnersAreAbsent covers references to missing or impossible owners.
 func TestOwnersAreAbsent(t *testing.T) {
 	but := func(change func(*metav1.OwnerReference)) owner { return owner{name: "a", but: change} }
 	nobody := but(func(r *metav1.OwnerReference) { r.UID, r.Name = "nobody", "nobody" })
@@ -191,7 +191,7 @@ func TestOwnersAreAbsent(t *testing.T) {
 	}
 }
 
-// People are told why an object was deleted whose owner they can see.
+// An Event explains why an object whose owner is in another namespace was deleted.
 func TestOwnersElsewhereAreToldOf(t *testing.T) {
 	onEach(t, func(t *testing.T, config *rest.Config) {
 		f := newFamily(t, config, member{name: "a"}, member{name: "dependent", owners: []owner{{name: "a"}}, elsewhere: true})

@@ -17,13 +17,12 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// patience is how long a test waits for what has to happen: the machine may be busy.
 const patience = 3 * time.Minute
 
-// servers are what the tests run on. TestMain sets it.
+// servers are the servers under test. TestMain sets them.
 var servers = map[string]*rest.Config{}
 
-// upstream is the one that isn't ours.
+// upstream names the reference server, kube-apiserver.
 const upstream = "kube-apiserver"
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
@@ -72,7 +71,8 @@ func run(m *testing.M) (code int) {
 	return m.Run()
 }
 
-// startCluster starts a kube-apiserver with the two controllers. Others would put things into the namespaces, and make pods.
+// startCluster starts a kube-apiserver with only the namespace controller and the garbage collector. Other controllers would
+// create pods and other objects.
 func startCluster(ctx context.Context, cluster *kube.Cluster) (*rest.Config, error) {
 	if err := cluster.Start(ctx); err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func startCluster(ctx context.Context, cluster *kube.Cluster) (*rest.Config, err
 	return config, errors.Join(err, cluster.StartControllerManager(ctx, "--controllers=namespace-controller,garbage-collector-controller"))
 }
 
-// onEach runs a test on each server, at once.
+// onEach runs a test against each server in parallel.
 func onEach(t *testing.T, test func(*testing.T, *rest.Config)) {
 	t.Helper()
 	t.Parallel()

@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// report is what a deleted namespace says of itself, by condition. Conditions that it leaves out are good.
+// report holds the expected conditions of a terminating namespace, by type. Omitted conditions must be as in good.
 type report map[string]string
 
 const (
@@ -22,7 +22,7 @@ const (
 	finalizersRemain = "NamespaceFinalizersRemaining"
 )
 
-// good is the report of a namespace that is empty.
+// good holds the conditions of an empty namespace.
 func good() report {
 	return report{
 		"NamespaceDeletionDiscoveryFailure":           "False ResourcesDiscovered: All resources successfully discovered",
@@ -36,9 +36,10 @@ func good() report {
 func TestNamespacesAreDeleted(t *testing.T) {
 	for name, test := range map[string]struct {
 		members []member
-		// prepare comes before the deletion.
+		// prepare runs before the deletion.
 		prepare act
-		// says is what the namespace says while something holds it, nil when nothing does. Then free is called.
+		// says holds the expected conditions while the deletion is blocked, or nil if it is not. free is called after they are
+		// checked.
 		says report
 		free act
 	}{
@@ -97,7 +98,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 	}
 }
 
-// TestNamespacesWithoutFinalizers: whoever has taken the finalizer out has said that nothing needs to be done.
+// The controller does not empty a namespace whose finalizer a user has removed.
 func TestNamespacesWithoutFinalizers(t *testing.T) {
 	onEach(t, func(t *testing.T, config *rest.Config) {
 		f, later := newFamily(t, config, member{name: "a"}), newFamily(t, config)
@@ -114,7 +115,7 @@ func TestNamespacesWithoutFinalizers(t *testing.T) {
 	})
 }
 
-// finalize replaces the finalizers in the spec of a family's namespace.
+// finalize replaces spec.finalizers of the graph's namespace.
 func finalize(finalizers ...string) act {
 	return func(f *family) {
 		f.Helper()
@@ -144,7 +145,7 @@ func (f *family) namespace() *unstructured.Unstructured {
 	return namespace
 }
 
-// wantReport waits until the namespace of a family says what it should.
+// wantReport waits until the graph's namespace has the expected conditions.
 func (f *family) wantReport(says report) {
 	f.Helper()
 	want := good()
@@ -166,7 +167,7 @@ func (f *family) wantReport(says report) {
 	})
 }
 
-// wantClosed checks that nothing gets into the namespace of a family any more.
+// wantClosed checks that the graph's namespace rejects new objects.
 func (f *family) wantClosed() {
 	f.Helper()
 	object := body(f.T, revision)
@@ -177,7 +178,7 @@ func (f *family) wantClosed() {
 	}
 }
 
-// wantGone waits until the namespace of a family is gone.
+// wantGone waits until the graph's namespace is gone.
 func (f *family) wantGone() {
 	f.Helper()
 	eventually(f.T, func() string {

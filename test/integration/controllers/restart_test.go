@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// TestRestart deletes things on a server that does nothing about it. The next one does.
+// TestRestart deletes objects while the controllers are disabled, and checks that they finish the work after a restart.
 func TestRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

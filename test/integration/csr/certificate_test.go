@@ -34,7 +34,7 @@ func TestCSRCertificate(t *testing.T) {
 
 	tests := map[string]struct {
 		certificate []byte
-		// want is the detail of the error; a certificate without one is stored.
+		// want is the error detail, or empty if the certificate is accepted.
 		want string
 	}{
 		"one":                              {certificate: leaf},
@@ -138,7 +138,7 @@ func TestCSRCertificateIsImmutable(t *testing.T) {
 	})
 }
 
-// The API doesn't tie the certificate to an approval: that is the signer's business.
+// The API does not require an approval before a certificate is set. The signer is responsible for that.
 func TestCSRCertificateNeedsNoApproval(t *testing.T) {
 	t.Parallel()
 	for about, stored := range map[string][]string{

@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// oneVerdict is the error of a list of conditions with both Approved and Denied.
+// oneVerdict is the error for conditions that include both Approved and Denied.
 const oneVerdict = `status.conditions: Invalid value: "{conditions[{\"type\": \"Approved\"}], conditions[{\"type\": \"Denied\"}]}": must specify at most one of: ` +
 	"`conditions[{\"type\": \"Approved\"}]`, `conditions[{\"type\": \"Denied\"}]`"
 
@@ -25,9 +25,9 @@ func TestCSRConditionRules(t *testing.T) {
 	}
 	const onlyTrue, anyOfThree = `supported values: "True"`, `supported values: "False", "True", "Unknown"`
 	tests := map[string]struct {
-		// stored are the conditions before, written those of the request, in the forms of condition and conditionsOf.
+		// stored are the existing conditions, and written those in the request, in the formats of ts.Condition and ts.Conditions.
 		stored, written []string
-		// approval and status are the errors at the endpoint of that name, want the conditions where there is none.
+		// approval and status are the expected errors from each subresource. want holds the resulting conditions on success.
 		approval, status []string
 		want             []string
 	}{

@@ -18,7 +18,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// asAlice makes a request come from a user whose every field of a user is known, with an administrator's rights.
+// asAlice makes a request come from a user with administrator permissions and a known name, UID, groups and extra.
 func asAlice() http.Header {
 	return http.Header{
 		"Impersonate-User":         {"alice"},
@@ -136,8 +136,8 @@ func TestCSRCreateDropsServerOwnedFields(t *testing.T) {
 	}
 }
 
-// hubPackage is the name of the Go package that a few messages show: upstream converts to its internal type, whose package
-// is called after the group, and Pinnace to v1 itself.
+// hubPackage returns the Go package name that some messages contain. kube-apiserver converts to an internal type named after the
+// group; Pinnace uses v1.
 func hubPackage() string {
 	if ts.External() {
 		return "certificates"
@@ -145,12 +145,12 @@ func hubPackage() string {
 	return "v1"
 }
 
-// badRequest is an error with 400.
+// badRequest returns a 400 error.
 func badRequest(message string) ts.StatusSummary {
 	return ts.StatusSummary{Code: http.StatusBadRequest, Reason: "BadRequest", Message: message}
 }
 
-// undecodable is the error of a body that the decoder gave up on because of problem.
+// undecodable returns the error for a body that fails to decode because of problem.
 func undecodable(problem string) ts.StatusSummary {
 	return badRequest(`CertificateSigningRequest in version "v1" cannot be handled as a CertificateSigningRequest: ` + problem)
 }
@@ -165,7 +165,7 @@ func TestCSRCreateBody(t *testing.T) {
 		return func(body map[string]any) { body[key] = value }
 	}
 	tests := map[string]struct {
-		// change edits the body of an otherwise good request; raw is the whole body instead when change is nil.
+		// change edits an otherwise valid body. If it is nil, raw is the whole body.
 		change             func(body map[string]any)
 		raw                string
 		query, contentType string
@@ -317,7 +317,7 @@ func TestCSRMethods(t *testing.T) {
 			ts.WantCSRUnchanged(t, name, before)
 		})
 	}
-	// A HEAD has no body, so that only the code can be seen.
+	// A HEAD response has no body, so only the status code is checked.
 	for _, path := range []string{ts.CSRsPath, ts.CSRPath(name)} {
 		if a := ts.Send(t, ts.Request{Method: http.MethodHead, Path: path}); a.Code != http.StatusMethodNotAllowed {
 			t.Errorf("HEAD %s: got %d, want 405", path, a.Code)
@@ -327,7 +327,7 @@ func TestCSRMethods(t *testing.T) {
 
 func TestCSRNames(t *testing.T) {
 	t.Parallel()
-	// Two names are the limit of what etcd or a URL takes; the others are made unique by a suffix.
+	// Two names are at the length limits of etcd and URLs. The others get a unique suffix.
 	suffix := ts.UniqueName("")
 	accepted := map[string]string{
 		"blanks, colons, plus and equals signs": "CSR_FOR_octo 2026-04-23 16:10:18.32 +0000 UTC m=+120.76" + suffix,
@@ -375,7 +375,7 @@ func TestCSRNames(t *testing.T) {
 	}
 }
 
-// Names in a URL that no object can have, or hardly one.
+// This covers invalid and unusual names in the URL.
 func TestCSRNamesInURLs(t *testing.T) {
 	t.Parallel()
 	missing := func(quoted string) ts.StatusSummary {

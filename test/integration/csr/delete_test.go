@@ -49,7 +49,7 @@ func TestCSRDelete(t *testing.T) {
 	invalid := func(message string) ts.StatusSummary {
 		return ts.StatusSummary{Code: http.StatusUnprocessableEntity, Reason: "Invalid", Message: `DeleteOptions.meta.k8s.io "" is invalid: ` + message}
 	}
-	// The resource in the message is the kind here, as it is upstream.
+	// As upstream, this message names the kind instead of the resource.
 	conflict := func(message string) ts.StatusSummary {
 		return ts.StatusSummary{
 			Code: http.StatusConflict, Reason: "Conflict",
@@ -58,7 +58,7 @@ func TestCSRDelete(t *testing.T) {
 	}
 	tests := map[string]struct {
 		query, body, contentType string
-		// want is the error; the zero value means that the object is deleted. $UID and $VERSION are its own.
+		// want is the expected error, or zero if the object is deleted. $UID and $VERSION stand for the object's values.
 		want ts.StatusSummary
 	}{
 		"no options":                    {},
@@ -178,7 +178,7 @@ func TestCSRFinalizers(t *testing.T) {
 	})
 	for about, test := range map[string]struct {
 		query string
-		// stays are the finalizers after the deletion; nil means that the object is gone.
+		// stays lists the finalizers after the delete, or is nil if the object is gone.
 		stays []any
 	}{
 		"foreground":                 {"?propagationPolicy=Foreground", []any{"foregroundDeletion"}},

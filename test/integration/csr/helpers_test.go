@@ -19,7 +19,7 @@ func withLabel(key, value string) map[string]any {
 	return map[string]any{"metadata": map[string]any{"labels": map[string]any{key: value}}}
 }
 
-// applied is a body for server-side apply: object with the type and name that apply asks for.
+// applied returns object with the type and name that server-side apply requires.
 func applied(name string, object map[string]any) map[string]any {
 	out := ts.Clone(object)
 	out["apiVersion"], out["kind"] = "certificates.k8s.io/v1", "CertificateSigningRequest"
@@ -67,7 +67,7 @@ func checkRecent(t *testing.T, a ts.Response, path string, since time.Time) {
 	}
 }
 
-// csrModified is the error of a write that carries an old resource version.
+// csrModified returns the error for a write with an outdated resourceVersion.
 var csrModified = ts.StatusSummary{
 	Code: http.StatusConflict, Reason: "Conflict",
 	Message: `Operation cannot be fulfilled on certificatesigningrequests.certificates.k8s.io "$NAME": the object has been modified; ` +

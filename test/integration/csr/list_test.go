@@ -19,15 +19,15 @@ import (
 
 // csrSet is one test's CSRs, which share a label and use two unique signers.
 type csrSet struct {
-	// one and other are the signers, label the value of the label family.
+	// one and other are the signer names, and label is the value of the label "family".
 	one, other, label string
-	// a and b are to one, c is to other; a and c have the label color=red.
+	// a and b use the signer one, and c uses other. a and c have the label color=red.
 	a, b, c string
-	// version is the resource version of c, which was made last.
+	// version is the resourceVersion of c, which was created last.
 	version string
 }
 
-// newCSRSet creates a family. Names are in the order a, b, c.
+// newCSRSet creates three CSRs whose names sort as a, b, c.
 func newCSRSet(t *testing.T) csrSet {
 	t.Helper()
 	stem := ts.UniqueName("csr")
@@ -43,7 +43,7 @@ func newCSRSet(t *testing.T) csrSet {
 	return f
 }
 
-// create adds a CertificateSigningRequest to the family.
+// create adds a CSR to the set.
 func (f csrSet) create(t *testing.T, name, signer string, options ...gen.CSROption) ts.Response {
 	t.Helper()
 	member := func(csr *certificatesv1.CertificateSigningRequest) { csr.Labels = map[string]string{"family": f.label} }
@@ -51,7 +51,7 @@ func (f csrSet) create(t *testing.T, name, signer string, options ...gen.CSROpti
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: body}, http.StatusCreated)
 }
 
-// query is the query of two selectors, in which $ONE, $OTHER, $LABEL, $A, $B, $C and $VERSION stand for what they are in f.
+// query returns the query for two selectors, replacing $ONE, $OTHER, $LABEL, $A, $B, $C and $VERSION with the values in f.
 func (f csrSet) query(labels, fields string) string {
 	values := url.Values{}
 	if labels != "" {
@@ -67,7 +67,7 @@ func (f csrSet) expand(text string) string {
 	return strings.NewReplacer("$VERSION", f.version, "$ONE", f.one, "$OTHER", f.other, "$LABEL", f.label, "$A", f.a, "$B", f.b, "$C", f.c).Replace(text)
 }
 
-// asItem is an object as it stands in a list.
+// asItem returns an object as it appears in a list.
 func asItem(object map[string]any) map[string]any {
 	out := ts.Clone(object)
 	delete(out, "kind")
@@ -75,7 +75,7 @@ func asItem(object map[string]any) map[string]any {
 	return out
 }
 
-// selectors are selectors on a family and the members they choose.
+// selectors lists selectors and the CSRs of a set that they match.
 func selectors() map[string]struct {
 	labels, fields string
 	want           []string
@@ -225,7 +225,7 @@ func TestCSRDeleteCollection(t *testing.T) {
 				left = slices.DeleteFunc(left, func(other string) bool { return other == name })
 			}
 			a := ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRsPath + f.query(test.labels, test.fields)}, http.StatusOK)
-			// The response lists what was deleted, as it was before.
+			// The response lists the objects as they were before the deletion.
 			checkField(t, a, "kind", "CertificateSigningRequestList")
 			checkField(t, a, "apiVersion", "certificates.k8s.io/v1")
 			checkField(t, a, "items", want)

@@ -16,7 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// ownedCondition is what a manager owns of a condition: its key and the fields.
+// ownedCondition returns the owned paths of a condition: its key and the given fields.
 func ownedCondition(kind string, fields ...string) []string {
 	prefix := `f:status f:conditions k:{"type":"` + kind + `"}`
 	out := []string{prefix + " ."}
@@ -119,13 +119,13 @@ func TestCSROwnershipByEndpoint(t *testing.T) {
 		manager, labels := "writer Update", append(label, "f:metadata f:labels .")
 		approved := append(ownedCondition("Approved", "lastTransitionTime", "lastUpdateTime", "reason", "status", "type"), "f:status f:conditions .")
 		if w.about == "server-side apply" {
-			// An applier owns what it sent: not the list or map around it, and not the times that the server filled in.
+			// An applier owns only what it sent, not the enclosing list or map or the defaulted timestamps.
 			manager, labels, approved = "writer Apply", label, ownedCondition("Approved", "reason", "status", "type")
 		}
 		tests := map[string]struct {
 			subresource []string
 			change      map[string]any
-			// entry is the key of the writer's entry, owned what is in it.
+			// entry identifies the writer's managedFields entry, and owned lists its fields.
 			entry string
 			owned []string
 		}{
@@ -189,7 +189,7 @@ func TestCSRApplyConditions(t *testing.T) {
 	}
 	ts.WantOwnership(t, a, approver)
 
-	// The list is a map by type for apply, so that the signer need not repeat the approval; what it owns is reset.
+	// Apply merges conditions by type, so the signer need not repeat the approval. The endpoint resets the signer's ownership.
 	a = apply("?fieldManager=sgn", ts.WithConditions(ts.Condition("Failed")), "status")
 	if diff := cmp.Diff([]string{"Approved=True", "Failed=True"}, ts.Conditions(a)); a.Code != http.StatusOK || diff != "" {
 		t.Errorf("got %d, conditions (-want +got):\n%s", a.Code, diff)

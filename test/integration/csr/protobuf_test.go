@@ -21,7 +21,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// csrProtobuf is csr as a request body.
+// csrProtobuf encodes csr as a protobuf request body.
 func csrProtobuf(t *testing.T, csr *certificatesv1.CertificateSigningRequest) []byte {
 	t.Helper()
 	raw, err := csr.Marshal()
@@ -180,7 +180,6 @@ func TestCSRProtobufWatch(t *testing.T) {
 	}
 }
 
-// The same object in the other encodings.
 func TestCSRYAML(t *testing.T) {
 	t.Parallel()
 	name, object := ts.CreateCSR(t)

@@ -25,7 +25,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// etcdVariable names the etcd of the server in kubeconfigVariable, for tests that store what no request could.
+// etcdVariable is the environment variable with the etcd endpoint of the external server, for tests that write objects the API
+// would reject.
 const etcdVariable = "PINNACE_TEST_ETCD"
 
 // serverOverEtcd returns a server and its etcd.
@@ -57,12 +58,11 @@ func serverOverEtcd(t *testing.T) (*rest.Config, *clientv3.Client) {
 	return config, etcd
 }
 
-// Objects that today's rules refuse, because they were stored under older ones: some faults are tolerated as long as
-// they are in the stored object, others stop every update.
+// Stored objects may violate current validation. Updates tolerate some existing violations, while others block every update.
 func TestCSRRatcheting(t *testing.T) {
 	t.Parallel()
 	config, etcd := serverOverEtcd(t)
-	moment := metav1.Now().Rfc3339Copy() // the cleaner removes what is old
+	moment := metav1.Now().Rfc3339Copy() // the cleaner deletes old CSRs
 	conditions := func(forms ...string) gen.CSROption {
 		return func(csr *certificatesv1.CertificateSigningRequest) {
 			for _, form := range forms {
@@ -78,9 +78,9 @@ func TestCSRRatcheting(t *testing.T) {
 
 	tests := map[string]struct {
 		stored gen.CSROption
-		// label are the errors of an update that changes a label, through any endpoint; none when the fault is tolerated.
+		// label lists the errors for a label update through any endpoint. It is empty if the violation is tolerated.
 		label []string
-		// change is a merge patch of /approval or /status that touches the faulty part, and rejected are its errors.
+		// change is a merge patch for /approval or /status that touches the invalid field, and rejected lists its errors.
 		endpoint string
 		change   map[string]any
 		refused  []string
@@ -178,7 +178,7 @@ func TestCSRRatcheting(t *testing.T) {
 		})
 	}
 
-	// /status fills in the times, which then is a change of the approval, until /approval has filled them in.
+	// /status defaults the missing timestamps, which counts as modifying the approval. It fails until /approval has set them.
 	t.Run("an approval without times", func(t *testing.T) {
 		t.Parallel()
 		csr := gen.CSR(ts.UniqueName("csr"), gen.Approved())
@@ -208,7 +208,7 @@ func TestCSRRatcheting(t *testing.T) {
 	})
 }
 
-// storeCSR puts an object into etcd as a server stores it, and removes it when the test ends.
+// storeCSR writes a CSR directly to etcd, and deletes it when the test ends.
 func storeCSR(t *testing.T, etcd *clientv3.Client, csr *certificatesv1.CertificateSigningRequest) {
 	t.Helper()
 	csr.UID, csr.CreationTimestamp = uuid.NewUUID(), metav1.Now()

@@ -13,7 +13,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// The three URLs of an object show the same, and refuse the same.
+// An object and its two subresources return the same content and the same errors.
 func TestCSRRead(t *testing.T) {
 	t.Parallel()
 	name, _ := ts.CreateCSR(t)
@@ -95,7 +95,7 @@ func TestCSRDiscovery(t *testing.T) {
 	})
 	t.Run("aggregated", func(t *testing.T) {
 		t.Parallel()
-		// Group and version are those of the list around it and left empty.
+		// The group and version are empty because they equal those of the enclosing list.
 		kind := map[string]any{"group": "", "version": "", "kind": "CertificateSigningRequest"}
 		subresource := func(name string) map[string]any {
 			return map[string]any{"subresource": name, "responseKind": kind, "verbs": []any{"get", "patch", "update"}}

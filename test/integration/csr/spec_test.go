@@ -41,7 +41,7 @@ func requestFor(t *testing.T, key crypto.Signer) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 }
 
-// opensslRequest is a request that Go won't make, from the test data of the API group.
+// opensslRequest loads a request that Go cannot generate from the API group's test data.
 func opensslRequest(t *testing.T, name string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join("..", "..", "..", "pkg", "apis", "certificates", "testdata", name))
@@ -95,7 +95,7 @@ func TestCSRRequest(t *testing.T) {
 
 	tests := map[string]struct {
 		request []byte
-		// want is the detail of the error; a request without one is accepted.
+		// want is the error detail, or empty if the request is accepted.
 		want string
 	}{
 		"two blanks after each line":            {request: eachLine(func(line string) string { return line + "  " })},
@@ -172,7 +172,7 @@ func TestCSRSignerName(t *testing.T) {
 		domainLong = "Too long: may not be more than 253 bytes"
 	)
 	invalid := func(value, text string) string { return fmt.Sprintf("Invalid value: %q: %s", value, text) }
-	// part is the error of one label of a domain, or of one segment between dots of a path.
+	// part returns the error for one domain label or one dot-separated path segment.
 	part := func(whole, segment, text string) string {
 		return invalid(whole, fmt.Sprintf("validating label %q: %s", segment, text))
 	}
@@ -184,7 +184,7 @@ func TestCSRSignerName(t *testing.T) {
 
 	tests := map[string]struct {
 		signer any
-		// want are the texts of the errors; a name without any is accepted.
+		// want lists the error messages, and is empty if the name is accepted.
 		want []string
 	}{
 		"missing": {nil, []string{"Required value"}},

@@ -18,13 +18,13 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// justCreated is the form of the column Age of an object that a test has just made.
+// justCreated matches the Age cell of a new object.
 var justCreated = regexp.MustCompile(`^([0-9]+s|[0-9]m[0-9]*s?)$`)
 
-// csrColumns is how many columns of kube-apiserver's there are. Pinnace has more for wide output.
+// csrColumns is the number of columns in kube-apiserver's table. Pinnace adds more for wide output.
 const csrColumns = 6
 
-// csrCells are the cells of row 0 that kube-apiserver has, too, without the age, which is checked here.
+// csrCells checks the age in row 0, and returns the other cells that kube-apiserver also has.
 func csrCells(t *testing.T, a ts.Response) []any {
 	t.Helper()
 	cells, _ := a.Field("rows.0.cells").([]any)

@@ -17,13 +17,13 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// writing is one way to change an object. Each takes the same change, a merge patch, and sends it in its own form.
+// writing is one way to update an object. Each converts the same merge patch to its own request format.
 type writing struct {
 	about string
 	call  func(t *testing.T, name, path string, change map[string]any) ts.Request
 }
 
-// writings are all ways to change an object: replace and the four types of patch.
+// writings lists PUT and the four patch types.
 func writings() []writing {
 	patch := func(contentType, query string, body func(name string, change map[string]any) any) func(*testing.T, string, string, map[string]any) ts.Request {
 		return func(_ *testing.T, name, path string, change map[string]any) ts.Request {
@@ -43,8 +43,8 @@ func writings() []writing {
 	}
 }
 
-// operations are JSON patch operations that add what change has, two levels deep: a member of metadata, spec or status at
-// a time, the parents of which exist in every object.
+// operations converts change to JSON patch "add" operations, one for each field of metadata, spec or status. Those parents always
+// exist.
 func operations(prefix string, change map[string]any) []any {
 	out := []any{}
 	for key, value := range change {
@@ -58,7 +58,7 @@ func operations(prefix string, change map[string]any) []any {
 	return out
 }
 
-// endpoints are the URLs under which an object can be changed: the part after its name.
+// endpoints lists the writable endpoints, as suffixes of the object's path.
 var endpoints = map[string][]string{"the object": nil, "status": {"status"}, "approval": {"approval"}}
 
 func TestCSRSpecIsImmutable(t *testing.T) {
@@ -109,8 +109,8 @@ func TestCSRSpecIsImmutable(t *testing.T) {
 	})
 }
 
-// The URL of the object changes nothing in status, /approval not the certificate, and /status and /approval each the
-// rest.
+// The main endpoint cannot change status, and /approval cannot change the certificate. /status and /approval can change the
+// remaining status fields.
 func TestCSRStatusByEndpoint(t *testing.T) {
 	t.Parallel()
 	certificate := base64.StdEncoding.EncodeToString(gen.RobotCertificate())
@@ -197,7 +197,7 @@ func TestCSRReplacePreconditions(t *testing.T) {
 	const otherUID = "11111111-1111-1111-1111-111111111111"
 	tests := map[string]struct {
 		change func(object map[string]any)
-		// want is the error; the zero value means that the object is replaced. $UID is its uid.
+		// want is the expected error, or zero if the update succeeds. $UID stands for the object's UID.
 		want ts.StatusSummary
 	}{
 		"the resource version that is stored": {change: func(map[string]any) {}},
@@ -280,7 +280,7 @@ func TestCSRReplacePreconditions(t *testing.T) {
 	}
 }
 
-// checkReplaced fails the test unless a is before with the label written=yes and a newer resource version.
+// checkReplaced checks that a equals before, except for the label written=yes and a newer resourceVersion.
 func checkReplaced(t *testing.T, a, before ts.Response) {
 	t.Helper()
 	if a.Code != http.StatusOK || a.Text("metadata.resourceVersion") == before.Text("metadata.resourceVersion") {
@@ -314,7 +314,7 @@ func TestCSRPatchBodies(t *testing.T) {
 	otherUID := invalid(`CertificateSigningRequest.certificates.k8s.io "$NAME" is invalid: metadata.uid: Invalid value: "1": field is immutable`)
 	tests := map[string]struct {
 		contentType, body string
-		// want is the error; the zero value means that the patch is taken. None of these changes anything.
+		// want is the expected error, or zero if the patch is accepted. None of these patches changes the object.
 		want ts.StatusSummary
 	}{
 		"JSON patch: a test that holds":       {ts.JSONPatch, `[{"op":"test","path":"/spec/signerName","value":"example.com/robot"}]`, ts.StatusSummary{}},

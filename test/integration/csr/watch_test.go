@@ -40,7 +40,7 @@ func TestCSRWatch(t *testing.T) {
 			path = ts.WithQuery(path, "resourceVersion="+list.Text("metadata.resourceVersion"))
 			stream := ts.StartWatch(t, ts.Request{Path: path})
 
-			// A stranger of another signer and family is never seen.
+			// The watch must not report a CSR with another signer and label.
 			ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: ts.CSR(t, stranger, gen.WithSigner(f.other))}, http.StatusCreated)
 			check := func(kind string, a ts.Response) {
 				t.Helper()
@@ -67,7 +67,7 @@ func TestCSRWatch(t *testing.T) {
 	}
 }
 
-// What a watch begins with. That nothing more comes is seen by the event of a change that is made afterwards.
+// This checks the initial events. The event of a later change proves that there were no others.
 func TestCSRWatchStart(t *testing.T) {
 	t.Parallel()
 	const (
@@ -109,7 +109,7 @@ func TestCSRWatchStart(t *testing.T) {
 	t.Run("a watch from 0 with bookmarks is a watch-list", func(t *testing.T) {
 		t.Parallel()
 		f := newCSRSet(t)
-		// The cache may be behind, so that the objects may come before or after the bookmark, but each comes once.
+		// The cache may lag, so the objects may arrive before or after the bookmark, but each arrives once.
 		stream := ts.StartWatch(t, ts.Request{Path: f.expand(watch + bookmark + "&resourceVersion=0")})
 		got := []string{strings.TrimSpace(stream.NextChange(t).Summary()), strings.TrimSpace(stream.NextChange(t).Summary()), strings.TrimSpace(stream.NextChange(t).Summary())}
 		slices.Sort(got)
@@ -154,7 +154,7 @@ func TestCSRWatchBookmark(t *testing.T) {
 	}
 }
 
-// Objects that start or cease to match a selector come and go as if created and deleted.
+// An object that starts or stops matching a selector is reported as added or deleted.
 func TestCSRWatchSelectorTransitions(t *testing.T) {
 	t.Parallel()
 	for about, path := range map[string]string{

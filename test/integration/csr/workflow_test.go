@@ -41,7 +41,7 @@ func clientset(t *testing.T) *kubernetes.Clientset {
 	return client
 }
 
-// A certificate is asked for, approved, signed and fetched, with what client-go has for each of the four.
+// This requests, approves, signs and fetches a certificate with client-go's helpers.
 func TestCSRLifecycle(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), ts.Timeout)
@@ -56,7 +56,7 @@ func TestCSRLifecycle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// To ask again with the same name is to wait for the same response.
+	// Repeating the request with the same name reuses the CSR.
 	if again, sameUID, err := csr.RequestCertificate(client, request, name, signer, &hour, usages, key); err != nil || again != name || sameUID != uid {
 		t.Fatalf("asked again: %s %s, %v; want %s %s", again, sameUID, err, name, uid)
 	}
@@ -144,7 +144,7 @@ func TestCSRWaitForDenial(t *testing.T) {
 	}
 }
 
-// An informer with a signer's selector is in sync at once, also when there is nothing, and sees what follows.
+// An informer with a signerName selector syncs immediately, even with no objects, and sees later changes.
 func TestCSRInformer(t *testing.T) {
 	t.Parallel()
 	client := clientset(t)

@@ -14,9 +14,9 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// What a manager owns, in the form of managedFields.
+// Expected field sets, in the format of managedFields.
 const (
-	// appliedFields are those of daemonSet.
+	// appliedFields are the fields owned after applying ts.DaemonSet.
 	appliedFields = `
 f:spec:
   f:selector: {}
@@ -24,7 +24,7 @@ f:spec:
     f:metadata: {f:labels: {f:app: {}}}
     f:spec: {f:containers: {'k:{"name":"c"}': {.: {}, f:image: {}, f:name: {}}}}
 `
-	// createdFields are those of minimalDaemonSet: all that creation sets, with defaults.
+	// createdFields are the fields owned after creating minimalDaemonSet, including defaults.
 	createdFields = `
 f:metadata: {f:annotations: {.: {}, f:deprecated.daemonset.template.generation: {}}}
 f:spec:
@@ -44,13 +44,13 @@ f:spec:
 `
 )
 
-// withoutTime is an entry of an apply that changed nothing but managedFields. Entries without a time come first.
+// withoutTime returns the entry of an apply that changed only managedFields. Entries without a time sort first.
 func withoutTime(entry any) any {
 	delete(entry.(map[string]any), "time")
 	return entry
 }
 
-// TestDaemonSetManagedFieldsByEndpoint: what an endpoint resets, its writers don't own.
+// A writer does not own the fields that its endpoint resets.
 func TestDaemonSetManagedFieldsByEndpoint(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -112,7 +112,7 @@ func TestDaemonSetApplyConflicts(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns) + "?fieldManager=p", Body: ts.DaemonSet(t, "d")}, http.StatusCreated)
 	const ready = "{apiVersion: apps/v1, kind: DaemonSet, spec: {minReadySeconds: %d}}"
 
-	// A manager is its name and its operation, so that it may be in its own way.
+	// A manager is identified by its name and operation, so an apply can conflict with an update of the same name.
 	ts.MustSend(t, ts.Patch(ts.MergePatch, path+"?fieldManager=m2", `{"spec":{"minReadySeconds":4}}`))
 	ts.WantFailure(t, ts.Send(t, ts.Apply(path, "m2", fmt.Sprintf(ready, 5))), ts.ApplyConflict(
 		`Apply failed with 1 conflict: conflict with "m2" using apps/v1: .spec.minReadySeconds`,
@@ -130,13 +130,13 @@ func TestDaemonSetApplyConflicts(t *testing.T) {
 		t.Errorf("the managers differ (-want +got):\n%s", diff)
 	}
 
-	// Several conflicts, of one manager.
+	// Several conflicts with one manager.
 	several := "{apiVersion: apps/v1, kind: DaemonSet, spec: {revisionHistoryLimit: 3, template: {spec: {containers: [{name: c, image: 'img:2'}]}}}}"
 	ts.WantFailure(t, ts.Send(t, ts.Apply(path, "m4", several)), ts.ApplyConflict(
 		"Apply failed with 2 conflicts: conflicts with \"p\" using apps/v1:\n- .spec.revisionHistoryLimit\n- .spec.template.spec.containers[name=\"c\"].image",
 		`.spec.revisionHistoryLimit: conflict with "p" using apps/v1`,
 		`.spec.template.spec.containers[name="c"].image: conflict with "p" using apps/v1`))
-	// And of several managers, whose causes have no order.
+	// Conflicts with several managers are reported in any order.
 	got := ts.Send(t, ts.Apply(path, "m4", fmt.Sprintf(ready, 6)))
 	want := "Apply failed with 2 conflicts: conflicts with \"m2\":\n- .spec.minReadySeconds\nconflicts with \"m3\":\n- .spec.minReadySeconds"
 	if causes, _ := got.Field("details.causes").([]any); got.Code != http.StatusConflict || got.Message() != want || len(causes) != 2 {
@@ -196,7 +196,7 @@ func TestDaemonSetApplyRemoves(t *testing.T) {
 		ts.Metadata("{generation: 2, annotations: {deprecated.daemonset.template.generation: '2'}}"))
 }
 
-// TestDaemonSetApplyKeyedLists covers lists that are maps, with keys twice in them.
+// TestDaemonSetApplyKeyedLists covers associative lists with duplicate keys.
 func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -222,7 +222,7 @@ func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Apply(path, "m", variable("FOO", "one"))), ts.ApplyConflict(
 		`Apply failed with 1 conflict: conflict with "p" using apps/v1: .spec.template.spec.containers[name="c"].env[name="FOO"]`,
 		`.spec.template.spec.containers[name="c"].env[name="FOO"]: conflict with "p" using apps/v1`))
-	// A key that is there once is left alone, and the other with it.
+	// Applying a unique key leaves the duplicate keys unchanged.
 	same := ts.Send(t, ts.Apply(path, "m", variable("BAR", "m")))
 	wantDaemonSet(t, same, http.StatusOK, ns, ts.Metadata("name: c"), twice)
 	if diff := cmp.Diff([]string{"m/Apply", "p/Update"}, owners(same)); diff != "" {
@@ -251,7 +251,6 @@ func TestDaemonSetApplyToManyLabels(t *testing.T) {
 	}
 }
 
-// TestDaemonSetApplyRejected covers what no apply may hold.
 func TestDaemonSetApplyRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -296,7 +295,7 @@ func TestDaemonSetApplyRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetApplyLenient covers what an apply may hold although it means nothing.
+// TestDaemonSetApplyLenient covers fields that an apply may contain but that have no effect.
 func TestDaemonSetApplyLenient(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -314,7 +313,7 @@ func TestDaemonSetApplyLenient(t *testing.T) {
 	}))), http.StatusCreated, ns, ts.Metadata("name: g"))
 }
 
-// TestDaemonSetManagedFieldsCleared: clients may clear the list, and can't write anything else to it.
+// A client can clear managedFields. Invalid entries are ignored.
 func TestDaemonSetManagedFieldsCleared(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -343,7 +342,7 @@ func TestDaemonSetManagedFieldsCleared(t *testing.T) {
 	}
 }
 
-// TestDaemonSetManagedFieldsTooLong: those that would take minutes to read are left alone.
+// The server ignores managedFields that would take minutes to parse.
 func TestDaemonSetManagedFieldsTooLong(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "kube-apiserver answers 504 after half a minute")
@@ -369,7 +368,7 @@ func TestDaemonSetManagedFieldsTooLong(t *testing.T) {
 	}
 }
 
-// TestDaemonSetManagedFieldsManyEntries: the oldest of more than ten updates are folded into one entry.
+// The oldest update entries are merged when there are more than ten.
 func TestDaemonSetManagedFieldsManyEntries(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

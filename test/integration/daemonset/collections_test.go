@@ -160,7 +160,8 @@ func TestDaemonSetDeleteCollectionWithBody(t *testing.T) {
 func TestDaemonSetWatch(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
-		// path gets the namespace, the label value and the version to start from; %[n]s leaves out what it has no use for.
+		// path is a format for the namespace, the label value and the resourceVersion. Indexed verbs such as %[2]s skip unused
+		// arguments.
 		path string
 		want []string
 	}{
@@ -217,7 +218,7 @@ func TestDaemonSetWatch(t *testing.T) {
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("the events differ (-want +got):\n%s", diff)
 			}
-			// The object of a deletion is the last one, with the version of the deletion.
+			// A DELETED event has the object's last state and the deletion's resourceVersion.
 			want := ts.ToObject(t, last.Object)
 			want["metadata"].(map[string]any)["resourceVersion"] = ts.Response{Object: deleted.Object}.Field("metadata.resourceVersion")
 			if diff := cmp.Diff(want, deleted.Object); diff != "" {
@@ -227,7 +228,7 @@ func TestDaemonSetWatch(t *testing.T) {
 	}
 }
 
-// TestDaemonSetWatchFromNow checks that a watch that names no version begins with the objects that are there.
+// TestDaemonSetWatchFromNow checks that a watch without a resourceVersion starts with the existing objects.
 func TestDaemonSetWatchFromNow(t *testing.T) {
 	t.Parallel()
 	for name, path := range map[string]string{
@@ -252,8 +253,8 @@ func TestDaemonSetWatchFromNow(t *testing.T) {
 	}
 }
 
-// TestDaemonSetWatchBookmarks covers the event that ends the initial ones. Its object shows traces of upstream's
-// internal type: the annotation of the template generation and the empty parts of spec and status.
+// TestDaemonSetWatchBookmarks covers the bookmark that ends the initial events. Because of upstream's internal type, its object
+// has the template generation annotation and an empty spec and status.
 func TestDaemonSetWatchBookmarks(t *testing.T) {
 	t.Parallel()
 	bookmark := ts.FromYAML(t, `
@@ -270,7 +271,7 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 `)
 	queries := map[string]struct {
 		query string
-		// bookmark reports whether the initial events end with one.
+		// bookmark is set if a bookmark ends the initial events.
 		bookmark bool
 	}{
 		"initial events, no version":      {"sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true", true},
@@ -313,7 +314,7 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 	}
 }
 
-// TestDaemonSetInformer: a client's cache is in sync as soon as the bookmark comes that ends the initial events.
+// An informer syncs as soon as it receives the bookmark that ends the initial events.
 func TestDaemonSetInformer(t *testing.T) {
 	t.Parallel()
 	client, err := kubernetes.NewForConfig(ts.Config())
@@ -335,7 +336,7 @@ func TestDaemonSetInformer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			// A client whose bookmark does not come waits for ten seconds before it says so.
+			// client-go waits ten seconds before it reports a missing bookmark.
 			ctx, cancel := context.WithTimeout(t.Context(), 9*time.Second)
 			defer cancel()
 			factory := informers.NewSharedInformerFactoryWithOptions(client, 0, test.options...)
@@ -346,7 +347,7 @@ func TestDaemonSetInformer(t *testing.T) {
 			}
 			got := map[string]bool{}
 			for _, key := range informer.GetStore().ListKeys() {
-				// Other tests have theirs.
+				// Other tests' objects also appear in the list for all namespaces.
 				if name != "all namespaces" || test.want[key] {
 					got[key] = true
 				}

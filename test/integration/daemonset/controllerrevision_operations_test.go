@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// controllerRevision returns the smallest ControllerRevision with data, with changes made to it.
+// controllerRevision returns a minimal ControllerRevision with data, with the mutations applied.
 func controllerRevision(t *testing.T, name string, changes ...ts.Mutation) map[string]any {
 	t.Helper()
 	return ts.Mutate(t, ts.FromYAML(t, `{apiVersion: apps/v1, kind: ControllerRevision, metadata: {name: `+name+`}, data: {spec: {a: 1}}, revision: 1}`), changes...)
@@ -25,7 +25,7 @@ func createRevision(t *testing.T, namespace, name string, changes ...ts.Mutation
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.RevisionsPath(namespace), Body: controllerRevision(t, name, changes...)}, http.StatusCreated)
 }
 
-// wantRevision compares the whole object of a response with that of createRevision, named r, with changes made to it.
+// wantRevision compares the response with the object of createRevision, named r, with the mutations applied.
 func wantRevision(t *testing.T, a ts.Response, code int, namespace string, changes ...ts.Mutation) {
 	t.Helper()
 	ts.WantCode(t, a, code)
@@ -55,7 +55,7 @@ func TestControllerRevisionLifecycle(t *testing.T) {
 	wantRevision(t, ts.Send(t, ts.Patch(ts.JSONPatch, path, `[{"op":"replace","path":"/revision","value":5}]`)), http.StatusOK, ns, revision("5"), ts.Metadata("labels: {a: b}"))
 	wantRevision(t, ts.Send(t, ts.Apply(path, "m&force=true", "{apiVersion: apps/v1, kind: ControllerRevision, revision: 6}")), http.StatusOK, ns, revision("6"), ts.Metadata("labels: {a: b}"))
 
-	// No strategy counts generations here: creation takes any, and an update keeps it.
+	// The strategy does not manage the generation: a create accepts any value, and an update keeps it.
 	counted := createRevision(t, ns, "counted", ts.Metadata("generation: 7"))
 	ts.WantField(t, counted, "metadata.generation", "7")
 	ts.WantUnchanged(t, counted, ts.MustSend(t, ts.Patch(ts.MergePatch, ts.RevisionsPath(ns)+"/counted", `{"metadata":{"generation":9}}`)))
@@ -159,8 +159,7 @@ func TestControllerRevisionBookmark(t *testing.T) {
 	}
 }
 
-// TestControllerRevisionDeletion: its strategy has no policy of its own, so that dependents are dealt with in the
-// background.
+// The strategy sets no default propagation policy, so dependents are deleted in the background.
 func TestControllerRevisionDeletion(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -10,7 +10,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetDefaults compares whole objects: want is what changes in the minimal one that was sent with changes.
+// TestDaemonSetDefaults sends a minimal DaemonSet with changes applied, and compares the whole result. want is its difference
+// from the defaulted minimal object.
 func TestDaemonSetDefaults(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ sent, want []ts.Mutation }{

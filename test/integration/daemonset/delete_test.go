@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// deleting is what a deletion that does not remove an object makes of it.
+// deleting marks an expected object as terminating.
 func deleting(finalizers string) ts.Mutation {
 	return ts.Metadata("{generation: 2, deletionTimestamp: TIME, deletionGracePeriodSeconds: 0, finalizers: " + finalizers + "}")
 }
@@ -27,9 +27,9 @@ func TestDaemonSetDelete(t *testing.T) {
 		query       string
 		contentType string
 		body        any
-		// left are the finalizers of the object that the response holds; empty means that the object is gone.
+		// left lists the finalizers in the response, or is empty if the object is gone.
 		left string
-		// dry means that nothing is to have happened.
+		// dry is set if the request must change nothing.
 		dry bool
 	}{
 		"no options":                            {},
@@ -155,7 +155,7 @@ func TestDaemonSetDeleteRejected(t *testing.T) {
 	})
 }
 
-// TestDaemonSetDeletePreconditions deletes with preconditions that hold.
+// TestDaemonSetDeletePreconditions deletes with preconditions that are met.
 func TestDaemonSetDeletePreconditions(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

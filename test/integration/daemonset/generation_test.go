@@ -10,8 +10,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetTemplateGenerationOnCreate: a client may choose where the template generation starts, from 1 up, and
-// nothing of the generation.
+// On create, a client can set the template generation to any positive value, but cannot set metadata.generation.
 func TestDaemonSetTemplateGenerationOnCreate(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ sent, want string }{
@@ -44,14 +43,14 @@ func TestDaemonSetGenerations(t *testing.T) {
 	steps := []struct {
 		what, contentType, subresource, patch string
 		generation, templateGeneration        string
-		// same means that the step writes nothing.
+		// same is set if the step must be a no-op.
 		same bool
 	}{
 		{"all annotations removed", ts.MergePatch, "", `{"metadata":{"annotations":null}}`, "1", "9", true},
 		{"the annotation removed", ts.JSONPatch, "", `[{"op":"remove","path":"/metadata/annotations"}]`, "1", "9", true},
 		{"the annotation raised", ts.MergePatch, "", `{"metadata":{"annotations":{"deprecated.daemonset.template.generation":"100"}}}`, "1", "9", true},
 		{"the annotation lowered", ts.MergePatch, "", `{"metadata":{"annotations":{"deprecated.daemonset.template.generation":"-3"}}}`, "1", "9", true},
-		{"the annotation raised through the status", ts.MergePatch, "/status", `{"metadata":{"annotations":{"deprecated.daemonset.template.generation":"100"}}}`, "1", "9", false}, // the owner of the annotation is new
+		{"the annotation raised through the status", ts.MergePatch, "/status", `{"metadata":{"annotations":{"deprecated.daemonset.template.generation":"100"}}}`, "1", "9", false}, // the write changes the annotation's owner
 		{"another image", ts.StrategicPatch, "", `{"spec":{"template":{"spec":{"containers":[{"name":"c","image":"img:2"}]}}}}`, "2", "10", false},
 		{"another wait", ts.MergePatch, "", `{"spec":{"minReadySeconds":5}}`, "3", "10", false},
 		{"the same wait", ts.MergePatch, "", `{"spec":{"minReadySeconds":5}}`, "3", "10", true},

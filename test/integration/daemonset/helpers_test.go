@@ -16,13 +16,13 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// template is root for the pod template of a DaemonSet.
+// template is like ts.Merge for a DaemonSet's pod template.
 func template(text string) ts.Mutation { return ts.MergeAt(text, "spec", "template") }
 
-// pod is root for the pod spec in the template of a DaemonSet.
+// pod is like ts.Merge for a DaemonSet's pod spec.
 func pod(text string) ts.Mutation { return ts.MergeAt(text, "spec", "template", "spec") }
 
-// container is root for the first container in the template of a DaemonSet.
+// container is like ts.Merge for a DaemonSet's first container.
 func container(text string) ts.Mutation {
 	return func(t *testing.T, object map[string]any) {
 		t.Helper()
@@ -32,8 +32,8 @@ func container(text string) ts.Mutation {
 	}
 }
 
-// wantPatchRejected checks the failure of a patch that leads to no object: the message quotes either the patch, when
-// value is a string, or the patched object as JSON.
+// wantPatchRejected checks the error for a patch whose result cannot be decoded. The message quotes the patch if value is a
+// string, and otherwise the patched object as JSON.
 func wantPatchRejected(t *testing.T, a ts.Response, value any, cause string) {
 	t.Helper()
 	const beginning, prefix = ` "" is invalid: patch: `, "Invalid value: "
@@ -76,7 +76,7 @@ func wantWarnings(t *testing.T, a ts.Response, want ...string) {
 	}
 }
 
-// owners are the entries of managedFields in short: manager, operation and, if any, subresource, joined by "/".
+// owners summarizes each managedFields entry as "manager/operation[/subresource]".
 func owners(a ts.Response) []string {
 	var out []string
 	entries, _ := a.Field("metadata.managedFields").([]any)

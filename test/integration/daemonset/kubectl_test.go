@@ -18,7 +18,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// manifest is daemonSet in YAML.
+// manifest returns ts.DaemonSet as YAML.
 func manifest(t *testing.T, name string, changes ...ts.Mutation) string {
 	t.Helper()
 	out, err := yaml.Marshal(ts.DaemonSet(t, name, changes...))
@@ -36,8 +36,7 @@ func wantPorts(t *testing.T, namespace, name, want string) {
 	ts.WantField(t, ts.MustSend(t, ts.Get(ts.DaemonSetPath(namespace, name))), "spec.template.spec.containers.0.ports", want)
 }
 
-// TestKubectlApplyPortsOfTwoProtocols: the key of the strategic merge is the number alone, that of apply has the
-// protocol in it.
+// A strategic merge identifies a port by its number, whereas server-side apply also uses the protocol.
 func TestKubectlApplyPortsOfTwoProtocols(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -50,7 +49,7 @@ func TestKubectlApplyPortsOfTwoProtocols(t *testing.T) {
 	wantPorts(t, ns, "d", "[{containerPort: 53, protocol: TCP, name: t}, {containerPort: 53, protocol: UDP, name: u}]")
 }
 
-// TestKubectlApplyPortTwice: the same key again, with the numbers the same for a while.
+// This applies a list in which two ports temporarily have the same merge key.
 func TestKubectlApplyPortTwice(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -67,7 +66,7 @@ func TestKubectlApplyPortTwice(t *testing.T) {
 	}
 }
 
-// TestKubectlApplyPortNames: names must be unique, whatever the key is.
+// Port names must be unique, although they are not the merge key.
 func TestKubectlApplyPortNames(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -111,8 +110,8 @@ func TestKubectlRollout(t *testing.T) {
 	}
 }
 
-// restartUntilTooSoon restarts x again and again: each restart raises both generations by 1, until one falls into the
-// same second as the one before, which makes an empty patch that kubectl does not send.
+// restartUntilTooSoon restarts x repeatedly. Each restart increments both generations, until two fall in the same second and
+// kubectl refuses to send the empty patch.
 func restartUntilTooSoon(t *testing.T, k ts.Kubectl, ns string) {
 	t.Helper()
 	generation := 1
@@ -138,7 +137,7 @@ func restartUntilTooSoon(t *testing.T, k ts.Kubectl, ns string) {
 	t.Error("no two restarts fell into one second")
 }
 
-// TestKubectlRolloutHistory reads ControllerRevisions such as the controller writes, and goes back to one.
+// TestKubectlRolloutHistory lists ControllerRevisions like the DaemonSet controller's, and rolls back to one.
 func TestKubectlRolloutHistory(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -165,7 +164,7 @@ func TestKubectlRolloutHistory(t *testing.T) {
 	wantDaemonSet(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "x"))), http.StatusOK, ns, ts.Metadata("{name: x, generation: 2, annotations: {deprecated.daemonset.template.generation: '2'}}"),
 		container("image: 'old:2'"))
 	before := ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "x")))
-	k.MustRun(t, "", "rollout", "undo", "ds/x", "--to-revision=2") // which it is at
+	k.MustRun(t, "", "rollout", "undo", "ds/x", "--to-revision=2") // the DaemonSet is already at this revision
 	ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "x"))))
 	k.WantOutput(t, "daemonset.apps/x rolled back", "rollout", "undo", "ds/x")
 	ts.WantField(t, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "x"))), "spec.template.spec.containers.0.image", "old:1")
@@ -224,8 +223,8 @@ func TestKubectlPrune(t *testing.T) {
 	ts.WantCode(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "b"))), http.StatusOK)
 }
 
-// TestKubectlApplyMigrates moves from client-side to server-side apply: kubectl takes its own fields along by a JSON
-// patch of managedFields that tests the resourceVersion.
+// TestKubectlApplyMigrates switches from client-side to server-side apply. kubectl migrates its fields with a JSON patch of
+// managedFields that tests the resourceVersion.
 func TestKubectlApplyMigrates(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -243,7 +242,7 @@ func TestKubectlApplyMigrates(t *testing.T) {
 	}
 }
 
-// TestKubectlDaemonSet covers other commands that users know.
+// TestKubectlDaemonSet covers other common kubectl commands.
 func TestKubectlDaemonSet(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -285,7 +284,6 @@ func TestKubectlDaemonSet(t *testing.T) {
 	}
 }
 
-// TestKubectlNamespace creates, labels and deletes.
 func TestKubectlNamespace(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")

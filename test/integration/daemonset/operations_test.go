@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// minimalDaemonSet is what the server makes of daemonSet("d").
+// minimalDaemonSet is the server's response to creating ts.DaemonSet with the name "d".
 const minimalDaemonSet = `
 apiVersion: apps/v1
 kind: DaemonSet
@@ -48,7 +48,7 @@ spec:
 status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0}
 `
 
-// minimalIn is minimalDaemonSet in a namespace, as YAML, with changes made to it.
+// minimalIn returns minimalDaemonSet in a namespace, with the mutations applied.
 func minimalIn(t *testing.T, namespace string, changes ...ts.Mutation) map[string]any {
 	t.Helper()
 	return ts.Mutate(t, ts.FromYAML(t, strings.ReplaceAll(minimalDaemonSet, "NAMESPACE", namespace)), changes...)
@@ -122,7 +122,6 @@ func TestDaemonSetApplyCreates(t *testing.T) {
 	ts.WantUnchanged(t, created, again)
 }
 
-// TestDaemonSetYAML sends and asks for YAML.
 func TestDaemonSetYAML(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

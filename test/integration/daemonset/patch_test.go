@@ -102,7 +102,8 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 	number := "json: cannot unmarshal string into Go struct field DaemonSetSpec.spec.minReadySeconds of type int32"
 	tests := map[string]struct {
 		contentType, query, patch string
-		// patched are the changes to the object in the message; a strategic merge patch is quoted itself.
+		// patched holds the mutations of the object that the message quotes. For a strategic merge patch, the message quotes the
+		// patch instead.
 		patched []ts.Mutation
 		quoted  string
 		cause   string
@@ -180,7 +181,7 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 			if contentType == ts.JSONPatch {
 				body = `[{"op":"replace","path":"/kind","value":"Deployment"}]`
 			}
-			// The cause reports whether the server knows that kind.
+			// The cause depends on whether the server knows that kind.
 			got := ts.Send(t, ts.Patch(contentType, ts.DaemonSetPath(ns, "d"), body))
 			ts.WantFields(t, got, http.StatusUnprocessableEntity, map[string]string{"reason": "Invalid", "details.causes.0.field": "patch", "details.causes.1": "null"})
 			ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d"))))
@@ -188,7 +189,7 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 	}
 }
 
-// TestDaemonSetPatchFieldValidation covers what Strict rejects: the other modes take it.
+// TestDaemonSetPatchFieldValidation covers patches that Strict rejects and the other modes accept.
 func TestDaemonSetPatchFieldValidation(t *testing.T) {
 	t.Parallel()
 	patches := map[string]struct {

@@ -19,7 +19,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// modified is the failure of an update of an old version of a DaemonSet.
+// modified returns the error for an update with an outdated resourceVersion.
 func modified(name string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusConflict, Reason: "Conflict", Details: "{name: " + name + ", group: apps, kind: daemonsets}",
@@ -102,7 +102,7 @@ func TestDaemonSetPutAccepted(t *testing.T) {
 	}
 }
 
-// TestDaemonSetPutConcurrently: of many updates of one version, one is made.
+// Exactly one of many concurrent updates of a resourceVersion succeeds.
 func TestDaemonSetPutConcurrently(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -221,7 +221,7 @@ func TestDaemonSetSizes(t *testing.T) {
 	ts.WantFailure(t, ts.Send(t, ts.Patch(ts.MergePatch, ts.DaemonSetPath(ns, "d"), `{"metadata":{"annotations":{"a":"`+strings.Repeat("x", 3_200_000)+`"}}}`)), tooLarge)
 	ts.WantUnchanged(t, created, ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d"))))
 
-	// Key and value count: "a" and the rest.
+	// The size includes the key "a".
 	annotation := func(size int) ts.Mutation {
 		return ts.Metadata("annotations: {a: " + strings.Repeat("x", size-len("a")) + "}")
 	}
@@ -261,7 +261,7 @@ func postChunked(t *testing.T, path string, body any) ts.Response {
 	return out
 }
 
-// TestDaemonSetFieldValidation sends fields that are unknown, twice or in the wrong case.
+// TestDaemonSetFieldValidation sends unknown, duplicate and wrongly capitalized fields.
 func TestDaemonSetFieldValidation(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -323,7 +323,8 @@ spec:
 	}
 }
 
-// TestDaemonSetBadUTF8 stores replacement characters, so that what is stored can be read in every form.
+// TestDaemonSetBadUTF8 checks that invalid UTF-8 is stored as replacement characters, so that the object is readable in every
+// encoding.
 func TestDaemonSetBadUTF8(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -29,7 +29,7 @@ func TestDaemonSetProtobuf(t *testing.T) {
 		t.Errorf("the object differs (-want +got):\n%s", diff)
 	}
 
-	// The same bytes again change nothing; as a new object they are created.
+	// Writing the same bytes back is a no-op, and they can also create a new object.
 	put := ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: path, ContentType: ts.ContentProtobuf, Body: read.Raw}, http.StatusOK)
 	ts.WantUnchanged(t, created, put)
 	ds.Name, ds.ResourceVersion, ds.ManagedFields = "e", "", nil

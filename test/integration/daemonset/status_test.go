@@ -124,7 +124,7 @@ func TestDaemonSetStatusPut(t *testing.T) {
 	main := ts.MustSend(t, ts.Patch(ts.MergePatch, path, `{"status":{"numberReady":1}}`))
 	ts.WantUnchanged(t, set, main)
 
-	// An empty status still has the numbers that are always written, and the labels are those of the body: none.
+	// An empty status still has the counters that are never omitted. The labels are replaced by the body's, which has none.
 	wantDaemonSet(t, put(), http.StatusOK, ns)
 	wantDaemonSet(t, put(ts.Spec("{minReadySeconds: 50, selector: {matchLabels: {app: other}}}"), ts.Metadata("annotations: {deprecated.daemonset.template.generation: '50', a: b}")),
 		http.StatusOK, ns, ts.Metadata("annotations: {a: b}"))
@@ -137,7 +137,7 @@ func TestDaemonSetStatusPut(t *testing.T) {
 	wantDaemonSet(t, ts.Send(t, ts.Get(path+"/status")), http.StatusOK, ns, ts.Metadata("annotations: {a: b}"))
 }
 
-// TestDaemonSetStatusStrict: what Strict rejects at the main endpoint it rejects here.
+// /status applies strict field validation like the main endpoint.
 func TestDaemonSetStatusStrict(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

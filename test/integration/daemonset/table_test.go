@@ -65,7 +65,7 @@ func TestDaemonSetTable(t *testing.T) {
 	ts.WantTable(t, table(ts.Get("/apis/apps/v1/daemonsets?fieldSelector=metadata.namespace%3D"+ns)).Object, daemonSetColumns(), ageAt, rowOf(ts.PartialMetadata(t, d.Object)), rowE)
 	ts.WantTable(t, table(ts.Patch(ts.MergePatch, path, "{}")).Object, daemonSetColumns(), ageAt, rowOf(ts.PartialMetadata(t, d.Object)))
 
-	// In a watch, the first table alone has columns.
+	// In a watch, only the first table has column definitions.
 	w := ts.WatchAs(t, ts.DaemonSetsPath(ns)+"?watch=true&timeoutSeconds=30&includeObject=None", ts.AcceptTable)
 	first, second := w.Next(t), w.Next(t)
 	ts.WantTable(t, first.Object, daemonSetColumns(), ageAt, rowOf(nil))
@@ -107,7 +107,7 @@ func TestDaemonSetPartialMetadata(t *testing.T) {
 	}
 }
 
-// The metadata of a DaemonSet has one annotation less than the object.
+// PartialObjectMetadata omits the template generation annotation.
 func TestDaemonSetMetadataThatIsNotServed(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

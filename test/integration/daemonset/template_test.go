@@ -10,7 +10,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetWarnings creates, and then updates: a change of the template warns as creation does, any other doesn't.
+// TestDaemonSetWarnings checks the warnings on create and update. An update repeats them only if it changes the template.
 func TestDaemonSetWarnings(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

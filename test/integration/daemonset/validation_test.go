@@ -577,7 +577,7 @@ func TestDaemonSetGenerateNameRejected(t *testing.T) {
 	path := ts.DaemonSetsPath(ts.NewNamespace(t))
 	tests := map[string]struct {
 		base string
-		// kept is what is left of base in the name.
+		// kept is the part of base that remains in the generated name.
 		kept   string
 		causes func(name string) []string
 	}{
@@ -670,14 +670,14 @@ func TestDaemonSetCreateUndecodable(t *testing.T) {
 		t.Parallel()
 		got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), Body: object(ts.Merge("kind: Deployment"))})
 		ts.WantFields(t, got, http.StatusBadRequest, map[string]string{"reason": "BadRequest"})
-		// What follows reports whether the server knows that kind.
+		// The rest of the message depends on whether the server knows that kind.
 		if prefix := `Deployment in version "v1" cannot be handled as a DaemonSet: `; !strings.HasPrefix(got.Message(), prefix) {
 			t.Errorf("the message is %q", got.Message())
 		}
 	})
 }
 
-// TestDaemonSetCreateAccepted covers what looks wrong and is not.
+// TestDaemonSetCreateAccepted covers unusual but valid objects.
 func TestDaemonSetCreateAccepted(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -751,7 +751,7 @@ func TestDaemonSetUpdateRejected(t *testing.T) {
 	tests := map[string]struct {
 		// created mutates the existing object.
 		created []ts.Mutation
-		// patch is of strategicPatch when strategic, else of mergePatch.
+		// patch is a strategic merge patch if strategic is set, and otherwise a JSON merge patch.
 		patch     string
 		strategic bool
 		causes    []string

@@ -23,7 +23,7 @@ import (
 
 const addingAResource = "docs/development/adding-a-resource.md"
 
-// maxLines is the bound on hand-written lines that the guide promises.
+// maxLines is the maximum number of hand-written lines that the guide promises.
 const maxLines = 60
 
 // file matches a source file in the guide: its path in backquotes, followed by a Go block.

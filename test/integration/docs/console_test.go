@@ -134,7 +134,7 @@ func normalize(text string) string {
 		// A kubelet's request is named after its key, and a bootstrap token is random.
 		{`node-csr-[0-9A-Za-z_-]{43}`, "node-csr-HASH"},
 		{`system:bootstrap:[0-9a-f]{6}`, "system:bootstrap:TOKEN"},
-		// The column AGE of a table, which is as wide as what is in it.
+		// The width of the AGE column depends on its values.
 		{`(?m)(^.* )(AGE|(?:\d+m)?\d+s)(?: +|$)`, "${1}AGE "},
 		{`(?m)[ \t]+$`, ""},
 		{`\n+$`, ""},

@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// TestApproving is the table of what nodes get without a person.
+// TestApproving checks which node CSRs are approved automatically.
 func TestApproving(t *testing.T) {
 	const bySelf, byBootstrapper = "Approved=True AutoApproved: Auto approving self kubelet client certificate after SubjectAccessReview.",
 		"Approved=True AutoApproved: Auto approving kubelet client certificate after SubjectAccessReview."
@@ -24,7 +24,8 @@ func TestApproving(t *testing.T) {
 	tests := map[string]struct {
 		user, group string
 		request
-		// approved is the condition, "" where the request waits for a person. rule is what the configuration of Pinnace calls the reason.
+		// approved is the expected condition, or "" if the CSR needs manual approval. rule is the name of Pinnace's matching
+		// approval rule.
 		approved, rule string
 	}{
 		"a bootstrap token, for a node": {bootstrapUser, bootstrapGroup, forNode, byBootstrapper, "new-nodes"},
@@ -69,12 +70,12 @@ func TestApproving(t *testing.T) {
 	})
 }
 
-// TestDecisionsOfPersons checks that a controller doesn't act on a request that was refused, nor on one whose signer is elsewhere.
+// TestDecisionsOfPersons checks that the controllers ignore denied CSRs and CSRs for an external signer.
 func TestDecisionsOfPersons(t *testing.T) {
 	onEach(t, func(t *testing.T, s *server) {
 		client := s.as(t, "")
 		bootstrapper := s.as(t, bootstrapUser, bootstrapGroup, "system:authenticated")
-		// The approver would take it for a node's if it were fast. The name is wrong, so that it leaves the decision to a person.
+		// A valid node name could be approved before the test denies the CSR, so this name is invalid.
 		denied := request{signer: kubeletClient, template: node(called("ann")), usages: []certificatesv1.KeyUsage{digitalSignature, clientAuth}}.create(t, bootstrapper)
 		decide(t, client, denied, certificatesv1.CertificateDenied)
 		elsewhere := request{signer: "example.com/nodes", template: node(), usages: []certificatesv1.KeyUsage{clientAuth}}.create(t, bootstrapper)
@@ -88,7 +89,7 @@ func TestDecisionsOfPersons(t *testing.T) {
 	})
 }
 
-// passLater makes a request that goes all the way, and so shows that the controllers have seen those before it.
+// passLater creates a CSR and waits for its certificate, which shows that the controllers have seen all earlier CSRs.
 func (s *server) passLater(t *testing.T) {
 	t.Helper()
 	later := request{signer: kubeletClient, template: node(func(r *x509.CertificateRequest) { r.Subject.CommonName = "system:node:later" }),

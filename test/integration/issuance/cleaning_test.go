@@ -27,17 +27,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// old is a request that was made some time ago.
+// old describes a backdated CSR.
 type old struct {
 	conditions []certificatesv1.RequestConditionType
-	// expires is how long the certificate is valid from now on. There is none when it's zero.
+	// expires is the certificate's remaining lifetime, or zero for no certificate.
 	expires time.Duration
 	age     time.Duration
-	// goes tells that it's removed.
+	// goes is set if the cleaner must delete the CSR.
 	goes bool
 }
 
-// TestCleaning is the table of how long a request is kept.
+// TestCleaning checks how long CSRs in each state are retained.
 func TestCleaning(t *testing.T) {
 	const approved, denied, failed = certificatesv1.CertificateApproved, certificatesv1.CertificateDenied, certificatesv1.CertificateFailed
 	tests := map[string]old{
@@ -55,7 +55,7 @@ func TestCleaning(t *testing.T) {
 	}
 	onEach(t, func(t *testing.T, s *server) {
 		if s.clean == nil {
-			return // Pinnace cleans copies of the others' data
+			return // Pinnace's cleaner is tested on copies of the other servers' data
 		}
 		names := map[string]string{}
 		for name, test := range tests {
@@ -95,7 +95,7 @@ func TestCleaning(t *testing.T) {
 	})
 }
 
-// createOld makes a request as it would be some time after the last that has happened to it, and returns its name.
+// createOld creates a backdated CSR and returns its name.
 func (s *server) createOld(t *testing.T, o old) string {
 	t.Helper()
 	client := s.as(t, "")
@@ -111,7 +111,7 @@ func (s *server) createOld(t *testing.T, o old) string {
 		t.Fatal(err)
 	}
 	if o.expires != 0 {
-		// As signers do, it begins five minutes before the issue.
+		// Like a signer, backdate the certificate by five minutes.
 		begin := time.Now().Add(-o.age - 5*time.Minute)
 		issued, err := s.serving.IssueServing(pki.Terms{Name: "a", NotBefore: begin, NotAfter: time.Now().Add(o.expires)})
 		if err != nil {
@@ -159,7 +159,7 @@ func (s *server) startCopy(t *testing.T, args ...string) *rest.Config {
 	return config
 }
 
-// age makes a request older than it is, which no client can.
+// age backdates a CSR in etcd, which the API does not allow.
 func (s *server) age(t *testing.T, name string, by time.Duration) {
 	t.Helper()
 	key := "/registry/certificatesigningrequests/" + name

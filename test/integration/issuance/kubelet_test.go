@@ -21,8 +21,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
-// TestKubelet starts a real kubelet. Without a container runtime it goes no further than to its certificate: that is what the test is about, and it
-// leaves the machine alone.
+// TestKubelet starts a real kubelet. Without a container runtime, it only obtains its certificate and does not modify the
+// machine.
 func TestKubelet(t *testing.T) {
 	assets, err := kube.Assets()
 	if err != nil {
@@ -50,10 +50,10 @@ func TestKubelet(t *testing.T) {
 	})
 }
 
-// kubelet is one that wants to be a node.
+// kubelet is a kubelet that bootstraps its client certificate.
 type kubelet struct{ program, node, dir string }
 
-// newKubelet makes a folder for one, with a bootstrap token.
+// newKubelet creates a kubelet's directory, with a bootstrap token.
 func (s *server) newKubelet(t *testing.T, program, node string) *kubelet {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "kubelet-") //nolint:usetesting // the path of a socket has to be short
@@ -81,7 +81,7 @@ func (k *kubelet) current() string {
 	return filepath.Join(k.certificates(), "kubelet-client-current.pem")
 }
 
-// certificate is the one that kubelet uses, nil when there is none or it's just being written.
+// certificate returns the kubelet's current certificate, or nil if it is missing or being written.
 func (k *kubelet) certificate() *tls.Certificate {
 	pair, err := tls.LoadX509KeyPair(k.current(), k.current())
 	if err != nil {
@@ -90,10 +90,11 @@ func (k *kubelet) certificate() *tls.Certificate {
 	return &pair
 }
 
-// awaitOther runs kubelet until it has another certificate than before.
+// awaitOther runs the kubelet until its certificate differs from before.
 func (k *kubelet) awaitOther(t *testing.T, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
-	// kubelet gets certificates beside its start, and gives up without a container runtime. This one takes its time to answer.
+	// The kubelet requests certificates during startup, and exits if there is no container runtime. This socket delays that by
+	// not responding.
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "unix", filepath.Join(k.dir, "cri.sock"))
 	if err != nil {
 		t.Fatal(err)
@@ -127,7 +128,7 @@ authorization: {mode: AlwaysAllow}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		_ = command.Wait() // what it printed tells more
+		_ = command.Wait() // the output is more useful than the exit status
 	}()
 	var after *tls.Certificate
 	eventually(t, func() string {
@@ -150,7 +151,7 @@ authorization: {mode: AlwaysAllow}
 	return after
 }
 
-// checkKubeconfig checks that kubelet's own kubeconfig makes it the node.
+// checkKubeconfig checks that the kubelet's kubeconfig authenticates as the node.
 func (k *kubelet) checkKubeconfig(t *testing.T, s *server) {
 	t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(k.dir, "kubeconfig"))

@@ -28,31 +28,30 @@ import (
 )
 
 const (
-	// patience is how long a test waits for what has to happen: the machine may be busy.
 	patience = 3 * time.Minute
-	// bootstrapToken is of the user bootstrapUser in the group bootstrapGroup.
+	// bootstrapToken authenticates as bootstrapUser in bootstrapGroup.
 	bootstrapToken = "07401b.f395accd246ae52d"
 	bootstrapUser  = "system:bootstrap:07401b"
 	bootstrapGroup = "system:bootstrappers"
-	// nodesGroup is what nodes are in by their certificates.
+	// nodesGroup is the group in node certificates.
 	nodesGroup = "system:nodes"
-	// requestorsGroup may ask, and no more.
+	// requestorsGroup may only create CSRs.
 	requestorsGroup = "developers"
-	// servingLife is how long the CA of serving certificates lasts. It's shorter than what a certificate would.
+	// servingLife is the lifetime of the serving CA. It is shorter than the default lifetime of a certificate.
 	servingLife = 30 * 24 * time.Hour
 )
 
-// server is one that the tests run on.
+// server is a server under test.
 type server struct {
-	// config is an administrator's.
+	// config authenticates as an administrator.
 	config *rest.Config
-	// clients signs client certificates, serving those of kubelets' servers.
+	// clients signs client certificates, and serving signs kubelet serving certificates.
 	clients, serving pki.KeyPair
-	// namesRules tells that an approval names the rule of the configuration.
+	// namesRules is set if approval messages name the matching rule.
 	namesRules bool
-	// etcd has the data.
+	// etcd is a client of the server's etcd.
 	etcd *clientv3.Client
-	// clean has old requests removed soon.
+	// clean triggers the CSR cleaner.
 	clean func(context.Context) error
 }
 
@@ -103,7 +102,7 @@ func run(m *testing.M) (code int) {
 	return m.Run()
 }
 
-// files are what servers are told of.
+// files holds the paths of the servers' configuration files.
 type files struct {
 	tokens, signers, servingCert, servingKey string
 	serving                                  pki.KeyPair
@@ -150,7 +149,7 @@ func (f files) startAlone(ctx context.Context, alone *envtest.Environment) (*ser
 	return &server{config: config, clients: ca, serving: f.serving, namesRules: true}, bindNodeRoles(ctx, config)
 }
 
-// startMixed starts Pinnace without those controllers that are tested, and a kube-controller-manager that takes it for a kube-apiserver.
+// startMixed starts Pinnace without the controllers under test, and a kube-controller-manager that uses it as its API server.
 func (f files) startMixed(ctx context.Context, mixed *envtest.Environment, etcd *kube.Cluster) (*server, error) {
 	if err := etcd.Start(ctx); err != nil {
 		return nil, err
@@ -181,7 +180,7 @@ func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.
 		return nil, err
 	}
 	clean := func(ctx context.Context) error {
-		// The cleaner looks once an hour, and first when it starts. By then it has to know the requests.
+		// The cleaner runs at startup and then hourly, so its cache must have the CSRs by its first run.
 		return cluster.StartControllerManager(ctx, append(args[:len(args):len(args)], "--controllers=csrcleaner", "--controller-start-interval=1s")...)
 	}
 	signing := append(args[:len(args):len(args)], "--controllers=csrsigning,csrapproving", "--leader-elect", "--cluster-signing-cert-file=", "--cluster-signing-key-file=",
@@ -195,8 +194,8 @@ func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.
 	return &server{config: config, clients: ca, serving: f.serving, etcd: cluster.Etcd(), clean: clean}, bindNodeRoles(ctx, config)
 }
 
-// bindNodeRoles gives nodes the rights that kubeadm gives them: who has a bootstrap token may have the certificate of any node, and a node may renew
-// its own. They are in force when it returns.
+// bindNodeRoles grants kubeadm's permissions and waits until they take effect: a bootstrap token may get any node's certificate,
+// and a node may renew its own.
 func bindNodeRoles(ctx context.Context, config *rest.Config) error {
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
@@ -206,7 +205,7 @@ func bindNodeRoles(ctx context.Context, config *rest.Config) error {
 		role, subresource string
 		groups            []string
 	}{
-		// In a cluster the node authorizer lets nodes ask.
+		// In a real cluster, the Node authorizer lets nodes create CSRs.
 		{"system:node-bootstrapper", "", []string{bootstrapGroup, nodesGroup, requestorsGroup}},
 		{"system:certificates.k8s.io:certificatesigningrequests:nodeclient", "nodeclient", []string{bootstrapGroup}},
 		{"system:certificates.k8s.io:certificatesigningrequests:selfnodeclient", "selfnodeclient", []string{nodesGroup}},
@@ -233,7 +232,7 @@ func bindNodeRoles(ctx context.Context, config *rest.Config) error {
 	return nil
 }
 
-// onEach runs a test on each server, at once.
+// onEach runs a test against each server in parallel.
 func onEach(t *testing.T, test func(*testing.T, *server)) {
 	t.Helper()
 	t.Parallel()
@@ -248,7 +247,7 @@ func onEach(t *testing.T, test func(*testing.T, *server)) {
 	}
 }
 
-// as is a client of another user, by an administrator's right to impersonate.
+// as returns a client that impersonates a user.
 func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Interface {
 	t.Helper()
 	config := rest.CopyConfig(s.config)
@@ -281,7 +280,7 @@ func eventually(t *testing.T, ask func() string) {
 	}
 }
 
-// issuer is the CA of a signer.
+// issuer returns the CA certificate of a signer.
 func (s *server) issuer(signerName string) *x509.Certificate {
 	if signerName == kubeletServing {
 		return s.serving.Certificate

@@ -28,8 +28,8 @@ import (
 	"k8s.io/client-go/util/keyutil"
 )
 
-// TestCertificateManager has client-go's manager get the certificate of a node by a bootstrap token, and renew one that is old by that
-// certificate itself.
+// TestCertificateManager checks that client-go's certificate manager gets a node certificate with a bootstrap token, and uses an
+// old certificate to renew it.
 func TestCertificateManager(t *testing.T) {
 	onEach(t, func(t *testing.T, s *server) {
 		t.Run("gets the first", func(t *testing.T) {
@@ -67,7 +67,8 @@ func TestCertificateManager(t *testing.T) {
 	})
 }
 
-// TestServingCertificateManager has the manager ask for another certificate when the addresses of a kubelet's server change. A person approves.
+// TestServingCertificateManager checks that the manager requests a new serving certificate when the kubelet's addresses change.
+// The test approves it manually.
 func TestServingCertificateManager(t *testing.T) {
 	onEach(t, func(t *testing.T, s *server) {
 		dir, address := t.TempDir(), atomic.Pointer[net.IP]{}
@@ -105,7 +106,7 @@ func TestServingCertificateManager(t *testing.T) {
 	})
 }
 
-// manage returns a manager of a node's client certificate, as kubelet has it.
+// manage returns a client certificate manager configured like the kubelet's.
 func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 	t.Helper()
 	store, err := certificate.NewFileStore("kubelet-client", dir, dir, "", "")
@@ -135,7 +136,7 @@ func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 	return manager
 }
 
-// awaitOther waits until a manager has another certificate than before, if there was one.
+// awaitOther waits until a manager has a certificate that differs from before, which may be nil.
 func awaitOther(t *testing.T, manager certificate.Manager, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
 	var current *tls.Certificate
@@ -148,7 +149,7 @@ func awaitOther(t *testing.T, manager certificate.Manager, before *tls.Certifica
 	return current
 }
 
-// storeOld puts a node's certificate where its manager will find it. Nine tenths of its life have passed.
+// storeOld stores a node certificate that is 90% through its lifetime in the manager's directory.
 func (s *server) storeOld(t *testing.T, name, dir string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -176,7 +177,7 @@ func (s *server) storeOld(t *testing.T, name, dir string) {
 	}
 }
 
-// checkRequestor checks who has asked for a certificate.
+// checkRequestor checks which user requested a certificate.
 func (s *server) checkRequestor(t *testing.T, issued *tls.Certificate, want string) {
 	t.Helper()
 	list, err := s.as(t, "").CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
@@ -194,7 +195,7 @@ func (s *server) checkRequestor(t *testing.T, issued *tls.Certificate, want stri
 	t.Error("nobody has asked for the certificate")
 }
 
-// whoIs is the user that the server takes the bearer of a certificate for.
+// whoIs returns the user that the server authenticates a certificate as.
 func (s *server) whoIs(t *testing.T, current *tls.Certificate) string {
 	t.Helper()
 	config := rest.AnonymousClientConfig(s.config)
@@ -215,7 +216,7 @@ func whoAmI(t *testing.T, config *rest.Config) string {
 	return review.Status.UserInfo.Username
 }
 
-// approveNext waits for a request of a user that nobody has decided on, and approves it.
+// approveNext waits for a pending CSR from a user and approves it.
 func (s *server) approveNext(t *testing.T, user string) {
 	t.Helper()
 	client := s.as(t, "")

@@ -35,18 +35,18 @@ const (
 	kubeletClient  = certificatesv1.KubeAPIServerClientKubeletSignerName
 	kubeletServing = certificatesv1.KubeletServingSignerName
 
-	// byPerson is the reason of a test's own decisions.
+	// byPerson is the reason in the conditions that tests set manually.
 	byPerson = "ByPerson"
 )
 
-// request is what somebody asks for.
+// request describes a CSR to create.
 type request struct {
 	signer   string
 	template x509.CertificateRequest
-	// key makes the key; newECDSA when nil.
+	// key generates the key. It defaults to newECDSA.
 	key    func() (crypto.Signer, error)
 	usages []certificatesv1.KeyUsage
-	// seconds is the duration asked for, none when zero.
+	// seconds is spec.expirationSeconds, or zero to leave it unset.
 	seconds int32
 }
 
@@ -59,7 +59,7 @@ func newEd25519() (crypto.Signer, error) {
 	return key, err
 }
 
-// create sends a request, and returns what the server has made of it.
+// create creates the CSR and returns the stored object.
 func (r request) create(t *testing.T, client kubernetes.Interface) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	if r.key == nil {
@@ -88,7 +88,7 @@ func (r request) create(t *testing.T, client kubernetes.Interface) *certificates
 	return csr
 }
 
-// decide is a person's decision.
+// decide approves or denies a CSR manually.
 func decide(t *testing.T, client kubernetes.Interface, csr *certificatesv1.CertificateSigningRequest, decision certificatesv1.RequestConditionType) {
 	t.Helper()
 	csr = csr.DeepCopy()
@@ -100,7 +100,7 @@ func decide(t *testing.T, client kubernetes.Interface, csr *certificatesv1.Certi
 	}
 }
 
-// settled waits until a request has a certificate or is refused for good by its signer.
+// settled waits until a CSR is issued or has failed.
 func settled(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	var csr *certificatesv1.CertificateSigningRequest
@@ -122,8 +122,8 @@ func settled(t *testing.T, client kubernetes.Interface, name string) *certificat
 	return csr
 }
 
-// outcome tells what controllers have made of a request, in lines: their conditions, and what the certificate says. What holds for each certificate
-// is checked here.
+// outcome describes a CSR's conditions and certificate, one property per line. It also checks the properties that all
+// certificates share.
 func (s *server) outcome(t *testing.T, csr *certificatesv1.CertificateSigningRequest) []string {
 	t.Helper()
 	var lines []string
@@ -147,7 +147,7 @@ func (s *server) outcome(t *testing.T, csr *certificatesv1.CertificateSigningReq
 		"extensions"+extensions(certificate), "life "+life)
 }
 
-// check looks at what every certificate has in common, and returns it.
+// check verifies the properties that all certificates share, and returns the certificate.
 func (s *server) check(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *x509.Certificate {
 	t.Helper()
 	block, rest := pem.Decode(csr.Status.Certificate)
@@ -176,7 +176,7 @@ func (s *server) check(t *testing.T, csr *certificatesv1.CertificateSigningReque
 	if !certificate.BasicConstraintsValid || certificate.IsCA {
 		t.Error("the certificate doesn't say that it's no CA's")
 	}
-	// Clocks may be five minutes behind. A certificate has whole seconds.
+	// Signers backdate by five minutes for clock skew. Certificate times are whole seconds.
 	if signed := certificate.NotBefore.Add(5 * time.Minute); signed.Before(csr.CreationTimestamp.Time) || signed.After(time.Now()) {
 		t.Errorf("valid from %s on, want five minutes before it was signed", certificate.NotBefore)
 	}
@@ -184,7 +184,7 @@ func (s *server) check(t *testing.T, csr *certificatesv1.CertificateSigningReque
 	return certificate
 }
 
-// verifyWithOpenSSL lets another implementation judge a chain.
+// verifyWithOpenSSL verifies a chain with a second implementation.
 func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	t.Helper()
 	openssl, err := exec.LookPath("openssl")
@@ -209,7 +209,8 @@ func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	}
 }
 
-// distinguishedName is a name as it's encoded: pkix.Name would put its parts in order. As in RFC 2253, the last part comes first.
+// distinguishedName formats a name in its encoded order, which pkix.Name would not preserve. As in RFC 2253, the last part comes
+// first.
 func distinguishedName(t *testing.T, der []byte) string {
 	t.Helper()
 	var parts pkix.RDNSequence
@@ -219,7 +220,7 @@ func distinguishedName(t *testing.T, der []byte) string {
 	return parts.String()
 }
 
-// usages are those of the key and those beyond, each after a space.
+// usages lists the key usages and extended key usages, each preceded by a space.
 func usages(certificate *x509.Certificate) string {
 	var out strings.Builder
 	for usage := x509.KeyUsageDigitalSignature; usage <= x509.KeyUsageDecipherOnly; usage <<= 1 {
@@ -233,7 +234,7 @@ func usages(certificate *x509.Certificate) string {
 	return out.String()
 }
 
-// names are the subject alternative names, each after a space.
+// names lists the subject alternative names, each preceded by a space.
 func names(certificate *x509.Certificate) string {
 	var out strings.Builder
 	for _, name := range certificate.DNSNames {
@@ -251,7 +252,7 @@ func names(certificate *x509.Certificate) string {
 	return out.String()
 }
 
-// extensions are those of a certificate in their order, each after a space, with a "!" if it's critical.
+// extensions lists a certificate's extensions in order, each preceded by a space. Critical ones end in "!".
 func extensions(certificate *x509.Certificate) string {
 	known := map[string]string{"2.5.29.15": "usage", "2.5.29.37": "extended-usage", "2.5.29.19": "constraints", "2.5.29.35": "issuer-key", "2.5.29.17": "names"}
 	var out strings.Builder

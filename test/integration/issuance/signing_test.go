@@ -22,17 +22,17 @@ const (
 	keyEncipherment  = certificatesv1.UsageKeyEncipherment
 )
 
-// signing is a request that a person has approved, and what the signer makes of it.
+// signing is a manually approved CSR and the expected result of signing it.
 type signing struct {
 	request
 	want []string
 }
 
-// TestSigning is the table of what the signers of Kubernetes grant and refuse.
+// TestSigning checks what the built-in Kubernetes signers issue and refuse.
 func TestSigning(t *testing.T) {
 	tables := map[string]map[string]signing{apiClient: clientSignings(), kubeletClient: kubeletClientSignings(), kubeletServing: kubeletServingSignings()}
 	onEach(t, func(t *testing.T, s *server) {
-		// An administrator may have any certificate, so that nobody waits for a person.
+		// An administrator is authorized for every certificate, so its CSRs would not wait for manual approval.
 		client, requestor := s.as(t, ""), s.as(t, "ann", requestorsGroup)
 		for signer, table := range tables {
 			for name, test := range table {
@@ -54,7 +54,7 @@ func refused(message string) []string {
 	return []string{"Failed=True SignerValidationFailure: " + message}
 }
 
-// The extensions of a certificate, with a usage of the key and with names or without.
+// The expected extensions, with and without key usages and subject alternative names.
 const (
 	plain       = "extensions extended-usage constraints! issuer-key"
 	plainNames  = "extensions extended-usage constraints! issuer-key names"
@@ -78,12 +78,12 @@ func clientSignings() map[string]signing {
 		{Id: asn1.ObjectIdentifier{2, 5, 29, 19}, Critical: true, Value: []byte{0x30, 0x03, 0x01, 0x01, 0xff}}, // CA:TRUE
 		{Id: asn1.ObjectIdentifier{1, 2, 3, 4}, Value: []byte{0x05, 0x00}},
 	}
-	// A user principal name as Windows has it, beside a DNS name: crypto/x509 knows the second.
+	// A Windows user principal name and a DNS name. crypto/x509 parses only the latter.
 	principal := ann
 	principal.ExtraExtensions = []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 17}, Value: append([]byte{
 		0x30, 0x1e, 0xa0, 0x11, 0x06, 0x0a, 0x2b, 0x06, 0x01, 0x04, 0x01, 0x82, 0x37, 0x14, 0x02, 0x03, 0xa0, 0x03, 0x0c, 0x01, 'a', 0x82, 0x09,
 	}, "a.example"...)}}
-	// The parts get another order, and the email address, which pkix.Name has no field for, is lost.
+	// pkix.Name reorders the attributes and drops the email address, for which it has no field.
 	long := x509.CertificateRequest{Subject: pkix.Name{ExtraNames: []pkix.AttributeTypeAndValue{
 		{Type: asn1.ObjectIdentifier{2, 5, 4, 3}, Value: "ann"},
 		{Type: asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 9, 1}, Value: "ann@example.com"},
@@ -96,7 +96,7 @@ func clientSignings() map[string]signing {
 		"more than a year":       {request{template: ann, usages: auth, seconds: 1 << 30}, lasts("8760h0m0s")},
 		"a day":                  {request{template: ann, usages: auth, seconds: 86400}, lasts("24h0m0s")},
 		"eight hours":            {request{template: ann, usages: auth, seconds: 28800}, lasts("8h0m0s")},
-		"a second less":          {request{template: ann, usages: auth, seconds: 28799}, lasts("8h4m59s")}, // what is short isn't cut by the five minutes
+		"a second less":          {request{template: ann, usages: auth, seconds: 28799}, lasts("8h4m59s")}, // backdating does not shorten a short-lived certificate
 		"ten minutes":            {request{template: ann, usages: auth, seconds: 600}, lasts("15m0s")},
 		"an RSA key":             {request{template: ann, usages: auth, key: newRSA}, lasts("8760h0m0s")},
 		"a weak RSA key":         {request{template: ann, usages: auth, key: newWeak}, lasts("8760h0m0s")},
@@ -135,7 +135,7 @@ func clientSignings() map[string]signing {
 	}
 }
 
-// node is the request of a node's kubelet, with changes.
+// node returns a kubelet's certificate request with the changes applied.
 func node(changes ...func(*x509.CertificateRequest)) x509.CertificateRequest {
 	out := x509.CertificateRequest{Subject: pkix.Name{CommonName: "system:node:a", Organization: []string{"system:nodes"}}}
 	for _, change := range changes {
@@ -173,7 +173,7 @@ func kubeletClientSignings() map[string]signing {
 		"a URI":            {request{template: node(withURI), usages: usages}, refused("URI subjectAltNames are not allowed")},
 		"one more usage":   {request{template: node(), usages: append(usages[:2:2], serverAuth)}, refused(otherUsages)},
 		"a usage too few":  {request{template: node(), usages: usages[1:]}, refused(otherUsages)},
-		// The first rule that is broken is told of.
+		// Only the first violation is reported.
 		"all wrong": {
 			request{template: node(inGroups(), called("ann"), withDNS, withIP, withEmail, withURI), usages: usages[1:]}, refused("subject organization is not system:nodes"),
 		},
@@ -186,7 +186,7 @@ func kubeletServingSignings() map[string]signing {
 	usages := []certificatesv1.KeyUsage{digitalSignature, serverAuth}
 	const subject, otherUsages = "subject CN=system:node:a,O=system:nodes", "usages did not match [digital signature key encipherment server auth]"
 	return map[string]signing{
-		// This CA doesn't last for a year.
+		// The CA expires in less than a year.
 		"a node": {
 			request{template: node(withDNS, withIP), usages: usages},
 			[]string{subject, "names DNS:a.example IP:192.0.2.1", "usages digitalSignature serverAuth", signingName, "life the CA's"},

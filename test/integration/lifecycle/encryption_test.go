@@ -25,7 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// encryption is an EncryptionConfiguration for certificate requests with providers in this order.
+// encryption returns an EncryptionConfiguration for CSRs with the given providers, in order.
 func encryption(providers ...string) string {
 	text := "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources:\n" +
 		"- resources: [certificatesigningrequests.certificates.k8s.io]\n  providers:\n"
@@ -101,7 +101,7 @@ func TestEncryptionAtRest(t *testing.T) {
 	}
 }
 
-// rewrite writes the object as it is, but for a label: that is how keys are replaced.
+// rewrite updates a label, which re-encrypts the object with the current key.
 func rewrite(t *testing.T, config *rest.Config) {
 	t.Helper()
 	body := fmt.Sprintf(`{"metadata":{"labels":{"written":"%d"}}}`, time.Now().UnixNano())
@@ -155,7 +155,7 @@ func startKMS(t *testing.T) string {
 	return socket
 }
 
-// fakeKMS keeps one key, and encrypts with it.
+// fakeKMS encrypts with a single key.
 type fakeKMS struct{ cipher.AEAD }
 
 // Encrypt implements service.Service.

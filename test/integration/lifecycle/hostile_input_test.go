@@ -26,13 +26,13 @@ import (
 )
 
 const (
-	// bodyLimit is what a request may have (MaxRequestBodyBytes of k8s.io/apiserver).
+	// bodyLimit is the maximum size of a request body (MaxRequestBodyBytes in k8s.io/apiserver).
 	bodyLimit = 3 << 20
-	// maxGrowth is what a server may have taken on when it has been attacked, in bytes.
+	// maxGrowth is how many bytes the server's memory use may grow during the hostile requests.
 	maxGrowth = 200 << 20
-	// tooDeep is one more than JSON and YAML may be nested.
+	// tooDeep exceeds the JSON and YAML nesting limit by one.
 	tooDeep = 10_001
-	// notUTF8 are bytes that no text has.
+	// notUTF8 is an invalid UTF-8 sequence.
 	notUTF8 = "\xff\xfe"
 )
 
@@ -54,7 +54,7 @@ func startMonitored(t *testing.T) *monitoredServer {
 	return b
 }
 
-// resident is the memory that the server has, in bytes.
+// resident returns the server's resident memory in bytes.
 func (b *monitoredServer) resident(t *testing.T) int {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", b.pid))
@@ -74,7 +74,8 @@ func (b *monitoredServer) checkReady(t *testing.T) {
 	ts.MustSend(t, ts.Request{Config: b.config, Method: http.MethodGet, Path: "/readyz", Accept: "*/*"}, http.StatusOK)
 }
 
-// checkHealthy checks that the server is ready and hasn't grown much. It gives back what it doesn't need some seconds after an attack.
+// checkHealthy checks that the server is ready and has not grown by more than maxGrowth. It releases unused memory after a few
+// seconds.
 func (b *monitoredServer) checkHealthy(t *testing.T) {
 	t.Helper()
 	b.checkReady(t)
@@ -112,7 +113,7 @@ func TestHostileInput(t *testing.T) {
 	namespace := ts.UniqueName("hostile")
 	ts.MustSend(t, ts.Request{Config: b.config, Method: http.MethodPost, Path: ts.NamespacesPath, Body: ts.Namespace(t, namespace)}, http.StatusCreated)
 	ts.MustSend(t, ts.Request{Config: b.config, Method: http.MethodPost, Path: ts.DaemonSetsPath(namespace), Body: ts.DaemonSet(t, "x")}, http.StatusCreated)
-	// They take half a minute, in which the rest is done.
+	// These connections take 30 seconds to time out, so the other cases run in the meantime.
 	slow := slowHeaders(t, b.config)
 	for _, group := range []map[string]hostile{
 		oversized(namespace), nested(namespace), manyOperations(namespace), directives(namespace), invalidUTF8(namespace), long(namespace),
@@ -177,7 +178,7 @@ func oversized(namespace string) map[string]hostile {
 	tooLarge := before + strings.Repeat("x", bodyLimit+1-len(before)-len(after)) + after
 	var bomb bytes.Buffer
 	packer := gzip.NewWriter(&bomb)
-	// Memory takes all of it.
+	// Writes to memory cannot fail.
 	_, _ = packer.Write(make([]byte, 100<<20))
 	_ = packer.Close()
 	packed := hostilePost(ts.NamespacesPath, ts.ContentJSON, bomb.String(), http.StatusBadRequest)
@@ -240,7 +241,7 @@ func manyOperations(namespace string) map[string]hostile {
 	}
 }
 
-// directives are strategic merge patches that are just small enough.
+// directives returns strategic merge patches just below the size limit.
 func directives(namespace string) map[string]hostile {
 	fill := func(before, item, after string) string {
 		var out strings.Builder
@@ -262,7 +263,7 @@ func directives(namespace string) map[string]hostile {
 	}
 }
 
-// costly are requests that are small enough, but would keep the server busy for minutes or take all its memory.
+// costly returns requests within the size limit that would take minutes of CPU time or exhaust memory.
 func costly(namespace string) map[string]hostile {
 	repeat := func(count int, item string) string { return strings.Repeat(item+",", count-1) + item }
 	var containers strings.Builder
@@ -317,7 +318,7 @@ func costly(namespace string) map[string]hostile {
 	return out
 }
 
-// disguised are as costly, but look as if they weren't.
+// disguised returns requests that are as expensive as those of costly, but look cheap.
 func disguised(namespace string) map[string]hostile {
 	numbered := func(count int, item string) string {
 		var out strings.Builder
@@ -346,7 +347,7 @@ func disguised(namespace string) map[string]hostile {
 	}
 }
 
-// invalidUTF8 has bytes that aren't UTF-8 wherever a string can stand.
+// invalidUTF8 returns requests with invalid UTF-8 in every position that takes a string.
 func invalidUTF8(namespace string) map[string]hostile {
 	object := func(metadata string) string { return `{"metadata":{"name":"garbled",` + metadata + `}}` }
 	dryRun := ts.NamespacesPath + "?dryRun=All"
@@ -399,7 +400,7 @@ func long(namespace string) map[string]hostile {
 	}
 }
 
-// highCardinality makes as many names as it can where a metric could keep them: 100,000 keys of labels, and one of each other thing in each
+// highCardinality tries to create many metric series. It sends 100,000 label keys, and a distinct path, method and client in each
 // request.
 func highCardinality(t *testing.T, config *rest.Config) {
 	const requests, each, mark = 100, 1000, "distinct"
@@ -428,7 +429,7 @@ func highCardinality(t *testing.T, config *rest.Config) {
 			t.Errorf("a client has named the series %s", series)
 		}
 	}
-	// Whatever happens for the first time has some of its own.
+	// Allow a few new series for the first request of each kind.
 	if len(after) > before+each {
 		t.Errorf("%d series became %d", before, len(after))
 	}
@@ -446,7 +447,7 @@ func idleWatches(t *testing.T, config *rest.Config) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: ts.NamespacesPath}, http.StatusOK)
 }
 
-// idleConnections opens three times as many connections as the server keeps.
+// idleConnections opens three times as many connections as the server's limit.
 func idleConnections(t *testing.T, config *rest.Config) {
 	for range 3000 {
 		connection := dial(t, rest.AnonymousClientConfig(config), "http/1.1")
@@ -455,7 +456,7 @@ func idleConnections(t *testing.T, config *rest.Config) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: ts.NamespacesPath}, http.StatusOK)
 }
 
-// dial opens a connection that speaks protocol.
+// dial opens a connection that negotiates protocol.
 func dial(t *testing.T, config *rest.Config, protocol string) *tls.Conn {
 	t.Helper()
 	settings, err := rest.TLSConfigFor(config)
@@ -470,7 +471,7 @@ func dial(t *testing.T, config *rest.Config, protocol string) *tls.Conn {
 	return connection.(*tls.Conn)
 }
 
-// rapidReset takes each request back as soon as it's sent (CVE-2023-44487). The server may close the connection.
+// rapidReset cancels each request immediately after sending it (CVE-2023-44487). The server may close the connection.
 func rapidReset(t *testing.T, config *rest.Config) {
 	for range 10 {
 		connection := dial(t, config, http2.NextProtoTLS)

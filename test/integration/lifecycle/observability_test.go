@@ -38,7 +38,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// observed is a server alone in its process, as far as we start it: metrics and profiles are the process's.
+// observed returns a server in its own process, unless it is external, because metrics and profiles are per process.
 func observed(t *testing.T) *rest.Config {
 	t.Helper()
 	if ts.External() {
@@ -47,7 +47,7 @@ func observed(t *testing.T) *rest.Config {
 	return ts.StartProcess(t, t.TempDir()).Config
 }
 
-// checks are what health is made of. kube-apiserver has more of them, since it has more parts.
+// checks lists the expected health checks. kube-apiserver has more, because it has more components.
 var checks = map[string][]string{
 	"livez": {
 		"ping", "log", "loopback-serving-certificate", "etcd", "poststarthook/start-apiserver-admission-initializer",
@@ -90,7 +90,7 @@ func TestHealthVerbose(t *testing.T) {
 			want = append(want, endpoint+" check passed")
 			got := strings.Split(strings.TrimSpace(string(a.Raw)), "\n")
 			if ts.External() {
-				// The checks of parts that we don't have are in between.
+				// Ignore the checks of components that Pinnace does not have.
 				got = slices.DeleteFunc(got, func(line string) bool { return !slices.Contains(want, line) })
 				slices.Sort(got)
 				slices.Sort(want)
@@ -140,7 +140,7 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-// tcpProxy is a way to an etcd that can be shut.
+// tcpProxy forwards connections to etcd and can simulate an outage.
 type tcpProxy struct {
 	address, target string
 
@@ -149,7 +149,7 @@ type tcpProxy struct {
 	connections []net.Conn
 }
 
-// newTCPProxy opens a way to the endpoint of an etcd.
+// newTCPProxy starts a proxy to an etcd endpoint.
 func newTCPProxy(t *testing.T, endpoint string) *tcpProxy {
 	t.Helper()
 	g := &tcpProxy{address: "127.0.0.1:0", target: strings.TrimPrefix(endpoint, "http://")}
@@ -245,7 +245,7 @@ func TestHealthWithoutEtcd(t *testing.T) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces"})
 }
 
-// While a server waits for its clients to leave, it is alive and serves, but asks for no new ones.
+// During the shutdown delay, the server is live and serves requests, but is not ready.
 func TestHealthDuringShutdown(t *testing.T) {
 	t.Parallel()
 	p := ts.StartProcess(t, t.TempDir(), "--shutdown-delay-duration=5s")
@@ -288,7 +288,7 @@ func TestVersion(t *testing.T) {
 	}
 }
 
-// metrics are the samples of /metrics by their names with labels.
+// metrics returns the samples of /metrics, keyed by name and labels.
 func metrics(t *testing.T, config *rest.Config) map[string]float64 {
 	t.Helper()
 	a := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/metrics", Accept: "*/*"}, http.StatusOK)
@@ -352,7 +352,7 @@ func TestMetrics(t *testing.T) {
 	} {
 		earlier, _ := total(before, test.metric, test.labels...)
 		later, _ := total(after, test.metric, test.labels...)
-		// Other tests may make namespaces of an external server concurrently.
+		// On an external server, other tests may create namespaces concurrently.
 		if grown := later - earlier; grown < 1 || (!ts.External() && grown != 1) {
 			t.Errorf("%s: %s of %v has grown from %g to %g, want by one", name, test.metric, test.labels, earlier, later)
 		}
@@ -373,14 +373,14 @@ func TestMetrics(t *testing.T) {
 	if syncs, _ := total(after, "etcd_disk_wal_fsync_duration_seconds_count"); !ts.External() && syncs == 0 {
 		t.Error("nothing is told of the disk beneath the embedded etcd")
 	}
-	// A request that asks for nothing that is served is counted as well.
+	// A request for an unknown path is also counted.
 	ts.Send(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces/" + ts.UniqueName("gone")})
 	if count, _ := total(metrics(t, config), "apiserver_request_total", `code="404"`, `resource="namespaces"`, `verb="GET"`); count < 1 {
 		t.Error("a 404 is not counted")
 	}
 }
 
-// TestIssuedCertificateMetrics counts certificates by whether they live as long as was asked for.
+// TestIssuedCertificateMetrics checks that certificates are counted by whether they have the requested lifetime.
 func TestIssuedCertificateMetrics(t *testing.T) {
 	t.Parallel()
 	config := observed(t)
@@ -405,14 +405,14 @@ func TestIssuedCertificateMetrics(t *testing.T) {
 	} {
 		earlier, _ := total(before, metric, `signerName="other"`)
 		later, _ := total(after, metric, `signerName="other"`)
-		// Other tests may issue certificates of an external server concurrently.
+		// On an external server, other tests may issue certificates concurrently.
 		if grown := later - earlier; grown < want || (!ts.External() && grown != want) {
 			t.Errorf("%s has grown from %g to %g, want by %g", metric, earlier, later, want)
 		}
 	}
 }
 
-// The end of each certificate that the server lives by can be seen long before.
+// The server exports the expiry time of each certificate that it depends on.
 func TestExpiryMetrics(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the metric is ours")
@@ -430,7 +430,7 @@ func TestExpiryMetrics(t *testing.T) {
 	}
 }
 
-// The metrics of health are what service levels are computed from.
+// The health check metrics serve as service level indicators.
 func TestHealthMetrics(t *testing.T) {
 	t.Parallel()
 	config := observed(t)
@@ -508,7 +508,7 @@ type collector struct {
 
 func (c *collector) handle(_ any, stream grpc.ServerStream) error {
 	method, _ := grpc.MethodFromServerStream(stream)
-	// The fields of the request are unknown to this message, which keeps them.
+	// The message preserves the request's content as unknown fields.
 	var request emptypb.Empty
 	if err := stream.RecvMsg(&request); err != nil {
 		return err

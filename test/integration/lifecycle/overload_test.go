@@ -236,7 +236,7 @@ func TestOpenFileLimit(t *testing.T) {
 	}
 	wantSigning(t, established)
 
-	// Connections that send nothing fill the reserve for probes, but not the one for files.
+	// Idle connections use up the file descriptors reserved for probes, but not those reserved for files.
 	var last net.Conn
 	for range limit {
 		var err error

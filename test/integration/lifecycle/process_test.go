@@ -122,7 +122,7 @@ func TestProcessKillDuringNamespaceDeletion(t *testing.T) {
 		ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodPost, Path: ts.DaemonSetsPath("emptied"), Body: object}, http.StatusCreated)
 	}
 	ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodDelete, Path: path}, http.StatusOK)
-	ts.Eventually(t, func() error { // it has begun
+	ts.Eventually(t, func() error { // wait until the deletion has started
 		return ts.DiffError(http.StatusNotFound, ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: ts.DaemonSetPath("emptied", "free")}).Code)
 	})
 	_ = p.Stop(t, syscall.SIGKILL)
@@ -166,7 +166,7 @@ func TestProcessStartupErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The cases run when this function has returned.
+	// The parallel subtests run after this function returns.
 	t.Cleanup(func() { _ = listener.Close() })
 	_, port, err := net.SplitHostPort(listener.Addr().String())
 	if err != nil {
@@ -179,7 +179,7 @@ func TestProcessStartupErrors(t *testing.T) {
 	tests := map[string]struct {
 		args []string
 		code int
-		// want are patterns, one for each line but the last one of a usage error.
+		// want has a pattern for each line, except for the last line of a usage error.
 		want []string
 	}{
 		"the port is in use": {

@@ -40,21 +40,21 @@ const (
 	holdFinalizer        = "example.com/hold"
 )
 
-// side is one of the two servers over the same etcd.
+// side is one of the two servers that share an etcd.
 type side struct {
 	name   string
 	client dynamic.Interface
 }
 
-// interchangeKind is a served kind.
+// interchangeKind is a kind that both servers serve.
 type interchangeKind struct {
 	resource   schema.GroupVersionResource
 	namespaced bool
-	// object is what is created, without a name.
+	// object is the object to create, without a name.
 	object string
-	// status is merged into the object and written to the subresource; none when empty.
+	// status, if not empty, is merged into the object and written to the subresource.
 	subresource, status string
-	// message makes an empty object of the stored form.
+	// message returns an empty object of the stored type.
 	message func() storedMessage
 }
 
@@ -135,7 +135,7 @@ func (k interchangeKind) on(s side) dynamic.ResourceInterface {
 	return s.client.Resource(k.resource)
 }
 
-// key is where the object is stored.
+// key returns the object's etcd key.
 func (k interchangeKind) key(name string) string {
 	if k.namespaced {
 		name = interchangeNamespace + "/" + name
@@ -143,7 +143,7 @@ func (k interchangeKind) key(name string) string {
 	return "/registry/" + k.resource.Resource + "/" + name
 }
 
-// named is the object of the kind with a name, and a finalizer so that it can be seen while it is being deleted.
+// named returns the object with a name, and with a finalizer so that it can be read while terminating.
 func (k interchangeKind) named(t *testing.T, name string) *unstructured.Unstructured {
 	t.Helper()
 	out := &unstructured.Unstructured{Object: ts.FromYAML(t, k.object)}
@@ -219,7 +219,7 @@ func TestStorageCompatibility(t *testing.T) {
 	}
 }
 
-// awaitNamespace waits until the other server, too, knows the namespace: it learns of it by a watch.
+// awaitNamespace waits until the other server's namespace cache has the namespace.
 func awaitNamespace(t *testing.T, s side) {
 	t.Helper()
 	revisions := interchangeKinds(t)["ControllerRevision"]
@@ -229,7 +229,7 @@ func awaitNamespace(t *testing.T, s side) {
 	})
 }
 
-// handOver creates by from, and does everything else by to.
+// handOver creates an object through the server from, and performs all other operations through to.
 func handOver(t *testing.T, kind interchangeKind, from, to side) {
 	ctx, name := t.Context(), strings.ToLower("from-"+from.name)
 	created, err := kind.on(from).Create(ctx, kind.named(t, name), metav1.CreateOptions{})
@@ -270,7 +270,7 @@ func handOver(t *testing.T, kind interchangeKind, from, to side) {
 		object, err := writeStatus(t, kind, to, applied)
 		write(kind.subresource, object, err)
 	}
-	// The one that created it wins over the one that has changed it since.
+	// The server that created the object can also overwrite the other server's changes.
 	back := writes[len(writes)-1].DeepCopy()
 	back.SetLabels(map[string]string{"back": "yes"})
 	back, err = kind.on(from).Update(ctx, back, metav1.UpdateOptions{})
@@ -305,7 +305,7 @@ func writeStatus(t *testing.T, kind interchangeKind, by side, object *unstructur
 	return kind.on(by).Update(t.Context(), object, metav1.UpdateOptions{}, kind.subresource)
 }
 
-// deleteHeld deletes the object, lets go of its finalizers, and returns what a watcher sees of it.
+// deleteHeld deletes the object, removes its finalizers, and returns the states that a watch should report.
 func deleteHeld(t *testing.T, kind interchangeKind, by side, name string) []*unstructured.Unstructured {
 	t.Helper()
 	if err := kind.on(by).Delete(t.Context(), name, metav1.DeleteOptions{}); err != nil {
@@ -363,7 +363,7 @@ func sawWrites(t *testing.T, server string, w apiwatch.Interface, writes []*unst
 	}
 }
 
-// storedStage is what etcd has of an object at some time.
+// storedStage is an object's value in etcd at one stage of its lifecycle.
 type storedStage struct {
 	When string
 	Keys []string
@@ -372,7 +372,7 @@ type storedStage struct {
 	Bytes    []byte
 }
 
-// storedLifecycle creates, changes and deletes an object, and returns what etcd had of it meanwhile.
+// storedLifecycle creates, updates and deletes an object, and returns its value in etcd at each stage.
 func storedLifecycle(t *testing.T, kind interchangeKind, by side, etcd *clientv3.Client) []storedStage {
 	t.Helper()
 	const name = "bytes"
@@ -406,7 +406,7 @@ func storedLifecycle(t *testing.T, kind interchangeKind, by side, etcd *clientv3
 	note("was applied to", err)
 	propagation := metav1.DeletePropagationForeground
 	if kind.resource.Resource == "namespaces" {
-		propagation = metav1.DeletePropagationBackground // the finalizer of the other would come in an order that is chance with kube-apiserver
+		propagation = metav1.DeletePropagationBackground // with the other policy, kube-apiserver orders the finalizers randomly
 	}
 	note("is being deleted", kind.on(by).Delete(ctx, name, metav1.DeleteOptions{PropagationPolicy: &propagation}))
 	deleteHeld(t, kind, by, name)
@@ -449,8 +449,8 @@ func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name s
 	return out
 }
 
-// equalized decodes an object, makes equal what differs from write to write, and encodes it again. Before that, the bytes
-// must be those that the object encodes to, so that nothing gets lost here.
+// equalized decodes an object, normalizes the fields that vary between writes, and encodes it again. It first checks that the
+// bytes round-trip, so that normalizing hides no difference.
 func equalized(t *testing.T, kind interchangeKind, raw []byte) []byte {
 	t.Helper()
 	object := kind.message()
@@ -473,7 +473,7 @@ func equalized(t *testing.T, kind interchangeKind, raw []byte) []byte {
 	}
 	object.SetManagedFields(managed)
 	if request, ok := object.(*certificatesv1.CertificateSigningRequest); ok {
-		// The certificate of the client is another one at each server.
+		// Each server has a different client certificate.
 		if len(request.Spec.Extra["authentication.kubernetes.io/credential-id"]) != 1 {
 			t.Errorf("spec.extra is %v", request.Spec.Extra)
 		}

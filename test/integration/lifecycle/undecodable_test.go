@@ -18,7 +18,7 @@ func TestUndecodableObject(t *testing.T) {
 	ts.SkipIfExternal(t, "the test starts a server over an etcd that it can write")
 	etcd := ts.StartEtcd(t)
 	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--etcd-servers=" + etcd.Endpoints()[0]}})
-	// A server whose watch cache cannot be filled does not become ready, so the damage is done while it runs.
+	// A server that cannot fill its watch cache never becomes ready, so the object is corrupted after startup.
 	if _, err := etcd.Put(t.Context(), "/registry/daemonsets/default/bad", "not-a-proto"); err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func TestUndecodableObject(t *testing.T) {
 		name string
 		call ts.Request
 		code int
-		// reason and message are of the Status; message is a part of it.
+		// reason is the reason of the Status, and message is a substring of its message.
 		reason, message string
 	}{
 		{"get", ts.Request{Method: http.MethodGet, Path: bad}, 500, "InternalError", "object not decodable"},

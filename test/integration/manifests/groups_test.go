@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// Every group that is served behind a cluster has an APIService there, which Pinnace may change.
+// Every group served in aggregated mode has an APIService that Pinnace may modify.
 func TestGroupsAreKnownToTheCluster(t *testing.T) {
 	t.Parallel()
 	var want []string

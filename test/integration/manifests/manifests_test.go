@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package manifests tests what is in artifacts: a real kube-apiserver accepts every object without a warning, the service
-// account may do what Pinnace does and nothing else, and etcd starts with what it's given.
+// Package manifests tests the manifests in artifacts/: a real kube-apiserver accepts every object without a warning, the service
+// account has exactly the permissions that Pinnace needs, and etcd starts with its configured arguments.
 package manifests
 
 import (
@@ -30,24 +30,25 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// artifacts are the files under test.
+// artifacts is the directory under test.
 const artifacts = "../../../artifacts"
 
-// tools are a cluster and an administrator's kubectl.
+// tools holds a cluster and an administrator's kubectl.
 type tools struct {
 	cluster *kube.Cluster
 	admin   kubernetes.Interface
 }
 
-// newTools starts a cluster that leaves certificates.k8s.io/v1 to others, as the takeover wants it. It skips the test where there
-// are no binaries.
+// newTools starts a cluster with certificates.k8s.io/v1 disabled, as takeover mode requires. It skips the test if the Kubernetes
+// binaries are missing.
 func newTools(t *testing.T) tools {
 	t.Helper()
 	if _, err := kube.Assets(); err != nil {
 		t.Skip(err)
 	}
 	out := tools{cluster: &kube.Cluster{Dir: t.TempDir(), Args: kube.TakeoverArgs(
-		// The plugin for service accounts is off by default here, and pods must be able to have theirs.
+		// The test cluster disables the ServiceAccount admission plugin by default. Enable it to check the pods' service
+		// accounts.
 		"--disable-admission-plugins=",
 	)}}
 	if err := out.cluster.Start(t.Context()); err != nil {
@@ -68,10 +69,10 @@ func newTools(t *testing.T) tools {
 	return out
 }
 
-// run runs kubectl, with input as its standard input, and returns what it printed and its error with what it complained of.
+// run runs kubectl with input on stdin. It returns the output, and an error that includes stderr.
 func (k tools) run(t *testing.T, input []byte, args ...string) ([]byte, error) {
 	t.Helper()
-	// It's also called when the test is over.
+	// Cleanup functions also call this, after the test's context is canceled.
 	command := exec.CommandContext(context.WithoutCancel(t.Context()), k.cluster.Kubectl(), args...) //nolint:gosec // the arguments are the test's
 	command.Env = append(os.Environ(), "KUBECONFIG="+k.cluster.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(k.cluster.Dir, "cache"))
 	var complaints bytes.Buffer
@@ -83,7 +84,7 @@ func (k tools) run(t *testing.T, input []byte, args ...string) ([]byte, error) {
 	return out, err
 }
 
-// apply has to succeed without a warning.
+// apply runs kubectl apply, which must succeed without a warning.
 func (k tools) apply(t *testing.T, manifests []byte) {
 	t.Helper()
 	if _, err := k.run(t, manifests, "apply", "--warnings-as-errors", "--filename=-"); err != nil {
@@ -106,7 +107,7 @@ func (k tools) install(t *testing.T, dir string) []byte {
 	t.Helper()
 	manifests := k.render(t, dir)
 	k.apply(t, manifests)
-	// The servers of APIServices aren't there, for which kubectl would wait from now on.
+	// Nothing serves these APIServices, which would slow down later kubectl commands.
 	t.Cleanup(func() {
 		if _, err := k.run(t, nil, "delete", "apiservices", "--selector=app.kubernetes.io/name=pinnace"); err != nil {
 			t.Error(err)
@@ -133,7 +134,7 @@ func objects(t *testing.T, manifests []byte) []unstructured.Unstructured {
 	}
 }
 
-// podOf returns a pod of a workload, with empty volumes where it would have claims; nil for other objects.
+// podOf returns a workload's pod with empty volumes in place of claims, or nil if the object is not a workload.
 func podOf(t *testing.T, object unstructured.Unstructured) *corev1.Pod {
 	t.Helper()
 	var workload struct {
@@ -155,7 +156,7 @@ func podOf(t *testing.T, object unstructured.Unstructured) *corev1.Pod {
 	return out
 }
 
-// TestCluster is one test, as everything in it needs a cluster.
+// TestCluster groups the checks that need a cluster, so that they share one.
 func TestCluster(t *testing.T) {
 	k := newTools(t)
 	overlays, err := filepath.Glob(filepath.Join(artifacts, "overlays", "*"))
@@ -180,7 +181,7 @@ func TestCluster(t *testing.T) {
 	})
 }
 
-// accepts applies a kustomization, and makes a pod of every workload: pod security judges only those.
+// accepts applies a kustomization and creates a pod for each workload, because Pod Security admission enforces only on pods.
 func accepts(t *testing.T, k tools, dir string) {
 	workloads := 0
 	for _, object := range objects(t, k.install(t, dir)) {
@@ -198,7 +199,7 @@ func accepts(t *testing.T, k tools, dir string) {
 	}
 }
 
-// create makes a pod, and the service account that a controller would have made for it.
+// create creates a pod and the service account that a controller would normally create.
 func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
 	t.Helper()
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
@@ -210,7 +211,7 @@ func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
 	return err
 }
 
-// TestServiceMonitor only renders it: the kind isn't Kubernetes's own.
+// TestServiceMonitor only renders the manifest, because the cluster lacks the ServiceMonitor CRD.
 func TestServiceMonitor(t *testing.T) {
 	assets, err := kube.Assets()
 	if err != nil {
@@ -230,7 +231,7 @@ func TestServiceMonitor(t *testing.T) {
 	}
 }
 
-// TestImageOfEtcd holds the version against the one that is inside Pinnace.
+// TestImageOfEtcd checks that the etcd image has the same version as the embedded etcd.
 func TestImageOfEtcd(t *testing.T) {
 	t.Parallel()
 	content, err := os.ReadFile(filepath.Join(artifacts, "components", "etcd", "statefulset.yaml"))

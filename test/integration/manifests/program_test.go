@@ -27,9 +27,9 @@ import (
 )
 
 const (
-	// programVariable makes the test binary be Pinnace.
+	// programVariable is the environment variable that makes the test binary run as pinnace.
 	programVariable = "PINNACE_TEST_PROGRAM"
-	// startTimeout is for a machine that has much else to do.
+	// startTimeout is long so that the test passes on a busy machine.
 	startTimeout = 2 * time.Minute
 )
 
@@ -40,12 +40,12 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// container is one of a workload that runs as a process on this machine.
+// container is a workload's container, run as a local process.
 type container struct {
 	corev1.Container
 	pod     *corev1.Pod
 	process *exec.Cmd
-	// ended is closed when the process has ended. Only then is the log complete, and err how it ended.
+	// ended is closed when the process exits. The log and err are valid only after that.
 	ended chan struct{}
 	log   bytes.Buffer
 	err   error
@@ -63,8 +63,8 @@ func containerOf(t *testing.T, manifests []byte, workload string) *container {
 	return nil
 }
 
-// start runs a program with the container's arguments, in which addresses and paths of the cluster are replaced by those of
-// this machine, and with further ones.
+// start runs a program with the container's arguments and any extra ones. In-cluster addresses and paths are replaced with local
+// ones.
 func (c *container) start(t *testing.T, program string, here *strings.Replacer, further ...string) {
 	t.Helper()
 	var args []string
@@ -90,7 +90,7 @@ func (c *container) start(t *testing.T, program string, here *strings.Replacer, 
 	})
 }
 
-// stop ends the process as the kubelet does.
+// stop terminates the process as the kubelet does.
 func (c *container) stop(t *testing.T) {
 	t.Helper()
 	if err := c.process.Process.Signal(syscall.SIGTERM); err != nil {
@@ -106,7 +106,7 @@ func (c *container) stop(t *testing.T) {
 	}
 }
 
-// passes waits until a probe succeeds as the kubelet asks it.
+// passes waits until a probe succeeds, sending it as the kubelet would.
 func (c *container) passes(t *testing.T, name string, probe *corev1.Probe, port int) {
 	t.Helper()
 	scheme := strings.ToLower(string(probe.HTTPGet.Scheme))
@@ -161,8 +161,8 @@ func ports(t *testing.T, n int) []int {
 	return out
 }
 
-// refusesNothing runs etcd and Pinnace as their containers would be, with the certificates of etcd's script, and with a token of
-// the service account and nothing else.
+// refusesNothing runs etcd and Pinnace as their containers would run, with the certificates from etcd's script and only the
+// service account's token. No request may be forbidden.
 func refusesNothing(t *testing.T, k tools) {
 	overlays := map[string][]byte{}
 	for overlay := range apiServiceRights() {
@@ -176,7 +176,7 @@ func refusesNothing(t *testing.T, k tools) {
 		"/var/lib/etcd", t.TempDir(), "/etc/etcd", secrets["pinnace-etcd-server"],
 		"$(POD_NAME).pinnace-etcd.pinnace-system.svc", "localhost", "$(POD_NAME)", "pinnace-etcd-0", "0.0.0.0", "127.0.0.1",
 		":2379", fmt.Sprint(":", client), ":2380", fmt.Sprint(":", peer), ":2381", fmt.Sprint(":", metrics),
-	), fmt.Sprintf("--initial-cluster=pinnace-etcd-0=https://localhost:%d", peer)) // the other two aren't there
+	), fmt.Sprintf("--initial-cluster=pinnace-etcd-0=https://localhost:%d", peer)) // the other two members do not run
 	etcd.passesAll(t, metrics)
 
 	here := []string{"/etc/pinnace/etcd", secrets["pinnace-etcd-client"]}
@@ -203,14 +203,14 @@ func refusesNothing(t *testing.T, k tools) {
 	}
 }
 
-// reach leads the APIServices to a port of this machine, and waits until they're available: until Pinnace has made a certificate
-// and had kube-apiserver trust it.
+// reach points the APIServices at a local port and waits until they are available, which requires Pinnace to have issued its
+// serving certificate and set the caBundle.
 func (k tools) reach(t *testing.T, port int) {
 	t.Helper()
 	if err := k.cluster.Route(t.Context(), "pinnace-system", "pinnace", port); err != nil {
 		t.Fatal(err)
 	}
-	// The Service of the manifests can't be applied upon this one.
+	// The Service in the manifests cannot be applied over this one.
 	t.Cleanup(func() {
 		if _, err := k.run(t, nil, "delete", "service", "pinnace", "--namespace=pinnace-system"); err != nil {
 			t.Error(err)
@@ -230,7 +230,7 @@ func (k tools) reach(t *testing.T, port int) {
 	}
 }
 
-// TestStandalone runs Pinnace as its container would be.
+// TestStandalone runs Pinnace with its container's arguments.
 func TestStandalone(t *testing.T) {
 	t.Parallel()
 	content, err := os.ReadFile(filepath.Join(artifacts, "standalone", "statefulset.yaml"))
@@ -241,7 +241,7 @@ func TestStandalone(t *testing.T) {
 	pinnace.stop(t)
 }
 
-// startPinnace starts Pinnace on a free port, and returns when its probes are passed.
+// startPinnace starts Pinnace on a free port and waits until its probes pass.
 func startPinnace(t *testing.T, manifests []byte, here *strings.Replacer, further ...string) (*container, int) {
 	t.Helper()
 	self, err := os.Executable()
@@ -255,7 +255,7 @@ func startPinnace(t *testing.T, manifests []byte, here *strings.Replacer, furthe
 	return pinnace, port
 }
 
-// etcdSecrets applies the Secrets of etcd's script, and returns the directories that hold what is in them.
+// etcdSecrets applies the Secrets from etcd's script and returns directories with their contents.
 func etcdSecrets(t *testing.T, k tools) map[string]string {
 	t.Helper()
 	if _, err := k.run(t, nil, "apply", "--filename="+filepath.Join(artifacts, "aggregated", "namespace.yaml")); err != nil {

@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// everywhere is what Pinnace may do in every namespace, but for its APIServices.
+// everywhere lists Pinnace's cluster-wide permissions, except those on APIServices.
 const everywhere = `
 create tokenreviews.authentication.k8s.io
 create subjectaccessreviews.authorization.k8s.io
@@ -26,7 +26,7 @@ list,watch mutatingadmissionpolicies,mutatingadmissionpolicybindings,mutatingweb
 list,watch flowschemas,prioritylevelconfigurations.flowcontrol.apiserver.k8s.io
 patch flowschemas/status.flowcontrol.apiserver.k8s.io`
 
-// apiServiceRights are the others, by overlay.
+// apiServiceRights lists the permissions on APIServices, by overlay.
 func apiServiceRights() map[string]string {
 	return map[string]string{
 		"renamed":  "\nget,patch,watch apiservices.apiregistration.k8s.io v1.apps.pinnace.dev,v1.certificates.pinnace.dev,v1alpha1.pki.pinnace.dev",
@@ -34,7 +34,8 @@ func apiServiceRights() map[string]string {
 	}
 }
 
-// grants compares what the service account may do with what is meant: a role that grants more is a change here, too.
+// grants compares the service account's permissions with the expected ones, so that any added permission must also be listed
+// here.
 func grants(t *testing.T, k tools, overlay, apiServices string) {
 	k.install(t, filepath.Join(artifacts, "overlays", overlay))
 	pinnace, err := k.cluster.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")
@@ -54,7 +55,7 @@ func grants(t *testing.T, k tools, overlay, apiServices string) {
 	}
 }
 
-// rights are what a service account may do in a namespace and not every service account may.
+// rights returns a service account's permissions in a namespace, without those that all service accounts have.
 func rights(t *testing.T, k tools, config *rest.Config, namespace string) []string {
 	t.Helper()
 	nobody, err := k.cluster.User("nobody", "system:serviceaccounts")

@@ -82,7 +82,7 @@ func testCompromisedKey(t *testing.T, s server) {
 	earlier := s.issue(t, loginSigner, "ada.test")
 	later, serving := s.issueForKeyOf(t, loginSigner, earlier), s.issueForKeyOf(t, servingSigner, earlier)
 
-	// Other reasons leave the key alone, and do not prevent a later keyCompromise.
+	// Other reasons do not revoke the key, and do not prevent a later keyCompromise.
 	_, err := s.revoke(t, spec{Certificate: string(later.certPEM), Reason: pkiv1alpha1.ReasonSuperseded})
 	check(t, err)
 	check(t, s.as(earlier).login(t.Context()))
@@ -150,7 +150,7 @@ func testSerialNumberForms(t *testing.T, s server) {
 func testRepeatRepairsRecord(t *testing.T, s server) {
 	web := s.issue(t, servingSigner, "interrupted.test")
 	s.mustRevoke(t, web)
-	// This stands for a server that was killed before it updated the record.
+	// This simulates a server that was killed before it updated the record.
 	record, err := s.pki.IssuedCertificates().Get(t.Context(), web.serial(), metav1.GetOptions{})
 	check(t, err)
 	record.Status = pkiv1alpha1.IssuedCertificateStatus{}

@@ -48,7 +48,7 @@ func (s *site) start(t *testing.T) {
 
 func (s *site) kill(t *testing.T) {
 	t.Helper()
-	_ = s.process.Stop(t, syscall.SIGKILL) // the error is the signal
+	_ = s.process.Stop(t, syscall.SIGKILL) // the error only reports the signal
 }
 
 // run runs a command on the data directory, and returns its messages.

@@ -41,7 +41,8 @@ func issueOffline(t *testing.T, dataDir, name string, lifetime time.Duration) cr
 	return newCredential(t, pair.CertPEM, pair.KeyPEM)
 }
 
-// withOtherSignature returns the same certificate with another valid P-256 signature, which takes no key.
+// withOtherSignature returns the same certificate with another valid P-256 signature, which can be computed without the private
+// key.
 func withOtherSignature(t *testing.T, c credential) credential {
 	t.Helper()
 	var outer struct {
@@ -125,7 +126,7 @@ func TestRevocationIsIrreversible(t *testing.T) {
 	}
 	s.as(ada).wantUnauthorized(t)
 
-	_ = process.Stop(t, syscall.SIGKILL) // the error is the signal
+	_ = process.Stop(t, syscall.SIGKILL) // the error only reports the signal
 	connect(ts.StartProcess(t, dir).Config).as(ada).wantUnauthorized(t)
 }
 

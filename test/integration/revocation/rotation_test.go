@@ -64,7 +64,7 @@ func TestRotationSurvivesKills(t *testing.T) {
 	process := ts.StartProcess(t, dir)
 	s := connect(process.Config)
 	kill := func() {
-		_ = process.Stop(t, syscall.SIGKILL) // the error is the signal
+		_ = process.Stop(t, syscall.SIGKILL) // the error only reports the signal
 		process = ts.StartProcess(t, dir)
 		s = connect(process.Config)
 	}

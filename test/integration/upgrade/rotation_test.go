@@ -32,7 +32,7 @@ import (
 
 const webPKI = "data/pki/authorities/web"
 
-// checkRing requires the ring that recorder.rotate left.
+// checkRing checks that the key ring is as recorder.rotate left it.
 func checkRing(t *testing.T, ring keyring.Ring, dir string) {
 	t.Helper()
 	var phases []keyring.Phase

@@ -39,8 +39,8 @@ func (c *client) ownerDeleter() step {
 	return func(ctx context.Context) error { return next()(ctx) }
 }
 
-// deleteOwner deletes the owner of two dependents, just after one of them got a second owner. A garbage collector that
-// trusts its cache would delete both.
+// deleteOwner deletes the owner of two dependents, just after one of them got a second owner. A garbage collector that trusts its
+// cache would delete both.
 func (c *client) deleteOwner(ctx context.Context, policy metav1.DeletionPropagation) error {
 	const path = namespacesPath + "/default/configmaps"
 	var err error

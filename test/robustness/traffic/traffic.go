@@ -124,7 +124,7 @@ func (c *client) repeat(ctx context.Context, pace time.Duration, next step) {
 	}
 }
 
-// Burst makes the clients all but skip their pauses for a while. It returns immediately.
+// Burst makes the clients pause only minimally for a while. It returns immediately.
 func (t *Traffic) Burst(duration time.Duration) {
 	t.bursts.Add(1)
 	time.AfterFunc(duration, func() { t.bursts.Add(-1) })

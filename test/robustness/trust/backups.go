@@ -27,7 +27,7 @@ import (
 	"k8s.io/client-go/util/keyutil"
 )
 
-// backUp backs up every replica, and adds what the keys in the archives are good for to the model.
+// backUp backs up every replica, and adds certificates signed by the archived keys to the model.
 func backUp(r *run) error {
 	for _, p := range r.replicas {
 		archive := r.newName("backup") + ".tar.gz"

@@ -114,7 +114,8 @@ func elect(r *run) error {
 	return errors.Join(errs...)
 }
 
-// storeUnreadable stores an object that no replica can decode. Revoking may then fail, but must not be acknowledged in vain.
+// storeUnreadable stores an object that no replica can decode. Revoking may then fail, but an acknowledged revocation must take
+// effect.
 func storeUnreadable(r *run) error {
 	c, err := r.anyValid(loginCA())
 	if err != nil {

@@ -29,7 +29,7 @@ type certificate struct {
 	// name is unique. The files name.crt and name.key never change.
 	name string
 	ca   authority
-	// issued is false for a certificate that has no CSR. Nothing promises that it keeps working.
+	// issued is false for a certificate that has no CSR. Such a certificate is not guaranteed to keep working.
 	issued bool
 	// revoked is set once a command has acknowledged the revocation.
 	revoked bool
@@ -37,7 +37,7 @@ type certificate struct {
 	rejected bool
 }
 
-// model is what the commands have acknowledged so far, and what clients have seen. No step takes anything back.
+// model holds what the commands have acknowledged so far and what clients have seen. Steps only add to it.
 type model struct {
 	certificates []*certificate
 	// backups are the archives of each replica, oldest first.
@@ -49,8 +49,8 @@ type model struct {
 	signedWith map[string]bool
 	// compromised has the public keys that were revoked with the reason keyCompromise.
 	compromised map[string]bool
-	// archived has the file names of the serving and administrator's keys in backups, by public key. discarded has those
-	// that a replacement of all CAs has followed.
+	// archived has the file names of the serving and administrator's keys in backups, by public key. discarded has the ones that
+	// were backed up before a replacement of all CAs.
 	archived, discarded map[string]string
 	// crls has the distinct CRLs of each CA key.
 	crls map[string][]*x509.RevocationList

@@ -33,7 +33,7 @@ type Config struct {
 	// Seed selects the order and the targets of the steps. Each of the Rounds runs every step that the topology supports.
 	Seed   uint64
 	Rounds int
-	// The sequence is dealt out to Shards clusters. Shard is the number of this one, from 0.
+	// The sequence is divided among Shards clusters. Shard is the index of this one.
 	Shard, Shards int
 	// Steps, if set, replaces the random sequence of a round.
 	Steps []string
