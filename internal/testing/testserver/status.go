@@ -88,7 +88,7 @@ func Invalid(t *testing.T, kind, name string, causes ...string) Failure {
 		beginning, _, _ := strings.Cut(message, ":")
 		reason, ok := causeReasons()[beginning]
 		if !ok {
-			t.Fatalf("no reason is known for the cause %q", cause)
+			t.Fatalf("unknown reason for the cause %q", cause)
 		}
 		item := map[string]any{"reason": reason, "message": message}
 		if path != "<nil>" {

@@ -24,8 +24,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 )
 
-// both sends a request for a native group and the same one for the renamed group, and checks that the responses match.
-func both(t *testing.T, config *rest.Config, c call) answer {
+// sendToBoth sends a request for a native group and the same one for the renamed group, and checks that the responses match.
+func sendToBoth(t *testing.T, config *rest.Config, c call) reply {
 	t.Helper()
 	native := send(t, config, c)
 	c.path, c.body = renamed(c.path), renamed(c.body)
@@ -35,14 +35,14 @@ func both(t *testing.T, config *rest.Config, c call) answer {
 }
 
 // daemonSet returns a minimal valid DaemonSet with the given labels.
-func nativeSet(name, labels string) string {
+func nativeDaemonSet(name, labels string) string {
 	return "{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: " + name + ", labels: {" + labels + "}}, spec: {selector: {matchLabels: {app: x}}, " +
 		"template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: 'img:1'}]}}}}"
 }
 
-const nativeRequests = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+const nativeCSRsPath = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
 
-func nativeSets(namespace string) string {
+func nativeDaemonSetsPath(namespace string) string {
 	return "/apis/apps/v1/namespaces/" + namespace + "/daemonsets"
 }
 
@@ -57,7 +57,7 @@ func install(t *testing.T, path string, objects ...string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			request, err := http.NewRequestWithContext(withoutEnd(t), http.MethodDelete, config.Host+path+"/"+made.text("metadata.name"), nil)
+			request, err := http.NewRequestWithContext(cleanupContext(t), http.MethodDelete, config.Host+path+"/"+made.text("metadata.name"), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -73,17 +73,17 @@ func install(t *testing.T, path string, objects ...string) {
 // Objects cannot be created in a host namespace that is missing or terminating.
 func TestNamespaceLifecycle(t *testing.T) {
 	config, in := admin(t), namespace(t)
-	create := call{method: http.MethodPost, path: nativeSets(in + "-missing"), body: nativeSet("a", "")}
-	if a := both(t, config, create); a.code != http.StatusNotFound {
-		t.Errorf("a missing namespace: got %d: %s", a.code, a.raw)
+	create := call{method: http.MethodPost, path: nativeDaemonSetsPath(in + "-missing"), body: nativeDaemonSet("a", "")}
+	if a := sendToBoth(t, config, create); a.code != http.StatusNotFound {
+		t.Errorf("missing namespace: got %d: %s", a.code, a.raw)
 	}
-	create.path = nativeSets(in)
-	if a := both(t, config, create); a.code != http.StatusCreated {
-		t.Errorf("a namespace: got %d: %s", a.code, a.raw)
+	create.path = nativeDaemonSetsPath(in)
+	if a := sendToBoth(t, config, create); a.code != http.StatusCreated {
+		t.Errorf("existing namespace: got %d: %s", a.code, a.raw)
 	}
 	// The namespace stays terminating, because no kube-controller-manager runs.
 	mustSend(t, config, call{method: http.MethodDelete, path: "/api/v1/namespaces/" + in})
-	create.body = nativeSet("b", "")
+	create.body = nativeDaemonSet("b", "")
 	eventually(t, func(context.Context) error {
 		dry := create
 		dry.path = renamed(dry.path) + "?dryRun=All"
@@ -93,8 +93,8 @@ func TestNamespaceLifecycle(t *testing.T) {
 		}
 		return nil
 	})
-	if a := both(t, config, create); a.field("details.causes.0.reason") != "NamespaceTerminating" {
-		t.Errorf("a namespace that is going away: got %d: %s", a.code, a.raw)
+	if a := sendToBoth(t, config, create); a.field("details.causes.0.reason") != "NamespaceTerminating" {
+		t.Errorf("terminating namespace: got %d: %s", a.code, a.raw)
 	}
 }
 
@@ -123,20 +123,20 @@ func TestPolicies(t *testing.T) {
 		"paramRef: {name: limits, namespace: "+in+", parameterNotFoundAction: Deny}}}")
 
 	label := "test: " + in
-	slow := call{method: http.MethodPost, path: nativeSets(in) + "?dryRun=All",
-		body: strings.Replace(nativeSet("a", label), "spec: {", "spec: {minReadySeconds: 9, ", 1)}
+	slow := call{method: http.MethodPost, path: nativeDaemonSetsPath(in) + "?dryRun=All",
+		body: strings.Replace(nativeDaemonSet("a", label), "spec: {", "spec: {minReadySeconds: 9, ", 1)}
 	awaitBoth(t, config, slow, "at most 5")
-	awaitBoth(t, config, call{method: http.MethodPost, path: slow.path, body: nativeSet("a", label)}, `"seen":"DaemonSet"`)
-	if a := both(t, config, slow); a.code != http.StatusUnprocessableEntity {
+	awaitBoth(t, config, call{method: http.MethodPost, path: slow.path, body: nativeDaemonSet("a", label)}, `"seen":"DaemonSet"`)
+	if a := sendToBoth(t, config, slow); a.code != http.StatusUnprocessableEntity {
 		t.Errorf("got %d: %s", a.code, a.raw)
 	}
-	a := both(t, config, call{method: http.MethodPost, path: nativeSets(in), body: nativeSet("a", label)})
+	a := sendToBoth(t, config, call{method: http.MethodPost, path: nativeDaemonSetsPath(in), body: nativeDaemonSet("a", label)})
 	if a.text("metadata.labels.seen") != "DaemonSet" || a.text("metadata.annotations.by") != "admin" {
-		t.Errorf("the policy has not changed the DaemonSet: %s", a.raw)
+		t.Errorf("the policy did not mutate the DaemonSet: %s", a.raw)
 	}
-	a = both(t, config, call{method: http.MethodPost, path: nativeRequests, body: signingRequest(in, "example.com/robot", label, gen.RobotRequest())})
+	a = sendToBoth(t, config, call{method: http.MethodPost, path: nativeCSRsPath, body: signingRequest(in, "example.com/robot", label, gen.RobotRequest())})
 	if a.text("metadata.labels.seen") != "CertificateSigningRequest" || a.text("metadata.annotations.by") != "admin" {
-		t.Errorf("the policy has not changed the request: %s", a.raw)
+		t.Errorf("the policy did not mutate the CSR: %s", a.raw)
 	}
 }
 
@@ -160,31 +160,31 @@ func signingRequest(name, signer, labels string, pem []byte) string {
 		"spec: {signerName: " + signer + ", usages: [client auth], request: " + base64.StdEncoding.EncodeToString(pem) + "}}"
 }
 
-// reviewer serves two webhooks and records their requests: /mutate adds a label, and /validate rejects objects labeled "refuse".
-type reviewer struct {
+// admissionWebhook serves two webhooks and records their requests: /mutate adds a label, and /validate rejects objects labeled "refuse".
+type admissionWebhook struct {
 	*httptest.Server
-	lock  sync.Mutex
-	asked []any
+	lock     sync.Mutex
+	reviewed []any
 }
 
-func newReviewer(t *testing.T) *reviewer {
+func newAdmissionWebhook(t *testing.T) *admissionWebhook {
 	t.Helper()
-	r := &reviewer{}
+	r := &admissionWebhook{}
 	r.Server = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		var review map[string]any
 		if err := json.NewDecoder(request.Body).Decode(&review); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		asked := answer{object: review}
+		reviewed := reply{object: review}
 		r.lock.Lock()
-		r.asked = append(r.asked, map[string]any{"path": request.URL.Path, "request": review["request"]})
+		r.reviewed = append(r.reviewed, map[string]any{"path": request.URL.Path, "request": review["request"]})
 		r.lock.Unlock()
-		response := map[string]any{"uid": asked.field("request.uid"), "allowed": true, "warnings": []string{"reviewed"}}
+		response := map[string]any{"uid": reviewed.field("request.uid"), "allowed": true, "warnings": []string{"reviewed"}}
 		if request.URL.Path == "/mutate" {
 			response["patchType"], response["patch"] = "JSONPatch", []byte(`[{"op": "add", "path": "/metadata/labels/changed", "value": "yes"}]`)
 		} else {
-			response["allowed"] = asked.field("request.object.metadata.labels.refuse") == nil
+			response["allowed"] = reviewed.field("request.object.metadata.labels.refuse") == nil
 		}
 		w.Header().Set("Content-Type", jsonType)
 		_ = json.NewEncoder(w).Encode(map[string]any{"apiVersion": review["apiVersion"], "kind": review["kind"], "response": response})
@@ -194,18 +194,18 @@ func newReviewer(t *testing.T) *reviewer {
 }
 
 // take returns the requests received since the last call.
-func (r *reviewer) take() []any {
+func (r *admissionWebhook) take() []any {
 	r.lock.Lock()
 	defer r.lock.Unlock()
-	out := r.asked
-	r.asked = nil
+	out := r.reviewed
+	r.reviewed = nil
 	return out
 }
 
 // The host's webhooks are called for renamed kinds as for native ones, and an unreachable webhook blocks the write.
 func TestWebhooks(t *testing.T) {
 	config, in := admin(t), namespace(t)
-	server := newReviewer(t)
+	server := newAdmissionWebhook(t)
 	webhooks := func(path string) string {
 		return "{metadata: {name: " + in + "}, webhooks: [{name: " + path + ".example.com, failurePolicy: Fail, sideEffects: None, admissionReviewVersions: [v1], " +
 			"objectSelector: {matchLabels: {test: " + in + "}}, rules: " + rules + ", clientConfig: {url: '" + server.URL + "/" + path + "', caBundle: " +
@@ -215,9 +215,9 @@ func TestWebhooks(t *testing.T) {
 	install(t, admissionAPI+"validatingwebhookconfigurations", webhooks("validate"))
 
 	label := "test: " + in
-	refused := call{method: http.MethodPost, path: nativeSets(in) + "?dryRun=All", body: nativeSet("a", label+", refuse: this")}
+	refused := call{method: http.MethodPost, path: nativeDaemonSetsPath(in) + "?dryRun=All", body: nativeDaemonSet("a", label+", refuse: this")}
 	awaitBoth(t, config, refused, "denied the request")
-	create := call{method: http.MethodPost, path: nativeSets(in), body: nativeSet("a", label)}
+	create := call{method: http.MethodPost, path: nativeDaemonSetsPath(in), body: nativeDaemonSet("a", label)}
 	ours := create
 	ours.path, ours.body = renamed(create.path), renamed(create.body)
 	awaitBoth(t, config, call{method: http.MethodPost, path: create.path + "?dryRun=All", body: create.body}, `"changed":"yes"`)
@@ -229,25 +229,25 @@ func TestWebhooks(t *testing.T) {
 	if got.text("metadata.labels.changed") != "yes" || got.header.Get("Warning") != native.header.Get("Warning") || got.header.Get("Warning") == "" {
 		t.Errorf("got the object %s with the warning %q", got.raw, got.header.Get("Warning"))
 	}
-	asked := server.take()
-	if len(asked) != 2 {
-		t.Errorf("the webhooks were asked %d times, want twice", len(asked))
+	reviewed := server.take()
+	if len(reviewed) != 2 {
+		t.Errorf("the webhooks were called %d times, want 2", len(reviewed))
 	}
-	wantSame(t, wantNative, encoded(t, asked))
+	wantSame(t, wantNative, encoded(t, reviewed))
 
 	server.Close()
-	create.body = nativeSet("b", label)
-	if a := both(t, config, create); a.code != http.StatusInternalServerError || !strings.Contains(a.text("message"), "failed calling webhook") {
+	create.body = nativeDaemonSet("b", label)
+	if a := sendToBoth(t, config, create); a.code != http.StatusInternalServerError || !strings.Contains(a.text("message"), "failed calling webhook") {
 		t.Errorf("without the webhook: got %d: %s", a.code, a.raw)
 	}
-	if a := both(t, config, call{method: http.MethodPost, path: nativeSets(in), body: nativeSet("c", "")}); a.code != http.StatusCreated {
-		t.Errorf("an object that the webhook isn't for: got %d: %s", a.code, a.raw)
+	if a := sendToBoth(t, config, call{method: http.MethodPost, path: nativeDaemonSetsPath(in), body: nativeDaemonSet("c", "")}); a.code != http.StatusCreated {
+		t.Errorf("object that the webhook does not match: got %d: %s", a.code, a.raw)
 	}
 }
 
 // The host's FlowSchemas and priority levels classify and throttle requests to Pinnace.
 func TestPriorityAndFairness(t *testing.T) {
-	config, name := admin(t), fresh(t)
+	config, name := admin(t), randomName(t)
 	const flowControl = "/apis/flowcontrol.apiserver.k8s.io/v1/"
 	grant(t, "{apiGroups: [apps.pinnace.dev], resources: [daemonsets], verbs: [create, list]}", name)
 	// This priority level allows one request at a time.
@@ -263,12 +263,12 @@ func TestPriorityAndFairness(t *testing.T) {
 	ours := as(direct(t), shared.cluster.FrontProxyClient())
 	list := call{path: "/apis/" + renamedApps + "/v1/daemonsets", header: http.Header{"X-Remote-User": {name}}}
 	want := []string{schema.text("metadata.uid"), level.text("metadata.uid")}
-	place := func(a answer) []string {
+	location := func(a reply) []string {
 		return []string{a.header.Get("X-Kubernetes-Pf-Flowschema-Uid"), a.header.Get("X-Kubernetes-Pf-Prioritylevel-Uid")}
 	}
 	eventually(t, func(context.Context) error {
-		if a := send(t, ours, list); a.code != http.StatusOK || !slices.Equal(place(a), want) {
-			return fmt.Errorf("alone: got %d in %v, want %v: %s", a.code, place(a), want, a.raw)
+		if a := send(t, ours, list); a.code != http.StatusOK || !slices.Equal(location(a), want) {
+			return fmt.Errorf("single request: got %d in %v, want %v: %s", a.code, location(a), want, a.raw)
 		}
 		return nil
 	})
@@ -277,8 +277,8 @@ func TestPriorityAndFairness(t *testing.T) {
 		end, err = startCreate(t, ours, list.header)
 		return err
 	})
-	if a := send(t, ours, list); a.code != http.StatusTooManyRequests || !slices.Equal(place(a), want) {
-		t.Errorf("beside another request: got %d in %v, want %v: %s", a.code, place(a), want, a.raw)
+	if a := send(t, ours, list); a.code != http.StatusTooManyRequests || !slices.Equal(location(a), want) {
+		t.Errorf("concurrent request: got %d in %v, want %v: %s", a.code, location(a), want, a.raw)
 	}
 	end()
 }
@@ -311,7 +311,7 @@ func startCreate(t *testing.T, config *rest.Config, header http.Header) (end fun
 	select {
 	case <-read:
 	case err := <-answered:
-		return nil, errors.Join(errors.New("the request has been answered"), err)
+		return nil, errors.Join(errors.New("the request completed early"), err)
 	}
 	return func() {
 		_ = more.Close()
@@ -323,14 +323,14 @@ func startCreate(t *testing.T, config *rest.Config, header http.Header) (end fun
 
 // The host's RBAC decides who may approve, sign, and request each subject.
 func TestSignerPermissions(t *testing.T) {
-	name := fresh(t)
+	name := randomName(t)
 	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], verbs: [get, create, update, patch], "+
 		"resources: [certificatesigningrequests, certificatesigningrequests/approval, certificatesigningrequests/status]}", "bob", "carol", "dave")
 	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [signers], verbs: [approve], resourceNames: [example.com/*]}", "carol")
 	grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [signers], verbs: [sign], resourceNames: [example.com/robot]}", "dave")
 
 	for suffix, signer := range map[string]string{"-robot": "example.com/robot", "-other": "example.com/other", "-else": "other.io/x"} {
-		both(t, admin(t), call{method: http.MethodPost, path: nativeRequests, body: signingRequest(name+suffix, signer, "", gen.RobotRequest())})
+		sendToBoth(t, admin(t), call{method: http.MethodPost, path: nativeCSRsPath, body: signingRequest(name+suffix, signer, "", gen.RobotRequest())})
 	}
 	const (
 		approve = "{status: {conditions: [{type: Approved, status: 'True', reason: R}]}}"
@@ -343,40 +343,40 @@ func TestSignerPermissions(t *testing.T) {
 		code                      int
 	}{
 		{"approve", "bob", "-robot/approval", approve, http.StatusForbidden},
-		{"label an approval", "bob", "-robot/approval", label, http.StatusForbidden},
+		{"label through the approval subresource", "bob", "-robot/approval", label, http.StatusForbidden},
 		{"sign", "bob", "-robot/status", sign, http.StatusForbidden},
-		{"let it fail", "bob", "-robot/status", fail, http.StatusForbidden},
+		{"set the Failed condition", "bob", "-robot/status", fail, http.StatusForbidden},
 		{"label a status", "bob", "-robot/status", label, http.StatusOK},
 		{"approve with permission", "carol", "-robot/approval", approve, http.StatusOK},
-		{"approve another of the domain", "carol", "-other/approval", approve, http.StatusOK},
+		{"approve another signer in the domain", "carol", "-other/approval", approve, http.StatusOK},
 		{"approve for another domain", "carol", "-else/approval", approve, http.StatusForbidden},
 		{"sign with permission", "dave", "-robot/status", sign, http.StatusOK},
 		{"sign for another signer", "dave", "-other/status", sign, http.StatusForbidden},
 	} {
 		t.Run(step.what, func(t *testing.T) {
-			a := both(t, user(t, step.user), call{method: http.MethodPatch, contentType: mergePatch, path: nativeRequests + "/" + name + step.request, body: step.body})
+			a := sendToBoth(t, user(t, step.user), call{method: http.MethodPatch, contentType: mergePatch, path: nativeCSRsPath + "/" + name + step.request, body: step.body})
 			if a.code != step.code {
 				t.Errorf("got %d, want %d: %s", a.code, step.code, a.raw)
 			}
 		})
 	}
-	t.Run("permissions hold in one group", func(t *testing.T) {
-		for person, group := range map[string]string{"erin": "certificates.k8s.io", "frank": renamedCertificates} {
+	t.Run("permissions apply to one API group", func(t *testing.T) {
+		for human, group := range map[string]string{"erin": "certificates.k8s.io", "frank": renamedCertificates} {
 			grant(t, "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], verbs: [patch], resources: [certificatesigningrequests/approval]}, "+
-				"{apiGroups: ["+group+"], resources: [signers], verbs: [approve], resourceNames: [other.io/x]}", person)
-			for _, path := range []string{nativeRequests, renamed(nativeRequests)} {
+				"{apiGroups: ["+group+"], resources: [signers], verbs: [approve], resourceNames: [other.io/x]}", human)
+			for _, path := range []string{nativeCSRsPath, renamed(nativeCSRsPath)} {
 				want := http.StatusForbidden
 				if strings.Contains(path, group) {
 					want = http.StatusOK
 				}
-				if a := send(t, user(t, person), call{method: http.MethodPatch, contentType: mergePatch, path: path + "/" + name + "-else/approval", body: approve}); a.code != want {
-					t.Errorf("%s, who may approve in %s, asks %s: got %d, want %d: %s", person, group, path, a.code, want, a.raw)
+				if a := send(t, user(t, human), call{method: http.MethodPatch, contentType: mergePatch, path: path + "/" + name + "-else/approval", body: approve}); a.code != want {
+					t.Errorf("%s, who may approve in %s, approving in %s: got %d, want %d: %s", human, group, path, a.code, want, a.raw)
 				}
 			}
 		}
 	})
-	t.Run("ask to be an administrator", func(t *testing.T) {
-		a := both(t, user(t, "bob"), call{method: http.MethodPost, path: nativeRequests,
+	t.Run("request system:masters", func(t *testing.T) {
+		a := sendToBoth(t, user(t, "bob"), call{method: http.MethodPost, path: nativeCSRsPath,
 			body: signingRequest(name, "kubernetes.io/kube-apiserver-client", "", requestOf(t, "system:masters"))})
 		if a.code != http.StatusForbidden || !strings.Contains(a.text("message"), "system:masters") {
 			t.Errorf("got %d: %s", a.code, a.raw)

@@ -33,7 +33,7 @@ func TestCertificateCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := stop(withoutEnd(t), cluster, server); err != nil {
+		if err := stop(cleanupContext(t), cluster, server); err != nil {
 			t.Error(err)
 		}
 	})

@@ -46,8 +46,8 @@ type call struct {
 	header http.Header
 }
 
-// answer is the response to a call.
-type answer struct {
+// reply is the response to a call.
+type reply struct {
 	code   int
 	header http.Header
 	raw    []byte
@@ -69,13 +69,13 @@ func open(t *testing.T, config *rest.Config, c call) *http.Response {
 	if c.body == "" {
 		body = nil
 	}
-	request, err := http.NewRequestWithContext(t.Context(), orElse(c.method, http.MethodGet), config.Host+c.path, strings.NewReader(string(body)))
+	request, err := http.NewRequestWithContext(t.Context(), orDefault(c.method, http.MethodGet), config.Host+c.path, strings.NewReader(string(body)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	request.Header.Set("Accept", orElse(c.accept, jsonType))
+	request.Header.Set("Accept", orDefault(c.accept, jsonType))
 	if c.body != "" {
-		request.Header.Set("Content-Type", orElse(c.contentType, jsonType))
+		request.Header.Set("Content-Type", orDefault(c.contentType, jsonType))
 	}
 	for name, values := range c.header {
 		request.Header[name] = values
@@ -88,7 +88,7 @@ func open(t *testing.T, config *rest.Config, c call) *http.Response {
 }
 
 // send sends c as the user of config and returns the response, whatever its status code.
-func send(t *testing.T, config *rest.Config, c call) answer {
+func send(t *testing.T, config *rest.Config, c call) reply {
 	t.Helper()
 	response := open(t, config, c)
 	defer func() { _ = response.Body.Close() }()
@@ -96,30 +96,30 @@ func send(t *testing.T, config *rest.Config, c call) answer {
 	if err != nil {
 		t.Fatalf("%s %s: %v", c.method, c.path, err)
 	}
-	out := answer{code: response.StatusCode, header: response.Header, raw: raw}
+	out := reply{code: response.StatusCode, header: response.Header, raw: raw}
 	// Tests use raw if the body is not a JSON object.
 	_ = json.Unmarshal(raw, &out.object)
 	return out
 }
 
 // mustSend is like send, but stops the test unless the request succeeds.
-func mustSend(t *testing.T, config *rest.Config, c call) answer {
+func mustSend(t *testing.T, config *rest.Config, c call) reply {
 	t.Helper()
 	a := send(t, config, c)
 	if a.code >= http.StatusMultipleChoices {
-		t.Fatalf("%s %s: %d: %s", orElse(c.method, http.MethodGet), c.path, a.code, a.raw)
+		t.Fatalf("%s %s: %d: %s", orDefault(c.method, http.MethodGet), c.path, a.code, a.raw)
 	}
 	return a
 }
 
 // post creates an object in the shared cluster.
-func post(t *testing.T, path, object string) answer {
+func post(t *testing.T, path, object string) reply {
 	t.Helper()
 	return mustSend(t, admin(t), call{method: http.MethodPost, path: path, body: object})
 }
 
 // field returns the value at a path such as spec.containers.0.name, or nil.
-func (a answer) field(path string) any {
+func (a reply) field(path string) any {
 	var value any = a.object
 	for key := range strings.SplitSeq(path, ".") {
 		switch in := value.(type) {
@@ -139,12 +139,12 @@ func (a answer) field(path string) any {
 }
 
 // text returns the string at path.
-func (a answer) text(path string) string {
+func (a reply) text(path string) string {
 	text, _ := a.field(path).(string)
 	return text
 }
 
-func orElse(value, fallback string) string {
+func orDefault(value, fallback string) string {
 	if value == "" {
 		return fallback
 	}
@@ -181,8 +181,8 @@ func direct(t *testing.T) *rest.Config {
 		CAData: decodeBase64(t, ca), ServerName: service["name"].(string) + "." + service["namespace"].(string) + ".svc"}}
 }
 
-// fresh returns a name that is unique, even if the test runs repeatedly.
-func fresh(t *testing.T) string {
+// randomName returns a name that is unique, even if the test runs repeatedly.
+func randomName(t *testing.T) string {
 	t.Helper()
 	return unique(t) + "-" + utilrand.String(5)
 }
@@ -190,7 +190,7 @@ func fresh(t *testing.T) string {
 // namespace creates a namespace in the shared cluster for one test.
 func namespace(t *testing.T) string {
 	t.Helper()
-	name := fresh(t)
+	name := randomName(t)
 	post(t, "/api/v1/namespaces", "{metadata: {name: "+name+"}}")
 	return name
 }
@@ -204,8 +204,8 @@ func decodeBase64(t *testing.T, text string) []byte {
 	return data
 }
 
-// withoutEnd returns the test's context without cancellation, for use in Cleanup functions.
-func withoutEnd(t *testing.T) context.Context {
+// cleanupContext returns the test's context without cancellation, for use in Cleanup functions.
+func cleanupContext(t *testing.T) context.Context {
 	t.Helper()
 	return context.WithoutCancel(t.Context())
 }
@@ -242,7 +242,7 @@ func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	running, stop := context.WithCancel(withoutEnd(t))
+	running, stop := context.WithCancel(cleanupContext(t))
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(running) }()
 	t.Cleanup(func() {
@@ -270,7 +270,7 @@ func grant(t *testing.T, rules string, users ...string) {
 		t.Fatal(err)
 	}
 	// Once this marker binding is in effect, the earlier ones are too.
-	marker := fresh(t)
+	marker := randomName(t)
 	role.Rules = append(role.Rules, rbacv1.PolicyRule{NonResourceURLs: []string{"/" + marker}, Verbs: []string{"get"}})
 	if role, err = client.RbacV1().ClusterRoles().Create(t.Context(), role, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
@@ -285,8 +285,8 @@ func grant(t *testing.T, rules string, users ...string) {
 	}
 	eventually(t, func(ctx context.Context) error {
 		for _, user := range users {
-			asked := authorizationv1.SubjectAccessReviewSpec{User: user, NonResourceAttributes: &authorizationv1.NonResourceAttributes{Path: "/" + marker, Verb: "get"}}
-			review, err := client.AuthorizationV1().SubjectAccessReviews().Create(ctx, &authorizationv1.SubjectAccessReview{Spec: asked}, metav1.CreateOptions{})
+			reviewed := authorizationv1.SubjectAccessReviewSpec{User: user, NonResourceAttributes: &authorizationv1.NonResourceAttributes{Path: "/" + marker, Verb: "get"}}
+			review, err := client.AuthorizationV1().SubjectAccessReviews().Create(ctx, &authorizationv1.SubjectAccessReview{Spec: reviewed}, metav1.CreateOptions{})
 			if err != nil {
 				return err
 			}

@@ -93,7 +93,7 @@ func (h *host) start(ctx context.Context) (err error) {
 // awaitDiscovery waits until the replicas receive traffic and their groups are discoverable. Controllers repeat discovery only
 // every 30 seconds.
 func (h *host) awaitDiscovery(ctx context.Context) error {
-	if err := h.lookAgain(ctx); err != nil {
+	if err := h.recheckAvailability(ctx); err != nil {
 		return err
 	}
 	var last error
@@ -102,13 +102,13 @@ func (h *host) awaitDiscovery(ctx context.Context) error {
 		return last == nil, nil
 	})
 	if err != nil {
-		return fmt.Errorf("the groups of the replicas can't be discovered: %w: %w", err, last)
+		return fmt.Errorf("discovering the groups of the replicas: %w: %w", err, last)
 	}
 	return nil
 }
 
-// lookAgain modifies the APIServices so that kube-apiserver checks their availability immediately instead of backing off.
-func (h *host) lookAgain(ctx context.Context) error {
+// recheckAvailability modifies the APIServices so that kube-apiserver checks their availability immediately instead of backing off.
+func (h *host) recheckAvailability(ctx context.Context) error {
 	client, err := dynamic.NewForConfig(h.config)
 	if err != nil {
 		return err
@@ -198,12 +198,12 @@ func (h *host) stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// becomes repeats a request until it gets the given status code, and returns the response.
-func (h *host) becomes(t *testing.T, code int, c call) (last answer) {
+// awaitCode repeats a request until it gets the given status code, and returns the response.
+func (h *host) awaitCode(t *testing.T, code int, c call) (last reply) {
 	t.Helper()
 	eventually(t, func(context.Context) error {
 		if last = send(t, h.config, c); last.code != code {
-			return fmt.Errorf("%s %s: %d, want %d: %s", orElse(c.method, http.MethodGet), c.path, last.code, code, last.raw)
+			return fmt.Errorf("%s %s: %d, want %d: %s", orDefault(c.method, http.MethodGet), c.path, last.code, code, last.raw)
 		}
 		return nil
 	})

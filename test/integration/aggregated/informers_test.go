@@ -26,7 +26,7 @@ func TestInitialEvents(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	const query = "?watch=true&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan"
 	sets := "/apis/apps/v1/namespaces/" + in + "/daemonsets"
-	initial := func(t *testing.T, path string) answer {
+	initial := func(t *testing.T, path string) reply {
 		t.Helper()
 		response := open(t, config, call{path: path + query})
 		defer func() { _ = response.Body.Close() }()
@@ -54,12 +54,12 @@ func TestInitialEvents(t *testing.T) {
 // client-go informers request a watch with initial events, and fall back to a list if the end of those events is not marked.
 func TestInformers(t *testing.T) {
 	config, in := admin(t), namespace(t)
-	empty, err := serveBehind(t.Context(), shared.cluster, "--api-group-suffix=empty.example", "--service=empty/pinnace")
+	empty, err := startAggregated(t.Context(), shared.cluster, "--api-group-suffix=empty.example", "--service=empty/pinnace")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := empty.Stop(withoutEnd(t)); err != nil {
+		if err := empty.Stop(cleanupContext(t)); err != nil {
 			t.Error(err)
 		}
 	})
@@ -73,19 +73,19 @@ func TestInformers(t *testing.T) {
 		namespace, field string
 		want             int
 	}{
-		"all namespaces":       {resource: sets, want: -1},
-		"one namespace":        {resource: sets, namespace: in, want: 1},
-		"an empty namespace":   {resource: sets, namespace: "kube-system"},
-		"one object":           {resource: sets, namespace: in, field: "metadata.name=a", want: 1},
-		"requests of a signer": {resource: requests, field: "spec.signerName=example.com/nobody"},
-		"nothing stored":       {resource: schema.GroupVersionResource{Group: "apps.empty.example", Version: "v1", Resource: "daemonsets"}},
-		"no request stored":    {resource: schema.GroupVersionResource{Group: "certificates.empty.example", Version: "v1", Resource: "certificatesigningrequests"}},
+		"all namespaces":     {resource: sets, want: -1},
+		"one namespace":      {resource: sets, namespace: in, want: 1},
+		"an empty namespace": {resource: sets, namespace: "kube-system"},
+		"one object":         {resource: sets, namespace: in, field: "metadata.name=a", want: 1},
+		"CSRs of one signer": {resource: requests, field: "spec.signerName=example.com/nobody"},
+		"nothing stored":     {resource: schema.GroupVersionResource{Group: "apps.empty.example", Version: "v1", Resource: "daemonsets"}},
+		"no matching CSRs":   {resource: schema.GroupVersionResource{Group: "certificates.empty.example", Version: "v1", Resource: "certificatesigningrequests"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var asked recorder
+			var reviewed recorder
 			recorded := rest.CopyConfig(config)
-			recorded.Wrap(asked.record)
+			recorded.Wrap(reviewed.record)
 			client, err := dynamic.NewForConfig(recorded)
 			if err != nil {
 				t.Fatal(err)
@@ -102,7 +102,7 @@ func TestInformers(t *testing.T) {
 			if got := len(informer.GetStore().List()); got != test.want && test.want >= 0 {
 				t.Errorf("%d objects, want %d", got, test.want)
 			}
-			if diff := cmp.Diff([]string{"watch"}, asked.kinds()); diff != "" {
+			if diff := cmp.Diff([]string{"watch"}, reviewed.kinds()); diff != "" {
 				t.Errorf("requests (-want +got):\n%s", diff)
 			}
 		})

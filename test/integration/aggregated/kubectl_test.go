@@ -55,13 +55,13 @@ spec: {signerName: example.com/robot, usages: [client auth], request: ` + base64
 		{"create", daemon("img:1") + "---" + csr, "apply -f -",
 			"daemonset.apps.pinnace.dev/a created\ncertificatesigningrequest.certificates.pinnace.dev/" + in + " created"},
 		{"the same manifest", daemon("img:1"), "apply -f - --dry-run=server", "unchanged"},
-		{"somebody adds a container", "", "patch " + sets + " a --type=strategic -p " +
+		{"another client adds a container", "", "patch " + sets + " a --type=strategic -p " +
 			`{"spec":{"template":{"spec":{"containers":[{"name":"d","image":"img:9"}]}}}}`, "patched"},
 		{"a changed manifest", daemon("img:2"), "apply -f -", "configured"},
-		{"which merges lists", "", "get " + sets + " a -o=jsonpath={.spec.template.spec.containers[*].image}", "img:9 img:2"},
+		{"apply merges lists", "", "get " + sets + " a -o=jsonpath={.spec.template.spec.containers[*].image}", "img:9 img:2"},
 		{"server-side apply", daemon("img:3"), "apply -f - --server-side --force-conflicts", "serverside-applied"},
 		{"columns", "", "get " + sets + " -o wide", "NODE SELECTOR"},
-		{"columns of requests", "", "get " + requests, "REQUESTEDDURATION"},
+		{"CSR columns", "", "get " + requests, "REQUESTEDDURATION"},
 		// Without --api-version, kubectl reads daemonsets.apps as the kind and the rest as a field path.
 		{"explain", "", "explain daemonsets.spec.updateStrategy --api-version=apps.pinnace.dev/v1",
 			"GROUP:      apps.pinnace.dev\nKIND:       DaemonSet\nVERSION:    v1"},
@@ -71,8 +71,8 @@ spec: {signerName: example.com/robot, usages: [client auth], request: ` + base64
 			`{"status":{"conditions":[{"type":"Approved","status":"True","reason":"R"}]}}`, "patched"},
 		{"wait for a condition", "", "wait " + requests + "/" + in + " --for=condition=Approved", "condition met"},
 		{"describe", "", "describe " + sets + " a", "API Version:  apps.pinnace.dev/v1"},
-		{"short names stay the cluster's", "", "get ds", "No resources found in " + in},
-		{"also for requests", "", "get csr --field-selector=metadata.name=" + in, "No resources found"},
+		{"short names select the native group", "", "get ds", "No resources found in " + in},
+		{"short names select native CSRs", "", "get csr --field-selector=metadata.name=" + in, "No resources found"},
 		{"both kinds are in the category", "", "get all", "daemonset.apps.pinnace.dev/a "},
 		{"delete and wait", "", "delete " + sets + "/a", "deleted"},
 	} {

@@ -39,12 +39,12 @@ func run(m *testing.M) (code int) {
 	}
 	ctx := context.Background()
 	if err := startShared(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "could not start:", err)
+		fmt.Fprintln(os.Stderr, "setup failed:", err)
 		return 1
 	}
 	code = m.Run()
 	if err := errors.Join(ownHost.stop(ctx), stop(ctx, shared.cluster, shared.server)); err != nil {
-		fmt.Fprintln(os.Stderr, "could not stop:", err)
+		fmt.Fprintln(os.Stderr, "teardown failed:", err)
 		return 1
 	}
 	return code
@@ -56,7 +56,7 @@ func startShared(ctx context.Context) (err error) {
 		return err
 	}
 	if shared.openAPI, err = openAPI(ctx, shared.cluster); err == nil {
-		shared.server, err = serveBehind(ctx, shared.cluster)
+		shared.server, err = startAggregated(ctx, shared.cluster)
 	}
 	if err != nil {
 		return errors.Join(err, shared.cluster.Stop(ctx))
@@ -70,15 +70,15 @@ func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Clu
 	if err := cluster.Start(ctx); err != nil {
 		return nil, nil, err
 	}
-	server, err := serveBehind(ctx, cluster, args...)
+	server, err := startAggregated(ctx, cluster, args...)
 	if err != nil {
 		return nil, nil, errors.Join(err, cluster.Stop(ctx))
 	}
 	return cluster, server, nil
 }
 
-// serveBehind starts Pinnace in aggregated mode for a cluster.
-func serveBehind(ctx context.Context, cluster *kube.Cluster, args ...string) (*envtest.Environment, error) {
+// startAggregated starts Pinnace in aggregated mode for a cluster.
+func startAggregated(ctx context.Context, cluster *kube.Cluster, args ...string) (*envtest.Environment, error) {
 	config, err := cluster.User("admin", "system:masters")
 	if err != nil {
 		return nil, err
@@ -141,12 +141,12 @@ func unique(t *testing.T) string {
 }
 
 // eventually is require.Eventually with a context that also ends a blocked check.
-func eventually(t *testing.T, ask func(context.Context) error) {
+func eventually(t *testing.T, createClientCSR func(context.Context) error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	for {
-		err := ask(ctx)
+		err := createClientCSR(ctx)
 		if err == nil {
 			return
 		}

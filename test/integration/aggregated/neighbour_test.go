@@ -27,18 +27,18 @@ import (
 func TestNeighbour(t *testing.T) {
 	h := needHost(t)
 	t.Run("controllers", func(t *testing.T) {
-		t.Run("namespace", func(t *testing.T) { h.namespaceIsEmptied(t) })
-		t.Run("quota", func(t *testing.T) { h.quotaCounts(t) })
+		t.Run("namespace", func(t *testing.T) { h.testNamespaceDeletion(t) })
+		t.Run("quota", func(t *testing.T) { h.testQuota(t) })
 		for _, policy := range []string{"Background", "Foreground", "Orphan"} {
-			for name, pair := range map[string][2]string{"ours of theirs": {configMapsIn, daemonSetsIn}, "theirs of ours": {daemonSetsIn, configMapsIn}} {
-				t.Run(policy+" "+name, func(t *testing.T) { h.garbageIsCollected(t, policy, pair[0], pair[1]) })
+			for name, pair := range map[string][2]string{"renamed dependent of a native owner": {configMapsIn, daemonSetsIn}, "native dependent of a renamed owner": {daemonSetsIn, configMapsIn}} {
+				t.Run(policy+" "+name, func(t *testing.T) { h.testGarbageCollection(t, policy, pair[0], pair[1]) })
 			}
 		}
 	})
-	t.Run("replicas share", h.replicasShare)
-	t.Run("replicas leave", h.replicasLeave)
-	t.Run("etcd is away", h.etcdIsAway)
-	t.Run("all are away", h.allAreAway)
+	t.Run("replicas share", h.testSharedStorage)
+	t.Run("replicas leave", h.testRollingRestart)
+	t.Run("etcd is unavailable", h.testEtcdOutage)
+	t.Run("all replicas are unavailable", h.testFullOutage)
 }
 
 const (
@@ -52,7 +52,7 @@ const (
 const daemonSetRest = ", spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}"
 
 // create creates an object with the given YAML metadata and returns it.
-func (h *host) create(t *testing.T, collection, metadata string) answer {
+func (h *host) create(t *testing.T, collection, metadata string) reply {
 	t.Helper()
 	body := "{metadata: {" + metadata + "}"
 	if strings.HasSuffix(collection, "/daemonsets") {
@@ -69,24 +69,24 @@ func (h *host) newNamespace(t *testing.T) string {
 	return h.create(t, namespaces, "generateName: neighbour-").text("metadata.name")
 }
 
-func (h *host) namespaceIsEmptied(t *testing.T) {
+func (h *host) testNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	in := h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: b")
 	mustSend(t, h.config, call{method: http.MethodPost, path: fmt.Sprintf(revisionsIn, in), body: "{metadata: {name: a}, revision: 1, data: {a: b}}"})
 	mustSend(t, h.config, call{method: http.MethodDelete, path: namespaces + "/" + in})
-	h.becomes(t, http.StatusNotFound, call{path: namespaces + "/" + in})
+	h.awaitCode(t, http.StatusNotFound, call{path: namespaces + "/" + in})
 	for _, collection := range []string{daemonSetsIn, revisionsIn} {
 		if list := mustSend(t, h.config, call{path: fmt.Sprintf(collection, in)}); list.field("items.0") != nil {
-			t.Errorf("outlived its namespace: %s", list.raw)
+			t.Errorf("the object outlived its namespace: %s", list.raw)
 		}
 	}
 }
 
-// quotaCounts checks the quota usage. kube-controller-manager recalculates it when the quota changes or a counted object is
+// testQuota checks the quota usage. kube-controller-manager recalculates it when the quota changes or a counted object is
 // deleted.
-func (h *host) quotaCounts(t *testing.T) {
+func (h *host) testQuota(t *testing.T) {
 	t.Parallel()
 	in := h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
@@ -116,8 +116,8 @@ func (h *host) quotaCounts(t *testing.T) {
 	eventually(t, func(context.Context) error { return used("1") })
 }
 
-// garbageIsCollected deletes an owner and checks what happens to its dependent.
-func (h *host) garbageIsCollected(t *testing.T, policy, owners, dependents string) {
+// testGarbageCollection deletes an owner and checks what happens to its dependent.
+func (h *host) testGarbageCollection(t *testing.T, policy, owners, dependents string) {
 	t.Parallel()
 	in := h.newNamespace(t)
 	owners, dependents = fmt.Sprintf(owners, in), fmt.Sprintf(dependents, in)
@@ -129,30 +129,30 @@ func (h *host) garbageIsCollected(t *testing.T, policy, owners, dependents strin
 	h.create(t, dependents, "finalizers: [example.com/hold], "+owned("dependent", owner.text("metadata.uid")))
 	// Once the garbage collector deletes this later object, whose owner is missing, it has also seen the dependent.
 	h.create(t, dependents, owned("garbage", "nobody"))
-	h.becomes(t, http.StatusNotFound, call{path: dependents + "/garbage"})
+	h.awaitCode(t, http.StatusNotFound, call{path: dependents + "/garbage"})
 	owners, dependents = owners+"/owner", dependents+"/dependent"
 	mustSend(t, h.config, call{method: http.MethodDelete, path: owners, body: "{propagationPolicy: " + policy + "}"})
 	if policy == "Orphan" {
-		h.becomes(t, http.StatusNotFound, call{path: owners})
+		h.awaitCode(t, http.StatusNotFound, call{path: owners})
 		dependent := mustSend(t, h.config, call{path: dependents})
 		if dependent.field("metadata.ownerReferences") != nil || dependent.field("metadata.deletionTimestamp") != nil {
-			t.Errorf("still has its owner, or is deleted with it: %s", dependent.raw)
+			t.Errorf("the dependent still has its owner, or was deleted with it: %s", dependent.raw)
 		}
 		return
 	}
 	eventually(t, func(context.Context) error {
 		if mustSend(t, h.config, call{path: dependents}).field("metadata.deletionTimestamp") == nil {
-			return errors.New("the dependent isn't deleted")
+			return errors.New("the dependent is not terminating")
 		}
 		return nil
 	})
 	waits := map[string]int{"Background": http.StatusNotFound, "Foreground": http.StatusOK}[policy]
 	if a := send(t, h.config, call{path: owners}); a.code != waits {
-		t.Errorf("while its dependent is there, the owner has %d, want %d: %s", a.code, waits, a.raw)
+		t.Errorf("while its dependent exists, getting the owner returned %d, want %d: %s", a.code, waits, a.raw)
 	}
 	mustSend(t, h.config, call{method: http.MethodPatch, path: dependents, contentType: mergePatch, body: "{metadata: {finalizers: null}}"})
-	h.becomes(t, http.StatusNotFound, call{path: dependents})
-	h.becomes(t, http.StatusNotFound, call{path: owners})
+	h.awaitCode(t, http.StatusNotFound, call{path: dependents})
+	h.awaitCode(t, http.StatusNotFound, call{path: owners})
 }
 
 // directTo returns an administrator's client config for one replica.
@@ -173,8 +173,8 @@ func (h *host) directTo(t *testing.T, r *replica) *rest.Config {
 	return config
 }
 
-// replicasShare writes through one replica and reads from the other.
-func (h *host) replicasShare(t *testing.T) {
+// testSharedStorage writes through one replica and reads from the other.
+func (h *host) testSharedStorage(t *testing.T) {
 	in := h.newNamespace(t)
 	one, other := h.directTo(t, h.replicas[0]), h.directTo(t, h.replicas[1])
 	watch := open(t, other, call{path: fmt.Sprintf(daemonSetsIn, in) + "?watch=true"})
@@ -199,8 +199,8 @@ func (h *host) replicasShare(t *testing.T) {
 	}
 }
 
-// replicasLeave replaces the replicas one at a time while clients read and write. No request may fail.
-func (h *host) replicasLeave(t *testing.T) {
+// testRollingRestart replaces the replicas one at a time while clients read and write. No request may fail.
+func (h *host) testRollingRestart(t *testing.T) {
 	in := h.newNamespace(t)
 	client, err := rest.HTTPClientFor(h.config)
 	if err != nil {
@@ -222,20 +222,20 @@ func (h *host) replicasLeave(t *testing.T) {
 			return "", err
 		}
 		defer func() { _ = response.Body.Close() }()
-		answer, err := io.ReadAll(response.Body)
+		reply, err := io.ReadAll(response.Body)
 		if err == nil && response.StatusCode > http.StatusCreated {
 			err = errors.New(response.Status)
 		}
-		return string(answer), err
+		return string(reply), err
 	}
 	send := func(method, body string) {
-		answer, err := request(method, body)
-		if strings.Contains(answer, "cannot rewind body after connection loss") {
+		reply, err := request(method, body)
+		if strings.Contains(reply, "cannot rewind body after connection loss") {
 			// The Go client lost the connection before it sent the request: https://github.com/golang/go/issues/62450.
-			answer, err = request(method, body)
+			reply, err = request(method, body)
 		}
 		if err != nil {
-			t.Errorf("%s: %v: %s", method, err, answer)
+			t.Errorf("%s: %v: %s", method, err, reply)
 		}
 	}
 	for worker := range 2 {
@@ -270,13 +270,13 @@ func (h *host) replicasLeave(t *testing.T) {
 	clients.Wait()
 	list := mustSend(t, h.config, call{path: fmt.Sprintf(daemonSetsIn, in)})
 	if items, _ := list.field("items").([]any); int64(len(items)) != written.Load() {
-		t.Errorf("%d objects were written, there are %d", written.Load(), len(items))
+		t.Errorf("wrote %d objects, but found %d", written.Load(), len(items))
 	}
 }
 
-// etcdIsAway stops the replicas' etcd. They must report the outage quickly and keep serving discovery, which the host's garbage
+// testEtcdOutage stops the replicas' etcd. They must report the outage quickly and keep serving discovery, which the host's garbage
 // collector needs.
-func (h *host) etcdIsAway(t *testing.T) {
+func (h *host) testEtcdOutage(t *testing.T) {
 	in, emptied := h.newNamespace(t), h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
 	if err := h.etcd.StopEtcd(t.Context()); err != nil {
@@ -302,17 +302,17 @@ func (h *host) etcdIsAway(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		t.Run("garbage", func(t *testing.T) { h.garbageIsCollected(t, "Background", configMapsIn, configMapsIn) })
+		t.Run("garbage", func(t *testing.T) { h.testGarbageCollection(t, "Background", configMapsIn, configMapsIn) })
 	})
 	if err := h.etcd.StartEtcd(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	h.becomes(t, http.StatusOK, call{path: fmt.Sprintf(daemonSetsIn, in) + "/a"})
-	h.becomesEmpty(t, emptied)
+	h.awaitCode(t, http.StatusOK, call{path: fmt.Sprintf(daemonSetsIn, in) + "/a"})
+	h.awaitNamespaceDeleted(t, emptied)
 }
 
-// allAreAway stops all replicas. Namespace deletion then waits for them, because it cannot verify that the namespace is empty.
-func (h *host) allAreAway(t *testing.T) {
+// testFullOutage stops all replicas. Namespace deletion then waits for them, because it cannot verify that the namespace is empty.
+func (h *host) testFullOutage(t *testing.T) {
 	in := h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
 	for _, r := range h.replicas {
@@ -324,8 +324,8 @@ func (h *host) allAreAway(t *testing.T) {
 		}
 	}
 	h.replicas = nil
-	h.becomes(t, http.StatusServiceUnavailable, call{path: fmt.Sprintf(daemonSetsIn, in)})
-	if err := h.lookAgain(t.Context()); err != nil {
+	h.awaitCode(t, http.StatusServiceUnavailable, call{path: fmt.Sprintf(daemonSetsIn, in)})
+	if err := h.recheckAvailability(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, func(context.Context) error {
@@ -338,7 +338,7 @@ func (h *host) allAreAway(t *testing.T) {
 	eventually(t, func(context.Context) error {
 		a := mustSend(t, h.config, call{path: namespaces + "/" + in})
 		if !strings.Contains(string(a.raw), `"type":"NamespaceDeletionDiscoveryFailure","status":"True"`) {
-			return fmt.Errorf("no word of discovery: %s", a.raw)
+			return fmt.Errorf("the status does not mention discovery: %s", a.raw)
 		}
 		return nil
 	})
@@ -350,15 +350,15 @@ func (h *host) allAreAway(t *testing.T) {
 	if err := h.awaitDiscovery(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	h.becomesEmpty(t, in)
+	h.awaitNamespaceDeleted(t, in)
 }
 
-// becomesEmpty waits until a deleted namespace is gone. The namespace controller backs off, but retries when the namespace
+// awaitNamespaceDeleted waits until a deleted namespace is gone. The namespace controller backs off, but retries when the namespace
 // changes.
-func (h *host) becomesEmpty(t *testing.T, namespace string) {
+func (h *host) awaitNamespaceDeleted(t *testing.T, namespace string) {
 	t.Helper()
 	path := namespaces + "/" + namespace
 	// The namespace may already be gone.
 	send(t, h.config, call{method: http.MethodPatch, path: path, contentType: mergePatch, body: "{metadata: {annotations: {example.com/look: again}}}"})
-	h.becomes(t, http.StatusNotFound, call{path: path})
+	h.awaitCode(t, http.StatusNotFound, call{path: path})
 }

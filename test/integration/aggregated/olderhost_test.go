@@ -31,9 +31,9 @@ func TestOlderHost(t *testing.T) {
 	if err := cluster.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	server, err := serveBehind(t.Context(), cluster)
+	server, err := startAggregated(t.Context(), cluster)
 	t.Cleanup(func() {
-		if err := stop(withoutEnd(t), cluster, server); err != nil {
+		if err := stop(cleanupContext(t), cluster, server); err != nil {
 			t.Error(err)
 		}
 	})
@@ -44,7 +44,7 @@ func TestOlderHost(t *testing.T) {
 	if got := send(t, config, call{path: admissionAPI + "mutatingadmissionpolicies"}); got.code != http.StatusNotFound {
 		t.Fatalf("the host is too new for this test: listing MutatingAdmissionPolicies returned %d", got.code)
 	}
-	create := call{method: http.MethodPost, path: renamed(nativeSets("default")), body: renamed(nativeSet("a", "test: older"))}
+	create := call{method: http.MethodPost, path: renamed(nativeDaemonSetsPath("default")), body: renamed(nativeDaemonSet("a", "test: older"))}
 	mustSend(t, config, create)
 
 	t.Run("validating policies still apply", func(t *testing.T) {

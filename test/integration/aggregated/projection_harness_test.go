@@ -63,7 +63,7 @@ rules:
 `), 0o600))
 	c.Cluster = &kube.Cluster{Args: kube.HostArgs("--shutdown-send-retry-after=true", "--audit-policy-file="+policy, "--audit-log-path="+c.auditLog)}
 	check(c.Start(t.Context()))
-	t.Cleanup(func() { check(c.Stop(withoutEnd(t))) })
+	t.Cleanup(func() { check(c.Stop(cleanupContext(t))) })
 	var err error
 	c.admin, err = c.User("admin", "system:masters")
 	check(err)
@@ -99,13 +99,13 @@ rules:
 // serve runs Pinnace until the end of t, and then deletes its APIServices.
 func (c *projectionCluster) serve(t *testing.T, args ...string) {
 	t.Helper()
-	server, err := serveBehind(t.Context(), c.Cluster, append([]string{
+	server, err := startAggregated(t.Context(), c.Cluster, append([]string{
 		"--kubeconfig=" + c.pinnaceKubeconfig, "--etcd-servers=" + c.EtcdEndpoint(), "--etcd-prefix=" + projectionEtcd}, args...)...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := server.Stop(withoutEnd(t)); err != nil {
+		if err := server.Stop(cleanupContext(t)); err != nil {
 			t.Error(err)
 		}
 	})
@@ -126,7 +126,7 @@ func (c *projectionCluster) kubectl(t *testing.T, stdin string, args ...string) 
 func (c *projectionCluster) user(t *testing.T, nativeVerbs string) *rest.Config {
 	t.Helper()
 	const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/agents/"
-	name := fresh(t)
+	name := randomName(t)
 	mustSend(t, c.admin, call{method: http.MethodPost, path: rbac + "roles", body: `{metadata: {name: ` + name + `}, rules: [
 		{apiGroups: [apps.pinnace.dev], resources: ["*"], verbs: ["*"]}, {apiGroups: [apps], resources: [daemonsets], verbs: [` + nativeVerbs + `]}]}`})
 	mustSend(t, c.admin, call{method: http.MethodPost, path: rbac + "rolebindings",
@@ -152,7 +152,7 @@ func (c *projectionCluster) awaitPermission(t *testing.T, config *rest.Config, a
 }
 
 // await polls path until done accepts the response.
-func (c *projectionCluster) await(t *testing.T, path, what string, done func(answer) bool) (last answer) {
+func (c *projectionCluster) await(t *testing.T, path, what string, done func(reply) bool) (last reply) {
 	t.Helper()
 	eventually(t, func(context.Context) error {
 		if last = send(t, c.admin, call{path: path}); !done(last) {
@@ -165,7 +165,7 @@ func (c *projectionCluster) await(t *testing.T, path, what string, done func(ans
 
 func (c *projectionCluster) awaitGone(t *testing.T, path string) {
 	t.Helper()
-	c.await(t, path, "the deletion", func(a answer) bool { return a.code == http.StatusNotFound })
+	c.await(t, path, "the deletion", func(a reply) bool { return a.code == http.StatusNotFound })
 }
 
 func (c *projectionCluster) deleteNamespace(t *testing.T, name string) {
@@ -224,7 +224,7 @@ func (d daemonSetRef) ownedByNamespace() string {
 	return fmt.Sprintf("ownerReferences: [{apiVersion: v1, kind: Namespace, name: %s, uid: %q, controller: true}]", d.namespace, uid)
 }
 
-func (d daemonSetRef) decode(a answer) *appsv1.DaemonSet {
+func (d daemonSetRef) decode(a reply) *appsv1.DaemonSet {
 	d.t.Helper()
 	ds := &appsv1.DaemonSet{}
 	if err := json.Unmarshal(a.raw, ds); err != nil {
@@ -233,7 +233,7 @@ func (d daemonSetRef) decode(a answer) *appsv1.DaemonSet {
 	return ds
 }
 
-func (d daemonSetRef) do(c call) answer {
+func (d daemonSetRef) do(c call) reply {
 	d.t.Helper()
 	return mustSend(d.t, d.cluster.admin, c)
 }
@@ -260,7 +260,7 @@ func (d daemonSetRef) patchCall(suffix, body string) call {
 	return call{method: http.MethodPatch, path: d.path() + suffix, contentType: mergePatch, body: body}
 }
 
-func (d daemonSetRef) patch(body string) answer {
+func (d daemonSetRef) patch(body string) reply {
 	d.t.Helper()
 	return d.do(d.patchCall("", body))
 }
@@ -284,7 +284,7 @@ func (d daemonSetRef) remove() {
 
 func (d daemonSetRef) await(what string, done func(*appsv1.DaemonSet) bool) *appsv1.DaemonSet {
 	d.t.Helper()
-	return d.decode(d.cluster.await(d.t, d.path(), what, func(a answer) bool { return a.code == http.StatusOK && done(d.decode(a)) }))
+	return d.decode(d.cluster.await(d.t, d.path(), what, func(a reply) bool { return a.code == http.StatusOK && done(d.decode(a)) }))
 }
 
 func projectedCondition(ds *appsv1.DaemonSet) appsv1.DaemonSetCondition {
@@ -322,7 +322,7 @@ func (d daemonSetRef) awaitEvent(reason, message string) {
 	d.t.Helper()
 	path := fmt.Sprintf("/api/v1/namespaces/%s/events?fieldSelector=involvedObject.apiVersion=%s/v1,involvedObject.uid=%s,reason=%s",
 		d.namespace, d.group, d.get().UID, reason)
-	d.cluster.await(d.t, path, message, func(a answer) bool { return strings.Contains(a.text("items.0.message"), message) })
+	d.cluster.await(d.t, path, message, func(a reply) bool { return strings.Contains(a.text("items.0.message"), message) })
 }
 
 // expect checks the image and the generation, which would reveal a temporary change or a deletion.

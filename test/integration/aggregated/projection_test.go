@@ -349,7 +349,7 @@ func testBackgroundSourceDeletion(t *testing.T, source daemonSetRef) {
 	source.start()
 	source.remove()
 	source.native().expectAbsent()
-	source.cluster.await(t, source.podsPath(), "the deletion", func(a answer) bool { return a.code == http.StatusOK && a.field("items.0") == nil })
+	source.cluster.await(t, source.podsPath(), "the deletion", func(a reply) bool { return a.code == http.StatusOK && a.field("items.0") == nil })
 }
 
 func testForegroundSourceDeletion(t *testing.T, source daemonSetRef) {
@@ -357,7 +357,7 @@ func testForegroundSourceDeletion(t *testing.T, source daemonSetRef) {
 	pod := "/api/v1/namespaces/agents/pods/" + source.do(call{path: source.podsPath()}).text("items.0.metadata.name")
 	source.do(call{method: http.MethodPatch, path: pod, contentType: mergePatch, body: "{metadata: {finalizers: [example.com/hold]}}"})
 	source.delete("Foreground")
-	source.cluster.await(t, pod, "the termination", func(a answer) bool { return a.text("metadata.deletionTimestamp") != "" })
+	source.cluster.await(t, pod, "the termination", func(a reply) bool { return a.text("metadata.deletionTimestamp") != "" })
 	source.native().await("the foreground deletion", func(ds *appsv1.DaemonSet) bool { return slices.Contains(ds.Finalizers, "foregroundDeletion") })
 	source.await("the garbage collector", func(ds *appsv1.DaemonSet) bool {
 		return slices.Equal(ds.Finalizers, []string{projectionPrefix + "native-daemonset"})

@@ -40,8 +40,8 @@ func renamed(text string) string {
 	).Replace(text)
 }
 
-// always removes the values that differ between any two responses.
-func always(t *testing.T, text string) any {
+// withoutVolatileFields removes the values that differ between any two responses.
+func withoutVolatileFields(t *testing.T, text string) any {
 	t.Helper()
 	text = regexp.MustCompile(`"(uid|resourceVersion|creationTimestamp|deletionTimestamp|time|lastUpdateTime|lastTransitionTime|storageVersionHash)": ?"[^"]+"`).
 		ReplaceAllString(text, `"$1":"X"`)
@@ -54,13 +54,13 @@ func always(t *testing.T, text string) any {
 }
 
 // wantSame fails the test unless Pinnace's response matches kube-apiserver's for the native group.
-func wantSame(t *testing.T, native, ours answer) {
+func wantSame(t *testing.T, native, ours reply) {
 	t.Helper()
 	if native.code != ours.code {
 		t.Errorf("status %d, want %d: %s", ours.code, native.code, ours.raw)
 	}
-	if diff := cmp.Diff(always(t, renamed(string(native.raw))), always(t, string(ours.raw))); diff != "" {
-		t.Errorf("answers (-kube-apiserver's own group +ours):\n%s", diff)
+	if diff := cmp.Diff(withoutVolatileFields(t, renamed(string(native.raw))), withoutVolatileFields(t, string(ours.raw))); diff != "" {
+		t.Errorf("responses (-native +renamed):\n%s", diff)
 	}
 }
 
@@ -77,7 +77,7 @@ func merge(path, patch string) call {
 }
 
 // Every response equals kube-apiserver's for the native group, except for the group name.
-func TestRenamedAnswers(t *testing.T) {
+func TestRenamedResponses(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	const (
 		table = "application/json;as=Table;v=v1;g=meta.k8s.io"
@@ -101,12 +101,12 @@ func TestRenamedAnswers(t *testing.T) {
 		{"another group's object", http.StatusBadRequest, creation(sets, strings.ReplaceAll(daemon(""), "apps/v1", "example.com/v1"))},
 		{"read", http.StatusOK, call{path: sets + "/a"}},
 		{"read metadata", http.StatusOK, call{path: sets + "/a", accept: part}},
-		{"read a missing one", http.StatusNotFound, call{path: sets + "/b"}},
+		{"read a missing object", http.StatusNotFound, call{path: sets + "/b"}},
 		{"list", http.StatusOK, call{path: sets}},
 		{"table", http.StatusOK, call{path: sets, accept: table}},
 		{"apply", http.StatusOK, apply(sets+"/a?fieldManager=ann&force=true", daemon("minReadySeconds: 1, "))},
-		{"apply in conflict", http.StatusConflict, apply(sets+"/a?fieldManager=bob", daemon("minReadySeconds: 2, "))},
-		{"update in conflict", http.StatusOK, merge(sets+"/a?fieldManager=cyd", "{spec: {minReadySeconds: 3}}")},
+		{"conflicting apply", http.StatusConflict, apply(sets+"/a?fieldManager=bob", daemon("minReadySeconds: 2, "))},
+		{"conflicting update", http.StatusOK, merge(sets+"/a?fieldManager=cyd", "{spec: {minReadySeconds: 3}}")},
 		{"apply over an update", http.StatusConflict, apply(sets+"/a?fieldManager=ann", daemon("minReadySeconds: 1, "))},
 		{"strategic patch", http.StatusOK, call{method: http.MethodPatch, contentType: strategicPatch, path: sets + "/a?fieldManager=dan",
 			body: "{spec: {template: {spec: {containers: [{name: d, image: 'img:2'}]}}}}"}},
@@ -115,21 +115,21 @@ func TestRenamedAnswers(t *testing.T) {
 		{"owned object", http.StatusCreated, creation(revisions, "{apiVersion: apps/v1, kind: ControllerRevision, revision: 1, data: {a: 1}, "+
 			"metadata: {name: a-1, ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: a, uid: 00000000-0000-4000-8000-000000000000, "+
 			"controller: true, blockOwnerDeletion: true}]}}")},
-		{"table of the owned", http.StatusOK, call{path: revisions, accept: table}},
+		{"table of a dependent", http.StatusOK, call{path: revisions, accept: table}},
 		{"delete in the foreground", http.StatusOK, call{method: http.MethodDelete, path: sets + "/a?propagationPolicy=Foreground"}},
-		{"read what is being deleted", http.StatusOK, call{path: sets + "/a"}},
-		{"create a request", http.StatusCreated, creation(nativeRequests, signingRequest(in, "example.com/robot", "", gen.RobotRequest()))},
-		{"approve", http.StatusOK, merge(nativeRequests+"/"+in+"/approval", "{status: {conditions: [{type: Approved, status: 'True', reason: R, message: M}]}}")},
-		{"withdraw an approval", http.StatusUnprocessableEntity, merge(nativeRequests+"/"+in+"/approval", "{status: {conditions: []}}")},
-		{"apply a status", http.StatusOK, apply(nativeRequests+"/"+in+"/status?fieldManager=eve", "{apiVersion: certificates.k8s.io/v1, "+
+		{"read a terminating object", http.StatusOK, call{path: sets + "/a"}},
+		{"create a request", http.StatusCreated, creation(nativeCSRsPath, signingRequest(in, "example.com/robot", "", gen.RobotRequest()))},
+		{"approve", http.StatusOK, merge(nativeCSRsPath+"/"+in+"/approval", "{status: {conditions: [{type: Approved, status: 'True', reason: R, message: M}]}}")},
+		{"withdraw an approval", http.StatusUnprocessableEntity, merge(nativeCSRsPath+"/"+in+"/approval", "{status: {conditions: []}}")},
+		{"apply a status", http.StatusOK, apply(nativeCSRsPath+"/"+in+"/status?fieldManager=eve", "{apiVersion: certificates.k8s.io/v1, "+
 			"kind: CertificateSigningRequest, status: {certificate: "+base64.StdEncoding.EncodeToString(gen.RobotCertificate())+"}}")},
 		// Pinnace's CSR tables have more columns than kube-apiserver's. The parity corpus compares the common ones.
-		{"metadata of requests", http.StatusOK, call{path: nativeRequests + "/" + in, accept: part}},
-		{"delete a request", http.StatusOK, call{method: http.MethodDelete, path: nativeRequests + "/" + in}},
-		{"read a deleted one", http.StatusNotFound, call{path: nativeRequests + "/" + in}},
+		{"CSR metadata", http.StatusOK, call{path: nativeCSRsPath + "/" + in, accept: part}},
+		{"delete a request", http.StatusOK, call{method: http.MethodDelete, path: nativeCSRsPath + "/" + in}},
+		{"read a deleted object", http.StatusNotFound, call{path: nativeCSRsPath + "/" + in}},
 	} {
 		t.Run(step.what, func(t *testing.T) {
-			if a := both(t, config, step.call); a.code != step.code {
+			if a := sendToBoth(t, config, step.call); a.code != step.code {
 				t.Errorf("got %d, want %d: %s", a.code, step.code, a.raw)
 			}
 		})
@@ -155,21 +155,21 @@ func TestRenamedDiscovery(t *testing.T) {
 			}
 			wantSame(t, mustSend(t, config, call{path: "/apis/" + group}), mustSend(t, config, call{path: "/apis/" + test.renamed}))
 			native := mustSend(t, config, call{path: "/apis/" + group + "/v1"})
-			native.object["resources"] = withoutShortNames(only(native.field("resources"), "name", kept))
+			native.object["resources"] = withoutShortNames(filterItems(native.field("resources"), "name", kept))
 			wantSame(t, encoded(t, native.object), mustSend(t, config, call{path: "/apis/" + test.renamed + "/v1"}))
 
-			find := func(a answer, path, name string) any {
-				found := only(a.field(path), "name", func(other string) bool { return other == name })
+			find := func(a reply, path, name string) any {
+				found := filterItems(a.field(path), "name", func(other string) bool { return other == name })
 				if len(found) != 1 {
-					t.Fatalf("%s is %d times in %s", name, len(found), a.raw)
+					t.Fatalf("%s appears %d times in %s", name, len(found), a.raw)
 				}
 				return found[0]
 			}
 			wantSame(t, encoded(t, find(listed, "groups", group)), encoded(t, find(listed, "groups", test.renamed)))
 
-			discovered := func(name string) answer {
+			discovered := func(name string) reply {
 				items := slices.DeleteFunc(slices.Clone(all.field("items").([]any)), func(item any) bool {
-					return answer{object: item.(map[string]any)}.text("metadata.name") != name
+					return reply{object: item.(map[string]any)}.text("metadata.name") != name
 				})
 				if len(items) != 1 {
 					t.Fatalf("%s is discovered %d times", name, len(items))
@@ -178,7 +178,7 @@ func TestRenamedDiscovery(t *testing.T) {
 			}
 			whole := discovered(group)
 			version := whole.field("versions.0").(map[string]any)
-			version["resources"] = withoutShortNames(only(version["resources"], "resource", kept))
+			version["resources"] = withoutShortNames(filterItems(version["resources"], "resource", kept))
 			wantSame(t, encoded(t, whole.object), discovered(test.renamed))
 		})
 	}
@@ -192,20 +192,20 @@ func withoutShortNames(resources []any) []any {
 	return resources
 }
 
-// only returns the list items whose field has the given value.
-func only(list any, field string, keep func(string) bool) []any {
+// filterItems returns the list items whose field has the given value.
+func filterItems(list any, field string, keep func(string) bool) []any {
 	all, _ := list.([]any)
-	return slices.DeleteFunc(slices.Clone(all), func(item any) bool { return !keep(answer{object: item.(map[string]any)}.text(field)) })
+	return slices.DeleteFunc(slices.Clone(all), func(item any) bool { return !keep(reply{object: item.(map[string]any)}.text(field)) })
 }
 
 // encoded wraps an object in a response.
-func encoded(t *testing.T, object any) answer {
+func encoded(t *testing.T, object any) reply {
 	t.Helper()
 	raw, err := json.Marshal(object)
 	if err != nil {
 		t.Fatal(err)
 	}
-	out := answer{code: http.StatusOK, raw: raw}
+	out := reply{code: http.StatusOK, raw: raw}
 	out.object, _ = object.(map[string]any)
 	return out
 }
@@ -218,7 +218,7 @@ const groupVersionKinds = "x-kubernetes-group-version-kind"
 func TestRenamedOpenAPIV2(t *testing.T) {
 	config := admin(t)
 	before := decoded(t, shared.openAPI)
-	var after answer
+	var after reply
 	eventually(t, func(context.Context) error {
 		after = mustSend(t, config, call{path: "/openapi/v2"})
 		described := after.object["paths"].(map[string]any)
@@ -239,40 +239,40 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 	for _, part := range []string{"paths", "definitions"} {
 		was, is, native := before.object[part].(map[string]any), after.object[part].(map[string]any), natives.object[part].(map[string]any)
 		for name := range was {
-			if diff := cmp.Diff(was[name], withoutOurs(is[name])); diff != "" {
+			if diff := cmp.Diff(was[name], withoutRenamedKinds(is[name])); diff != "" {
 				t.Errorf("%s of %s has changed (-before +after):\n%s", name, part, diff)
 			}
 			delete(is, name)
 		}
 		if len(is) == 0 {
-			t.Errorf("there are no %s of ours", part)
+			t.Errorf("the renamed groups have no %s", part)
 		}
 		for name := range is {
 			if strings.HasPrefix(name, "/apis/"+pkiGroup+"/") || strings.HasPrefix(name, "dev.pinnace.pki.") || strings.HasSuffix(name, ".meta.v1.Duration") {
 				continue // only the group pki uses these, and kube-apiserver has no such group
 			}
 			if diff := cmp.Diff(native[name], is[name]); diff != "" {
-				t.Errorf("%s of %s (-kube-apiserver's own group +ours):\n%s", name, part, diff)
+				t.Errorf("%s of %s (-native +renamed):\n%s", name, part, diff)
 			}
 		}
 	}
 }
 
-// withoutOurs returns a shared definition, such as DeleteOptions, without the renamed kinds.
-func withoutOurs(definition any) any {
+// withoutRenamedKinds returns a shared definition, such as DeleteOptions, without the renamed kinds.
+func withoutRenamedKinds(definition any) any {
 	object, _ := definition.(map[string]any)
 	if _, ok := object[groupVersionKinds].([]any); !ok {
 		return definition
 	}
 	out := maps.Clone(object)
-	out[groupVersionKinds] = only(out[groupVersionKinds], "group", func(group string) bool { return !strings.HasSuffix(group, ".pinnace.dev") })
+	out[groupVersionKinds] = filterItems(out[groupVersionKinds], "group", func(group string) bool { return !strings.HasSuffix(group, ".pinnace.dev") })
 	return out
 }
 
 // TestRenamedOpenAPIV3 compares the documents of the renamed groups with those of the native groups.
 func TestRenamedOpenAPIV3(t *testing.T) {
 	config := admin(t)
-	document := func(group string) answer {
+	document := func(group string) reply {
 		list := mustSend(t, config, call{path: "/openapi/v3"})
 		entry, _ := list.field("paths").(map[string]any)["apis/"+group+"/v1"].(map[string]any)
 		if entry == nil {
@@ -290,7 +290,7 @@ func TestRenamedOpenAPIV3(t *testing.T) {
 				}
 				for name, value := range described {
 					if diff := cmp.Diff(wanted[name], value); diff != "" {
-						t.Errorf("%s (-kube-apiserver's own group +ours):\n%s", name, diff)
+						t.Errorf("%s (-native +renamed):\n%s", name, diff)
 					}
 				}
 			}
@@ -298,9 +298,9 @@ func TestRenamedOpenAPIV3(t *testing.T) {
 	}
 }
 
-func decoded(t *testing.T, raw []byte) answer {
+func decoded(t *testing.T, raw []byte) reply {
 	t.Helper()
-	out := answer{raw: raw}
+	out := reply{raw: raw}
 	if err := json.Unmarshal(raw, &out.object); err != nil {
 		t.Fatal(err)
 	}

@@ -157,7 +157,7 @@ func (e *endpoints) await(enough func(ready []*replica) bool) error {
 	defer e.lock.Unlock()
 	for !enough(e.ready) {
 		if late {
-			return fmt.Errorf("still after %s: %d replicas are ready", patience, len(e.ready))
+			return fmt.Errorf("timed out after %s: %d replicas are ready", patience, len(e.ready))
 		}
 		e.changed.Wait()
 	}
@@ -186,13 +186,13 @@ func (e *endpoints) forward(client net.Conn) {
 		return
 	}
 	defer func() { _ = server.Close() }()
-	var both sync.WaitGroup
+	var sendToBoth sync.WaitGroup
 	for from, to := range map[net.Conn]net.Conn{client: server, server: client} {
-		both.Go(func() {
+		sendToBoth.Go(func() {
 			// The client and the server detect a closed or broken connection themselves.
 			_, _ = io.Copy(to, from)
 			_ = to.(*net.TCPConn).CloseWrite()
 		})
 	}
-	both.Wait()
+	sendToBoth.Wait()
 }

@@ -73,7 +73,7 @@ func signerKubeconfig(t *testing.T, ns string) string {
 }
 
 // awaitText waits until a field of an object is set and contains want.
-func awaitText(t *testing.T, config *rest.Config, path, field, want string) (a answer) {
+func awaitText(t *testing.T, config *rest.Config, path, field, want string) (a reply) {
 	t.Helper()
 	eventually(t, func(context.Context) error {
 		if a = send(t, config, call{path: path}); a.text(field) == "" || !strings.Contains(a.text(field), want) {

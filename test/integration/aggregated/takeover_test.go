@@ -53,7 +53,7 @@ func TestTakeover(t *testing.T) {
 				"subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: %q}]}", name, grant.role, grant.group)})
 	}
 	t.Run("at first", h.certificates)
-	t.Run("kube-apiserver is away", h.kubeAPIServerIsAway)
+	t.Run("kube-apiserver is unavailable", h.testHostOutage)
 	t.Run("again", h.certificates)
 }
 
@@ -61,8 +61,8 @@ func (h *host) certificates(t *testing.T) {
 	t.Run("approved by kubectl", h.approvedByKubectl)
 	t.Run("denied by kubectl", h.deniedByKubectl)
 	t.Run("certificate manager of a node", h.certificateManager)
-	t.Run("not every node is approved", h.notEveryNode)
-	t.Run("cleaned", h.expiredIsCleaned)
+	t.Run("approval requires the nodeclient permission", h.testNodeApprovalNeedsPermission)
+	t.Run("cleaned", h.testCleaner)
 }
 
 // pemRequest returns a PEM-encoded certificate request and its key.
@@ -82,8 +82,8 @@ func pemRequest(t *testing.T, name string, groups ...string) (request, key []byt
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}), key
 }
 
-// ask creates a client CSR as a user and returns its path.
-func ask(t *testing.T, config *rest.Config, signer string, request []byte) string {
+// createClientCSR creates a client CSR as a user and returns its path.
+func createClientCSR(t *testing.T, config *rest.Config, signer string, request []byte) string {
 	t.Helper()
 	a := mustSend(t, config, call{method: http.MethodPost, path: requests, body: fmt.Sprintf(
 		"{metadata: {generateName: takeover-}, spec: {signerName: %q, usages: [digital signature, client auth], request: %s}}",
@@ -108,7 +108,7 @@ func (h *host) kubectl(t *testing.T, arguments ...string) string {
 func (h *host) approvedByKubectl(t *testing.T) {
 	t.Parallel()
 	request, key := pemRequest(t, "alice")
-	path := ask(t, h.config, certificatesv1.KubeAPIServerClientSignerName, request)
+	path := createClientCSR(t, h.config, certificatesv1.KubeAPIServerClientSignerName, request)
 	name := strings.TrimPrefix(path, requests+"/")
 	if out := h.kubectl(t, "certificate", "approve", name); !strings.Contains(out, name+" approved") {
 		t.Errorf("kubectl prints %q", out)
@@ -122,20 +122,20 @@ func (h *host) approvedByKubectl(t *testing.T) {
 		return nil
 	})
 	if name := h.whoami(t, decodeBase64(t, issued), key); name != "alice" {
-		t.Errorf("the certificate is %s's", name)
+		t.Errorf("the certificate authenticates as %s", name)
 	}
 }
 
 func (h *host) deniedByKubectl(t *testing.T) {
 	t.Parallel()
 	request, _ := pemRequest(t, "mallory")
-	path := ask(t, h.config, certificatesv1.KubeAPIServerClientSignerName, request)
+	path := createClientCSR(t, h.config, certificatesv1.KubeAPIServerClientSignerName, request)
 	name := strings.TrimPrefix(path, requests+"/")
 	if out := h.kubectl(t, "certificate", "deny", name); !strings.Contains(out, name+" denied") {
 		t.Errorf("kubectl prints %q", out)
 	}
 	if a := mustSend(t, h.config, call{path: path}); a.text("status.conditions.0.type") != "Denied" || a.field("status.certificate") != nil {
-		t.Errorf("denied, and then %s", a.raw)
+		t.Errorf("unexpected status after denial: %s", a.raw)
 	}
 }
 
@@ -178,23 +178,23 @@ func (h *host) certificateManager(t *testing.T) {
 	}
 	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: manager.Current().Certificate[0]})
 	if name := h.whoami(t, cert, key); name != "system:node:one" {
-		t.Errorf("the certificate is %s's", name)
+		t.Errorf("the certificate authenticates as %s", name)
 	}
 }
 
-// notEveryNode creates one CSR as a user who may only create CSRs, and one as a user whose CSRs are approved automatically.
-func (h *host) notEveryNode(t *testing.T) {
+// testNodeApprovalNeedsPermission creates one CSR as a user who may only create CSRs, and one as a user whose CSRs are approved automatically.
+func (h *host) testNodeApprovalNeedsPermission(t *testing.T) {
 	t.Parallel()
 	request, _ := pemRequest(t, "system:node:two", "system:nodes")
-	askAs := func(group string) string {
+	sendAs := func(group string) string {
 		t.Helper()
 		config, err := h.cluster.User("somebody", group)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return ask(t, config, certificatesv1.KubeAPIServerClientKubeletSignerName, request)
+		return createClientCSR(t, config, certificatesv1.KubeAPIServerClientKubeletSignerName, request)
 	}
-	refused, approved := askAs(strangers), askAs(bootstrap)
+	refused, approved := sendAs(strangers), sendAs(bootstrap)
 	eventually(t, func(context.Context) error {
 		if a := mustSend(t, h.config, call{path: approved}); a.text("status.conditions.0.reason") != "AutoApproved" {
 			return fmt.Errorf("not approved: %s", a.raw)
@@ -202,16 +202,16 @@ func (h *host) notEveryNode(t *testing.T) {
 		return nil
 	})
 	if a := mustSend(t, h.config, call{path: refused}); a.field("status.conditions") != nil {
-		t.Errorf("approved for a stranger: %s", a.raw)
+		t.Errorf("approved for an unauthorized user: %s", a.raw)
 	}
 }
 
-// expiredIsCleaned runs kube-controller-manager's CSR cleaner with its own permissions. Inside kube-controller-manager it runs
+// testCleaner runs kube-controller-manager's CSR cleaner with its own permissions. Inside kube-controller-manager it runs
 // only hourly.
-func (h *host) expiredIsCleaned(t *testing.T) {
+func (h *host) testCleaner(t *testing.T) {
 	t.Parallel()
 	request, _ := pemRequest(t, "old")
-	path := ask(t, h.config, "example.com/old", request)
+	path := createClientCSR(t, h.config, "example.com/old", request)
 	status := func(subresource, body string) {
 		t.Helper()
 		mustSend(t, h.config, call{method: http.MethodPatch, path: path + "/" + subresource, contentType: mergePatch, body: body})
@@ -237,10 +237,10 @@ func (h *host) expiredIsCleaned(t *testing.T) {
 	synced := informer.Informer().HasSynced
 	factory.StartWithContext(ctx)
 	if !cache.WaitForCacheSync(ctx.Done(), synced) {
-		t.Fatal("the cleaner can't list")
+		t.Fatal("the cleaner cannot list CSRs")
 	}
 	running.Go(func() { controller.Run(ctx, 1) })
-	h.becomes(t, http.StatusNotFound, call{path: path})
+	h.awaitCode(t, http.StatusNotFound, call{path: path})
 }
 
 // expired returns an expired certificate.
@@ -258,22 +258,22 @@ func expired(t *testing.T) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
-// kubeAPIServerIsAway stops kube-apiserver temporarily. Pinnace keeps running and rejects every request that needs delegated
+// testHostOutage stops kube-apiserver temporarily. Pinnace keeps running and rejects every request that needs delegated
 // authentication or authorization.
-func (h *host) kubeAPIServerIsAway(t *testing.T) {
+func (h *host) testHostOutage(t *testing.T) {
 	one := h.replicas[0]
 	master := h.directTo(t, one)
-	stranger, err := h.cluster.User("stranger", strangers)
+	outsider, err := h.cluster.User("stranger", strangers)
 	if err != nil {
 		t.Fatal(err)
 	}
-	stranger.Host, stranger.ServerName, stranger.CAData = master.Host, master.ServerName, master.CAData
+	outsider.Host, outsider.ServerName, outsider.CAData = master.Host, master.ServerName, master.CAData
 	const path = "/apis/" + renamedCertificates + "/v1/certificatesigningrequests"
 	if err := h.cluster.StopServer(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if a := send(t, stranger, call{path: path}); a.code != http.StatusInternalServerError {
-		t.Errorf("nobody can say what the stranger may do, and the answer is %d: %s", a.code, a.raw)
+	if a := send(t, outsider, call{path: path}); a.code != http.StatusInternalServerError {
+		t.Errorf("without delegated authorization: got %d: %s", a.code, a.raw)
 	}
 	// Members of system:masters need no delegated authorization.
 	mustSend(t, master, call{path: path})
@@ -281,16 +281,16 @@ func (h *host) kubeAPIServerIsAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, func(context.Context) error {
-		if a := send(t, stranger, call{path: path}); a.code != http.StatusForbidden {
-			return fmt.Errorf("the stranger gets %d: %s", a.code, a.raw)
+		if a := send(t, outsider, call{path: path}); a.code != http.StatusForbidden {
+			return fmt.Errorf("unauthorized user: got %d: %s", a.code, a.raw)
 		}
 		return nil
 	})
-	h.becomes(t, http.StatusOK, call{path: path})
-	h.becomes(t, http.StatusOK, call{path: requests})
+	h.awaitCode(t, http.StatusOK, call{path: path})
+	h.awaitCode(t, http.StatusOK, call{path: requests})
 	select {
 	case <-one.ended:
-		t.Errorf("the server has ended: %v", one.err)
+		t.Errorf("the server exited: %v", one.err)
 	default:
 	}
 }

@@ -59,9 +59,9 @@ func newCA(t *testing.T) pki.KeyPair {
 	return ca
 }
 
-// TestWhoAsks sends requests directly to Pinnace, which must authenticate the same user as kube-apiserver with the same front
+// TestAuthenticatedUser sends requests directly to Pinnace, which must authenticate the same user as kube-apiserver with the same front
 // proxy CA. The spec of a CSR shows the authenticated user.
-func TestWhoAsks(t *testing.T) {
+func TestAuthenticatedUser(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	const create = "{apiGroups: [certificates.k8s.io, certificates.pinnace.dev], resources: [certificatesigningrequests], verbs: [create]}"
 	grant(t, create, "alice", "bob", "system:serviceaccount:"+in+":robot")
@@ -71,7 +71,7 @@ func TestWhoAsks(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	anonymous, ours, somebody := rest.AnonymousClientConfig(config), direct(t), pki.KeyPair{}
+	anonymous, ours, otherUser := rest.AnonymousClientConfig(config), direct(t), pki.KeyPair{}
 	proxy, other := shared.cluster.FrontProxyClient(), issue(t, shared.cluster.FrontProxyCA(), "other")
 	client := func(config *rest.Config) pki.KeyPair {
 		return pki.KeyPair{CertPEM: config.CertData, KeyPEM: config.KeyData}
@@ -92,36 +92,36 @@ func TestWhoAsks(t *testing.T) {
 		header      http.Header
 		want        string
 	}{
-		"the front proxy for a user":                 {proxy, alice, "201 alice 42 [devs ops system:authenticated] map[acme.com/project:[p1]]"},
-		"the front proxy for two users":              {proxy, http.Header{"X-Remote-User": {"alice", "admin"}}, "201 alice  [system:authenticated] map[]"},
-		"the front proxy for nobody":                 {proxy, nil, unknown},
-		"another name of the front proxy's CA":       {other, alice, unknown},
-		"the name of the front proxy of another CA":  {issue(t, newCA(t), frontProxy), alice, unknown},
-		"the name of the front proxy, a mere client": {impostor, alice, "403 " + frontProxy},
-		"no certificate for a user":                  {somebody, alice, refused},
-		"a client":                                   {bob, nil, "201 bob  [crew system:authenticated]"},
-		"a client for another user":                  {bob, alice, "201 bob  [crew system:authenticated]"},
-		"a token":                                    {somebody, bearer(token.BearerToken, nil), "201 system:serviceaccount:" + in + ":robot"},
-		"a token for another user":                   {somebody, bearer(token.BearerToken, alice), "201 system:serviceaccount:" + in + ":robot"},
-		"a wrong token":                              {somebody, bearer("wrong", nil), unknown},
-		"no credentials":                             {somebody, nil, refused},
+		"front proxy with a user header":                 {proxy, alice, "201 alice 42 [devs ops system:authenticated] map[acme.com/project:[p1]]"},
+		"front proxy with two user headers":              {proxy, http.Header{"X-Remote-User": {"alice", "admin"}}, "201 alice  [system:authenticated] map[]"},
+		"front proxy without a user header":              {proxy, nil, unknown},
+		"front proxy CA with a name that is not allowed": {other, alice, unknown},
+		"front proxy name from another CA":               {issue(t, newCA(t), frontProxy), alice, unknown},
+		"front proxy name from the client CA":            {impostor, alice, "403 " + frontProxy},
+		"user header without a certificate":              {otherUser, alice, refused},
+		"a client":                                       {bob, nil, "201 bob  [crew system:authenticated]"},
+		"client certificate with a user header":          {bob, alice, "201 bob  [crew system:authenticated]"},
+		"a token":                                        {otherUser, bearer(token.BearerToken, nil), "201 system:serviceaccount:" + in + ":robot"},
+		"token with a user header":                       {otherUser, bearer(token.BearerToken, alice), "201 system:serviceaccount:" + in + ":robot"},
+		"a wrong token":                                  {otherUser, bearer("wrong", nil), unknown},
+		"no credentials":                                 {otherUser, nil, refused},
 	} {
 		t.Run(name, func(t *testing.T) {
-			request := call{method: http.MethodPost, path: nativeRequests + "?dryRun=All", header: test.header,
+			request := call{method: http.MethodPost, path: nativeCSRsPath + "?dryRun=All", header: test.header,
 				body: signingRequest("a", "example.com/robot", "", gen.RobotRequest())}
 			native := send(t, as(anonymous, test.certificate), request)
 			request.path, request.body = renamed(request.path), renamed(request.body)
 			got := send(t, as(ours, test.certificate), request)
 			wantSame(t, native, got)
-			if whom := identity(got); !strings.HasPrefix(whom, test.want) {
-				t.Errorf("got %s, want %s: %s", whom, test.want, got.raw)
+			if subjects := identity(got); !strings.HasPrefix(subjects, test.want) {
+				t.Errorf("got %s, want %s: %s", subjects, test.want, got.raw)
 			}
 		})
 	}
 }
 
 // identity returns the requester recorded in a CSR.
-func identity(a answer) string {
+func identity(a reply) string {
 	switch a.code {
 	case http.StatusCreated:
 		extra, _ := a.field("spec.extra").(map[string]any)
@@ -139,7 +139,7 @@ func identity(a answer) string {
 func TestImpersonation(t *testing.T) {
 	config := rest.CopyConfig(admin(t))
 	config.Impersonate = rest.ImpersonationConfig{UserName: "alice", UID: "77", Groups: []string{"system:masters"}, Extra: map[string][]string{"scopes": {"view"}}}
-	got := both(t, config, call{method: http.MethodPost, path: nativeRequests + "?dryRun=All",
+	got := sendToBoth(t, config, call{method: http.MethodPost, path: nativeCSRsPath + "?dryRun=All",
 		body: signingRequest("a", "example.com/robot", "", gen.RobotRequest())})
 	if want := "201 alice 77 [system:masters system:authenticated] map[scopes:[view]]"; identity(got) != want {
 		t.Errorf("got %s, want %s", identity(got), want)
@@ -147,24 +147,24 @@ func TestImpersonation(t *testing.T) {
 }
 
 const (
-	// trustMap is the ConfigMap in which kube-apiserver publishes its authentication settings for extension servers.
-	trustMap         = "extension-apiserver-authentication"
-	allowedNames     = "requestheader-allowed-names"
-	proxyAuthorities = "requestheader-client-ca-file"
+	// authenticationConfigMap is the ConfigMap in which kube-apiserver publishes its authentication settings for extension servers.
+	authenticationConfigMap = "extension-apiserver-authentication"
+	allowedNames            = "requestheader-allowed-names"
+	proxyAuthorities        = "requestheader-client-ca-file"
 )
 
 // kube-apiserver recreates the ConfigMap after a deletion, and requests keep succeeding.
-func TestDeletedTrust(t *testing.T) {
+func TestAuthenticationConfigMapDeleted(t *testing.T) {
 	client, err := kubernetes.NewForConfig(admin(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	maps := client.CoreV1().ConfigMaps(metav1.NamespaceSystem)
-	before, err := maps.Get(t.Context(), trustMap, metav1.GetOptions{})
+	before, err := maps.Get(t.Context(), authenticationConfigMap, metav1.GetOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := maps.Delete(t.Context(), trustMap, metav1.DeleteOptions{}); err != nil {
+	if err := maps.Delete(t.Context(), authenticationConfigMap, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	ours, list := direct(t), call{path: "/apis/" + renamedApps + "/v1/daemonsets"}
@@ -173,18 +173,18 @@ func TestDeletedTrust(t *testing.T) {
 		forged := list
 		forged.header = http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}
 		if a := send(t, as(ours, issue(t, shared.cluster.FrontProxyCA(), "other")), forged); a.code != http.StatusUnauthorized {
-			t.Errorf("somebody who isn't the front proxy got %d: %s", a.code, a.raw)
+			t.Errorf("a client other than the front proxy got %d: %s", a.code, a.raw)
 		}
-		after, err := maps.Get(ctx, trustMap, metav1.GetOptions{})
+		after, err := maps.Get(ctx, authenticationConfigMap, metav1.GetOptions{})
 		if err == nil && after.UID == before.UID {
-			err = fmt.Errorf("%s has not been deleted", trustMap)
+			err = fmt.Errorf("%s has not been deleted", authenticationConfigMap)
 		}
 		return err
 	})
 }
 
 // If Pinnace may not read the ConfigMap, the error names the missing role.
-func TestTrustForbidden(t *testing.T) {
+func TestAuthenticationConfigMapForbidden(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := kube.WriteKubeconfig(path, user(t, "nobody")); err != nil {
 		t.Fatal(err)
@@ -198,8 +198,8 @@ func TestTrustForbidden(t *testing.T) {
 // webhook is an authorization webhook. It lets the user "picky" read only with certain selectors.
 type webhook struct {
 	*httptest.Server
-	lock  sync.Mutex
-	asked []authorizationv1.ResourceAttributes
+	lock     sync.Mutex
+	reviewed []authorizationv1.ResourceAttributes
 }
 
 func newWebhook(t *testing.T) *webhook {
@@ -211,11 +211,11 @@ func newWebhook(t *testing.T) *webhook {
 			http.Error(response, err.Error(), http.StatusBadRequest)
 			return
 		}
-		if asked := review.Spec.ResourceAttributes; asked != nil && review.Spec.User == "picky" {
+		if reviewed := review.Spec.ResourceAttributes; reviewed != nil && review.Spec.User == "picky" {
 			w.lock.Lock()
-			w.asked = append(w.asked, *asked)
+			w.reviewed = append(w.reviewed, *reviewed)
 			w.lock.Unlock()
-			review.Status.Allowed = asked.FieldSelector != nil && asked.LabelSelector != nil
+			review.Status.Allowed = reviewed.FieldSelector != nil && reviewed.LabelSelector != nil
 		}
 		response.Header().Set("Content-Type", jsonType)
 		_ = json.NewEncoder(response).Encode(review)
@@ -234,8 +234,8 @@ func TestTrust(t *testing.T) {
 	needCluster(t)
 	authorizer := newWebhook(t)
 	webhookConfig := filepath.Join(t.TempDir(), "webhook")
-	way := &rest.Config{Host: authorizer.URL, TLSClientConfig: rest.TLSClientConfig{CAData: caPEM(authorizer.Server)}}
-	if err := kube.WriteKubeconfig(webhookConfig, way); err != nil {
+	webhookClient := &rest.Config{Host: authorizer.URL, TLSClientConfig: rest.TLSClientConfig{CAData: caPEM(authorizer.Server)}}
+	if err := kube.WriteKubeconfig(webhookConfig, webhookClient); err != nil {
 		t.Fatal(err)
 	}
 	cluster := &kube.Cluster{Args: []string{"--requestheader-allowed-names=",
@@ -244,33 +244,33 @@ func TestTrust(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := cluster.Stop(withoutEnd(t)); err != nil {
+		if err := cluster.Stop(cleanupContext(t)); err != nil {
 			t.Error(err)
 		}
 	})
-	c := trusting{cluster: cluster}
-	t.Run("nobody is named", c.nobodyIsNamed)
+	c := trustSteps{cluster: cluster}
+	t.Run("no allowed names", c.testNoAllowedNames)
 	c.publish(t, allowedNames, `["`+frontProxy+`"]`)
 	var err error
 	if c.ours, err = startServer(t, "--kubeconfig="+cluster.Kubeconfig()); err != nil {
 		t.Fatal(err)
 	}
-	t.Run("names change", c.namesChange)
-	t.Run("authorities change", c.authoritiesChange)
-	t.Run("selectors are passed on", func(t *testing.T) { c.selectors(t, authorizer) })
-	t.Run("the cluster is away", c.away)
+	t.Run("names change", c.testAllowedNamesChange)
+	t.Run("authorities change", c.testFrontProxyCAChange)
+	t.Run("selectors are forwarded", func(t *testing.T) { c.selectors(t, authorizer) })
+	t.Run("the host is unavailable", c.testHostUnavailable)
 	t.Run("no front proxy", c.noFrontProxy)
 }
 
-// trusting holds the state that the steps of TestTrust share.
-type trusting struct {
+// trustSteps holds the state that the steps of TestTrust share.
+type trustSteps struct {
 	cluster *kube.Cluster
 	// ours is the client config for a Pinnace that requires allowed front proxy names.
 	ours *rest.Config
 }
 
 // client returns an administrator's client.
-func (c *trusting) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
+func (c *trustSteps) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
 	t.Helper()
 	config, err := c.cluster.User("admin", "system:masters")
 	if err != nil {
@@ -284,27 +284,27 @@ func (c *trusting) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
 }
 
 // publish changes the front proxy settings that the cluster publishes.
-func (c *trusting) publish(t *testing.T, key, value string) {
+func (c *trustSteps) publish(t *testing.T, key, value string) {
 	t.Helper()
 	_, client := c.client(t)
 	patch, err := json.Marshal(map[string]any{"data": map[string]string{key: value}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Patch(t.Context(), trustMap, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+	if _, err := client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Patch(t.Context(), authenticationConfigMap, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 		t.Fatal(err)
 	}
 }
 
 // asAdmin sends a request as a front proxy that asserts an administrator's identity.
-func asAdmin(t *testing.T, ours *rest.Config, proxy pki.KeyPair) answer {
+func asAdmin(t *testing.T, ours *rest.Config, proxy pki.KeyPair) reply {
 	t.Helper()
 	return send(t, as(ours, proxy), call{path: "/apis/" + renamedApps + "/v1/daemonsets",
 		header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}})
 }
 
-// becomes waits until a front proxy's request gets the given status code.
-func (c *trusting) becomes(t *testing.T, proxy pki.KeyPair, code int) {
+// awaitCode waits until a front proxy's request gets the given status code.
+func (c *trustSteps) awaitCode(t *testing.T, proxy pki.KeyPair, code int) {
 	t.Helper()
 	eventually(t, func(context.Context) error {
 		if a := asAdmin(t, c.ours, proxy); a.code != code {
@@ -314,58 +314,58 @@ func (c *trusting) becomes(t *testing.T, proxy pki.KeyPair, code int) {
 	})
 }
 
-func (c *trusting) nobodyIsNamed(t *testing.T) {
+func (c *trustSteps) testNoAllowedNames(t *testing.T) {
 	kubeconfig := "--kubeconfig=" + c.cluster.Kubeconfig()
 	_, err := startServer(t, kubeconfig)
 	if err == nil || !strings.Contains(err.Error(), allowedNames) || !strings.Contains(err.Error(), "--allow-any-proxy-name") {
 		t.Errorf("got the error %v, want one that names what to change", err)
 	}
-	trustful, err := startServer(t, kubeconfig, "--allow-any-proxy-name")
+	permissive, err := startServer(t, kubeconfig, "--allow-any-proxy-name")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a := asAdmin(t, trustful, issue(t, c.cluster.FrontProxyCA(), "anybody")); a.code != http.StatusOK {
+	if a := asAdmin(t, permissive, issue(t, c.cluster.FrontProxyCA(), "anybody")); a.code != http.StatusOK {
 		t.Errorf("got %d: %s", a.code, a.raw)
 	}
-	if a := asAdmin(t, trustful, issue(t, newCA(t), frontProxy)); a.code != http.StatusUnauthorized {
-		t.Errorf("another authority: got %d: %s", a.code, a.raw)
+	if a := asAdmin(t, permissive, issue(t, newCA(t), frontProxy)); a.code != http.StatusUnauthorized {
+		t.Errorf("new CA: got %d: %s", a.code, a.raw)
 	}
 }
 
-func (c *trusting) namesChange(t *testing.T) {
+func (c *trustSteps) testAllowedNamesChange(t *testing.T) {
 	proxy, next := c.cluster.FrontProxyClient(), issue(t, c.cluster.FrontProxyCA(), "next")
-	c.becomes(t, proxy, http.StatusOK)
-	c.becomes(t, next, http.StatusUnauthorized)
+	c.awaitCode(t, proxy, http.StatusOK)
+	c.awaitCode(t, next, http.StatusUnauthorized)
 	c.publish(t, allowedNames, `["`+frontProxy+`", "next"]`)
-	c.becomes(t, next, http.StatusOK)
+	c.awaitCode(t, next, http.StatusOK)
 	c.publish(t, allowedNames, `[]`)
-	c.becomes(t, proxy, http.StatusUnauthorized)
-	c.becomes(t, next, http.StatusUnauthorized)
+	c.awaitCode(t, proxy, http.StatusUnauthorized)
+	c.awaitCode(t, next, http.StatusUnauthorized)
 	c.publish(t, allowedNames, `["`+frontProxy+`"]`)
-	c.becomes(t, proxy, http.StatusOK)
+	c.awaitCode(t, proxy, http.StatusOK)
 }
 
-func (c *trusting) authoritiesChange(t *testing.T) {
+func (c *trustSteps) testFrontProxyCAChange(t *testing.T) {
 	was, next := c.cluster.FrontProxyCA(), newCA(t)
 	proxy := issue(t, next, frontProxy)
-	c.becomes(t, proxy, http.StatusUnauthorized)
+	c.awaitCode(t, proxy, http.StatusUnauthorized)
 	c.publish(t, proxyAuthorities, string(was.CertPEM)+string(next.CertPEM))
-	c.becomes(t, proxy, http.StatusOK)
-	c.becomes(t, c.cluster.FrontProxyClient(), http.StatusOK)
+	c.awaitCode(t, proxy, http.StatusOK)
+	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusOK)
 	eventually(t, func(context.Context) error {
 		// kube-apiserver adds its own CA back once a minute.
 		c.publish(t, proxyAuthorities, string(next.CertPEM))
 		if a := asAdmin(t, c.ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
-			return fmt.Errorf("the former authority is still trusted: %d", a.code)
+			return fmt.Errorf("the previous CA is still trusted: %d", a.code)
 		}
 		return nil
 	})
-	c.becomes(t, proxy, http.StatusOK)
+	c.awaitCode(t, proxy, http.StatusOK)
 	c.publish(t, proxyAuthorities, string(was.CertPEM))
-	c.becomes(t, c.cluster.FrontProxyClient(), http.StatusOK)
+	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusOK)
 }
 
-func (c *trusting) selectors(t *testing.T, authorizer *webhook) {
+func (c *trustSteps) selectors(t *testing.T, authorizer *webhook) {
 	picky := call{path: "/apis/" + renamedApps + "/v1/namespaces/default/daemonsets", header: http.Header{"X-Remote-User": {"picky"}}}
 	ours := as(c.ours, c.cluster.FrontProxyClient())
 	if a := send(t, ours, picky); a.code != http.StatusForbidden {
@@ -377,20 +377,20 @@ func (c *trusting) selectors(t *testing.T, authorizer *webhook) {
 	}
 	authorizer.lock.Lock()
 	defer authorizer.lock.Unlock()
-	asked := authorizationv1.ResourceAttributes{Namespace: "default", Verb: "list", Group: renamedApps, Version: "v1", Resource: "daemonsets"}
-	narrowed := asked
+	reviewed := authorizationv1.ResourceAttributes{Namespace: "default", Verb: "list", Group: renamedApps, Version: "v1", Resource: "daemonsets"}
+	narrowed := reviewed
 	narrowed.Name = "mine" // a field selector for a single name also sets the name attribute
 	narrowed.FieldSelector = &authorizationv1.FieldSelectorAttributes{Requirements: []metav1.FieldSelectorRequirement{
 		{Key: "metadata.name", Operator: metav1.FieldSelectorOpIn, Values: []string{"mine"}}}}
 	narrowed.LabelSelector = &authorizationv1.LabelSelectorAttributes{Requirements: []metav1.LabelSelectorRequirement{
 		{Key: "app", Operator: metav1.LabelSelectorOpIn, Values: []string{"x", "y"}}, {Key: "old", Operator: metav1.LabelSelectorOpDoesNotExist}}}
-	if diff := cmp.Diff([]authorizationv1.ResourceAttributes{asked, narrowed}, authorizer.asked); diff != "" {
-		t.Errorf("what the cluster's authorizer was asked (-want +got):\n%s", diff)
+	if diff := cmp.Diff([]authorizationv1.ResourceAttributes{reviewed, narrowed}, authorizer.reviewed); diff != "" {
+		t.Errorf("requests to the host's authorizer (-want +got):\n%s", diff)
 	}
 }
 
 // Requests that depend on the host are rejected while it is unavailable.
-func (c *trusting) away(t *testing.T) {
+func (c *trustSteps) testHostUnavailable(t *testing.T) {
 	if err := c.cluster.StopServer(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -401,11 +401,11 @@ func (c *trusting) away(t *testing.T) {
 			call
 			code int
 		}{
-			"may he read":       {proxy, call{path: sets, header: http.Header{"X-Remote-User": {"picky"}}}, http.StatusInternalServerError},
-			"whose token is it": {c.ours, call{path: sets, header: http.Header{"Authorization": {"Bearer abc"}}}, http.StatusUnauthorized},
-			"is there such a namespace": {proxy, call{method: http.MethodPost, path: renamed(nativeSets("new")), body: renamed(nativeSet("a", "")),
+			"authorization":        {proxy, call{path: sets, header: http.Header{"X-Remote-User": {"picky"}}}, http.StatusInternalServerError},
+			"token authentication": {c.ours, call{path: sets, header: http.Header{"Authorization": {"Bearer abc"}}}, http.StatusUnauthorized},
+			"namespace lookup": {proxy, call{method: http.MethodPost, path: renamed(nativeDaemonSetsPath("new")), body: renamed(nativeDaemonSet("a", "")),
 				header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}}, http.StatusInternalServerError},
-			"is it alive": {c.ours, call{path: "/livez"}, http.StatusOK},
+			"liveness": {c.ours, call{path: "/livez"}, http.StatusOK},
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -419,24 +419,24 @@ func (c *trusting) away(t *testing.T) {
 
 // If kube-apiserver has no front proxy CA, it cannot proxy requests to Pinnace. Pinnace stays up, and the APIService reports the
 // reason.
-func (c *trusting) noFrontProxy(t *testing.T) {
+func (c *trustSteps) noFrontProxy(t *testing.T) {
 	c.cluster.Args = []string{"--requestheader-client-ca-file=", "--requestheader-allowed-names="}
 	if err := c.cluster.StartServer(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	config, client := c.client(t)
 	maps := client.CoreV1().ConfigMaps(metav1.NamespaceSystem)
-	if err := maps.Delete(t.Context(), trustMap, metav1.DeleteOptions{}); err != nil {
+	if err := maps.Delete(t.Context(), authenticationConfigMap, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, func(ctx context.Context) error {
-		found, err := maps.Get(ctx, trustMap, metav1.GetOptions{})
+		found, err := maps.Get(ctx, authenticationConfigMap, metav1.GetOptions{})
 		if err == nil && found.Data[proxyAuthorities] != "" {
-			err = fmt.Errorf("there still is %s", proxyAuthorities)
+			err = fmt.Errorf("%s still exists", proxyAuthorities)
 		}
 		return err
 	})
-	c.becomes(t, c.cluster.FrontProxyClient(), http.StatusUnauthorized)
+	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusUnauthorized)
 	ours, err := startServer(t, "--kubeconfig="+c.cluster.Kubeconfig())
 	if err != nil {
 		t.Fatal(err)

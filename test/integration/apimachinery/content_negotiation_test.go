@@ -67,7 +67,7 @@ func inProtobuf(t *testing.T, object map[string]any) []byte {
 	}
 	info, ok := runtime.SerializerInfoForMediaType(scheme.Codecs.SupportedMediaTypes(), protobufType)
 	if !ok {
-		t.Fatal("client-go knows no protobuf")
+		t.Fatal("client-go has no protobuf serializer")
 	}
 	out, err := runtime.Encode(scheme.Codecs.EncoderForVersion(info.Serializer, gvk.GroupVersion()), typed)
 	if err != nil {
@@ -91,7 +91,7 @@ func TestResponseEncodings(t *testing.T) {
 			if got.Header.Get("Content-Type") != ts.ContentYAML {
 				t.Fatalf("got Content-Type %s", got.Header.Get("Content-Type"))
 			}
-			if diff := cmp.Diff(steady(plain.Object), steady(got.DecodeYAML(t).Object)); diff != "" {
+			if diff := cmp.Diff(withoutVolatileFields(plain.Object), withoutVolatileFields(got.DecodeYAML(t).Object)); diff != "" {
 				t.Errorf("YAML (-JSON +YAML):\n%s", diff)
 			}
 			c.Accept = protobufType
@@ -99,15 +99,15 @@ func TestResponseEncodings(t *testing.T) {
 			if got.Header.Get("Content-Type") != protobufType || !bytes.HasPrefix(got.Raw, []byte("k8s\x00")) {
 				t.Fatalf("got Content-Type %s: %.20q", got.Header.Get("Content-Type"), got.Raw)
 			}
-			if diff := cmp.Diff(steady(plain.Object), steady(decodeProtobuf(t, got.Raw))); diff != "" {
+			if diff := cmp.Diff(withoutVolatileFields(plain.Object), withoutVolatileFields(decodeProtobuf(t, got.Raw))); diff != "" {
 				t.Errorf("protobuf (-JSON +protobuf):\n%s", diff)
 			}
 		})
 	})
 }
 
-// steady removes the differences between two dry runs of one write, and between a JSON list and one that client-go decoded.
-func steady(object map[string]any) map[string]any {
+// withoutVolatileFields removes the differences between two dry runs of one write, and between a JSON list and one that client-go decoded.
+func withoutVolatileFields(object map[string]any) map[string]any {
 	out := maps.Clone(object)
 	if items, ok := out["items"].([]any); ok {
 		// kube-apiserver omits the kind and apiVersion of items in every format.
@@ -214,7 +214,7 @@ func TestProtobufRoundTrip(t *testing.T) {
 		for _, subresource := range append([]string{""}, s.subresources...) {
 			path := strings.TrimSuffix(s.path(name, subresource), "/")
 			read := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path, Accept: protobufType}, http.StatusOK)
-			envelope := unknownOf(t, read.Raw)
+			envelope := decodeEnvelope(t, read.Raw)
 			if envelope.APIVersion != s.apiVersion || envelope.Kind != s.kind || envelope.ContentType != "" || envelope.ContentEncoding != "" {
 				t.Errorf("envelope %+v", envelope.TypeMeta)
 			}
@@ -224,8 +224,8 @@ func TestProtobufRoundTrip(t *testing.T) {
 			}
 		}
 		list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: protobufType}, http.StatusOK)
-		if got := unknownOf(t, list.Raw); got.Kind != s.kind+"List" || got.APIVersion != s.apiVersion {
-			t.Errorf("a list in an envelope of %+v", got.TypeMeta)
+		if got := decodeEnvelope(t, list.Raw); got.Kind != s.kind+"List" || got.APIVersion != s.apiVersion {
+			t.Errorf("the list's envelope has the type %+v", got.TypeMeta)
 		}
 		missing := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path("missing"), Accept: protobufType})
 		if missing.Code != http.StatusNotFound || missing.Header.Get("Content-Type") != protobufType {
@@ -327,7 +327,7 @@ func TestNotAcceptable(t *testing.T) {
 					t.Errorf("%s (-want +got):\n%s", accept, diff)
 				}
 				if got := a.Header.Get("Content-Type"); got != "application/json" {
-					t.Errorf("%s: the refusal has Content-Type %q", accept, got)
+					t.Errorf("%s: the error has Content-Type %q", accept, got)
 				}
 			}
 			if !o.creates {
@@ -367,7 +367,7 @@ func TestAcceptable(t *testing.T) {
 		for accept, want := range cases {
 			a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name), Accept: accept}, http.StatusOK).DecodeYAML(t)
 			if a.Header.Get("Content-Type") == protobufType {
-				envelope := unknownOf(t, a.Raw)
+				envelope := decodeEnvelope(t, a.Raw)
 				a.Object = map[string]any{"kind": envelope.Kind}
 			}
 			if got := a.Header.Get("Content-Type"); got != want.contentType || a.Text("kind") != ts.OrDefault(want.kind, s.kind) {
@@ -422,12 +422,12 @@ func TestPartialObjectMetadata(t *testing.T) {
 		}
 		inProtobuf := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name), Accept: protobufType + ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1"}, http.StatusOK)
 		var partial metav1.PartialObjectMetadata
-		if err := partial.Unmarshal(unknownOf(t, inProtobuf.Raw).Raw); err != nil || partial.Name != name || string(partial.UID) != created.Text("metadata.uid") {
+		if err := partial.Unmarshal(decodeEnvelope(t, inProtobuf.Raw).Raw); err != nil || partial.Name != name || string(partial.UID) != created.Text("metadata.uid") {
 			t.Errorf("protobuf: %v, %+v", err, partial)
 		}
 		listInProtobuf := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(), Accept: protobufType + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}, http.StatusOK)
 		var partials metav1.PartialObjectMetadataList
-		if err := partials.Unmarshal(unknownOf(t, listInProtobuf.Raw).Raw); err != nil || len(partials.Items) != 1 || partials.Items[0].Name != name {
+		if err := partials.Unmarshal(decodeEnvelope(t, listInProtobuf.Raw).Raw); err != nil || len(partials.Items) != 1 || partials.Items[0].Name != name {
 			t.Errorf("list in protobuf: %v, %+v", err, partials)
 		}
 	})
@@ -546,11 +546,11 @@ func TestTableForOtherRequests(t *testing.T) {
 			switch {
 			case o.method == http.MethodDelete && !o.collection:
 				if a.Text("kind") != "Status" {
-					t.Errorf("a Status is no table: %s", a.Raw)
+					t.Errorf("a Status must not be a table: %s", a.Raw)
 				}
 			case o.subresource == "approval":
 				if a.Text("kind") != s.kind {
-					t.Errorf("approval has no table: %s", a.Raw)
+					t.Errorf("/approval must not return a table: %s", a.Raw)
 				}
 			default:
 				if a.Text("kind") != "Table" || a.Text("rows.0.cells.0") != name || len(a.Field("rows").([]any)) != 1 {
@@ -562,7 +562,7 @@ func TestTableForOtherRequests(t *testing.T) {
 			for accept := range map[string]bool{as("Table", version): true, as("PartialObjectMetadata", version): true} {
 				missing := ts.Send(t, ts.Request{Method: http.MethodGet, Path: s.path("missing"), Accept: accept})
 				if got := missing.Status(); got != (ts.StatusSummary{Code: 404, Reason: "NotFound", Message: s.qualified() + ` "missing" not found`}) {
-					t.Errorf("%s of what is missing: %+v", accept, got)
+					t.Errorf("%s of a missing object: %+v", accept, got)
 				}
 			}
 		}
@@ -645,22 +645,22 @@ func TestRequestBodies(t *testing.T) {
 			contentType, body string
 			want              ts.StatusSummary
 		}{
-			"nothing":                 {ts.ContentJSON, ``, bad(noHeader + `unexpected end of JSON input (<empty>)`)},
-			"space":                   {ts.ContentJSON, ` `, bad(noHeader + `unexpected end of JSON input (20)`)},
-			"a word":                  {ts.ContentJSON, `x`, bad(noHeader + `invalid character 'x' looking for beginning of value (78)`)},
-			"an array":                {ts.ContentJSON, `[]`, bad(noHeader + `json: cannot unmarshal array into Go value of type ` + header + ` (5b5d)`)},
-			"a string":                {ts.ContentJSON, `""`, bad(noHeader + `json: cannot unmarshal string into Go value of type ` + header + ` (2222)`)},
-			"half an object":          {ts.ContentJSON, `{"kind":`, bad(noHeader + `unexpected end of JSON input ({"kind":)`)},
-			"a kind that is a number": {ts.ContentJSON, `{"kind":5}`, bad(noHeader + `json: cannot unmarshal number into Go struct field .kind of type string ({"kind":5})`)},
-			"a version with two /":    {ts.ContentJSON, `{"apiVersion":"a/b/c` + kinds, bad(unrecognized + `unexpected GroupVersion string: a/b/c ({"apiVersion":"a/b/c","kind":" ...)`)},
-			"two objects":             {ts.ContentJSON, `{} {}`, bad(noHeader + `invalid character '{' after top-level value ({} {})`)},
-			"a byte-order mark":       {ts.ContentJSON, "\ufeff{}", bad(noHeader + `invalid character 'ï' looking for beginning of value (efbbbf7b7d)`)},
-			"an array in YAML":        {ts.ContentYAML, `[]`, bad(noHeader + `json: cannot unmarshal array into Go value of type ` + header + ` (5b5d)`)},
-			"a word in YAML":          {ts.ContentYAML, `x`, bad(noHeader + `json: cannot unmarshal string into Go value of type ` + header + ` (78)`)},
-			"no YAML":                 {ts.ContentYAML, "a: b: c", bad(unrecognized + `yaml: mapping values are not allowed in this context (613a20623a2063)`)},
-			"nothing in protobuf":     {protobufType, ``, bad(unrecognized + `empty data (<empty>)`)},
-			"JSON in protobuf":        {protobufType, `{}`, bad(noProtobuf + `({})`)},
-			"only the prefix":         {protobufType, "k8s\x00", bad(unrecognized + `empty body (6b387300)`)},
+			"nothing":                        {ts.ContentJSON, ``, bad(noHeader + `unexpected end of JSON input (<empty>)`)},
+			"space":                          {ts.ContentJSON, ` `, bad(noHeader + `unexpected end of JSON input (20)`)},
+			"a word":                         {ts.ContentJSON, `x`, bad(noHeader + `invalid character 'x' looking for beginning of value (78)`)},
+			"an array":                       {ts.ContentJSON, `[]`, bad(noHeader + `json: cannot unmarshal array into Go value of type ` + header + ` (5b5d)`)},
+			"a string":                       {ts.ContentJSON, `""`, bad(noHeader + `json: cannot unmarshal string into Go value of type ` + header + ` (2222)`)},
+			"a truncated object":             {ts.ContentJSON, `{"kind":`, bad(noHeader + `unexpected end of JSON input ({"kind":)`)},
+			"a kind that is a number":        {ts.ContentJSON, `{"kind":5}`, bad(noHeader + `json: cannot unmarshal number into Go struct field .kind of type string ({"kind":5})`)},
+			"an apiVersion with two slashes": {ts.ContentJSON, `{"apiVersion":"a/b/c` + kinds, bad(unrecognized + `unexpected GroupVersion string: a/b/c ({"apiVersion":"a/b/c","kind":" ...)`)},
+			"two objects":                    {ts.ContentJSON, `{} {}`, bad(noHeader + `invalid character '{' after top-level value ({} {})`)},
+			"a byte-order mark":              {ts.ContentJSON, "\ufeff{}", bad(noHeader + `invalid character 'ï' looking for beginning of value (efbbbf7b7d)`)},
+			"an array in YAML":               {ts.ContentYAML, `[]`, bad(noHeader + `json: cannot unmarshal array into Go value of type ` + header + ` (5b5d)`)},
+			"a string in YAML":               {ts.ContentYAML, `x`, bad(noHeader + `json: cannot unmarshal string into Go value of type ` + header + ` (78)`)},
+			"no YAML":                        {ts.ContentYAML, "a: b: c", bad(unrecognized + `yaml: mapping values are not allowed in this context (613a20623a2063)`)},
+			"an empty protobuf body":         {protobufType, ``, bad(unrecognized + `empty data (<empty>)`)},
+			"JSON sent as protobuf":          {protobufType, `{}`, bad(noProtobuf + `({})`)},
+			"only the protobuf prefix":       {protobufType, "k8s\x00", bad(unrecognized + `empty body (6b387300)`)},
 		}
 		for sentence, tc := range cases {
 			for what, c := range map[string]ts.Request{
@@ -717,10 +717,10 @@ func TestBodyOfAnotherKind(t *testing.T) {
 			apiVersion, kind, message string
 		}{
 			"an older version": {older, s.kind, `the API version in the data (` + older + `) does not match the expected API version (` + s.apiVersion + `)`},
-			"a version that never was": {s.group + "/v9", s.kind,
+			"an unknown version": {s.group + "/v9", s.kind,
 				s.kind + ` in version "v9" cannot be handled as a ` + s.kind + `: no kind "` + s.kind + `" is registered for version "` + s.group + `/v9" in scheme `},
-			"a kind that never was": {s.apiVersion, "Frob", `Frob in version "v1" cannot be handled as a ` + s.kind + `: no kind "Frob" is registered for version "` + s.apiVersion + `" in scheme `},
-			"a group that never was": {"example.com/v1", s.kind,
+			"an unknown kind": {s.apiVersion, "Frob", `Frob in version "v1" cannot be handled as a ` + s.kind + `: no kind "Frob" is registered for version "` + s.apiVersion + `" in scheme `},
+			"an unknown group": {"example.com/v1", s.kind,
 				s.kind + ` in version "v1" cannot be handled as a ` + s.kind + `: no kind "` + s.kind + `" is registered for version "example.com/v1" in scheme `},
 			"a kind of the core group": {"v1", "Namespace", `Namespace in version "v1" cannot be handled as a ` + s.kind + `: converting (v1.Namespace) to (` + s.goType("")[1:] + `): unknown conversion`},
 			"its list":                 {s.apiVersion, s.kind + "List", s.kind + `List in version "v1" cannot be handled as a ` + s.kind + `: converting (v1.` + s.kind + `List) to (` + s.goType("")[1:] + `): unknown conversion`},

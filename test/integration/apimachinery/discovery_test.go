@@ -247,7 +247,7 @@ func TestDiscoveryAggregatedFormats(t *testing.T) {
 			kind := a.Text("kind")
 			switch {
 			case strings.HasPrefix(want.contentType, protobufType):
-				kind = unknownOf(t, a.Raw).Kind
+				kind = decodeEnvelope(t, a.Raw).Kind
 			case strings.HasPrefix(want.contentType, ts.ContentYAML):
 				a.Header.Set("Content-Type", ts.ContentYAML)
 				kind = a.DecodeYAML(t).Text("kind")
@@ -290,7 +290,7 @@ func TestDiscoveryETag(t *testing.T) {
 		}
 		plain := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path, Header: http.Header{"If-None-Match": {tag}}}, http.StatusOK)
 		if len(plain.Raw) == 0 || plain.Header.Get("ETag") != "" {
-			t.Errorf("%s: the plain answer has ETag %s", path, plain.Header.Get("ETag"))
+			t.Errorf("%s: the plain response has ETag %s", path, plain.Header.Get("ETag"))
 		}
 	}
 }

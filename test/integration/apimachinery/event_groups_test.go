@@ -23,9 +23,9 @@ func oldEvent(name string) map[string]any {
 	}
 }
 
-// TestEventManagersAreOfOneGroup checks that a write through one Event group drops the other group's field managers, as in
+// TestEventManagersPerGroup checks that a write through one Event group drops the other group's field managers, as in
 // kube-apiserver.
-func TestEventManagersAreOfOneGroup(t *testing.T) {
+func TestEventManagersPerGroup(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("event")
 	a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: eventCollection + "?fieldManager=old", Body: oldEvent(name)})

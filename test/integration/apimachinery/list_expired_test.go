@@ -32,7 +32,7 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 	if ts.External() {
 		path := ts.WithQuery("/apis/apps/v1/daemonsets", "limit=1&resourceVersionMatch=Exact&resourceVersion=1")
 		if a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: path}); a.Code != http.StatusGone {
-			t.Skipf("the server still knows its first version: %d", a.Code)
+			t.Skipf("the first resourceVersion has not expired: %d", a.Code)
 		}
 		return ts.Config(), 1
 	}
@@ -109,7 +109,7 @@ func (s fixture) checkExpired(t *testing.T, names []string, version int64) {
 	}
 	next := parseToken(t, expired.Text("metadata.continue"))
 	if diff := cmp.Diff(token{"meta.k8s.io/v1", -1, names[0] + "\x00"}, next); diff != "" {
-		t.Errorf("the token to go on with (-want +got):\n%s", diff)
+		t.Errorf("replacement token (-want +got):\n%s", diff)
 	}
 	page := list("limit=2", parameter("continue", next.String()))
 	if diff := cmp.Diff(names[1:3], page.Names()); diff != "" {

@@ -125,7 +125,7 @@ func TestListPaginationToken(t *testing.T) {
 	}
 	page = list("limit=2", "labelSelector=test%3D"+s.label)
 	if page.Field("metadata.remainingItemCount") != nil || page.Text("metadata.continue") == "" {
-		t.Errorf("a selector leaves the number of remaining items open: %v", page.Field("metadata"))
+		t.Errorf("remainingItemCount must be unset with a selector: %v", page.Field("metadata"))
 	}
 	page = list("limit=2", "labelSelector=test%3D"+s.label, parameter("continue", token{"meta.k8s.io/v1", version, names[2] + "\x00"}.String()))
 	if page.Field("metadata.remainingItemCount") != nil || page.Field("metadata.continue") != nil || !cmp.Equal(page.Names(), names[3:]) {
@@ -137,12 +137,12 @@ func TestListPaginationToken(t *testing.T) {
 	}
 	page = list("limit=1", parameter("continue", next.String()), "fieldSelector=metadata.name%3D"+names[3])
 	if !cmp.Equal(page.Names(), names[3:4]) {
-		t.Errorf("another selector than on the first page: %s", page.Raw)
+		t.Errorf("selector that differs from the first page: %s", page.Raw)
 	}
 }
 
-// TestListPaginationOfAll covers remainingItemCount for a collection that other tests modify concurrently.
-func TestListPaginationOfAll(t *testing.T) {
+// TestListPaginationOfSharedCollection covers remainingItemCount for a collection that other tests modify concurrently.
+func TestListPaginationOfSharedCollection(t *testing.T) {
 	t.Parallel()
 	for _, root := range []string{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "/apis/apps/v1/daemonsets"} {
 		s := csrFixture(t)
@@ -156,7 +156,7 @@ func TestListPaginationOfAll(t *testing.T) {
 			t.Errorf("%s: remainingItemCount = %v, but there were %v more", root, got, want)
 		}
 		if rest.Text("metadata.resourceVersion") != page.Text("metadata.resourceVersion") {
-			t.Errorf("%s: the rest is of another version", root)
+			t.Errorf("%s: the remaining pages have another resourceVersion", root)
 		}
 	}
 }
@@ -172,19 +172,19 @@ func TestListLimit(t *testing.T) {
 			items int
 			more  bool
 		}{
-			"none":                            {items: 4},
-			"zero":                            {query: "limit=0", items: 4},
-			"negative":                        {query: "limit=-1", items: 4},
-			"less than there are":             {query: "limit=3", items: 3, more: true},
-			"as many as there are":            {query: "limit=4", items: 4},
-			"as many as there can be":         {query: "limit=9223372036854775807", items: 4},
-			"the first of two":                {query: "limit=1&limit=2", items: 1, more: true},
-			"any version":                     {query: "limit=3&resourceVersion=0", items: 4},
-			"any version that is not older":   {query: "limit=3&resourceVersion=0&resourceVersionMatch=NotOlderThan", items: 4},
-			"not older than a version":        {query: "limit=3&resourceVersionMatch=NotOlderThan&resourceVersion=" + live, items: 3, more: true},
-			"exactly a version":               {query: "limit=3&resourceVersionMatch=Exact&resourceVersion=" + live, items: 3, more: true},
-			"a version":                       {query: "limit=3&resourceVersion=" + live, items: 3, more: true},
-			"of one object that was selected": {query: "limit=1&fieldSelector=metadata.name%3D" + names[2], items: 1},
+			"none":                           {items: 4},
+			"zero":                           {query: "limit=0", items: 4},
+			"negative":                       {query: "limit=-1", items: 4},
+			"below the item count":           {query: "limit=3", items: 3, more: true},
+			"equal to the item count":        {query: "limit=4", items: 4},
+			"the maximum value":              {query: "limit=9223372036854775807", items: 4},
+			"the first of two values":        {query: "limit=1&limit=2", items: 1, more: true},
+			"any version":                    {query: "limit=3&resourceVersion=0", items: 4},
+			"NotOlderThan version 0":         {query: "limit=3&resourceVersion=0&resourceVersionMatch=NotOlderThan", items: 4},
+			"NotOlderThan a version":         {query: "limit=3&resourceVersionMatch=NotOlderThan&resourceVersion=" + live, items: 3, more: true},
+			"exactly a version":              {query: "limit=3&resourceVersionMatch=Exact&resourceVersion=" + live, items: 3, more: true},
+			"a version":                      {query: "limit=3&resourceVersion=" + live, items: 3, more: true},
+			"with a selector for one object": {query: "limit=1&fieldSelector=metadata.name%3D" + names[2], items: 1},
 		}
 		for sentence, tc := range cases {
 			a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query)}, http.StatusOK)
@@ -227,7 +227,7 @@ func TestListContinueErrors(t *testing.T) {
 		"no start":               {query: "continue=" + token{"meta.k8s.io/v1", 5, ""}.String(), message: invalid + "encoded start key empty (version meta.k8s.io/v1)"},
 		"a start above the root": {query: "continue=" + token{"meta.k8s.io/v1", 5, "../secrets"}.String(), message: invalid + "../secrets"},
 		"a start with //":        {query: "continue=" + token{"meta.k8s.io/v1", 5, "a//b"}.String(), message: invalid + "a//b"},
-		"a resource version beside it": {query: "resourceVersion=5&continue=" + token{"meta.k8s.io/v1", 5, "a"}.String(),
+		"a token with resourceVersion": {query: "resourceVersion=5&continue=" + token{"meta.k8s.io/v1", 5, "a"}.String(),
 			message: "specifying resource version is not allowed when using continue"},
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -254,7 +254,7 @@ func TestListContinueErrors(t *testing.T) {
 		want := ts.StatusSummary{Code: 422, Reason: "Invalid", Message: `ListOptions.meta.k8s.io "" is invalid: [resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden unless resourceVersion is provided, ` +
 			`resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden when continue is provided]`}
 		if diff := cmp.Diff(want, match.Status()); diff != "" {
-			t.Errorf("a match beside it (-want +got):\n%s", diff)
+			t.Errorf("a token with resourceVersionMatch (-want +got):\n%s", diff)
 		}
 	})
 }

@@ -42,8 +42,8 @@ func TestListResourceVersion(t *testing.T) {
 			"empty":                      {"resourceVersion=", now},
 			"empty, with a match":        {"resourceVersion=&resourceVersionMatch=", now},
 			"unset, with a limit":        {"limit=5", now},
-			"with what only a watch has": {"allowWatchBookmarks=true&timeoutSeconds=1&watch=false", now},
-			"with a timeout below zero":  {"timeoutSeconds=-1", now},
+			"with watch-only parameters": {"allowWatchBookmarks=true&timeoutSeconds=1&watch=false", now},
+			"with a negative timeout":    {"timeoutSeconds=-1", now},
 			"unset, of one object":       {"fieldSelector=metadata.name%3D" + a, []string{}},
 			"unset, of another object":   {"fieldSelector=metadata.name%3D" + b, now},
 		} {
@@ -53,11 +53,11 @@ func TestListResourceVersion(t *testing.T) {
 			}
 		}
 		for sentence, tc := range map[string]state{
-			"exactly an old one":                {"resourceVersionMatch=Exact&resourceVersion=" + first, []string{a}},
-			"exactly an old one, with a limit":  {"limit=5&resourceVersionMatch=Exact&resourceVersion=" + first, []string{a}},
-			"an old one, with a limit":          {"limit=5&resourceVersion=" + first, []string{a}},
-			"exactly an old one, of one object": {"resourceVersionMatch=Exact&resourceVersion=" + first + "&fieldSelector=metadata.name%3D" + a, []string{a}},
-			"exactly an old one, of no object":  {"resourceVersionMatch=Exact&resourceVersion=" + first + "&fieldSelector=metadata.name%3D" + b, []string{}},
+			"Exact old version":               {"resourceVersionMatch=Exact&resourceVersion=" + first, []string{a}},
+			"Exact old version, with a limit": {"limit=5&resourceVersionMatch=Exact&resourceVersion=" + first, []string{a}},
+			"old version, with a limit":       {"limit=5&resourceVersion=" + first, []string{a}},
+			"Exact old version, one object":   {"resourceVersionMatch=Exact&resourceVersion=" + first + "&fieldSelector=metadata.name%3D" + a, []string{a}},
+			"Exact old version, no objects":   {"resourceVersionMatch=Exact&resourceVersion=" + first + "&fieldSelector=metadata.name%3D" + b, []string{}},
 		} {
 			version, err := check(tc.query, tc.want)
 			if err != nil || version != first {
@@ -66,14 +66,14 @@ func TestListResourceVersion(t *testing.T) {
 		}
 		// The watch cache serves these. It may lag, but is never older than the requested version.
 		for sentence, tc := range map[string]state{
-			"not older than an old one":          {"resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
-			"an old one":                         {"resourceVersion=" + first, now},
-			"not older, with a limit":            {"limit=5&resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
-			"an old one, of one object, limited": {"limit=1&resourceVersion=" + first + "&fieldSelector=metadata.name%3D" + a, []string{}},
-			"any":                                {"resourceVersion=0", now},
-			"any that is not older":              {"resourceVersion=0&resourceVersionMatch=NotOlderThan", now},
-			"the first":                          {"resourceVersion=1", now},
-			"not older than the first":           {"resourceVersion=1&resourceVersionMatch=NotOlderThan", now},
+			"NotOlderThan an old version":           {"resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
+			"old version":                           {"resourceVersion=" + first, now},
+			"NotOlderThan, with a limit":            {"limit=5&resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
+			"old version, one object, with a limit": {"limit=1&resourceVersion=" + first + "&fieldSelector=metadata.name%3D" + a, []string{}},
+			"any":                                   {"resourceVersion=0", now},
+			"NotOlderThan version 0":                {"resourceVersion=0&resourceVersionMatch=NotOlderThan", now},
+			"the first":                             {"resourceVersion=1", now},
+			"NotOlderThan the first version":        {"resourceVersion=1&resourceVersionMatch=NotOlderThan", now},
 		} {
 			ts.Eventually(t, func() error {
 				version, err := check(tc.query, tc.want)
@@ -116,23 +116,23 @@ func TestListResourceVersionErrors(t *testing.T) {
 		query string
 		want  ts.StatusSummary
 	}{
-		"a word":                       {query: "resourceVersion=abc", want: notANumber("abc", "invalid syntax")},
-		"negative":                     {query: "resourceVersion=-1", want: notANumber("-1", "invalid syntax")},
-		"a fraction":                   {query: "resourceVersion=1.0", want: notANumber("1.0", "invalid syntax")},
-		"more than 64 bits":            {query: "resourceVersion=18446744073709551616", want: notANumber("18446744073709551616", "value out of range")},
-		"a word, with a limit":         {query: "resourceVersion=abc&limit=2", want: notANumber("abc", "invalid syntax")},
-		"a word, exactly":              {query: "resourceVersion=abc&resourceVersionMatch=Exact", want: notANumber("abc", "invalid syntax")},
-		"a word, not older":            {query: "resourceVersion=abc&resourceVersionMatch=NotOlderThan", want: notANumber("abc", "invalid syntax")},
-		"exactly, without a version":   {query: "resourceVersionMatch=Exact", want: invalid(needsVersion)},
-		"not older, without a version": {query: "resourceVersionMatch=NotOlderThan", want: invalid(needsVersion)},
-		"exactly any":                  {query: "resourceVersionMatch=Exact&resourceVersion=0", want: invalid(exactlyAny)},
-		"an unknown match":             {query: "resourceVersionMatch=Bogus&resourceVersion=5", want: invalid(unknownMatch)},
-		"an unknown match of nothing":  {query: "resourceVersionMatch=Bogus", want: invalid(`[` + needsVersion + `, ` + unknownMatch + `]`)},
-		"initial events":               {query: "sendInitialEvents=true", want: invalid(`sendInitialEvents: Forbidden: sendInitialEvents is forbidden for list`)},
-		"no initial events":            {query: "sendInitialEvents=false", want: invalid(`sendInitialEvents: Forbidden: sendInitialEvents is forbidden for list`)},
-		"all at once": {query: "resourceVersionMatch=Exact&continue=x&sendInitialEvents=1", want: invalid(`[` + needsVersion + `, ` +
+		"a word":                             {query: "resourceVersion=abc", want: notANumber("abc", "invalid syntax")},
+		"negative":                           {query: "resourceVersion=-1", want: notANumber("-1", "invalid syntax")},
+		"a fraction":                         {query: "resourceVersion=1.0", want: notANumber("1.0", "invalid syntax")},
+		"more than 64 bits":                  {query: "resourceVersion=18446744073709551616", want: notANumber("18446744073709551616", "value out of range")},
+		"not a number, with a limit":         {query: "resourceVersion=abc&limit=2", want: notANumber("abc", "invalid syntax")},
+		"a word, exactly":                    {query: "resourceVersion=abc&resourceVersionMatch=Exact", want: notANumber("abc", "invalid syntax")},
+		"not a number, with NotOlderThan":    {query: "resourceVersion=abc&resourceVersionMatch=NotOlderThan", want: notANumber("abc", "invalid syntax")},
+		"Exact without a version":            {query: "resourceVersionMatch=Exact", want: invalid(needsVersion)},
+		"NotOlderThan without a version":     {query: "resourceVersionMatch=NotOlderThan", want: invalid(needsVersion)},
+		"exactly any":                        {query: "resourceVersionMatch=Exact&resourceVersion=0", want: invalid(exactlyAny)},
+		"an unknown match":                   {query: "resourceVersionMatch=Bogus&resourceVersion=5", want: invalid(unknownMatch)},
+		"an unknown match without a version": {query: "resourceVersionMatch=Bogus", want: invalid(`[` + needsVersion + `, ` + unknownMatch + `]`)},
+		"initial events":                     {query: "sendInitialEvents=true", want: invalid(`sendInitialEvents: Forbidden: sendInitialEvents is forbidden for list`)},
+		"no initial events":                  {query: "sendInitialEvents=false", want: invalid(`sendInitialEvents: Forbidden: sendInitialEvents is forbidden for list`)},
+		"several errors": {query: "resourceVersionMatch=Exact&continue=x&sendInitialEvents=1", want: invalid(`[` + needsVersion + `, ` +
 			`resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden when continue is provided, sendInitialEvents: Forbidden: sendInitialEvents is forbidden for list]`)},
-		"a timeout that is no number": {query: "timeoutSeconds=x", want: ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "x": invalid syntax`}},
+		"a non-numeric timeout": {query: "timeoutSeconds=x", want: ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "x": invalid syntax`}},
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		s.new(t)
@@ -187,7 +187,7 @@ func TestListResourceVersionTooLarge(t *testing.T) {
 				t.Errorf("%s: Retry-After = %q", path, got)
 			}
 			if a.Took < 2*time.Second {
-				t.Errorf("%s: answered after %s, want it to wait for the version some 3 s", path, a.Took)
+				t.Errorf("%s: responded after %s, want a wait of about 3 s for the version", path, a.Took)
 			}
 		}
 	})

@@ -69,21 +69,21 @@ func TestListShards(t *testing.T) {
 			selector, echo string
 			want           []string
 		}{
-			"the lower half":   {selector: shardRange(byUID, lowest, middle), want: in(lowest, middle)},
-			"the upper half":   {selector: shardRange(byUID, middle, beyond), want: in(middle, beyond)},
-			"all":              {selector: shardRange(byUID, lowest, beyond), want: names},
-			"both halves":      {selector: shardRange(byUID, lowest, middle) + " || " + shardRange(byUID, middle, beyond), want: names},
-			"two of three":     {selector: shardRange(byUID, lowest, third) + " || " + shardRange(byUID, twoThirds, beyond), want: append(in(lowest, third), in(twoThirds, beyond)...)},
-			"overlapping ones": {selector: shardRange(byUID, lowest, twoThirds) + " || " + shardRange(byUID, third, middle), want: in(lowest, twoThirds)},
-			"the start is in":  {selector: shardRange(byUID, one, after(t, one)), want: names[4:5]},
-			"the end is out":   {selector: shardRange(byUID, lowest, one), want: in(lowest, one)},
-			"no space between": {selector: "shardRange(object.metadata.uid,'" + lowest + "','" + middle + "')||shardRange(object.metadata.uid,'" + middle + "','" + beyond + "')",
+			"the lower half":         {selector: shardRange(byUID, lowest, middle), want: in(lowest, middle)},
+			"the upper half":         {selector: shardRange(byUID, middle, beyond), want: in(middle, beyond)},
+			"all":                    {selector: shardRange(byUID, lowest, beyond), want: names},
+			"both halves":            {selector: shardRange(byUID, lowest, middle) + " || " + shardRange(byUID, middle, beyond), want: names},
+			"two of three":           {selector: shardRange(byUID, lowest, third) + " || " + shardRange(byUID, twoThirds, beyond), want: append(in(lowest, third), in(twoThirds, beyond)...)},
+			"overlapping ones":       {selector: shardRange(byUID, lowest, twoThirds) + " || " + shardRange(byUID, third, middle), want: in(lowest, twoThirds)},
+			"the start is inclusive": {selector: shardRange(byUID, one, after(t, one)), want: names[4:5]},
+			"the end is exclusive":   {selector: shardRange(byUID, lowest, one), want: in(lowest, one)},
+			"no spaces": {selector: "shardRange(object.metadata.uid,'" + lowest + "','" + middle + "')||shardRange(object.metadata.uid,'" + middle + "','" + beyond + "')",
 				echo: shardRange(byUID, lowest, middle) + " || " + shardRange(byUID, middle, beyond), want: names},
-			"much space, other quotes, parentheses": {selector: "  ( shardRange ( object . metadata . uid , \"" + lowest + "\",\n\"" + middle + "\" ) ) ",
+			"extra spaces, double quotes and parentheses": {selector: "  ( shardRange ( object . metadata . uid , \"" + lowest + "\",\n\"" + middle + "\" ) ) ",
 				echo: shardRange(byUID, lowest, middle), want: in(lowest, middle)},
-			"the namespace is in the range": {selector: shardRange(byNamespace, hashOf(s.namespace), after(t, hashOf(s.namespace))), want: names},
-			"the namespace is before it":    {selector: shardRange(byNamespace, after(t, hashOf(s.namespace)), beyond), want: []string{}},
-			"no namespace":                  {selector: shardRange(byNamespace, nowhere, after(t, nowhere)), want: map[bool][]string{true: names, false: {}}[s.namespace == ""]},
+			"the namespace is in the range":    {selector: shardRange(byNamespace, hashOf(s.namespace), after(t, hashOf(s.namespace))), want: names},
+			"the namespace is below the range": {selector: shardRange(byNamespace, after(t, hashOf(s.namespace)), beyond), want: []string{}},
+			"no namespace":                     {selector: shardRange(byNamespace, nowhere, after(t, nowhere)), want: map[bool][]string{true: names, false: {}}[s.namespace == ""]},
 		}
 		for sentence, tc := range cases {
 			t.Run(sentence, func(t *testing.T) {
@@ -115,7 +115,7 @@ func TestListShards(t *testing.T) {
 				}
 			})
 		}
-		t.Run("not asked for", func(t *testing.T) {
+		t.Run("no shard selector", func(t *testing.T) {
 			for _, query := range []string{"", "shardSelector="} {
 				a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(query)}, http.StatusOK)
 				if a.Field("metadata.shardInfo") != nil || len(a.Names()) != len(names) {
@@ -145,7 +145,7 @@ func (s fixture) pagesOf(t *testing.T, query string) []string {
 	for {
 		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(query, "limit=2", next)}, http.StatusOK)
 		if page.Field("metadata.remainingItemCount") != nil {
-			t.Errorf("%s: a selection has no known number of remaining items", query)
+			t.Errorf("%s: remainingItemCount must be unset with a selector", query)
 		}
 		out = append(out, page.Names()...)
 		if page.Text("metadata.continue") == "" {
@@ -193,7 +193,7 @@ func TestListShardErrors(t *testing.T) {
 		"no digits":                {shardRange(byUID, "0x", middle), `hexStart: hex value is required after '0x'`},
 		"no strings":               {"shardRange(object.metadata.uid, 0, 1)", `hexStart must be a string literal, got int64`},
 		"no literals":              {"shardRange(object.metadata.uid, a, b)", `hexStart must be a string literal (e.g. '0xff'), got expression kind 3`},
-		"the wrong way round":      {shardRange(byUID, middle, lowest), `shard range start ` + middle + ` must be less than end ` + lowest},
+		"start after end":          {shardRange(byUID, middle, lowest), `shard range start ` + middle + ` must be less than end ` + lowest},
 		"nothing between":          {shardRange(byUID, middle, middle), `shard range start ` + middle + ` must be less than end ` + middle},
 		"another field":            {shardRange("object.metadata.name", lowest, middle), `unsupported field path "object.metadata.name"; supported: object.metadata.uid, object.metadata.namespace`},
 		"a field that is a string": {shardRange("'object.metadata.uid'", lowest, middle), `shardRange() first argument: expected field path (e.g. object.metadata.uid), got expression kind 5`},
@@ -235,11 +235,11 @@ func TestShardSelectorOnUnknownPath(t *testing.T) {
 		ts.Request
 		code int
 	}{
-		"namespaces aren't deleted together":       {ts.Request{Method: http.MethodDelete, Path: "/api/v1/namespaces"}, http.StatusMethodNotAllowed},
-		"nor are objects of all namespaces":        {ts.Request{Method: http.MethodDelete, Path: "/apis/apps/v1/daemonsets"}, http.StatusMethodNotAllowed},
-		"the old watch path takes no other method": {ts.Request{Method: http.MethodPost, Path: "/apis/apps/v1/watch/daemonsets"}, http.StatusMethodNotAllowed},
-		"a resource that isn't there":              {ts.Request{Method: http.MethodGet, Path: "/apis/apps/v1/galleys"}, http.StatusNotFound},
-		"a subresource that isn't there":           {ts.Request{Method: http.MethodGet, Path: "/api/v1/namespaces/default/configuration/"}, http.StatusNotFound},
+		"deleting the Namespace collection":                  {ts.Request{Method: http.MethodDelete, Path: "/api/v1/namespaces"}, http.StatusMethodNotAllowed},
+		"deleting across namespaces":                         {ts.Request{Method: http.MethodDelete, Path: "/apis/apps/v1/daemonsets"}, http.StatusMethodNotAllowed},
+		"an unsupported method on the deprecated watch path": {ts.Request{Method: http.MethodPost, Path: "/apis/apps/v1/watch/daemonsets"}, http.StatusMethodNotAllowed},
+		"an unknown resource":                                {ts.Request{Method: http.MethodGet, Path: "/apis/apps/v1/galleys"}, http.StatusNotFound},
+		"an unknown subresource":                             {ts.Request{Method: http.MethodGet, Path: "/api/v1/namespaces/default/configuration/"}, http.StatusNotFound},
 	} {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()

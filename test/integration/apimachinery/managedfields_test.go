@@ -194,7 +194,7 @@ func TestManagedFieldsClear(t *testing.T) {
 					t.Errorf("after an apply (-want +got):\n%s", diff)
 				}
 				if got := managedEntries(t, a)[1].Fields; !strings.Contains(got, `"f:test":{}`) || !strings.Contains(got, `"f:x":{}`) || strings.Contains(got, `"f:new"`) {
-					t.Errorf("what was there before: %s", got)
+					t.Errorf("existing entries: %s", got)
 				}
 			})
 		}
@@ -207,7 +207,7 @@ func TestManagedFieldsClear(t *testing.T) {
 			delete(metadata, "managedFields")
 			a := ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: s.path(name), Body: object}, http.StatusOK)
 			if diff := cmp.Diff(created.Field("metadata.managedFields"), a.Field("metadata.managedFields")); diff != "" {
-				t.Errorf("left out (-before +after):\n%s", diff)
+				t.Errorf("managedFields omitted (-before +after):\n%s", diff)
 			}
 			metadata["managedFields"] = []any{}
 			a = ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: s.path(name), Body: object}, http.StatusOK)
@@ -221,7 +221,7 @@ func TestManagedFieldsClear(t *testing.T) {
 			object["metadata"].(map[string]any)["managedFields"] = []any{}
 			a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.WithQuery(s.root, "fieldManager=m"), Body: object}, http.StatusCreated)
 			if diff := cmp.Diff([]string{"m Update"}, entryOwners(t, a)); diff != "" {
-				t.Errorf("there is nothing to clear yet (-want +got):\n%s", diff)
+				t.Errorf("clearing on create (-want +got):\n%s", diff)
 			}
 		})
 	})
@@ -245,20 +245,20 @@ func TestManagedFieldsMalformed(t *testing.T) {
 			// taken lists the expected owners if the server accepts the entries.
 			taken []string
 		}{
-			"nothing wrong":             {change: func(map[string]any) {}, taken: []string{"w Update"}},
-			"an unknown operation":      {change: set("operation", "Frob")},
-			"no operation":              {change: set("operation", "")},
-			"an unknown type of fields": {change: set("fieldsType", "FieldsV2")},
-			"no type of fields":         {change: set("fieldsType", "")},
-			"a field that is a string":  {change: set("fieldsV1", map[string]any{"f:spec": "zz"})},
-			"fields that are a string":  {change: set("fieldsV1", "zz")},
-			"an unknown form":           {change: set("fieldsV1", map[string]any{"x:spec": map[string]any{}}), taken: []string{}},
-			"a form without a colon":    {change: set("fieldsV1", map[string]any{"spec": map[string]any{}})},
-			"a key that is no JSON":     {change: set("fieldsV1", map[string]any{"k:x": map[string]any{}})},
-			"an index that is a word":   {change: set("fieldsV1", map[string]any{"i:x": map[string]any{}})},
-			"no fields":                 {change: func(e map[string]any) { delete(e, "fieldsV1") }, taken: []string{}},
-			"no version":                {change: func(e map[string]any) { delete(e, "apiVersion") }},
-			"an unknown version":        {change: set("apiVersion", s.group+"/v9"), taken: []string{}},
+			"nothing wrong":            {change: func(map[string]any) {}, taken: []string{"w Update"}},
+			"an unknown operation":     {change: set("operation", "Frob")},
+			"no operation":             {change: set("operation", "")},
+			"an unknown fieldsType":    {change: set("fieldsType", "FieldsV2")},
+			"no fieldsType":            {change: set("fieldsType", "")},
+			"a field that is a string": {change: set("fieldsV1", map[string]any{"f:spec": "zz"})},
+			"fields that are a string": {change: set("fieldsV1", "zz")},
+			"an unknown key prefix":    {change: set("fieldsV1", map[string]any{"x:spec": map[string]any{}}), taken: []string{}},
+			"a key without a colon":    {change: set("fieldsV1", map[string]any{"spec": map[string]any{}})},
+			"a key that is not JSON":   {change: set("fieldsV1", map[string]any{"k:x": map[string]any{}})},
+			"a non-numeric index":      {change: set("fieldsV1", map[string]any{"i:x": map[string]any{}})},
+			"no fields":                {change: func(e map[string]any) { delete(e, "fieldsV1") }, taken: []string{}},
+			"no version":               {change: func(e map[string]any) { delete(e, "apiVersion") }},
+			"an unknown version":       {change: set("apiVersion", s.group+"/v9"), taken: []string{}},
 		}
 		for sentence, tc := range cases {
 			t.Run(sentence, func(t *testing.T) {
@@ -332,11 +332,11 @@ func TestManagedFieldsTime(t *testing.T) {
 		}
 		same := s.mergeAs(t, "w", name, `{"metadata":{"labels":{"test":"`+s.label+`"}}}`)
 		if diff := cmp.Diff(a.Object, same.Object); diff != "" {
-			t.Errorf("a write of the same (-before +after):\n%s", diff)
+			t.Errorf("no-op write (-before +after):\n%s", diff)
 		}
 		more := s.mergeAs(t, "w", name, `{"metadata":{"labels":{"more":"yes"}}}`)
 		if got := managerNames(t, more); len(got) != 1 || time.Since(got[0].Time.Time) > time.Hour {
-			t.Errorf("a write of more: %v", got)
+			t.Errorf("write that adds fields: %v", got)
 		}
 	})
 }

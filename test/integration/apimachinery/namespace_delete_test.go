@@ -29,9 +29,9 @@ func TestNamespaceDeletion(t *testing.T) {
 	ts.WantUnchanged(t, first, remove(""))
 	ts.WantUnchanged(t, first, remove("?propagationPolicy=Foreground"))
 
-	for phase, told := range map[string]string{`"Active"`: "Active", "null": "Active", `"Bogus"`: "Bogus"} {
+	for phase, reported := range map[string]string{`"Active"`: "Active", "null": "Active", `"Bogus"`: "Bogus"} {
 		ts.WantFailure(t, ts.Send(t, ts.Patch(ts.MergePatch, path+"/status", `{"status":{"phase":`+phase+`}}`)), ts.Invalid(t, "Namespace", name,
-			"status.Phase: Invalid value: \""+told+"\": may only be 'Terminating' if `deletionTimestamp` is not empty"))
+			"status.Phase: Invalid value: \""+reported+"\": may only be 'Terminating' if `deletionTimestamp` is not empty"))
 	}
 	ts.WantFailure(t, ts.Send(t, ts.Patch(ts.MergePatch, path, `{"metadata":{"finalizers":["example.com/b"]}}`)), ts.Invalid(t, "Namespace", name,
 		`metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{"example.com/b"}`))
@@ -64,14 +64,14 @@ func TestNamespaceDeletionPropagation(t *testing.T) {
 		// finalizer is the finalizer that the delete adds.
 		finalizer string
 	}{
-		"no policy":                       {"", http.StatusOK, ""},
-		"background":                      {"?propagationPolicy=Background", http.StatusOK, ""},
-		"a grace period, which is unused": {"?gracePeriodSeconds=5", http.StatusOK, ""},
-		"at once":                         {"?gracePeriodSeconds=0", http.StatusOK, ""},
-		"foreground":                      {"?propagationPolicy=Foreground", http.StatusOK, "foregroundDeletion"},
-		"orphan":                          {"?propagationPolicy=Orphan", http.StatusOK, "orphan"},
-		"orphan in the old way":           {"?orphanDependents=true", http.StatusOK, "orphan"},
-		"foreground in the old way":       {"?orphanDependents=false", http.StatusAccepted, "foregroundDeletion"},
+		"no policy":               {"", http.StatusOK, ""},
+		"background":              {"?propagationPolicy=Background", http.StatusOK, ""},
+		"an ignored grace period": {"?gracePeriodSeconds=5", http.StatusOK, ""},
+		"at once":                 {"?gracePeriodSeconds=0", http.StatusOK, ""},
+		"foreground":              {"?propagationPolicy=Foreground", http.StatusOK, "foregroundDeletion"},
+		"orphan":                  {"?propagationPolicy=Orphan", http.StatusOK, "orphan"},
+		"orphanDependents=true":   {"?orphanDependents=true", http.StatusOK, "orphan"},
+		"orphanDependents=false":  {"?orphanDependents=false", http.StatusAccepted, "foregroundDeletion"},
 	}
 	for sentence, test := range tests {
 		t.Run(sentence, func(t *testing.T) {
@@ -169,7 +169,7 @@ func TestNamespaceDeletionRejected(t *testing.T) {
 }
 
 // A delete adds its finalizer to the existing ones.
-func TestNamespaceDeletionAdds(t *testing.T) {
+func TestNamespaceDeletionKeepsFinalizers(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")
 	ts.CreateNamespace(t, name, ts.Metadata("finalizers: [orphan]"))

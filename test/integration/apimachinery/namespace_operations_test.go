@@ -30,13 +30,13 @@ func TestNamespaceCreate(t *testing.T) {
 		sent, want []ts.Mutation
 		fields     string
 	}{
-		"nothing but a name": {fields: "{" + nameLabel + "}"},
-		"finalizers without the controller's, and a status, which is dropped": {
+		"only a name": {fields: "{" + nameLabel + "}"},
+		"custom finalizers and an ignored status": {
 			sent:   []ts.Mutation{ts.SpecFinalizers("[example.com/x]"), ts.Merge("status: {phase: Terminating}")},
 			want:   []ts.Mutation{ts.SpecFinalizers("[example.com/x, kubernetes]")},
 			fields: "{" + nameLabel + ", f:spec: {f:finalizers: {}}}",
 		},
-		"finalizers with the controller's, twice": {
+		"a duplicate kubernetes finalizer": {
 			sent:   []ts.Mutation{ts.SpecFinalizers("[kubernetes, example.com/x, kubernetes]")},
 			want:   []ts.Mutation{ts.SpecFinalizers("[kubernetes, example.com/x, kubernetes]")},
 			fields: "{" + nameLabel + ", f:spec: {f:finalizers: {}}}",
@@ -46,13 +46,13 @@ func TestNamespaceCreate(t *testing.T) {
 			want:   []ts.Mutation{ts.Metadata("labels: {a: b}")},
 			fields: "{f:metadata: {f:labels: {.: {}, f:a: {}, f:kubernetes.io/metadata.name: {}}}}",
 		},
-		"a namespace of its own, which is dropped": {sent: []ts.Mutation{ts.Metadata("namespace: x")}, fields: "{" + nameLabel + "}"},
-		"what only the server sets, and a generation, which it leaves alone": {
+		"metadata.namespace is dropped": {sent: []ts.Mutation{ts.Metadata("namespace: x")}, fields: "{" + nameLabel + "}"},
+		"server-set fields are replaced and generation is kept": {
 			sent:   []ts.Mutation{ts.Metadata("{generation: 7, uid: x, creationTimestamp: '2001-01-01T00:00:00Z', deletionTimestamp: '2001-01-01T00:00:00Z'}")},
 			want:   []ts.Mutation{ts.Metadata("generation: 7")},
 			fields: "{" + nameLabel + "}",
 		},
-		"finalizers of the object": {
+		"metadata finalizers": {
 			sent: []ts.Mutation{ts.Metadata("finalizers: [example.com/y]")}, want: []ts.Mutation{ts.Metadata("finalizers: [example.com/y]")},
 			fields: "{f:metadata: {f:finalizers: {.: {}, 'v:\"example.com/y\"': {}}, f:labels: {.: {}, f:kubernetes.io/metadata.name: {}}}}",
 		},
@@ -95,18 +95,18 @@ func TestNamespaceCreateRejected(t *testing.T) {
 		sent   []ts.Mutation
 		causes []string
 	}{
-		"no name":                 {"x", []ts.Mutation{ts.Metadata("name: null")}, []string{"metadata.name: Required value: name or generateName is required"}},
-		"a name that is no label": {"A_b", nil, []string{`metadata.name: Invalid value: "A_b": ` + ts.MsgDNSLabel}},
-		"a name with a dot":       {"a.b", nil, []string{`metadata.name: Invalid value: "a.b": must not contain dots`}},
-		"a name of 64 characters": {long, nil, []string{`metadata.name: Invalid value: "` + long + `": must be no more than 63 characters`, `metadata.labels: Invalid value: "` + long + `": must be no more than 63 bytes`}},
-		"bad finalizers, all at one": {fresh, []ts.Mutation{ts.SpecFinalizers(`[nodomain, "a b/c", ""]`)}, []string{
+		"no name":                        {"x", []ts.Mutation{ts.Metadata("name: null")}, []string{"metadata.name: Required value: name or generateName is required"}},
+		"a name that is not a DNS label": {"A_b", nil, []string{`metadata.name: Invalid value: "A_b": ` + ts.MsgDNSLabel}},
+		"a name with a dot":              {"a.b", nil, []string{`metadata.name: Invalid value: "a.b": must not contain dots`}},
+		"a name of 64 characters":        {long, nil, []string{`metadata.name: Invalid value: "` + long + `": must be no more than 63 characters`, `metadata.labels: Invalid value: "` + long + `": must be no more than 63 bytes`}},
+		"several invalid finalizers": {fresh, []ts.Mutation{ts.SpecFinalizers(`[nodomain, "a b/c", ""]`)}, []string{
 			`spec.finalizers: Invalid value: "nodomain": ` + unqualified,
 			`spec.finalizers: Invalid value: "a b/c": prefix part ` + ts.MsgSubdomain,
 			`spec.finalizers: Invalid value: "": name part must be non-empty`,
 			`spec.finalizers: Invalid value: "": ` + ts.MsgQualifiedName,
 			`spec.finalizers: Invalid value: "": ` + unqualified,
 		}},
-		"a bad label, a bad finalizer of the object and one of the spec": {fresh, []ts.Mutation{ts.Metadata("{labels: {'a b': c}, finalizers: [nodomain]}"), ts.SpecFinalizers("[nodomain]")}, []string{
+		"an invalid label, metadata finalizer and spec finalizer": {fresh, []ts.Mutation{ts.Metadata("{labels: {'a b': c}, finalizers: [nodomain]}"), ts.SpecFinalizers("[nodomain]")}, []string{
 			`metadata.labels: Invalid value: "a b": ` + ts.MsgQualifiedName,
 			`metadata.finalizers[0]: Invalid value: "nodomain": ` + unqualified,
 			`spec.finalizers: Invalid value: "nodomain": ` + unqualified,
@@ -195,9 +195,9 @@ func TestNamespaceStatus(t *testing.T) {
 	name := ts.UniqueName("ns")
 	path := ts.NamespacePath(name) + "/status"
 	ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.NamespacesPath + "?fieldManager=p", Body: ts.Namespace(t, name)}, http.StatusCreated)
-	for phase, told := range map[string]string{`"Terminating"`: "Terminating", `"Bogus"`: "Bogus"} {
+	for phase, reported := range map[string]string{`"Terminating"`: "Terminating", `"Bogus"`: "Bogus"} {
 		ts.WantFailure(t, ts.Send(t, ts.Patch(ts.MergePatch, path, `{"status":{"phase":`+phase+`}}`)), ts.Invalid(t, "Namespace", name,
-			"status.Phase: Invalid value: \""+told+"\": may only be 'Active' if `deletionTimestamp` is empty"))
+			"status.Phase: Invalid value: \""+reported+"\": may only be 'Active' if `deletionTimestamp` is empty"))
 	}
 	ts.WantNamespace(t, ts.Send(t, ts.Patch(ts.MergePatch, path, `{"status":{"phase":null}}`)), http.StatusOK, name)
 	ts.WantFailure(t, ts.Send(t, ts.Patch(ts.MergePatch, path, `{"metadata":{"uid":"x"},"status":{"phase":"Bogus"}}`)), ts.Invalid(t, "Namespace", name,
@@ -259,14 +259,14 @@ func TestNamespaceMethods(t *testing.T) {
 	path := ts.NamespacePath(name)
 	ts.CreateNamespace(t, name)
 	for sentence, c := range map[string]ts.Request{
-		"reading what is only for finalizing": ts.Get(path + "/finalize"),
-		"patching what is only for PUT":       ts.Patch(ts.MergePatch, path+"/finalize", "{}"),
-		"creating what is only for PUT":       {Method: http.MethodPost, Path: path + "/finalize", Body: ts.Namespace(t, name)},
-		"creating a status":                   {Method: http.MethodPost, Path: path + "/status", Body: ts.Namespace(t, name)},
-		"deleting a status":                   {Method: http.MethodDelete, Path: path + "/status"},
-		"creating at an object":               {Method: http.MethodPost, Path: path, Body: ts.Namespace(t, name)},
-		"deleting the collection":             {Method: http.MethodDelete, Path: ts.NamespacesPath},
-		"replacing the collection":            {Method: http.MethodPut, Path: ts.NamespacesPath, Body: ts.Namespace(t, name)},
+		"GET on finalize":          ts.Get(path + "/finalize"),
+		"PATCH on finalize":        ts.Patch(ts.MergePatch, path+"/finalize", "{}"),
+		"POST on finalize":         {Method: http.MethodPost, Path: path + "/finalize", Body: ts.Namespace(t, name)},
+		"creating a status":        {Method: http.MethodPost, Path: path + "/status", Body: ts.Namespace(t, name)},
+		"deleting a status":        {Method: http.MethodDelete, Path: path + "/status"},
+		"creating at an object":    {Method: http.MethodPost, Path: path, Body: ts.Namespace(t, name)},
+		"deleting the collection":  {Method: http.MethodDelete, Path: ts.NamespacesPath},
+		"replacing the collection": {Method: http.MethodPut, Path: ts.NamespacesPath, Body: ts.Namespace(t, name)},
 	} {
 		t.Run(sentence, func(t *testing.T) {
 			t.Parallel()

@@ -40,11 +40,11 @@ func TestGenerateName(t *testing.T) {
 		}
 		name := ts.UniqueName("o")
 		if a := create(name, "a-"); a.Text("metadata.name") != name || a.Text("metadata.generateName") != "a-" {
-			t.Errorf("a name of its own: %s", a.Raw)
+			t.Errorf("explicit name: %s", a.Raw)
 		}
 		want := ts.StatusSummary{Code: 409, Reason: "AlreadyExists", Message: s.qualified() + ` "` + name + `" already exists`}
 		if diff := cmp.Diff(want, create(name, "").Status()); diff != "" {
-			t.Errorf("a name that is taken (-want +got):\n%s", diff)
+			t.Errorf("existing name (-want +got):\n%s", diff)
 		}
 		want = ts.StatusSummary{Code: 422, Reason: "Invalid", Message: s.kind + "." + s.group + ` "" is invalid: metadata.name: Required value: name or generateName is required`}
 		if diff := cmp.Diff(want, create("", "").Status()); diff != "" {
@@ -57,7 +57,7 @@ func TestGenerateName(t *testing.T) {
 				}
 			}
 		} else if a := create("", "Node CSR_"); a.Code != http.StatusCreated || len(a.Text("metadata.name")) != 14 {
-			t.Errorf("a name that is no DNS name: %d %s", a.Code, a.Raw)
+			t.Errorf("a name that is not a DNS name: %d %s", a.Code, a.Raw)
 		}
 	})
 }
@@ -83,14 +83,14 @@ func TestCreateSystemFields(t *testing.T) {
 				t.Errorf("%s = %v", field, got)
 			}
 		}
-		want := map[bool]any{true: 1.0, false: 55.0}[s.generational()]
+		want := map[bool]any{true: 1.0, false: 55.0}[s.hasGeneration()]
 		if got := a.Field("metadata.generation"); got != want {
 			t.Errorf("generation = %v, want %v", got, want)
 		}
 		object["metadata"].(map[string]any)["resourceVersion"] = "1"
 		refused := ts.Send(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: object})
 		if diff := cmp.Diff(ts.StatusSummary{Code: 500, Reason: "", Message: "resourceVersion should not be set on objects to be created"}, refused.Status()); diff != "" {
-			t.Errorf("a version (-want +got):\n%s", diff)
+			t.Errorf("with a resourceVersion (-want +got):\n%s", diff)
 		}
 	})
 }
@@ -113,22 +113,22 @@ func TestReplace(t *testing.T) {
 				change map[string]any
 				want   ts.StatusSummary
 			}{
-				"nothing changed":          {nil, patched},
-				"no version":               {map[string]any{"resourceVersion": nil}, patched},
-				"an empty version":         {map[string]any{"resourceVersion": ""}, patched},
-				"version 0":                {map[string]any{"resourceVersion": "0"}, patched},
-				"an old version":           {map[string]any{"resourceVersion": "1"}, modified},
-				"a version of the future":  {map[string]any{"resourceVersion": tooLarge}, modified},
-				"a version that is a word": {map[string]any{"resourceVersion": "abc"}, ts.StatusSummary{Code: 500, Reason: "", Message: `strconv.ParseUint: parsing "abc": invalid syntax`}},
+				"nothing changed":       {nil, patched},
+				"no version":            {map[string]any{"resourceVersion": nil}, patched},
+				"an empty version":      {map[string]any{"resourceVersion": ""}, patched},
+				"version 0":             {map[string]any{"resourceVersion": "0"}, patched},
+				"an old version":        {map[string]any{"resourceVersion": "1"}, modified},
+				"a future version":      {map[string]any{"resourceVersion": tooLarge}, modified},
+				"a non-numeric version": {map[string]any{"resourceVersion": "abc"}, ts.StatusSummary{Code: 500, Reason: "", Message: `strconv.ParseUint: parsing "abc": invalid syntax`}},
 				"another uid": {map[string]any{"uid": "nope"}, ts.StatusSummary{Code: 409, Reason: "Conflict", Message: `Operation cannot be fulfilled on ` + title + `: StorageError: invalid object, Code: 4, Key: /` +
 					path.Join(s.resource, s.namespace, name) + `, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: nope, UID in object meta: ` + uid}},
-				"no uid and no time of creation": {map[string]any{"uid": nil, "creationTimestamp": nil}, patched},
-				"another time of creation":       {map[string]any{"creationTimestamp": "2001-01-01T00:00:00Z"}, patched},
-				"a time of deletion":             {map[string]any{"deletionTimestamp": "2001-01-01T00:00:00Z"}, ts.StatusSummary{Code: 422, Reason: "Invalid", Message: s.kind + "." + s.group + ` "` + name + `" is invalid: metadata.deletionTimestamp: Invalid value: "2001-01-01T00:00:00Z": field is immutable`}},
-				"another name":                   {map[string]any{"name": "zz"}, badPatch(`the name of the object (zz) does not match the name on the URL (` + name + `)`)},
-				"no name":                        {map[string]any{"name": nil}, badPatch(`the name of the object (` + name + ` based on URL) was undeterminable: name must be provided`)},
-				"another namespace":              {map[string]any{"namespace": "zz"}, otherNamespace},
-				"no namespace":                   {map[string]any{"namespace": nil}, patched},
+				"no uid or creationTimestamp": {map[string]any{"uid": nil, "creationTimestamp": nil}, patched},
+				"another creationTimestamp":   {map[string]any{"creationTimestamp": "2001-01-01T00:00:00Z"}, patched},
+				"a deletionTimestamp":         {map[string]any{"deletionTimestamp": "2001-01-01T00:00:00Z"}, ts.StatusSummary{Code: 422, Reason: "Invalid", Message: s.kind + "." + s.group + ` "` + name + `" is invalid: metadata.deletionTimestamp: Invalid value: "2001-01-01T00:00:00Z": field is immutable`}},
+				"another name":                {map[string]any{"name": "zz"}, badPatch(`the name of the object (zz) does not match the name on the URL (` + name + `)`)},
+				"no name":                     {map[string]any{"name": nil}, badPatch(`the name of the object (` + name + ` based on URL) was undeterminable: name must be provided`)},
+				"another namespace":           {map[string]any{"namespace": "zz"}, otherNamespace},
+				"no namespace":                {map[string]any{"namespace": nil}, patched},
 			}
 			for sentence, tc := range cases {
 				object := written(t, before)
@@ -153,7 +153,7 @@ func TestReplace(t *testing.T) {
 			missing := s.object("missing")
 			got := ts.Send(t, ts.Request{Method: http.MethodPut, Path: strings.TrimSuffix(s.path("missing", subresource), "/"), Body: missing}).Status()
 			if diff := cmp.Diff(ts.StatusSummary{Code: 404, Reason: "NotFound", Message: s.qualified() + ` "missing" not found`}, got); diff != "" {
-				t.Errorf("nothing to replace at %q (-want +got):\n%s", subresource, diff)
+				t.Errorf("missing object at %q (-want +got):\n%s", subresource, diff)
 			}
 		}
 	})
@@ -274,7 +274,7 @@ func TestSizeLimits(t *testing.T) {
 		"exactly 3 MiB":          {ts.Request{Method: http.MethodPost, Path: s.root, Body: "{}" + strings.Repeat(" ", 3<<20-2)}, ts.StatusSummary{Code: 422, Reason: "Invalid"}},
 		"a byte more":            {ts.Request{Method: http.MethodPost, Path: s.root, Body: "{}" + strings.Repeat(" ", 3<<20-1)}, tooLong},
 		"annotations of 256 KiB": {ts.Request{Method: http.MethodPost, Path: s.root, Body: annotations(256 << 10)}, ts.StatusSummary{Code: 201}},
-		"a byte more of them": {ts.Request{Method: http.MethodPost, Path: s.root, Body: annotations(256<<10 + 1)},
+		"annotations one byte over the limit": {ts.Request{Method: http.MethodPost, Path: s.root, Body: annotations(256<<10 + 1)},
 			ts.StatusSummary{Code: 422, Reason: "Invalid", Message: `metadata.annotations: Too long: may not be more than 262144 bytes`}},
 	}
 	for sentence, tc := range cases {
@@ -296,13 +296,13 @@ func TestSizeLimits(t *testing.T) {
 			}
 		})
 	}
-	t.Run("of unknown length", func(t *testing.T) {
+	t.Run("without Content-Length", func(t *testing.T) {
 		t.Parallel()
 		if got := sendChunked(t, s.root, strings.Repeat(" ", 3200000)); got != http.StatusRequestEntityTooLarge {
 			t.Errorf("got %d", got)
 		}
 		if got := sendChunked(t, s.root, asYAML(t, s.object(ts.UniqueName("o")))); got != http.StatusCreated {
-			t.Errorf("a small one: got %d", got)
+			t.Errorf("small body: got %d", got)
 		}
 	})
 }
@@ -319,7 +319,7 @@ func sendChunked(t *testing.T, path, body string) int {
 		t.Fatal(err)
 	}
 	if request.ContentLength > 0 {
-		t.Fatal("the length is known")
+		t.Fatal("the request has a Content-Length")
 	}
 	request.Header.Set("Content-Type", ts.ContentYAML)
 	response, err := client.Do(request)
@@ -397,8 +397,8 @@ func TestLabelsAndAnnotations(t *testing.T) {
 	})
 }
 
-// TestCollisions checks that only one of several concurrent updates of a resourceVersion succeeds.
-func TestCollisions(t *testing.T) {
+// TestConcurrentWrites checks that only one of several concurrent updates of a resourceVersion succeeds.
+func TestConcurrentWrites(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		before := s.new(t)

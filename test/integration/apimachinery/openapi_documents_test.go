@@ -86,7 +86,7 @@ func (d document) closure(t *testing.T, parts any) map[string]map[string]any {
 		for name := range found {
 			schema, ok := d.schemas()[name]
 			if !ok {
-				t.Errorf("a reference to %s leads nowhere", name)
+				t.Errorf("unresolved reference to %s", name)
 			}
 			if _, seen := out[name]; !seen {
 				out[name] = schema
@@ -200,11 +200,11 @@ func TestOpenAPICaching(t *testing.T) {
 		for _, address := range []string{url, path} {
 			cached := ts.Send(t, ts.Request{Method: http.MethodGet, Path: address, Header: http.Header{"If-None-Match": {`"` + hash + `"`}}})
 			if cached.Code != http.StatusNotModified || len(cached.Raw) != 0 {
-				t.Errorf("%s, known: got %d with %d bytes", address, cached.Code, len(cached.Raw))
+				t.Errorf("%s, matching ETag: got %d with %d bytes", address, cached.Code, len(cached.Raw))
 			}
 			other := ts.Send(t, ts.Request{Method: http.MethodGet, Path: address, Header: http.Header{"If-None-Match": {`"x"`}}})
 			if other.Code != http.StatusOK {
-				t.Errorf("%s, another known: got %d", address, other.Code)
+				t.Errorf("%s, other ETag: got %d", address, other.Code)
 			}
 		}
 		// The client follows the redirection to the new hash.
@@ -220,7 +220,7 @@ func TestOpenAPICaching(t *testing.T) {
 	v2 := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2"}, http.StatusOK)
 	cached := ts.Send(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2", Header: http.Header{"If-None-Match": {v2.Header.Get("ETag")}}})
 	if v2.Header.Get("ETag") == "" || cached.Code != http.StatusNotModified {
-		t.Errorf("version 2: ETag = %s, known: got %d", v2.Header.Get("ETag"), cached.Code)
+		t.Errorf("v2: ETag = %s, matching ETag: got %d", v2.Header.Get("ETag"), cached.Code)
 	}
 }
 
@@ -261,7 +261,7 @@ func TestOpenAPIV3(t *testing.T) {
 			served := parseDocument(t, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: urls[root]}, http.StatusOK).Raw)
 			compareDocuments(t, served, upstreamDocument(t, "v3", file))
 			if !strings.HasPrefix(served.OpenAPI, "3.0") {
-				t.Errorf("it is of version %s", served.OpenAPI)
+				t.Errorf("the document has version %s", served.OpenAPI)
 			}
 		})
 	}
@@ -273,7 +273,7 @@ func TestOpenAPIV2(t *testing.T) {
 	served := parseDocument(t, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2"}, http.StatusOK).Raw)
 	compareDocuments(t, served, upstreamDocument(t, "swagger.json"))
 	if served.Swagger != "2.0" {
-		t.Errorf("it is of version %s", served.Swagger)
+		t.Errorf("the document has version %s", served.Swagger)
 	}
 }
 

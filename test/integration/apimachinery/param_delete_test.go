@@ -23,14 +23,14 @@ type outcome struct {
 	// Terminating means that it has a deletionTimestamp, and a deletionGracePeriodSeconds of 0.
 	Terminating bool
 	Finalizers  []any
-	// Bumps is the increase in the generation, for kinds that have one.
-	Bumps float64
+	// GenerationDelta is the increase in the generation, for kinds that have one.
+	GenerationDelta float64
 }
 
 var (
 	outcomeDeleted  = outcome{Code: 200, Gone: true}
-	outcomeOrphaned = outcome{Code: 200, Terminating: true, Finalizers: []any{"orphan"}, Bumps: 1}
-	outcomeWaiting  = outcome{Code: 200, Terminating: true, Finalizers: []any{"foregroundDeletion"}, Bumps: 1}
+	outcomeOrphaned = outcome{Code: 200, Terminating: true, Finalizers: []any{"orphan"}, GenerationDelta: 1}
+	outcomeWaiting  = outcome{Code: 200, Terminating: true, Finalizers: []any{"foregroundDeletion"}, GenerationDelta: 1}
 )
 
 // outcomeOf reads the state of an object after a delete request.
@@ -48,15 +48,15 @@ func (s fixture) outcomeOf(t *testing.T, deletion ts.Response, before ts.Respons
 	out.Finalizers, _ = a.Field("metadata.finalizers").([]any)
 	if generation, ok := before.Field("metadata.generation").(float64); ok {
 		after, _ := a.Field("metadata.generation").(float64)
-		out.Bumps = after - generation
+		out.GenerationDelta = after - generation
 	} else if a.Field("metadata.generation") != nil {
 		t.Errorf("the object got a generation")
 	}
 	return out
 }
 
-// generational reports whether the kind has a generation.
-func (s fixture) generational() bool { return s.kind == "DaemonSet" }
+// hasGeneration reports whether the kind has a generation.
+func (s fixture) hasGeneration() bool { return s.kind == "DaemonSet" }
 
 // TestParamDelete covers gracePeriodSeconds, propagationPolicy and orphanDependents in the query and the body, for objects and
 // collections. By default, deletion is immediate and cascades.
@@ -67,38 +67,38 @@ func TestParamDelete(t *testing.T) {
 		body  any
 		want  outcome
 	}{
-		"nothing said":                       {want: outcomeDeleted},
-		"Background":                         {query: "propagationPolicy=Background", want: outcomeDeleted},
-		"Foreground":                         {query: "propagationPolicy=Foreground", want: outcomeWaiting},
-		"Orphan":                             {query: "propagationPolicy=Orphan", want: outcomeOrphaned},
-		"the first of two policies counts":   {query: "propagationPolicy=Orphan&propagationPolicy=Foreground", want: outcomeOrphaned},
-		"orphans by the old parameter":       {query: "orphanDependents=true", want: outcomeOrphaned},
-		"no orphans by the old parameter":    {query: "orphanDependents=false", want: outcomeDeleted},
-		"0 is false":                         {query: "orphanDependents=0", want: outcomeDeleted},
-		"what is no boolean is true":         {query: "orphanDependents=maybe", want: outcomeOrphaned},
-		"nothing is true":                    {query: "orphanDependents=", want: outcomeOrphaned},
-		"no grace":                           {query: "gracePeriodSeconds=0", want: outcomeDeleted},
-		"grace that the kinds don't have":    {query: "gracePeriodSeconds=30", want: outcomeDeleted},
-		"negative grace":                     {query: "gracePeriodSeconds=-1", want: outcomeDeleted},
-		"grace with a policy":                {query: "gracePeriodSeconds=30&propagationPolicy=Foreground", want: outcomeWaiting},
-		"preconditions can't be in a query":  {query: "preconditions=x&preconditions.uid=nope", want: outcomeDeleted},
-		"an empty uid is no precondition":    {query: "uid=", want: outcomeDeleted},
-		"an unknown parameter":               {query: "cascade=foreground", want: outcomeDeleted},
-		"Background in the body":             {body: `{"propagationPolicy":"Background"}`, want: outcomeDeleted},
-		"Foreground in the body":             {body: `{"propagationPolicy":"Foreground"}`, want: outcomeWaiting},
-		"Orphan in the body":                 {body: `{"apiVersion":"v1","kind":"DeleteOptions","propagationPolicy":"Orphan"}`, want: outcomeOrphaned},
-		"orphanDependents in the body":       {body: `{"orphanDependents":true}`, want: outcomeOrphaned},
-		"not orphanDependents in the body":   {body: `{"orphanDependents":false}`, want: outcomeDeleted},
-		"grace in the body":                  {body: `{"gracePeriodSeconds":30}`, want: outcomeDeleted},
-		"negative grace in the body":         {body: `{"gracePeriodSeconds":-1}`, want: outcomeDeleted},
-		"nulls in the body":                  {body: `{"gracePeriodSeconds":null,"propagationPolicy":null,"orphanDependents":null,"dryRun":null}`, want: outcomeDeleted},
-		"an empty body":                      {body: ``, query: "propagationPolicy=Orphan", want: outcomeOrphaned},
-		"a body hides the query":             {body: `{}`, query: "propagationPolicy=Orphan", want: outcomeDeleted},
-		"a body hides what is bad elsewhere": {body: `{"propagationPolicy":"Orphan"}`, query: "propagationPolicy=Bogus&gracePeriodSeconds=x&orphanDependents=true", want: outcomeOrphaned},
-		"one way each in body and query":     {body: `{"propagationPolicy":"Foreground"}`, query: "orphanDependents=true", want: outcomeWaiting},
-		"options of group meta.k8s.io":       {body: `{"apiVersion":"meta.k8s.io/v1","kind":"DeleteOptions","propagationPolicy":"Orphan"}`, want: outcomeOrphaned},
-		"an unknown version of the body":     {body: `{"apiVersion":"v9","kind":"DeleteOptions"}`, want: outcomeDeleted},
-		"an unknown field in the body":       {body: `{"bogus":1,"propagationPolicy":"Orphan"}`, want: outcomeOrphaned},
+		"nothing said":                             {want: outcomeDeleted},
+		"Background":                               {query: "propagationPolicy=Background", want: outcomeDeleted},
+		"Foreground":                               {query: "propagationPolicy=Foreground", want: outcomeWaiting},
+		"Orphan":                                   {query: "propagationPolicy=Orphan", want: outcomeOrphaned},
+		"the first of two policies counts":         {query: "propagationPolicy=Orphan&propagationPolicy=Foreground", want: outcomeOrphaned},
+		"orphanDependents=true":                    {query: "orphanDependents=true", want: outcomeOrphaned},
+		"orphanDependents=false":                   {query: "orphanDependents=false", want: outcomeDeleted},
+		"0 is false":                               {query: "orphanDependents=0", want: outcomeDeleted},
+		"a non-boolean value means true":           {query: "orphanDependents=maybe", want: outcomeOrphaned},
+		"an empty value means true":                {query: "orphanDependents=", want: outcomeOrphaned},
+		"no grace":                                 {query: "gracePeriodSeconds=0", want: outcomeDeleted},
+		"a grace period, which these kinds ignore": {query: "gracePeriodSeconds=30", want: outcomeDeleted},
+		"negative grace":                           {query: "gracePeriodSeconds=-1", want: outcomeDeleted},
+		"a grace period with a policy":             {query: "gracePeriodSeconds=30&propagationPolicy=Foreground", want: outcomeWaiting},
+		"preconditions can't be in a query":        {query: "preconditions=x&preconditions.uid=nope", want: outcomeDeleted},
+		"an empty uid is no precondition":          {query: "uid=", want: outcomeDeleted},
+		"an unknown parameter":                     {query: "cascade=foreground", want: outcomeDeleted},
+		"Background in the body":                   {body: `{"propagationPolicy":"Background"}`, want: outcomeDeleted},
+		"Foreground in the body":                   {body: `{"propagationPolicy":"Foreground"}`, want: outcomeWaiting},
+		"Orphan in the body":                       {body: `{"apiVersion":"v1","kind":"DeleteOptions","propagationPolicy":"Orphan"}`, want: outcomeOrphaned},
+		"orphanDependents in the body":             {body: `{"orphanDependents":true}`, want: outcomeOrphaned},
+		"not orphanDependents in the body":         {body: `{"orphanDependents":false}`, want: outcomeDeleted},
+		"a grace period in the body":               {body: `{"gracePeriodSeconds":30}`, want: outcomeDeleted},
+		"a negative grace period in the body":      {body: `{"gracePeriodSeconds":-1}`, want: outcomeDeleted},
+		"nulls in the body":                        {body: `{"gracePeriodSeconds":null,"propagationPolicy":null,"orphanDependents":null,"dryRun":null}`, want: outcomeDeleted},
+		"an empty body":                            {body: ``, query: "propagationPolicy=Orphan", want: outcomeOrphaned},
+		"the body overrides the query":             {body: `{}`, query: "propagationPolicy=Orphan", want: outcomeDeleted},
+		"the body overrides an invalid query":      {body: `{"propagationPolicy":"Orphan"}`, query: "propagationPolicy=Bogus&gracePeriodSeconds=x&orphanDependents=true", want: outcomeOrphaned},
+		"different options in body and query":      {body: `{"propagationPolicy":"Foreground"}`, query: "orphanDependents=true", want: outcomeWaiting},
+		"options of group meta.k8s.io":             {body: `{"apiVersion":"meta.k8s.io/v1","kind":"DeleteOptions","propagationPolicy":"Orphan"}`, want: outcomeOrphaned},
+		"an unknown version of the body":           {body: `{"apiVersion":"v9","kind":"DeleteOptions"}`, want: outcomeDeleted},
+		"an unknown field in the body":             {body: `{"bogus":1,"propagationPolicy":"Orphan"}`, want: outcomeOrphaned},
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		forEachOperation(t, s.deletes(), func(t *testing.T, o operation) {
@@ -109,8 +109,8 @@ func TestParamDelete(t *testing.T) {
 					c.Path, c.Body = ts.WithQuery(c.Path, tc.query), tc.body
 					a := ts.Send(t, c)
 					want := tc.want
-					if !s.generational() {
-						want.Bumps = 0
+					if !s.hasGeneration() {
+						want.GenerationDelta = 0
 					}
 					if diff := cmp.Diff(want, s.outcomeOf(t, a, before)); diff != "" {
 						t.Errorf("(-want +got):\n%s\n%s", diff, a.Raw)
@@ -139,11 +139,11 @@ func checkDeleteResponse(t *testing.T, s fixture, o operation, a, before ts.Resp
 		status := map[string]any{"kind": "Status", "apiVersion": "v1", "metadata": map[string]any{}, "status": "Success",
 			"details": map[string]any{"name": name, "group": s.group, "kind": s.resource, "uid": uid}}
 		if diff := cmp.Diff(status, a.Object); diff != "" {
-			t.Errorf("answer (-want +got):\n%s", diff)
+			t.Errorf("response (-want +got):\n%s", diff)
 		}
 	default:
 		if diff := cmp.Diff(s.get(t, name).Object, a.Object); diff != "" {
-			t.Errorf("answer (-stored +got):\n%s", diff)
+			t.Errorf("response (-stored +got):\n%s", diff)
 		}
 	}
 }
@@ -167,30 +167,30 @@ func TestParamDeleteInvalid(t *testing.T) {
 		body               any
 		want               ts.StatusSummary
 	}{
-		"no such policy":                        {query: "propagationPolicy=Bogus", want: invalid(unknownPolicy, "Bogus")},
-		"a policy in lower case":                {query: "propagationPolicy=orphan", want: invalid(unknownPolicy, "orphan")},
-		"an empty policy":                       {query: "propagationPolicy=", want: invalid(unknownPolicy, "")},
-		"both ways of orphaning":                {query: "propagationPolicy=Orphan&orphanDependents=true", want: invalid(both, "Orphan")},
-		"both ways of not orphaning":            {query: "propagationPolicy=Background&orphanDependents=false", want: invalid(both, "Background")},
-		"grace that is no number":               {query: "gracePeriodSeconds=abc", want: bad(`strconv.ParseInt: parsing "abc": invalid syntax`)},
-		"grace that is nothing":                 {query: "gracePeriodSeconds=", want: bad(`strconv.ParseInt: parsing "": invalid syntax`)},
-		"grace that is no whole number":         {query: "gracePeriodSeconds=1.5", want: bad(`strconv.ParseInt: parsing "1.5": invalid syntax`)},
-		"grace that is too much":                {query: "gracePeriodSeconds=9223372036854775808", want: bad(`strconv.ParseInt: parsing "9223372036854775808": value out of range`)},
-		"no such policy in the body":            {body: `{"propagationPolicy":"Bogus"}`, want: invalid(unknownPolicy, "Bogus")},
-		"an empty policy in the body":           {body: `{"propagationPolicy":""}`, want: invalid(unknownPolicy, "")},
-		"both ways in the body":                 {body: `{"propagationPolicy":"Orphan","orphanDependents":true}`, want: invalid(both, "Orphan")},
-		"grace in the body that is no number":   {body: `{"gracePeriodSeconds":"30"}`, want: bad(object + `string into Go struct field DeleteOptions.gracePeriodSeconds of type int64`)},
-		"a body that is an array":               {body: `[]`, want: bad(`couldn't get version/kind; json parse error: json: cannot unmarshal array into Go value of type struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" }`)},
-		"a body of garbage":                     {body: `not json`, want: bad(`couldn't get version/kind; json parse error: invalid character 'o' in literal null (expecting 'u')`)},
-		"a body of an unknown kind":             {body: `{"apiVersion":"v9","kind":"Frob"}`, want: bad(`no kind "Frob" is registered for version "v9" in scheme "pkg/runtime/scheme.go:111"`)},
-		"a body of another kind":                {body: `{"apiVersion":"v1","kind":"Status"}`, want: bad(`converting (v1.Status) to (v1.DeleteOptions): unknown conversion`)},
-		"a body in an unknown format":           {contentType: "text/plain", body: `{}`, want: ts.StatusSummary{Code: 415, Reason: "UnsupportedMediaType", Message: `the body of the request was in an unknown format - accepted media types include: application/json, application/yaml, application/vnd.kubernetes.protobuf`}},
-		"all at once":                           {query: "propagationPolicy=Bogus&orphanDependents=true&dryRun=x", want: invalid(`[`+both+`, `+unknownPolicy+`, dryRun: Unsupported value: ["x"]: supported values: "All"]`, "Bogus", "Bogus")},
-		"reading errors with grace":             {query: ignoreReadErrors + "&gracePeriodSeconds=0", want: invalid(readErrorsWith, "gracePeriodSeconds")},
-		"reading errors with a policy":          {query: ignoreReadErrors + "&propagationPolicy=Orphan", want: invalid(readErrorsWith, "propagationPolicy")},
-		"reading errors with orphanDependents":  {query: ignoreReadErrors + "&orphanDependents=false", want: invalid(readErrorsWith, "orphanDependents")},
-		"reading errors with preconditions":     {body: `{"ignoreStoreReadErrorWithClusterBreakingPotential":true,"preconditions":{"uid":"x"}}`, want: invalid(readErrorsWith, "preconditions")},
-		"a policy first of two that is unknown": {query: "propagationPolicy=Bogus&propagationPolicy=Orphan", want: invalid(unknownPolicy, "Bogus")},
+		"no such policy":                            {query: "propagationPolicy=Bogus", want: invalid(unknownPolicy, "Bogus")},
+		"a policy in lower case":                    {query: "propagationPolicy=orphan", want: invalid(unknownPolicy, "orphan")},
+		"an empty policy":                           {query: "propagationPolicy=", want: invalid(unknownPolicy, "")},
+		"a policy with orphanDependents=true":       {query: "propagationPolicy=Orphan&orphanDependents=true", want: invalid(both, "Orphan")},
+		"a policy with orphanDependents=false":      {query: "propagationPolicy=Background&orphanDependents=false", want: invalid(both, "Background")},
+		"a non-numeric grace period":                {query: "gracePeriodSeconds=abc", want: bad(`strconv.ParseInt: parsing "abc": invalid syntax`)},
+		"an empty grace period":                     {query: "gracePeriodSeconds=", want: bad(`strconv.ParseInt: parsing "": invalid syntax`)},
+		"a fractional grace period":                 {query: "gracePeriodSeconds=1.5", want: bad(`strconv.ParseInt: parsing "1.5": invalid syntax`)},
+		"a grace period that overflows":             {query: "gracePeriodSeconds=9223372036854775808", want: bad(`strconv.ParseInt: parsing "9223372036854775808": value out of range`)},
+		"no such policy in the body":                {body: `{"propagationPolicy":"Bogus"}`, want: invalid(unknownPolicy, "Bogus")},
+		"an empty policy in the body":               {body: `{"propagationPolicy":""}`, want: invalid(unknownPolicy, "")},
+		"a policy and orphanDependents in the body": {body: `{"propagationPolicy":"Orphan","orphanDependents":true}`, want: invalid(both, "Orphan")},
+		"a non-numeric grace period in the body":    {body: `{"gracePeriodSeconds":"30"}`, want: bad(object + `string into Go struct field DeleteOptions.gracePeriodSeconds of type int64`)},
+		"a body that is an array":                   {body: `[]`, want: bad(`couldn't get version/kind; json parse error: json: cannot unmarshal array into Go value of type struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" }`)},
+		"a body of garbage":                         {body: `not json`, want: bad(`couldn't get version/kind; json parse error: invalid character 'o' in literal null (expecting 'u')`)},
+		"a body of an unknown kind":                 {body: `{"apiVersion":"v9","kind":"Frob"}`, want: bad(`no kind "Frob" is registered for version "v9" in scheme "pkg/runtime/scheme.go:111"`)},
+		"a body of another kind":                    {body: `{"apiVersion":"v1","kind":"Status"}`, want: bad(`converting (v1.Status) to (v1.DeleteOptions): unknown conversion`)},
+		"a body in an unknown format":               {contentType: "text/plain", body: `{}`, want: ts.StatusSummary{Code: 415, Reason: "UnsupportedMediaType", Message: `the body of the request was in an unknown format - accepted media types include: application/json, application/yaml, application/vnd.kubernetes.protobuf`}},
+		"several errors":                            {query: "propagationPolicy=Bogus&orphanDependents=true&dryRun=x", want: invalid(`[`+both+`, `+unknownPolicy+`, dryRun: Unsupported value: ["x"]: supported values: "All"]`, "Bogus", "Bogus")},
+		"unsafe deletion with a grace period":       {query: ignoreReadErrors + "&gracePeriodSeconds=0", want: invalid(readErrorsWith, "gracePeriodSeconds")},
+		"unsafe deletion with a policy":             {query: ignoreReadErrors + "&propagationPolicy=Orphan", want: invalid(readErrorsWith, "propagationPolicy")},
+		"unsafe deletion with orphanDependents":     {query: ignoreReadErrors + "&orphanDependents=false", want: invalid(readErrorsWith, "orphanDependents")},
+		"unsafe deletion with preconditions":        {body: `{"ignoreStoreReadErrorWithClusterBreakingPotential":true,"preconditions":{"uid":"x"}}`, want: invalid(readErrorsWith, "preconditions")},
+		"the first of two policies is unknown":      {query: "propagationPolicy=Bogus&propagationPolicy=Orphan", want: invalid(unknownPolicy, "Bogus")},
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		forEachOperation(t, s.deletes(), func(t *testing.T, o operation) {
@@ -298,7 +298,7 @@ func TestParamPreconditions(t *testing.T) {
 			c.Body = conflict(uid, version)
 			c.Path = ts.WithQuery(c.Path, "uid=nope")
 			if diff := cmp.Diff(outcomeDeleted, s.outcomeOf(t, ts.Send(t, c), before)); diff != "" {
-				t.Errorf("right preconditions (-want +got):\n%s", diff)
+				t.Errorf("matching preconditions (-want +got):\n%s", diff)
 			}
 		})
 	})
@@ -324,7 +324,7 @@ func TestParamPreconditionsInQuery(t *testing.T) {
 			}
 			c.Path = ts.WithQuery(path, "uid="+uid, "resourceVersion="+version)
 			if diff := cmp.Diff(outcomeDeleted, s.outcomeOf(t, ts.Send(t, c), before)); diff != "" {
-				t.Errorf("right preconditions (-want +got):\n%s", diff)
+				t.Errorf("matching preconditions (-want +got):\n%s", diff)
 			}
 		})
 	})
@@ -349,9 +349,9 @@ func (s fixture) merge(t *testing.T, name, body string) ts.Response {
 func TestParamDeleteWithFinalizer(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
-		want := outcome{Terminating: true, Finalizers: []any{"a.io/b"}, Bumps: 1}
-		if !s.generational() {
-			want.Bumps = 0
+		want := outcome{Terminating: true, Finalizers: []any{"a.io/b"}, GenerationDelta: 1}
+		if !s.hasGeneration() {
+			want.GenerationDelta = 0
 		}
 		for query, code := range map[string]int{"": 200, "gracePeriodSeconds=0": 200, "propagationPolicy=Background": 200, "orphanDependents=false": 202} {
 			before := s.createWithFinalizer(t)
@@ -368,7 +368,7 @@ func TestParamDeleteWithFinalizer(t *testing.T) {
 			}
 			last := s.merge(t, name, `{"metadata":{"finalizers":null}}`)
 			if last.Code != http.StatusOK || last.Text("metadata.name") != name || s.exists(t, name) {
-				t.Errorf("%s: still there after the last finalizer went: %s", query, last.Raw)
+				t.Errorf("%s: still exists after its last finalizer was removed: %s", query, last.Raw)
 			}
 		}
 	})
@@ -396,7 +396,7 @@ func TestParamDeletePolicyChanges(t *testing.T) {
 				t.Errorf("%q: %d (-want +got):\n%s", step.query, a.Code, diff)
 			}
 		}
-		if got := s.get(t, name).Field("metadata.generation"); s.generational() && got != 2.0 {
+		if got := s.get(t, name).Field("metadata.generation"); s.hasGeneration() && got != 2.0 {
 			t.Errorf("generation = %v, want 2", got)
 		}
 	})
@@ -420,18 +420,18 @@ func TestParamDeleteAndChange(t *testing.T) {
 			}
 		}
 		if a := s.merge(t, name, `{"metadata":{"deletionTimestamp":"2001-01-01T00:00:00Z"}}`); a.Code != http.StatusOK || a.Field("metadata.deletionTimestamp") != terminating.Field("metadata.deletionTimestamp") {
-			t.Errorf("another time: %d %s", a.Code, a.Raw)
+			t.Errorf("changing deletionTimestamp: %d %s", a.Code, a.Raw)
 		}
 		want = ts.StatusSummary{Code: 422, Reason: "Invalid", Message: s.kind + "." + s.group + ` "` + name + `" is invalid: metadata.deletionGracePeriodSeconds: Invalid value: 7: field is immutable`}
 		if diff := cmp.Diff(want, s.merge(t, name, `{"metadata":{"deletionGracePeriodSeconds":7}}`).Status()); diff != "" {
-			t.Errorf("another grace (-want +got):\n%s", diff)
+			t.Errorf("changing the grace period (-want +got):\n%s", diff)
 		}
 		if a := s.merge(t, name, `{"metadata":{"labels":{"still":"here"}}}`); a.Code != http.StatusOK || a.Text("metadata.labels.still") != "here" {
 			t.Errorf("a label: %d %s", a.Code, a.Raw)
 		}
 		taken := ts.StatusSummary{Code: 409, Reason: "AlreadyExists", Message: "object is being deleted: " + s.qualified() + ` "` + name + `" already exists`}
 		if diff := cmp.Diff(taken, ts.Send(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: s.object(name)}).Status()); diff != "" {
-			t.Errorf("its name (-want +got):\n%s", diff)
+			t.Errorf("reusing the name (-want +got):\n%s", diff)
 		}
 		if a := s.merge(t, name, `{"metadata":{"finalizers":[]}}`); a.Code != http.StatusOK || s.exists(t, name) {
 			t.Errorf("no finalizers: %d %s", a.Code, a.Raw)
@@ -463,7 +463,7 @@ func TestParamDeleteCollection(t *testing.T) {
 				want[i] = prefix + "-" + want[i]
 			}
 			if diff := cmp.Diff(want, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath()}, 200).Names()); diff != "" {
-				t.Errorf("left (-want +got):\n%s", diff)
+				t.Errorf("remaining objects (-want +got):\n%s", diff)
 			}
 		}
 		remove := func(queries ...string) ts.Response {

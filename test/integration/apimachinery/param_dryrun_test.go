@@ -43,10 +43,10 @@ func checkEffect(t *testing.T, s fixture, o operation, a ts.Response) {
 	switch {
 	case o.method != http.MethodDelete:
 		if got := a.Text("metadata.labels.written"); got != "yes" {
-			t.Errorf("the answer does not show what was written: %s", a.Raw)
+			t.Errorf("the response does not show what was written: %s", a.Raw)
 		}
 		if a.Text("metadata.uid") == "" {
-			t.Errorf("the answer has no uid: %s", a.Raw)
+			t.Errorf("the response has no uid: %s", a.Raw)
 		}
 	case o.collection:
 		if got := a.Text("kind"); got != s.kind+"List" || len(a.Names()) != 1 {
@@ -144,7 +144,7 @@ func TestParamDryRunChecks(t *testing.T) {
 				call: ts.Request{Method: http.MethodPost, Path: s.root, Body: unnamed},
 				want: ts.StatusSummary{Code: 422, Reason: "Invalid", Message: s.kind + `.` + s.group + ` "" is invalid: metadata.name: Required value: name or generateName is required`},
 			},
-			"another uid expected": {
+			"a mismatched uid": {
 				call: ts.Request{Method: http.MethodDelete, Path: s.path(name), Body: map[string]any{
 					"dryRun": []string{"All"}, "preconditions": map[string]any{"uid": "nope"}}},
 				want: ts.StatusSummary{Code: 409, Reason: "Conflict", Message: `Operation cannot be fulfilled on ` + s.kind + `.` + s.group + ` "` + name +
@@ -169,7 +169,7 @@ func TestParamDryRunChecks(t *testing.T) {
 				t.Fatalf("got %d %s", a.Code, a.Raw)
 			}
 			if diff := cmp.Diff(real.Status(), a.Status()); diff != "" {
-				t.Errorf("a dry run is refused otherwise (-real +dry):\n%s", diff)
+				t.Errorf("the dry run fails differently (-real +dry):\n%s", diff)
 			}
 		})
 	})

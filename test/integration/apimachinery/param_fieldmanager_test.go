@@ -40,7 +40,7 @@ func TestParamFieldManager(t *testing.T) {
 				}
 				got.Time, got.FieldsV1 = nil, nil
 				if diff := cmp.Diff(want, got); diff != "" {
-					t.Errorf("manager %q: who owns the label (-want +got):\n%s", manager, diff)
+					t.Errorf("manager %q: owners of the label (-want +got):\n%s", manager, diff)
 				}
 			}
 		})
@@ -116,16 +116,16 @@ func TestParamFieldManagerMissing(t *testing.T) {
 func TestParamFieldManagerFromUserAgent(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct{ userAgent, query, manager string }{
-		"up to the slash":                {userAgent: "tool/v1 (linux)", manager: "tool"},
-		"all of it without one":          {userAgent: "tool v1", manager: "tool v1"},
-		"long":                           {userAgent: strings.Repeat("t", 200), manager: strings.Repeat("t", 128)},
-		"no half of a character":         {userAgent: strings.Repeat("t", 127) + "é", manager: strings.Repeat("t", 127)},
-		"unprintable characters are cut": {userAgent: "to\tol/1", manager: "tool"},
-		"nothing before the slash":       {userAgent: "/v1", manager: "unknown"},
-		"no user agent":                  {userAgent: "", manager: "unknown"},
-		"an empty parameter":             {userAgent: "tool/v1", query: "fieldManager=", manager: "tool"},
-		"the parameter wins":             {userAgent: "tool/v1", query: "fieldManager=m", manager: "m"},
-		"the first of two values counts": {userAgent: "tool/v1", query: "fieldManager=m&fieldManager=n", manager: "m"},
+		"up to the slash":                      {userAgent: "tool/v1 (linux)", manager: "tool"},
+		"the whole user agent without a slash": {userAgent: "tool v1", manager: "tool v1"},
+		"long":                                 {userAgent: strings.Repeat("t", 200), manager: strings.Repeat("t", 128)},
+		"cut at a character boundary":          {userAgent: strings.Repeat("t", 127) + "é", manager: strings.Repeat("t", 127)},
+		"unprintable characters are cut":       {userAgent: "to\tol/1", manager: "tool"},
+		"nothing before the slash":             {userAgent: "/v1", manager: "unknown"},
+		"no user agent":                        {userAgent: "", manager: "unknown"},
+		"an empty parameter":                   {userAgent: "tool/v1", query: "fieldManager=", manager: "tool"},
+		"the parameter wins":                   {userAgent: "tool/v1", query: "fieldManager=m", manager: "m"},
+		"the first of two values counts":       {userAgent: "tool/v1", query: "fieldManager=m&fieldManager=n", manager: "m"},
 	}
 	s := csrFixture(t)
 	for sentence, tc := range cases {
@@ -145,7 +145,7 @@ func TestParamFieldManagerFromUserAgent(t *testing.T) {
 // other operations.
 func TestParamForce(t *testing.T) {
 	t.Parallel()
-	t.Run("of other patches", func(t *testing.T) {
+	t.Run("other patch types", func(t *testing.T) {
 		t.Parallel()
 		forEachKind(t, func(t *testing.T, s fixture) {
 			forEachOperation(t, s.writes(), func(t *testing.T, o operation) {
@@ -210,7 +210,7 @@ func checkForce(t *testing.T, s fixture, subresource string) {
 		}
 	}
 	if a := apply("second", "first", ""); a.Code != http.StatusOK {
-		t.Errorf("the same value is no conflict: got %d: %s", a.Code, a.Raw)
+		t.Errorf("the same value must not conflict: got %d: %s", a.Code, a.Raw)
 	}
 	for manager, force := range map[string]string{"third": "force=true", "fourth": "force=1", "fifth": "force=maybe", "sixth": "force="} {
 		a := apply(manager, manager, force)

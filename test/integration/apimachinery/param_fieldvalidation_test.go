@@ -36,18 +36,18 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 	if err != nil {
 		t.Fatal(err)
 	}
-	shout := strings.ToUpper(s.number)
+	upperCased := strings.ToUpper(s.number)
 	inJSON := nonStrictBody{
 		contentType: ts.ContentJSON,
 		body: fmt.Sprintf(`{"apiVersion":%q,"kind":%q,"metadata":{"name":%q,"Name":"x","labels":{"test":"a","test":%q}},`+
 			`"spec":{%q:700,%q:701,"replicas":3,%q:4,%s},"extra":{"a":1}}`,
-			s.apiVersion, s.kind, name, s.label, s.number, s.number, shout, strings.Trim(string(spec), "{}")+bracesLeft(spec)),
+			s.apiVersion, s.kind, name, s.label, s.number, s.number, upperCased, strings.Trim(string(spec), "{}")+restoreBraces(spec)),
 		problems: []string{
 			`unknown field "metadata.Name"`,
 			`duplicate field "metadata.labels.test"`,
 			`duplicate field "spec.` + s.number + `"`,
 			`unknown field "spec.replicas"`,
-			`unknown field "spec.` + shout + `"`,
+			`unknown field "spec.` + upperCased + `"`,
 			`unknown field "extra"`,
 		},
 		number: 701,
@@ -62,7 +62,7 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 		contentType: ts.ContentYAML,
 		body: fmt.Sprintf("apiVersion: %s\nkind: %s\nmetadata:\n  name: %s\n  Name: x\n  labels:\n    test: a\n    test: %s\nspec:\n"+
 			"  %s: 700\n  %s: 701\n  replicas: 3\n  %s: 4\n  %sextra: {a: 1}\n",
-			s.apiVersion, s.kind, name, s.label, s.number, s.number, shout,
+			s.apiVersion, s.kind, name, s.label, s.number, s.number, upperCased,
 			strings.TrimSuffix(strings.ReplaceAll(string(rest), "\n", "\n  "), "  ")),
 		// Duplicates are reported in input order, followed by unknown fields in alphabetical order.
 		problems: []string{
@@ -70,7 +70,7 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 			`line 11: key "` + s.number + `" already set in map`,
 			`unknown field "extra"`,
 			`unknown field "metadata.Name"`,
-			`unknown field "spec.` + shout + `"`,
+			`unknown field "spec.` + upperCased + `"`,
 			`unknown field "spec.replicas"`,
 		},
 		number: 701,
@@ -80,8 +80,8 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 	return map[string]nonStrictBody{"JSON": inJSON, "YAML": inYAML}
 }
 
-// bracesLeft restores the closing braces that Trim removed from the inner objects.
-func bracesLeft(object []byte) string {
+// restoreBraces restores the closing braces that Trim removed from the inner objects.
+func restoreBraces(object []byte) string {
 	trimmed := strings.TrimRight(string(object), "}")
 	return strings.Repeat("}", len(object)-len(trimmed)-1)
 }
@@ -277,7 +277,7 @@ func checkStrictPatch(t *testing.T, a ts.Response, patch nonStrictBody) {
 	}
 	var patched map[string]any
 	if err := json.Unmarshal([]byte(value), &patched); err != nil {
-		t.Fatalf("Strict: the value is no JSON: %v", err)
+		t.Fatalf("Strict: the value is not JSON: %v", err)
 	}
 	if patched["extra"] != 1.0 || patched["kind"] == nil || patched["spec"].(map[string]any)["replicas"] == nil {
 		t.Errorf("Strict: got value %s", value)
@@ -291,11 +291,11 @@ func TestParamFieldValidationApplyUnknown(t *testing.T) {
 	forEachKind(t, func(t *testing.T, s fixture) {
 		name := s.new(t).Text("metadata.name")
 		cases := map[string]struct{ body, path string }{
-			"at the top":            {`{"extra":1}`, ".extra"},
-			"in the spec":           {`{"spec":{"replicas":3}}`, ".spec.replicas"},
-			"in another case":       {`{"spec":{"` + strings.ToUpper(s.number) + `":3}}`, ".spec." + strings.ToUpper(s.number)},
-			"in the metadata":       {`{"metadata":{"name":"` + name + `","Name":"x"}}`, ".metadata.Name"},
-			"in the metadata, null": {`{"metadata":{"name":"` + name + `","bogus":null}}`, ".metadata.bogus"},
+			"at the top":                    {`{"extra":1}`, ".extra"},
+			"in the spec":                   {`{"spec":{"replicas":3}}`, ".spec.replicas"},
+			"with different capitalization": {`{"spec":{"` + strings.ToUpper(s.number) + `":3}}`, ".spec." + strings.ToUpper(s.number)},
+			"in the metadata":               {`{"metadata":{"name":"` + name + `","Name":"x"}}`, ".metadata.Name"},
+			"in the metadata, null":         {`{"metadata":{"name":"` + name + `","bogus":null}}`, ".metadata.bogus"},
 		}
 		for sentence, tc := range cases {
 			for _, mode := range []string{"Strict", "Warn", "Ignore"} {

@@ -24,27 +24,27 @@ func TestParamPretty(t *testing.T) {
 		query, userAgent, accept string
 		pretty                   bool
 	}{
-		"a program that asks for nothing":       {userAgent: program},
-		"true":                                  {userAgent: program, query: "pretty=true", pretty: true},
-		"1":                                     {userAgent: program, query: "pretty=1", pretty: true},
-		"T":                                     {userAgent: program, query: "pretty=T", pretty: true},
-		"false":                                 {userAgent: program, query: "pretty=false"},
-		"no boolean":                            {userAgent: program, query: "pretty=yes"},
-		"the first of two values counts":        {userAgent: program, query: "pretty=true&pretty=false", pretty: true},
-		"empty counts as not given":             {userAgent: program, query: "pretty="},
-		"another parameter that begins with it": {userAgent: program, query: "prettyPlease=true"},
-		"as a media type parameter":             {userAgent: program, accept: "application/json;pretty=1", pretty: true},
-		"as a media type parameter that is not one": {userAgent: program, accept: "application/json;pretty=true"},
-		"the media type parameter wins":             {userAgent: program, query: "pretty=false", accept: "application/json;pretty=1", pretty: true},
-		"curl":                                      {userAgent: "curl/8.5.0", pretty: true},
-		"curl that says false":                      {userAgent: "curl/8.5.0", query: "pretty=false"},
-		"curl that says no boolean":                 {userAgent: "curl/8.5.0", query: "pretty=yes"},
-		"curl with an empty value":                  {userAgent: "curl/8.5.0", query: "pretty=", pretty: true},
-		"Wget":                                      {userAgent: "Wget/1.21", pretty: true},
-		"wget in lower case is no browser":          {userAgent: "wget/1.21"},
-		"a browser":                                 {userAgent: "Mozilla/5.0 (X11; Linux x86_64)", pretty: true},
-		"a browser of last century":                 {userAgent: "Mozilla/4.0"},
-		"a name with curl in the middle":            {userAgent: "libcurl/8"},
+		"a program without the parameter":     {userAgent: program},
+		"true":                                {userAgent: program, query: "pretty=true", pretty: true},
+		"1":                                   {userAgent: program, query: "pretty=1", pretty: true},
+		"T":                                   {userAgent: program, query: "pretty=T", pretty: true},
+		"false":                               {userAgent: program, query: "pretty=false"},
+		"no boolean":                          {userAgent: program, query: "pretty=yes"},
+		"the first of two values counts":      {userAgent: program, query: "pretty=true&pretty=false", pretty: true},
+		"empty counts as not given":           {userAgent: program, query: "pretty="},
+		"a parameter with the same prefix":    {userAgent: program, query: "prettyPlease=true"},
+		"as a media type parameter":           {userAgent: program, accept: "application/json;pretty=1", pretty: true},
+		"a media type parameter other than 1": {userAgent: program, accept: "application/json;pretty=true"},
+		"the media type parameter wins":       {userAgent: program, query: "pretty=false", accept: "application/json;pretty=1", pretty: true},
+		"curl":                                {userAgent: "curl/8.5.0", pretty: true},
+		"curl with pretty=false":              {userAgent: "curl/8.5.0", query: "pretty=false"},
+		"curl with a non-boolean value":       {userAgent: "curl/8.5.0", query: "pretty=yes"},
+		"curl with an empty value":            {userAgent: "curl/8.5.0", query: "pretty=", pretty: true},
+		"Wget":                                {userAgent: "Wget/1.21", pretty: true},
+		"lower-case wget is not interactive":  {userAgent: "wget/1.21"},
+		"a browser":                           {userAgent: "Mozilla/5.0 (X11; Linux x86_64)", pretty: true},
+		"an old browser":                      {userAgent: "Mozilla/4.0"},
+		"a name with curl in the middle":      {userAgent: "libcurl/8"},
 	}
 	s := daemonSetFixture(t)
 	name := s.new(t).Text("metadata.name")
@@ -114,7 +114,7 @@ func indented(t *testing.T, a ts.Response) bool {
 	t.Helper()
 	var compact bytes.Buffer
 	if err := json.Compact(&compact, a.Raw); err != nil {
-		t.Fatalf("no JSON: %v: %.80q", err, a.Raw)
+		t.Fatalf("not JSON: %v: %.80q", err, a.Raw)
 	}
 	if strings.TrimSpace(string(a.Raw)) == strings.TrimSpace(compact.String()) {
 		return false

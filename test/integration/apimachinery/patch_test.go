@@ -99,51 +99,51 @@ func TestJSONPatch(t *testing.T) {
 			return "[" + strings.TrimSuffix(strings.Repeat(`{"op":"test","path":"/kind","value":"`+s.kind+`"},`, n), ",") + "]"
 		}
 		checkPatches(t, s, ts.JSONPatch, name, map[string]patchCase{
-			"no operations":              {`[]`, patched},
-			"null":                       {`null`, patched},
-			"a test that holds":          {`[{"op":"test","path":"/metadata/name","value":"` + name + `"}]`, patched},
-			"a test that fails":          {`[{"op":"test","path":"/metadata/name","value":"other"}]`, failed},
-			"a test of nothing for null": {`[{"op":"test","path":"/spec/nope","value":null}]`, patched},
-			"a removal of nothing":       {`[{"op":"remove","path":"/spec/nope"}]`, failed},
-			"a path without a slash":     {`[{"op":"add","path":"invalid","value":1}]`, failed},
-			"an unknown operation":       {`[{"op":"frob","path":"/x"}]`, failed},
-			"no path":                    {`[{"op":"add"}]`, failed},
-			"a move of nothing":          {`[{"op":"move","from":"/spec/nope","path":"/metadata/labels/x"}]`, failed},
-			"a move":                     {`[{"op":"move","from":"/metadata/labels/test","path":"/metadata/labels/x"}]`, patched},
-			"a copy":                     {`[{"op":"copy","from":"/metadata/labels/test","path":"/metadata/labels/x"}]`, patched},
-			"an escaped path":            {`[{"op":"add","path":"/metadata/labels/a.io~1b","value":"x"}]`, patched},
-			"no JSON":                    {`feafeczea`, badPatch("invalid JSON patch")},
-			"nothing":                    {``, badPatch("invalid JSON patch")},
-			"space":                      {` `, badPatch("invalid JSON patch")},
-			"an object":                  {`{"op":"add"}`, badPatch(decoding + `object into Go value of type []handlers.jsonPatchOp`)},
-			"a string":                   {`"x"`, badPatch(decoding + `string into Go value of type []handlers.jsonPatchOp`)},
-			"a number as an operation":   {`[1]`, badPatch(decoding + `number into Go value of type handlers.jsonPatchOp`)},
-			"a number that is a word":    {`[{"op":"add","path":"` + number + `","value":"x"}]`, invalidPatch(cannot + `string into Go struct field ` + s.kind + `Spec.spec.` + s.number + ` of type int32`)},
-			"a label that is a number":   {`[{"op":"add","path":"/metadata/labels","value":{"a":1}}]`, invalidPatch(cannot + `number into Go struct field ObjectMeta.metadata.labels of type string`)},
-			"labels that are a word":     {`[{"op":"copy","from":"/metadata/name","path":"/metadata/labels"}]`, invalidPatch(cannot + `string into Go struct field ObjectMeta.metadata.labels of type map[string]string`)},
-			"another kind":               {`[{"op":"replace","path":"/kind","value":"` + s.kind + `List"}]`, invalidPatch(`converting (v1.` + s.kind + `List) to (` + s.goType("")[1:] + `): unknown conversion`)},
-			"an unknown kind":            {`[{"op":"replace","path":"/kind","value":"Frob"}]`, invalidPatch(`no kind "Frob" is registered for version "` + s.apiVersion + `" in scheme `)},
-			"an unknown version":         {`[{"op":"replace","path":"/apiVersion","value":"` + s.group + `/v9"}]`, invalidPatch(`no kind "` + s.kind + `" is registered for version "` + s.group + `/v9" in scheme `)},
-			"no kind":                    {`[{"op":"remove","path":"/kind"}]`, patched},
-			"all of it":                  {`[{"op":"replace","path":"","value":{}}]`, undeterminable},
-			"no metadata":                {`[{"op":"remove","path":"/metadata"}]`, undeterminable},
-			"no name":                    {`[{"op":"remove","path":"/metadata/name"}]`, undeterminable},
-			"another name":               {`[{"op":"replace","path":"/metadata/name","value":"zz"}]`, renamed},
-			"another uid":                {`[{"op":"replace","path":"/metadata/uid","value":"x"}]`, immutable},
-			"no uid":                     {`[{"op":"remove","path":"/metadata/uid"}]`, patched},
-			"an old version":             {`[{"op":"replace","path":"/metadata/resourceVersion","value":"1"}]`, conflict},
-			"no version":                 {`[{"op":"remove","path":"/metadata/resourceVersion"}]`, patched},
-			"a version that is a word":   {`[{"op":"replace","path":"/metadata/resourceVersion","value":"x"}]`, ts.StatusSummary{Code: 500, Reason: "", Message: `strconv.ParseUint: parsing "x": invalid syntax`}},
-			"another namespace":          {`[{"op":"add","path":"/metadata/namespace","value":"zz"}]`, otherNamespace},
-			"as many operations as can":  {operations(10000), patched},
-			"one more":                   {operations(10001), ts.StatusSummary{Code: 413, Reason: "RequestEntityTooLarge", Message: `Request entity too large: The allowed maximum operations in a JSON patch is 10000, got 10001`}},
+			"no operations":                      {`[]`, patched},
+			"null":                               {`null`, patched},
+			"a test that passes":                 {`[{"op":"test","path":"/metadata/name","value":"` + name + `"}]`, patched},
+			"a test that fails":                  {`[{"op":"test","path":"/metadata/name","value":"other"}]`, failed},
+			"a test of a missing field for null": {`[{"op":"test","path":"/spec/nope","value":null}]`, patched},
+			"removing a missing field":           {`[{"op":"remove","path":"/spec/nope"}]`, failed},
+			"a path without a slash":             {`[{"op":"add","path":"invalid","value":1}]`, failed},
+			"an unknown operation":               {`[{"op":"frob","path":"/x"}]`, failed},
+			"no path":                            {`[{"op":"add"}]`, failed},
+			"moving a missing field":             {`[{"op":"move","from":"/spec/nope","path":"/metadata/labels/x"}]`, failed},
+			"a move":                             {`[{"op":"move","from":"/metadata/labels/test","path":"/metadata/labels/x"}]`, patched},
+			"a copy":                             {`[{"op":"copy","from":"/metadata/labels/test","path":"/metadata/labels/x"}]`, patched},
+			"an escaped path":                    {`[{"op":"add","path":"/metadata/labels/a.io~1b","value":"x"}]`, patched},
+			"no JSON":                            {`feafeczea`, badPatch("invalid JSON patch")},
+			"nothing":                            {``, badPatch("invalid JSON patch")},
+			"space":                              {` `, badPatch("invalid JSON patch")},
+			"an object":                          {`{"op":"add"}`, badPatch(decoding + `object into Go value of type []handlers.jsonPatchOp`)},
+			"a string":                           {`"x"`, badPatch(decoding + `string into Go value of type []handlers.jsonPatchOp`)},
+			"a number as an operation":           {`[1]`, badPatch(decoding + `number into Go value of type handlers.jsonPatchOp`)},
+			"a string for a number":              {`[{"op":"add","path":"` + number + `","value":"x"}]`, invalidPatch(cannot + `string into Go struct field ` + s.kind + `Spec.spec.` + s.number + ` of type int32`)},
+			"a label that is a number":           {`[{"op":"add","path":"/metadata/labels","value":{"a":1}}]`, invalidPatch(cannot + `number into Go struct field ObjectMeta.metadata.labels of type string`)},
+			"a string for the labels":            {`[{"op":"copy","from":"/metadata/name","path":"/metadata/labels"}]`, invalidPatch(cannot + `string into Go struct field ObjectMeta.metadata.labels of type map[string]string`)},
+			"another kind":                       {`[{"op":"replace","path":"/kind","value":"` + s.kind + `List"}]`, invalidPatch(`converting (v1.` + s.kind + `List) to (` + s.goType("")[1:] + `): unknown conversion`)},
+			"an unknown kind":                    {`[{"op":"replace","path":"/kind","value":"Frob"}]`, invalidPatch(`no kind "Frob" is registered for version "` + s.apiVersion + `" in scheme `)},
+			"an unknown version":                 {`[{"op":"replace","path":"/apiVersion","value":"` + s.group + `/v9"}]`, invalidPatch(`no kind "` + s.kind + `" is registered for version "` + s.group + `/v9" in scheme `)},
+			"no kind":                            {`[{"op":"remove","path":"/kind"}]`, patched},
+			"the whole object":                   {`[{"op":"replace","path":"","value":{}}]`, undeterminable},
+			"no metadata":                        {`[{"op":"remove","path":"/metadata"}]`, undeterminable},
+			"no name":                            {`[{"op":"remove","path":"/metadata/name"}]`, undeterminable},
+			"another name":                       {`[{"op":"replace","path":"/metadata/name","value":"zz"}]`, renamed},
+			"another uid":                        {`[{"op":"replace","path":"/metadata/uid","value":"x"}]`, immutable},
+			"no uid":                             {`[{"op":"remove","path":"/metadata/uid"}]`, patched},
+			"an old version":                     {`[{"op":"replace","path":"/metadata/resourceVersion","value":"1"}]`, conflict},
+			"no version":                         {`[{"op":"remove","path":"/metadata/resourceVersion"}]`, patched},
+			"a non-numeric version":              {`[{"op":"replace","path":"/metadata/resourceVersion","value":"x"}]`, ts.StatusSummary{Code: 500, Reason: "", Message: `strconv.ParseUint: parsing "x": invalid syntax`}},
+			"another namespace":                  {`[{"op":"add","path":"/metadata/namespace","value":"zz"}]`, otherNamespace},
+			"the maximum number of operations":   {operations(10000), patched},
+			"one more":                           {operations(10001), ts.StatusSummary{Code: 413, Reason: "RequestEntityTooLarge", Message: `Request entity too large: The allowed maximum operations in a JSON patch is 10000, got 10001`}},
 		})
 		missing := ts.StatusSummary{Code: 404, Reason: "NotFound", Message: s.qualified() + ` "missing" not found`}
 		for _, contentType := range []string{ts.JSONPatch, ts.MergePatch, ts.StrategicPatch} {
 			body := map[string]string{ts.JSONPatch: "[]"}[contentType]
 			got := ts.Send(t, ts.Request{Method: http.MethodPatch, ContentType: contentType, Path: s.path("missing"), Body: ts.OrDefault(body, "{}")}).Status()
 			if diff := cmp.Diff(missing, got); diff != "" {
-				t.Errorf("%s of nothing (-want +got):\n%s", contentType, diff)
+				t.Errorf("%s of a missing object (-want +got):\n%s", contentType, diff)
 			}
 		}
 	})
@@ -165,9 +165,9 @@ func TestMergePatch(t *testing.T) {
 			"an array":                 {`[]`, badPatch(decoding + `array into Go value of type map[string]interface {}`)},
 			"a string":                 {`"x"`, badPatch(decoding + `string into Go value of type map[string]interface {}`)},
 			"a number":                 {`1`, badPatch(decoding + `number into Go value of type map[string]interface {}`)},
-			"a number that is a word":  {`{"spec":{"` + s.number + `":"x"}}`, invalidPatch(cannot + `string into Go struct field ` + s.kind + `Spec.spec.` + s.number + ` of type int32`)},
+			"a string for a number":    {`{"spec":{"` + s.number + `":"x"}}`, invalidPatch(cannot + `string into Go struct field ` + s.kind + `Spec.spec.` + s.number + ` of type int32`)},
 			"a label that is a number": {`{"metadata":{"labels":{"a":1}}}`, invalidPatch(cannot + `number into Go struct field ObjectMeta.metadata.labels of type string`)},
-			"a spec that is a word":    {`{"spec":"x"}`, invalidPatch(cannot + `string into Go struct field ` + s.kind + `.spec of type v1.` + s.kind + `Spec`)},
+			"a string for the spec":    {`{"spec":"x"}`, invalidPatch(cannot + `string into Go struct field ` + s.kind + `.spec of type v1.` + s.kind + `Spec`)},
 			"an unknown kind":          {`{"kind":"Frob"}`, invalidPatch(`no kind "Frob" is registered for version "` + s.apiVersion + `" in scheme `)},
 			"an unknown version":       {`{"apiVersion":"` + s.group + `/v9"}`, invalidPatch(`no kind "` + s.kind + `" is registered for version "` + s.group + `/v9" in scheme `)},
 			"no metadata":              {`{"metadata":null}`, undeterminable},
@@ -194,34 +194,34 @@ func TestStrategicMergePatch(t *testing.T) {
 			containers := func(elements string) string { return `{"spec":{"template":{"spec":{` + elements + `}}}}` }
 			checkPatches(t, s, ts.StrategicPatch, name, map[string]patchCase{
 				"an element without its key": {containers(`"containers":[{"image":"q"}]`), ts.StatusSummary{Code: 500, Reason: "", Message: `map: map[image:q] does not contain declared merge key: name`}},
-				"an order of other elements": {containers(`"$setElementOrder/containers":[{"name":"zz"}],"containers":[{"name":"c"}]`),
+				"$setElementOrder with other elements": {containers(`"$setElementOrder/containers":[{"name":"zz"}],"containers":[{"name":"c"}]`),
 					ts.StatusSummary{Code: 500, Reason: "", Message: "The order in patch list:\n[map[name:c]]\n doesn't match $setElementOrder list:\n[map[name:zz]]\n"}},
-				"keys to keep": {`{"spec":{"updateStrategy":{"$retainKeys":["type"],"type":"OnDelete"}}}`, patched},
+				"$retainKeys": {`{"spec":{"updateStrategy":{"$retainKeys":["type"],"type":"OnDelete"}}}`, patched},
 			})
 		}
 		checkPatches(t, s, ts.StrategicPatch, name, map[string]patchCase{
-			"nothing to do":                    {`{}`, patched},
-			"null":                             {`null`, patched},
-			"no JSON":                          {`x`, badPatch("invalid JSON patch")},
-			"nothing":                          {``, badPatch("invalid JSON patch")},
-			"an array":                         {`[]`, badPatch(cannot + `array into Go value of type map[string]interface {}`)},
-			"a string":                         {`"x"`, badPatch(cannot + `string into Go value of type map[string]interface {}`)},
-			"a number":                         {`1`, badPatch(cannot + `number into Go value of type map[string]interface {}`)},
-			"a number that is a word":          {`{"spec":{"` + s.number + `":"x"}}`, invalidPatch(`unrecognized type: int32`)},
-			"a label that is a number":         {`{"metadata":{"labels":{"a":1}}}`, invalidPatch(`cannot convert int64 to string`)},
-			"a spec that is a word":            {`{"spec":"x"}`, invalidPatch(`cannot restore struct from: string`)},
-			"another kind is not looked at":    {`{"kind":"Frob"}`, patched},
-			"another version is not looked at": {`{"apiVersion":"v9"}`, patched},
-			"no metadata":                      {`{"metadata":null}`, undeterminable},
-			"no name":                          {`{"metadata":{"name":null}}`, undeterminable},
-			"another name":                     {`{"metadata":{"name":"zz"}}`, renamed},
-			"another uid":                      {`{"metadata":{"uid":"x"}}`, immutable},
-			"an old version":                   {`{"metadata":{"resourceVersion":"1"}}`, conflict},
-			"another namespace":                {`{"metadata":{"namespace":"zz"}}`, otherNamespace},
-			"an unknown directive":             {`{"metadata":{"$patch":"frob"}}`, ts.StatusSummary{Code: 500, Reason: "", Message: `unknown patch type: frob in map: map[$patch:frob]`}},
-			"a directive to delete all":        {`{"$patch":"delete"}`, undeterminable},
-			"keys to keep that are not there":  {`{"metadata":{"$retainKeys":["x"],"labels":{"a":"b"}}}`, badPatch("invalid patch format of retainKeys")},
-			"an order of other elements": {`{"metadata":{"$setElementOrder/ownerReferences":[{"uid":"a"}],"ownerReferences":[{"uid":"b"}]}}`,
+			"nothing to do":                 {`{}`, patched},
+			"null":                          {`null`, patched},
+			"no JSON":                       {`x`, badPatch("invalid JSON patch")},
+			"nothing":                       {``, badPatch("invalid JSON patch")},
+			"an array":                      {`[]`, badPatch(cannot + `array into Go value of type map[string]interface {}`)},
+			"a string":                      {`"x"`, badPatch(cannot + `string into Go value of type map[string]interface {}`)},
+			"a number":                      {`1`, badPatch(cannot + `number into Go value of type map[string]interface {}`)},
+			"a string for a number":         {`{"spec":{"` + s.number + `":"x"}}`, invalidPatch(`unrecognized type: int32`)},
+			"a label that is a number":      {`{"metadata":{"labels":{"a":1}}}`, invalidPatch(`cannot convert int64 to string`)},
+			"a string for the spec":         {`{"spec":"x"}`, invalidPatch(`cannot restore struct from: string`)},
+			"another kind is ignored":       {`{"kind":"Frob"}`, patched},
+			"another version is ignored":    {`{"apiVersion":"v9"}`, patched},
+			"no metadata":                   {`{"metadata":null}`, undeterminable},
+			"no name":                       {`{"metadata":{"name":null}}`, undeterminable},
+			"another name":                  {`{"metadata":{"name":"zz"}}`, renamed},
+			"another uid":                   {`{"metadata":{"uid":"x"}}`, immutable},
+			"an old version":                {`{"metadata":{"resourceVersion":"1"}}`, conflict},
+			"another namespace":             {`{"metadata":{"namespace":"zz"}}`, otherNamespace},
+			"an unknown directive":          {`{"metadata":{"$patch":"frob"}}`, ts.StatusSummary{Code: 500, Reason: "", Message: `unknown patch type: frob in map: map[$patch:frob]`}},
+			"a directive to delete all":     {`{"$patch":"delete"}`, undeterminable},
+			"$retainKeys with missing keys": {`{"metadata":{"$retainKeys":["x"],"labels":{"a":"b"}}}`, badPatch("invalid patch format of retainKeys")},
+			"$setElementOrder with other elements": {`{"metadata":{"$setElementOrder/ownerReferences":[{"uid":"a"}],"ownerReferences":[{"uid":"b"}]}}`,
 				ts.StatusSummary{Code: 500, Reason: "", Message: "The order in patch list:\n[map[uid:b]]\n doesn't match $setElementOrder list:\n[map[uid:a]]\n"}},
 			"a deletion from a list": {`{"metadata":{"$deleteFromPrimitiveList/finalizers":["x"]}}`, patched},
 		})
@@ -250,7 +250,7 @@ func TestApplyErrors(t *testing.T) {
 			})
 		}
 		cases := map[string]patchCase{
-			"nothing to own":           {set("labels", map[string]any{}), patched},
+			"no fields":                {set("labels", map[string]any{}), patched},
 			"managedFields":            {set("managedFields", []any{map[string]any{}}), badPatch("metadata.managedFields must be nil")},
 			"empty managedFields":      {set("managedFields", []any{}), badPatch("metadata.managedFields must be nil")},
 			"another name":             {set("name", "zz"), badPatch(`the name of the object (zz) does not match the name on the URL (` + existing + `)`)},
@@ -279,19 +279,19 @@ func TestApplyErrors(t *testing.T) {
 				}
 			}
 		}
-		s.checkApplyOfNothing(t)
+		s.checkApplyToMissingObject(t)
 	})
 }
 
-// checkApplyOfNothing applies to a missing object. The main endpoint creates it; subresources do not.
-func (s fixture) checkApplyOfNothing(t *testing.T) {
+// checkApplyToMissingObject applies to a missing object. The main endpoint creates it; subresources do not.
+func (s fixture) checkApplyToMissingObject(t *testing.T) {
 	t.Helper()
 	name := ts.UniqueName("o")
 	object := s.object(name)
 	for _, subresource := range s.subresources {
 		a := ts.Send(t, ts.Request{Method: http.MethodPatch, ContentType: ts.ApplyPatch, Body: object, Path: ts.WithQuery(s.path(name, subresource), "fieldManager=m")})
 		if diff := cmp.Diff(ts.StatusSummary{Code: 404, Reason: "NotFound", Message: s.qualified() + ` "` + name + `" not found`}, a.Status()); diff != "" {
-			t.Errorf("%s of nothing (-want +got):\n%s", subresource, diff)
+			t.Errorf("%s of a missing object (-want +got):\n%s", subresource, diff)
 		}
 	}
 	metadata := object["metadata"].(map[string]any)
@@ -299,7 +299,7 @@ func (s fixture) checkApplyOfNothing(t *testing.T) {
 	a := ts.Send(t, ts.Request{Method: http.MethodPatch, ContentType: ts.ApplyPatch, Body: object, Path: ts.WithQuery(s.path(name), "fieldManager=m")})
 	want := ts.StatusSummary{Code: 409, Reason: "Conflict", Message: `Operation cannot be fulfilled on ` + s.qualified() + ` "` + name + `": uid mismatch: the provided object specified uid 123, and no existing object was found`}
 	if diff := cmp.Diff(want, a.Status()); diff != "" {
-		t.Errorf("a uid of nothing (-want +got):\n%s", diff)
+		t.Errorf("uid of a missing object (-want +got):\n%s", diff)
 	}
 	delete(metadata, "uid")
 	// resourceVersion is ignored if the object does not exist.
@@ -322,7 +322,7 @@ func TestPatchAppliesToWholeObject(t *testing.T) {
 			"a label, merged strategically":      {ts.StrategicPatch, `{"metadata":{"labels":{"a":"strategic"}}}`},
 			"a label by its path":                {ts.JSONPatch, `[{"op":"add","path":"/metadata/labels/a","value":"added"}]`},
 			"nothing, merged":                    {ts.MergePatch, `{}`},
-			"nothing, merged strategically":      {ts.StrategicPatch, `{}`},
+			"an empty strategic merge patch":     {ts.StrategicPatch, `{}`},
 			"managers, merged":                   {ts.MergePatch, `{"metadata":{"managedFields":` + managers + `}}`},
 			"managers, merged strategically":     {ts.StrategicPatch, `{"metadata":{"managedFields":` + managers + `}}`},
 			"managers with an escaped name":      {ts.MergePatch, `{"metadata":{"managed\u0046ields":` + managers + `}}`},

@@ -107,7 +107,7 @@ func TestQuantity(t *testing.T) {
 			path := requestsPath + "." + strings.ReplaceAll(tc.resource, ".", `\.`)
 			created := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: s.root, Body: object}, http.StatusCreated)
 			if got := created.Text(path); got != tc.want {
-				t.Errorf("answered %q, want %q", got, tc.want)
+				t.Errorf("the response has %q, want %q", got, tc.want)
 			}
 			if got := s.get(t, name).Text(path); got != tc.want {
 				t.Errorf("stored %q, want %q", got, tc.want)

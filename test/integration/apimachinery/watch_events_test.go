@@ -71,7 +71,7 @@ func TestWatchEvents(t *testing.T) {
 			}
 			gone := watch.Next(t)
 			if gone.Type != "DELETED" || gone.Text("metadata.deletionTimestamp") == "" || !newer(t, gone.Text("metadata.resourceVersion"), terminating.Text("metadata.resourceVersion")) {
-				t.Errorf("%s: got %v, want the deletion", path, gone)
+				t.Errorf("%s: got %v, want a DELETED event", path, gone)
 			}
 			e := watch.Next(t)
 			if diff := cmp.Diff(again.Object, e.Object); e.Type != "ADDED" || diff != "" {
@@ -302,7 +302,7 @@ func (s fixture) checkProtobufWatch(t *testing.T, c ts.Request) {
 		if err := event.Unmarshal(frame); err != nil {
 			t.Fatalf("%s: %v", c.Accept, err)
 		}
-		envelope := unknownOf(t, event.Object.Raw)
+		envelope := decodeEnvelope(t, event.Object.Raw)
 		got = append(got, event.Type+" "+envelope.APIVersion+" "+envelope.Kind)
 	}
 	want := []string{"ADDED " + s.apiVersion + " " + s.kind, "ADDED " + s.apiVersion + " " + s.kind, "BOOKMARK " + s.apiVersion + " " + s.kind}
@@ -311,8 +311,8 @@ func (s fixture) checkProtobufWatch(t *testing.T, c ts.Request) {
 	}
 }
 
-// unknownOf decodes the runtime.Unknown envelope of a protobuf-encoded object.
-func unknownOf(t *testing.T, raw []byte) runtime.Unknown {
+// decodeEnvelope decodes the runtime.Unknown envelope of a protobuf-encoded object.
+func decodeEnvelope(t *testing.T, raw []byte) runtime.Unknown {
 	t.Helper()
 	body, ok := strings.CutPrefix(string(raw), "k8s\x00")
 	if !ok {

@@ -89,7 +89,7 @@ func TestWatchInformer(t *testing.T) {
 				t.Errorf("objects (-want +got):\n%s", diff)
 			}
 			if got := log.lists(); len(got) != 0 {
-				t.Errorf("requests that are no streaming lists: %q", got)
+				t.Errorf("requests other than streaming lists: %q", got)
 			}
 			if tc.subject.kind != "" {
 				tc.checkChanges(t, informer)
@@ -132,7 +132,7 @@ func (c informerCase) start(t *testing.T) (cache.SharedIndexInformer, *requestLo
 	timeout, done := context.WithTimeout(t.Context(), 10*time.Second)
 	defer done()
 	if !cache.WaitForCacheSync(timeout.Done(), informer.HasSynced) {
-		t.Fatalf("not in step; lists: %q", log.lists())
+		t.Fatalf("the informer did not sync; lists: %q", log.lists())
 	}
 	return informer, log
 }

@@ -212,28 +212,28 @@ func TestWatchErrors(t *testing.T) {
 		query string
 		want  ts.StatusSummary
 	}{
-		"initial events without a match":        {"sendInitialEvents=true", invalid(needsMatch)},
-		"no initial events without a match":     {"sendInitialEvents=false", invalid(needsMatch)},
-		"initial events exactly":                {"sendInitialEvents=true&resourceVersionMatch=Exact&resourceVersion=5", invalid(`[` + needsMatch + `, ` + otherMatch + `]`)},
-		"a match without a word on them":        {"resourceVersionMatch=NotOlderThan&resourceVersion=5", invalid(noMatch)},
-		"another match without a word on them":  {"resourceVersionMatch=Exact&resourceVersion=5", invalid(`[` + noMatch + `, ` + otherMatch + `]`)},
-		"an unknown match":                      {"resourceVersionMatch=Bogus", invalid(`[` + noMatch + `, ` + bogusMatch + `]`)},
-		"a continue token":                      {"continue=x", invalid(noContinue)},
-		"a continue token and initial events":   {"continue=x&sendInitialEvents=true&resourceVersionMatch=NotOlderThan", invalid(noContinue)},
-		"a version that is a word":              {"resourceVersion=abc", ts.StatusSummary{Code: 500, Reason: "", Message: notAVersion}},
-		"that with initial events":              {"resourceVersion=abc&sendInitialEvents=true&resourceVersionMatch=NotOlderThan", ts.StatusSummary{Code: 500, Reason: "", Message: notAVersion}},
-		"a timeout that is a word":              {"timeoutSeconds=x", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "x": invalid syntax`}},
-		"a timeout that is nothing":             {"timeoutSeconds=", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "": invalid syntax`}},
-		"a limit that is a word":                {"limit=x", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "x": invalid syntax`}},
-		"the query name and the path differ":    {"fieldSelector=metadata.name%3Dx", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: "fieldSelector metadata.name doesn't match requested name"}},
-		"a selector that is not about the name": {"fieldSelector=metadata.name!%3Dx", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: "fieldSelector metadata.name doesn't match requested name"}},
+		"initial events without a match":            {"sendInitialEvents=true", invalid(needsMatch)},
+		"no initial events without a match":         {"sendInitialEvents=false", invalid(needsMatch)},
+		"initial events with Exact":                 {"sendInitialEvents=true&resourceVersionMatch=Exact&resourceVersion=5", invalid(`[` + needsMatch + `, ` + otherMatch + `]`)},
+		"a match without sendInitialEvents":         {"resourceVersionMatch=NotOlderThan&resourceVersion=5", invalid(noMatch)},
+		"another match without sendInitialEvents":   {"resourceVersionMatch=Exact&resourceVersion=5", invalid(`[` + noMatch + `, ` + otherMatch + `]`)},
+		"an unknown match":                          {"resourceVersionMatch=Bogus", invalid(`[` + noMatch + `, ` + bogusMatch + `]`)},
+		"a continue token":                          {"continue=x", invalid(noContinue)},
+		"a continue token and initial events":       {"continue=x&sendInitialEvents=true&resourceVersionMatch=NotOlderThan", invalid(noContinue)},
+		"a non-numeric version":                     {"resourceVersion=abc", ts.StatusSummary{Code: 500, Reason: "", Message: notAVersion}},
+		"a non-numeric version with initial events": {"resourceVersion=abc&sendInitialEvents=true&resourceVersionMatch=NotOlderThan", ts.StatusSummary{Code: 500, Reason: "", Message: notAVersion}},
+		"a non-numeric timeout":                     {"timeoutSeconds=x", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "x": invalid syntax`}},
+		"an empty timeout":                          {"timeoutSeconds=", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "": invalid syntax`}},
+		"a non-numeric limit":                       {"limit=x", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: `strconv.ParseInt: parsing "x": invalid syntax`}},
+		"the query name and the path differ":        {"fieldSelector=metadata.name%3Dx", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: "fieldSelector metadata.name doesn't match requested name"}},
+		"a field selector without the name":         {"fieldSelector=metadata.name!%3Dx", ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: "fieldSelector metadata.name doesn't match requested name"}},
 	}
 	forEachKind(t, func(t *testing.T, s fixture) {
 		old := watchPath(s)
 		for sentence, tc := range cases {
-			paths := map[string]string{"collection": s.root, "old path": old, "old path of one object": old + "/some"}
+			paths := map[string]string{"collection": s.root, "old path": old, "deprecated path of one object": old + "/some"}
 			if tc.want.Message == "fieldSelector metadata.name doesn't match requested name" {
-				paths = map[string]string{"old path of one object": old + "/some"}
+				paths = map[string]string{"deprecated path of one object": old + "/some"}
 			}
 			for what, path := range paths {
 				if diff := cmp.Diff(tc.want, ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, "watch=true", tc.query)}).Status()); diff != "" {
@@ -310,12 +310,12 @@ func TestWatchFutureResourceVersion(t *testing.T) {
 	forEachKind(t, func(t *testing.T, s fixture) {
 		future := "timeoutSeconds=4&resourceVersion=" + tooLarge
 		message := regexp.MustCompile(`^Timeout: Too large resource version: ` + tooLarge + `, current: [1-9][0-9]*$`)
-		answers := ts.SendConcurrently(t,
+		responses := ts.SendConcurrently(t,
 			ts.Request{Method: http.MethodGet, Path: s.listPath(watchList, future)},
 			ts.Request{Method: http.MethodGet, Path: s.listPath(watchList, "allowWatchBookmarks=true", future)},
 			ts.Request{Method: http.MethodGet, Path: s.listPath("watch=true", future)},
 			ts.Request{Method: http.MethodPost, Path: s.root, Body: s.object(ts.UniqueName("o"))})
-		for _, a := range answers[:2] {
+		for _, a := range responses[:2] {
 			got := ts.Response{}
 			got.Object, _ = a.Field("object").(map[string]any)
 			if a.Code != http.StatusOK || a.Text("type") != "ERROR" || !message.MatchString(got.Message()) ||
@@ -323,7 +323,7 @@ func TestWatchFutureResourceVersion(t *testing.T) {
 				t.Errorf("got %d %s, want one error", a.Code, a.Raw)
 			}
 		}
-		if silent := answers[2]; silent.Code != http.StatusOK || len(silent.Raw) != 0 || silent.Took < 3*time.Second {
+		if silent := responses[2]; silent.Code != http.StatusOK || len(silent.Raw) != 0 || silent.Took < 3*time.Second {
 			t.Errorf("without initial events: got %d %s after %s", silent.Code, silent.Raw, silent.Took)
 		}
 	})

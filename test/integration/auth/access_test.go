@@ -41,9 +41,9 @@ func accesses() map[string]access {
 		"liveness":                 {path: "/livez", public: true},
 		"readiness":                {path: "/readyz", public: true},
 		"health":                   {path: "/healthz", public: true},
-		"a check of liveness":      {path: "/livez/etcd", forbidden: cannot("/livez/etcd")},
-		"a check of readiness":     {path: "/readyz/poststarthook/x", forbidden: cannot("/readyz/poststarthook/x")},
-		"a check of health":        {path: "/healthz/ping", forbidden: cannot("/healthz/ping")},
+		"one liveness check":       {path: "/livez/etcd", forbidden: cannot("/livez/etcd")},
+		"one readiness check":      {path: "/readyz/poststarthook/x", forbidden: cannot("/readyz/poststarthook/x")},
+		"one health check":         {path: "/healthz/ping", forbidden: cannot("/healthz/ping")},
 		"version":                  {path: "/version", public: true},
 		"version with a slash":     {path: "/version/", public: true},
 		"posting to a public path": {method: http.MethodPost, path: "/livez", forbidden: `forbidden: User "%s" cannot post path "/livez"`},
@@ -54,9 +54,9 @@ func accesses() map[string]access {
 		"OpenAPI v2":               {path: "/openapi/v2", named: true, forbidden: cannot("/openapi/v2")},
 		"OpenAPI v3":               {path: "/openapi/v3", named: true, forbidden: cannot("/openapi/v3")},
 		"metrics":                  {path: "/metrics", forbidden: cannot("/metrics")},
-		"metrics of health":        {path: "/metrics/slis", forbidden: cannot("/metrics/slis")},
+		"health metrics":           {path: "/metrics/slis", forbidden: cannot("/metrics/slis")},
 		"profiles":                 {path: "/debug/pprof/", forbidden: cannot("/debug/pprof/")},
-		"a path that isn't there":  {path: "/nonexistent", forbidden: cannot("/nonexistent")},
+		"an unknown path":          {path: "/nonexistent", forbidden: cannot("/nonexistent")},
 		"objects": {
 			path:      "/apis/apps/v1/daemonsets",
 			forbidden: `daemonsets.apps is forbidden: User "%s" cannot list resource "daemonsets" in API group "apps" at the cluster scope`,
@@ -157,7 +157,7 @@ func foreignSigner(t *testing.T, name pkix.Name) signer {
 
 func TestAccessByCertificate(t *testing.T) {
 	t.Parallel()
-	ts.SkipIfExternal(t, "the test signs with the server's own authority")
+	ts.SkipIfExternal(t, "the test signs with the server's CA")
 	dir := t.TempDir()
 	config := ts.StartEnvironment(t, &envtest.Environment{DataDir: dir})
 	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "pki", "ca.crt"), filepath.Join(dir, "pki", "ca.key"))
@@ -180,7 +180,7 @@ func TestAccessByCertificate(t *testing.T) {
 	}
 	eve := foreignSigner(t, pair.Leaf.Subject).client(t, config, pkix.Name{CommonName: "kubernetes-admin", Organization: []string{"system:masters"}})
 	for name, a := range accesses() {
-		t.Run("eve, with a certificate of another authority: "+name, func(t *testing.T) {
+		t.Run("eve, with a certificate from another CA: "+name, func(t *testing.T) {
 			got := ts.Send(t, ts.Request{Config: eve, Method: http.MethodGet, Path: a.path, Accept: "*/*"})
 			if got.Code != http.StatusUnauthorized || got.Message() != "Unauthorized" {
 				t.Errorf("got %d, want a refusal: %s", got.Code, got.Raw)

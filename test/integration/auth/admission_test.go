@@ -20,16 +20,16 @@ import (
 // immortal lists the namespaces that cannot be deleted.
 func immortal() []string { return []string{"default", "kube-system", "kube-public"} }
 
-// noDeletion returns the error for deleting an immortal namespace.
-func noDeletion(name string) ts.Failure {
+// deletionForbidden returns the error for deleting an immortal namespace.
+func deletionForbidden(name string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusForbidden, Reason: "Forbidden", Message: `namespaces "` + name + `" is forbidden: this namespace may not be deleted`,
 		Details: "{name: " + name + ", kind: namespaces}",
 	}
 }
 
-// noContent returns the error for a create in a terminating namespace.
-func noContent(resource, name, namespace string) ts.Failure {
+// namespaceTerminating returns the error for a create in a terminating namespace.
+func namespaceTerminating(resource, name, namespace string) ts.Failure {
 	return ts.Failure{
 		Code: http.StatusForbidden, Reason: "Forbidden",
 		Message: resource + `.apps "` + name + `" is forbidden: unable to create new content in namespace ` + namespace + " because it is being terminated",
@@ -59,7 +59,7 @@ func TestImmortalNamespaces(t *testing.T) {
 		before := ts.MustSend(t, ts.Get(ts.NamespacePath(name)))
 		for sentence, query := range map[string]string{"a deletion": "", "a dry run": "?dryRun=All", "in the foreground": "?propagationPolicy=Foreground"} {
 			t.Run(name+": "+sentence, func(t *testing.T) {
-				ts.WantFailure(t, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: ts.NamespacePath(name) + query}), noDeletion(name))
+				ts.WantFailure(t, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: ts.NamespacePath(name) + query}), deletionForbidden(name))
 			})
 		}
 		ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(ts.NamespacePath(name))))
@@ -95,13 +95,13 @@ func TestMissingNamespace(t *testing.T) {
 			ts.WantFailure(t, ts.Send(t, test.call), test.want)
 		})
 	}
-	t.Run("the namespace of the body comes first", func(t *testing.T) {
+	t.Run("the body's namespace is checked first", func(t *testing.T) {
 		t.Parallel()
 		ts.WantFailure(t, ts.Send(t, ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "x", ts.Metadata("{namespace: other}"))}), ts.Failure{
 			Code: http.StatusBadRequest, Reason: "BadRequest", Message: "the namespace of the provided object does not match the namespace sent on the request",
 		})
 	})
-	t.Run("lists and deletions of all are empty", func(t *testing.T) {
+	t.Run("list and DeleteCollection are empty", func(t *testing.T) {
 		t.Parallel()
 		for _, method := range []string{http.MethodGet, http.MethodDelete} {
 			ts.WantField(t, ts.MustSend(t, ts.Request{Method: method, Path: sets}, http.StatusOK), "items", "[]")
@@ -129,20 +129,20 @@ func TestTerminatingNamespace(t *testing.T) {
 		call ts.Request
 		want ts.Failure
 	}{
-		"a DaemonSet":     {ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "new")}, noContent("daemonsets", "new", namespace)},
-		"a dry run":       {ts.Request{Method: http.MethodPost, Path: sets + "?dryRun=All", Body: ts.DaemonSet(t, "new")}, noContent("daemonsets", "new", namespace)},
-		"one there is":    {ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "old")}, noContent("daemonsets", "old", namespace)},
-		"an apply":        {ts.Patch(ts.ApplyPatch, sets+"/new?fieldManager=a", ts.DaemonSet(t, "new")), noContent("daemonsets", "new", namespace)},
-		"a revision":      {ts.Request{Method: http.MethodPost, Path: ts.RevisionsPath(namespace), Body: revision("new")}, noContent("controllerrevisions", "new", namespace)},
-		"a patch of none": {ts.Patch(ts.MergePatch, sets+"/new", `{"metadata":{"labels":{"a":"b"}}}`), ts.DaemonSetNotFound("new")},
+		"a DaemonSet":               {ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "new")}, namespaceTerminating("daemonsets", "new", namespace)},
+		"a dry run":                 {ts.Request{Method: http.MethodPost, Path: sets + "?dryRun=All", Body: ts.DaemonSet(t, "new")}, namespaceTerminating("daemonsets", "new", namespace)},
+		"an existing object":        {ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "old")}, namespaceTerminating("daemonsets", "old", namespace)},
+		"an apply":                  {ts.Patch(ts.ApplyPatch, sets+"/new?fieldManager=a", ts.DaemonSet(t, "new")), namespaceTerminating("daemonsets", "new", namespace)},
+		"a revision":                {ts.Request{Method: http.MethodPost, Path: ts.RevisionsPath(namespace), Body: revision("new")}, namespaceTerminating("controllerrevisions", "new", namespace)},
+		"patching a missing object": {ts.Patch(ts.MergePatch, sets+"/new", `{"metadata":{"labels":{"a":"b"}}}`), ts.DaemonSetNotFound("new")},
 	} {
 		t.Run(sentence, func(t *testing.T) { ts.WantFailure(t, ts.Send(t, test.call), test.want) })
 	}
 	for sentence, c := range map[string]ts.Request{
-		"a patch":                   ts.Patch(ts.MergePatch, old, `{"metadata":{"labels":{"a":"b"}}}`),
-		"an apply of what there is": ts.Patch(ts.ApplyPatch, old+"?fieldManager=a", ts.DaemonSet(t, "old", ts.Metadata("{labels: {c: d}}"))),
-		"a status":                  ts.Patch(ts.MergePatch, old+"/status", `{"status":{"numberReady":1}}`),
-		"a label of the namespace":  ts.Patch(ts.MergePatch, ts.NamespacePath(namespace), `{"metadata":{"labels":{"a":"b"}}}`),
+		"a patch":                     ts.Patch(ts.MergePatch, old, `{"metadata":{"labels":{"a":"b"}}}`),
+		"applying an existing object": ts.Patch(ts.ApplyPatch, old+"?fieldManager=a", ts.DaemonSet(t, "old", ts.Metadata("{labels: {c: d}}"))),
+		"a status":                    ts.Patch(ts.MergePatch, old+"/status", `{"status":{"numberReady":1}}`),
+		"a label of the namespace":    ts.Patch(ts.MergePatch, ts.NamespacePath(namespace), `{"metadata":{"labels":{"a":"b"}}}`),
 	} {
 		t.Run(sentence, func(t *testing.T) { ts.MustSend(t, c, http.StatusOK) })
 	}
@@ -171,8 +171,8 @@ func requestOf(t *testing.T, groups ...string) []byte {
 
 const clientSigner = "kubernetes.io/kube-apiserver-client"
 
-// noMasters returns the error for a client CSR for system:masters.
-var noMasters = ts.StatusSummary{
+// mastersForbidden returns the error for a client CSR for system:masters.
+var mastersForbidden = ts.StatusSummary{
 	Code: http.StatusForbidden, Reason: "Forbidden",
 	Message: `certificatesigningrequests.certificates.k8s.io "$NAME" is forbidden: use of ` + clientSigner + " signer with system:masters group is not allowed",
 }
@@ -185,13 +185,13 @@ func TestSubjectRestriction(t *testing.T) {
 		query   string
 		refused bool
 	}{
-		"an administrator":                 {signer: clientSigner, groups: []string{"system:masters"}, refused: true},
-		"an administrator among others":    {signer: clientSigner, groups: []string{"devs", "system:masters"}, refused: true},
-		"a dry run":                        {signer: clientSigner, groups: []string{"system:masters"}, query: "?dryRun=All", refused: true},
-		"a developer":                      {signer: clientSigner, groups: []string{"devs"}},
-		"nobody's group":                   {signer: clientSigner},
-		"an administrator, another signer": {signer: "example.com/x", groups: []string{"system:masters"}},
-		"a name that only looks like it":   {signer: clientSigner, groups: []string{"System:masters", "system:masters "}},
+		"an administrator":                   {signer: clientSigner, groups: []string{"system:masters"}, refused: true},
+		"system:masters among other groups":  {signer: clientSigner, groups: []string{"devs", "system:masters"}, refused: true},
+		"a dry run":                          {signer: clientSigner, groups: []string{"system:masters"}, query: "?dryRun=All", refused: true},
+		"a developer":                        {signer: clientSigner, groups: []string{"devs"}},
+		"nobody's group":                     {signer: clientSigner},
+		"system:masters with another signer": {signer: "example.com/x", groups: []string{"system:masters"}},
+		"a similar group name":               {signer: clientSigner, groups: []string{"System:masters", "system:masters "}},
 	} {
 		t.Run(sentence, func(t *testing.T) {
 			t.Parallel()
@@ -202,7 +202,7 @@ func TestSubjectRestriction(t *testing.T) {
 				ts.WantCode(t, got, http.StatusCreated)
 				return
 			}
-			ts.WantStatus(t, got, name, noMasters)
+			ts.WantStatus(t, got, name, mastersForbidden)
 			ts.WantField(t, got, "details", "{name: "+name+", group: certificates.k8s.io, kind: certificatesigningrequests}")
 			ts.WantCSRNotFound(t, name)
 		})
@@ -211,7 +211,7 @@ func TestSubjectRestriction(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		body := ts.CSR(t, name, gen.WithSigner(clientSigner), gen.WithRequest(requestOf(t, "system:masters")))
-		ts.WantStatus(t, ts.Send(t, ts.Patch(ts.ApplyPatch, ts.CSRPath(name)+"?fieldManager=a", body)), name, noMasters)
+		ts.WantStatus(t, ts.Send(t, ts.Patch(ts.ApplyPatch, ts.CSRPath(name)+"?fieldManager=a", body)), name, mastersForbidden)
 	})
 	t.Run("validation comes first", func(t *testing.T) {
 		t.Parallel()

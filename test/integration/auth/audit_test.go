@@ -43,7 +43,7 @@ func eventsOf(t *testing.T, log string, a ts.Response) []auditv1.Event {
 	for line := range strings.Lines(string(content)) {
 		var event auditv1.Event
 		if err := json.Unmarshal([]byte(line), &event); err != nil {
-			t.Fatalf("%s is no event: %v", line, err)
+			t.Fatalf("%s is not an event: %v", line, err)
 		}
 		if event.AuditID == types.UID(a.Header.Get("Audit-Id")) {
 			events = append(events, event)
@@ -143,7 +143,7 @@ rules:
 		}
 		event, found := hook.event(a)
 		if found != (test.want != "") || found && bodies(event) != test.want {
-			t.Errorf("%s %s is sent as %q, want %q", test.call.Method, test.call.Path, bodies(event), test.want)
+			t.Errorf("%s %s is sent to the webhook as %q, want %q", test.call.Method, test.call.Path, bodies(event), test.want)
 		}
 	}
 }
@@ -177,7 +177,7 @@ rules:
 // The default policy records approvals, signing, other writes and rejected requests, but never secrets.
 func TestDefaultAuditPolicy(t *testing.T) {
 	t.Parallel()
-	ts.SkipIfExternal(t, "the policy is ours")
+	ts.SkipIfExternal(t, "the default audit policy is specific to Pinnace")
 	log := filepath.Join(t.TempDir(), "audit.log")
 	hook, kubeconfig := webhook(t)
 	environment := &envtest.Environment{Args: []string{"--audit-log-path=" + log, "--audit-webhook-config-file=" + kubeconfig, "--audit-webhook-mode=blocking"}}
@@ -207,8 +207,8 @@ func TestDefaultAuditPolicy(t *testing.T) {
 	body["metadata"] = map[string]any{"name": "robot", "annotations": map[string]string{"kubectl.kubernetes.io/last-applied-configuration": string(applied)}}
 	certificate := gen.RobotCertificate()
 
-	mistaken := ts.CSR(t, "mistaken")
-	spec, _ = mistaken["spec"].(map[string]any)
+	misplaced := ts.CSR(t, "mistaken")
+	spec, _ = misplaced["spec"].(map[string]any)
 	spec["request"] = secret
 
 	const token = "this-is-a-secret-token"
@@ -218,24 +218,24 @@ func TestDefaultAuditPolicy(t *testing.T) {
 		code int
 		want string
 	}{
-		{"a request for a certificate", ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: body}, 201, "Metadata"},
-		{"a key instead of a request, which the error quotes", ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: mistaken}, 422, "Metadata"},
+		{"a CSR", ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: body}, 201, "Metadata"},
+		{"a key instead of a request, which the error quotes", ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: misplaced}, 422, "Metadata"},
 		{"its approval", ts.Request{Method: http.MethodPatch, Path: ts.CSRPath("robot", "approval"), ContentType: ts.MergePatch, Body: ts.WithConditions(ts.Condition("Approved"))}, 200, "RequestResponse request response"},
 		{"a certificate with a key", ts.Request{Method: http.MethodPatch, Path: ts.CSRPath("robot", "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(append(certificate, secret...))}, 422, "RequestResponse request response"},
 		{"the certificate", ts.Request{Method: http.MethodPatch, Path: ts.CSRPath("robot", "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(certificate)}, 200, "RequestResponse request response"},
 		{"a namespace", ts.Request{Method: http.MethodPost, Path: "/api/v1/namespaces", Body: `{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "audited"}}`}, 201, "Metadata"},
-		{"a review of a token", ts.Request{Method: http.MethodPost, Path: "/apis/authentication.k8s.io/v1/tokenreviews", Body: `{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": {"token": "` + token + `"}}`}, 0, "Metadata"},
+		{"a TokenReview", ts.Request{Method: http.MethodPost, Path: "/apis/authentication.k8s.io/v1/tokenreviews", Body: `{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": {"token": "` + token + `"}}`}, 0, "Metadata"},
 		{"a read", ts.Request{Method: http.MethodGet, Path: ts.CSRPath("robot")}, 200, ""},
 		{"a list", ts.Request{Method: http.MethodGet, Path: ts.CSRsPath}, 200, ""},
 		{"a watch", ts.Request{Method: http.MethodGet, Path: ts.CSRsPath + "?watch=true&timeoutSeconds=1"}, 200, ""},
 		{"discovery", ts.Request{Method: http.MethodGet, Path: "/apis"}, 200, ""},
 		{"health", ts.Request{Method: http.MethodGet, Path: "/readyz", Accept: "*/*"}, 200, ""},
-		{"health, with a token that nobody knows", ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/livez"}, 401, ""},
-		{"a read that is refused", ts.Request{Config: bob, Method: http.MethodGet, Path: ts.CSRsPath}, 403, "Metadata"},
-		{"a watch that is refused", ts.Request{Config: bob, Method: http.MethodGet, Path: ts.CSRsPath + "?watch=true"}, 403, "Metadata, Metadata"},
-		{"a path that is refused", ts.Request{Config: rest.AnonymousClientConfig(config), Method: http.MethodGet, Path: "/metrics"}, 403, "Metadata"},
-		{"an approval that is refused", ts.Request{Config: bob, Method: http.MethodPatch, Path: ts.CSRPath("robot", "approval"), ContentType: ts.MergePatch, Body: ts.WithConditions(ts.Condition("Denied"))}, 403, "RequestResponse response"},
-		{"a token that nobody knows", ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: ts.CSRsPath}, 401, "Metadata"},
+		{"health, with an unknown token", ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/livez"}, 401, ""},
+		{"a forbidden read", ts.Request{Config: bob, Method: http.MethodGet, Path: ts.CSRsPath}, 403, "Metadata"},
+		{"a forbidden watch", ts.Request{Config: bob, Method: http.MethodGet, Path: ts.CSRsPath + "?watch=true"}, 403, "Metadata, Metadata"},
+		{"a forbidden path", ts.Request{Config: rest.AnonymousClientConfig(config), Method: http.MethodGet, Path: "/metrics"}, 403, "Metadata"},
+		{"a forbidden approval", ts.Request{Config: bob, Method: http.MethodPatch, Path: ts.CSRPath("robot", "approval"), ContentType: ts.MergePatch, Body: ts.WithConditions(ts.Condition("Denied"))}, 403, "RequestResponse response"},
+		{"an unknown token", ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: ts.CSRsPath}, 401, "Metadata"},
 		{"a lease", ts.Request{Method: http.MethodPut, Path: "/apis/coordination.k8s.io/v1/namespaces/default/leases/a", Body: "{}"}, 0, ""},
 	} {
 		if test.call.Config == nil {
@@ -243,7 +243,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 		}
 		a := ts.Send(t, test.call)
 		if test.code != 0 && a.Code != test.code {
-			t.Errorf("%s: answered %d, want %d: %s", test.what, a.Code, test.code, a.Raw)
+			t.Errorf("%s: got %d, want %d: %s", test.what, a.Code, test.code, a.Raw)
 		}
 		var got []string
 		for _, event := range eventsOf(t, log, a) {
@@ -256,7 +256,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", test.what, diff)
 		}
 		if _, found := hook.event(a); found != (test.want != "") {
-			t.Errorf("%s: the webhook was told: %t", test.what, found)
+			t.Errorf("%s: sent to the webhook: %t", test.what, found)
 		}
 	}
 
@@ -297,6 +297,6 @@ func TestAuditPolicyCanBeCopied(t *testing.T) {
 		t.Errorf("a read was recorded: %+v", events)
 	}
 	if events := eventsOf(t, log, refused); len(events) != 1 {
-		t.Errorf("there are %d events about what was refused, want 1", len(events))
+		t.Errorf("got %d events for the rejected request, want 1", len(events))
 	}
 }

@@ -96,12 +96,12 @@ func TestAuthentication(t *testing.T) {
 	token := provider.Token(t, claims)
 	ts.Poll(t, func() string { // the server fetches the issuer's keys asynchronously
 		if a := ts.Send(t, ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/version"}); a.Code != http.StatusOK {
-			return fmt.Sprintf("the issuer's token is answered %d", a.Code)
+			return fmt.Sprintf("the issuer's token got %d", a.Code)
 		}
 		return ""
 	})
 	claims["hd"] = "example.org"
-	spoken := http.Header{
+	negotiated := http.Header{
 		"X-Remote-User": {"carol"}, "X-Remote-Uid": {"9"}, "X-Remote-Group": {"developers", "testers"}, "X-Remote-Extra-Example.com%2ftenant": {"blue"},
 	}
 	user := func(name, uid string, groups ...string) authenticationv1.UserInfo {
@@ -117,20 +117,20 @@ func TestAuthentication(t *testing.T) {
 		code   int
 		want   authenticationv1.UserInfo
 	}{
-		"a certificate of the server's own authority": {config, "/api", nil, 200, user("kubernetes-admin", "", "system:masters")},
-		"a certificate of a further authority":        {withClientCert(t, config, further, "bob", "developers"), "/api", nil, 200, user("bob", "", "developers")},
-		"a certificate of a foreign authority":        {withClientCert(t, config, foreign, "bob"), "/api", nil, 401, authenticationv1.UserInfo{}},
-		"a token of the file":                         {ts.WithToken(config, "sesame"), "/api", nil, 200, user("ann", "7", "developers", "testers")},
-		"a token of an administrator":                 {ts.WithToken(config, "admin"), "/apis/apps/v1/daemonsets", nil, 200, user("root", "0", "system:masters")},
-		"a token that nobody knows":                   {ts.WithToken(config, "guess"), "/api", nil, 401, authenticationv1.UserInfo{}},
-		"a token of the issuer":                       {ts.WithToken(config, token), "/api", nil, 200, user("jwt:ann", "", "jwt:developers")},
-		"a token that an expression refuses":          {ts.WithToken(config, provider.Token(t, claims)), "/api", nil, 401, authenticationv1.UserInfo{}},
-		"a proxy speaks for a user":                   {withClientCert(t, config, proxy, "proxy"), "/api", spoken, 200, carol},
-		"a proxy that isn't named":                    {withClientCert(t, config, proxy, "other"), "/api", spoken, 401, authenticationv1.UserInfo{}},
-		"a user with the headers of a proxy":          {withClientCert(t, config, further, "proxy"), "/api", spoken, 200, user("proxy", "")},
-		"nobody with the headers of a proxy":          {rest.AnonymousClientConfig(config), "/livez", spoken, 200, nobody},
-		"nobody, on an open path":                     {rest.AnonymousClientConfig(config), "/readyz", nil, 200, nobody},
-		"nobody, on a path that the file closes":      {rest.AnonymousClientConfig(config), "/version", nil, 401, authenticationv1.UserInfo{}},
+		"a certificate from the server's CA":      {config, "/api", nil, 200, user("kubernetes-admin", "", "system:masters")},
+		"a certificate from an additional CA":     {withClientCert(t, config, further, "bob", "developers"), "/api", nil, 200, user("bob", "", "developers")},
+		"a certificate from an untrusted CA":      {withClientCert(t, config, foreign, "bob"), "/api", nil, 401, authenticationv1.UserInfo{}},
+		"a token from the token file":             {ts.WithToken(config, "sesame"), "/api", nil, 200, user("ann", "7", "developers", "testers")},
+		"a token of an administrator":             {ts.WithToken(config, "admin"), "/apis/apps/v1/daemonsets", nil, 200, user("root", "0", "system:masters")},
+		"an unknown token":                        {ts.WithToken(config, "guess"), "/api", nil, 401, authenticationv1.UserInfo{}},
+		"a token of the issuer":                   {ts.WithToken(config, token), "/api", nil, 200, user("jwt:ann", "", "jwt:developers")},
+		"a token that a validation rule rejects":  {ts.WithToken(config, provider.Token(t, claims)), "/api", nil, 401, authenticationv1.UserInfo{}},
+		"a front proxy asserts a user":            {withClientCert(t, config, proxy, "proxy"), "/api", negotiated, 200, carol},
+		"a front proxy whose name is not allowed": {withClientCert(t, config, proxy, "other"), "/api", negotiated, 401, authenticationv1.UserInfo{}},
+		"a user with front proxy headers":         {withClientCert(t, config, further, "proxy"), "/api", negotiated, 200, user("proxy", "")},
+		"anonymous with front proxy headers":      {rest.AnonymousClientConfig(config), "/livez", negotiated, 200, nobody},
+		"anonymous, on an allowed path":           {rest.AnonymousClientConfig(config), "/readyz", nil, 200, nobody},
+		"anonymous, on another path":              {rest.AnonymousClientConfig(config), "/version", nil, 401, authenticationv1.UserInfo{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := ts.MustSend(t, ts.Request{Config: test.config, Method: http.MethodGet, Path: test.path, Header: test.header, Accept: "*/*"}, test.code)
@@ -173,8 +173,8 @@ func TestAnonymousAuthDisabled(t *testing.T) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/livez", Accept: "*/*"}, http.StatusOK)
 }
 
-// shown returns the serving certificate from a new connection, and any error.
-func shown(ctx context.Context, client *http.Client, url, token string) (*x509.Certificate, error) {
+// servedCertificate returns the serving certificate from a new connection, and any error.
+func servedCertificate(ctx context.Context, client *http.Client, url, token string) (*x509.Certificate, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, err
@@ -221,7 +221,7 @@ func TestFilesAreReloaded(t *testing.T) {
 	for name, c := range map[string]*http.Client{"a new connection": client(true, false), "one that is kept": client(false, false), "HTTP/2": client(false, true)} {
 		asking.Go(func() {
 			for ctx.Err() == nil {
-				if _, err := shown(ctx, c, config.Host+"/api", "stays"); err != nil && ctx.Err() == nil {
+				if _, err := servedCertificate(ctx, c, config.Host+"/api", "stays"); err != nil && ctx.Err() == nil {
 					t.Errorf("%s: a request failed: %v", name, err)
 					return
 				}
@@ -246,12 +246,12 @@ func TestFilesAreReloaded(t *testing.T) {
 		return ts.Send(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api"}).Code
 	}
 	ts.Poll(t, func() string {
-		certificate, err := shown(ctx, client(true, false), config.Host+"/api", "stays")
+		certificate, err := servedCertificate(ctx, client(true, false), config.Host+"/api", "stays")
 		if err != nil {
 			return err.Error()
 		}
 		if !bytes.Equal(certificate.Raw, next.Serving.Certificate.Raw) {
-			return "the former serving certificate is shown"
+			return "the previous certificate is still served"
 		}
 		return ""
 	})
@@ -259,14 +259,14 @@ func TestFilesAreReloaded(t *testing.T) {
 		config *rest.Config
 		want   int
 	}{
-		"a certificate of the next authority":   {withClientCert(t, config, second, "dora"), 200},
-		"a certificate of the former authority": {withClientCert(t, config, first, "dora"), 401},
-		"a token that came":                     {ts.WithToken(config, "comes"), 200},
-		"a token that left":                     {ts.WithToken(config, "leaves"), 401},
+		"a certificate from the new CA":      {withClientCert(t, config, second, "dora"), 200},
+		"a certificate from the previous CA": {withClientCert(t, config, first, "dora"), 401},
+		"an added token":                     {ts.WithToken(config, "comes"), 200},
+		"a removed token":                    {ts.WithToken(config, "leaves"), 401},
 	} {
 		ts.Poll(t, func() string {
 			if got := code(test.config); got != test.want {
-				return fmt.Sprintf("%s is answered %d, want %d", name, got, test.want)
+				return fmt.Sprintf("%s got %d, want %d", name, got, test.want)
 			}
 			return ""
 		})

@@ -81,13 +81,13 @@ func TestSelectorsReachTheAuthorizer(t *testing.T) {
 		method, query string
 		want          int
 	}{
-		"list of one signer":                {http.MethodGet, "?fieldSelector=spec.signerName=a.b/c", http.StatusOK},
-		"list of another":                   {http.MethodGet, "?fieldSelector=spec.signerName=a.b/d", http.StatusForbidden},
-		"list of all":                       {http.MethodGet, "", http.StatusForbidden},
-		"watch of one signer":               {http.MethodGet, "?watch=true&timeoutSeconds=1&fieldSelector=spec.signerName=a.b/c", http.StatusOK},
-		"watch of all":                      {http.MethodGet, "?watch=true&timeoutSeconds=1", http.StatusForbidden},
-		"deletion of what one signer has":   {http.MethodDelete, "?fieldSelector=spec.signerName=a.b/c", http.StatusOK},
-		"deletion of what other signers do": {http.MethodDelete, "?fieldSelector=spec.signerName!=a.b/c", http.StatusForbidden},
+		"list of one signer":         {http.MethodGet, "?fieldSelector=spec.signerName=a.b/c", http.StatusOK},
+		"list of another":            {http.MethodGet, "?fieldSelector=spec.signerName=a.b/d", http.StatusForbidden},
+		"list of all":                {http.MethodGet, "", http.StatusForbidden},
+		"watch of one signer":        {http.MethodGet, "?watch=true&timeoutSeconds=1&fieldSelector=spec.signerName=a.b/c", http.StatusOK},
+		"watch of all":               {http.MethodGet, "?watch=true&timeoutSeconds=1", http.StatusForbidden},
+		"delete one signer's CSRs":   {http.MethodDelete, "?fieldSelector=spec.signerName=a.b/c", http.StatusOK},
+		"delete other signers' CSRs": {http.MethodDelete, "?fieldSelector=spec.signerName!=a.b/c", http.StatusForbidden},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ts.MustSend(t, ts.Request{Config: robot, Method: c.method, Path: ts.CSRsPath + c.query}, c.want)
@@ -95,7 +95,7 @@ func TestSelectorsReachTheAuthorizer(t *testing.T) {
 	}
 	for _, verb := range []string{"list", "watch", "deletecollection"} {
 		if len(asked[verb]) == 0 {
-			t.Errorf("nobody asked about a selector of %s", verb)
+			t.Errorf("the webhook received no selector for %s", verb)
 		}
 	}
 }

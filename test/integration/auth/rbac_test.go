@@ -68,7 +68,7 @@ func TestBootstrapRolesReconciledAtStartup(t *testing.T) {
 // The namespaced user-facing roles get their aggregated rules soon after startup.
 func TestClusterRoleAggregation(t *testing.T) {
 	t.Parallel()
-	ts.SkipIfExternal(t, "kube-apiserver leaves that to kube-controller-manager")
+	ts.SkipIfExternal(t, "kube-apiserver relies on kube-controller-manager for role aggregation")
 	client, err := rbacclient.NewForConfig(ts.StartEnvironment(t, &envtest.Environment{}))
 	if err != nil {
 		t.Fatal(err)

@@ -61,7 +61,7 @@ func defaults() map[string]func(*testing.T, *ts.Process) string {
 				`"spec":{"containers":[{"name":"c","image":"i","securityContext":{"privileged":true}}]}}}}`
 			return status(ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodPost, Path: "/apis/apps/v1/namespaces/default/daemonsets", Body: body}), http.StatusUnprocessableEntity)
 		},
-		"Keys and data are readable only by their owner": func(_ *testing.T, p *ts.Process) string { return private(p.DataDir) },
+		"Keys and data are readable only by their owner": func(_ *testing.T, p *ts.Process) string { return checkOwnerOnly(p.DataDir) },
 		"etcd has no network listener": func(_ *testing.T, p *ts.Process) string {
 			sockets, err := listening(p.Command.Process.Pid)
 			if err != nil {
@@ -96,16 +96,16 @@ func TestSecurityPage(t *testing.T) {
 	}
 	_, table, _ := strings.Cut(string(page), "## Defaults\n")
 	table, _, _ = strings.Cut(table, "\n## ")
-	promised := map[string]bool{}
+	documented := map[string]bool{}
 	for _, row := range regexp.MustCompile(`(?m)^\| ([^|]+) \|`).FindAllStringSubmatch(table, -1)[1:] {
-		promised[row[1]] = true
+		documented[row[1]] = true
 	}
 	tested := map[string]bool{}
 	for name := range defaults() {
 		tested[name] = true
 	}
-	if diff := cmp.Diff(tested, promised); diff != "" {
-		t.Errorf("defaults (-tested +promised):\n%s", diff)
+	if diff := cmp.Diff(tested, documented); diff != "" {
+		t.Errorf("defaults (-tested +documented):\n%s", diff)
 	}
 }
 
@@ -132,7 +132,7 @@ func listensOnLoopback(_ *testing.T, p *ts.Process) string {
 		return err.Error()
 	}
 	if ip := net.ParseIP(at.Hostname()); !ip.IsLoopback() {
-		return "it listens on " + at.Host
+		return "the server listens on " + at.Host
 	}
 	return ""
 }
@@ -152,16 +152,16 @@ func checkTLSVersions(t *testing.T, p *ts.Process) string {
 		return connection.(*tls.Conn).ConnectionState().Version, nil
 	}
 	if version, err := dial(tls.VersionTLS13); err != nil || version != tls.VersionTLS13 {
-		return fmt.Sprintf("the best is %s, %v", tls.VersionName(version), err)
+		return fmt.Sprintf("negotiated %s, %v", tls.VersionName(version), err)
 	}
 	if version, err := dial(tls.VersionTLS11); err == nil {
-		return "it speaks " + tls.VersionName(version)
+		return "the server accepts " + tls.VersionName(version)
 	}
 	return ""
 }
 
-// private checks that only the owner can read the files.
-func private(dir string) string {
+// checkOwnerOnly checks that only the owner can read the files.
+func checkOwnerOnly(dir string) string {
 	var open []string
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {

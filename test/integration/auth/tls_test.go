@@ -26,14 +26,14 @@ func TestTLS(t *testing.T) {
 		// want is the negotiated version, curve and (for TLS 1.2) cipher suite, or the prefix of an error.
 		want string
 	}{
-		"the newest version that both know":           {config: ts.Config(), want: "TLS 1.3 X25519MLKEM768"},
-		"a client that knows TLS 1.2 alone":           {config: ts.Config(), client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "TLS 1.2 X25519 TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"},
-		"a client that knows TLS 1.1 alone":           {config: ts.Config(), client: &tls.Config{MinVersion: tls.VersionTLS10, MaxVersion: tls.VersionTLS11}, want: "remote error: tls: protocol version not supported"},
-		"TLS 1.3 alone, and a newer client":           {config: strict, want: "TLS 1.3 CurveP384"},
-		"TLS 1.3 alone, and an older client":          {config: strict, client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "remote error: tls: protocol version not supported"},
-		"a curve that the client doesn't know":        {config: strict, client: &tls.Config{CurvePreferences: []tls.CurveID{tls.X25519}}, want: "remote error: tls: handshake failure"},
-		"a cipher suite that both know":               {config: few, client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "TLS 1.2 X25519 " + aes128},
-		"a cipher suite that the client doesn't know": {config: few, client: &tls.Config{MaxVersion: tls.VersionTLS12, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384}}, want: "remote error: tls: handshake failure"},
+		"the newest common version":          {config: ts.Config(), want: "TLS 1.3 X25519MLKEM768"},
+		"a TLS 1.2 client":                   {config: ts.Config(), client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "TLS 1.2 X25519 TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"},
+		"a TLS 1.1 client":                   {config: ts.Config(), client: &tls.Config{MinVersion: tls.VersionTLS10, MaxVersion: tls.VersionTLS11}, want: "remote error: tls: protocol version not supported"},
+		"TLS 1.3 only, with a newer client":  {config: strict, want: "TLS 1.3 CurveP384"},
+		"TLS 1.3 only, with an older client": {config: strict, client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "remote error: tls: protocol version not supported"},
+		"no common curve":                    {config: strict, client: &tls.Config{CurvePreferences: []tls.CurveID{tls.X25519}}, want: "remote error: tls: handshake failure"},
+		"a common cipher suite":              {config: few, client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "TLS 1.2 X25519 " + aes128},
+		"no common cipher suite":             {config: few, client: &tls.Config{MaxVersion: tls.VersionTLS12, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384}}, want: "remote error: tls: handshake failure"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -69,7 +69,7 @@ func TestApprovalByRule(t *testing.T) {
 			return err.Error()
 		}
 		if !review.Status.Allowed {
-			return "nobody may ask for a certificate"
+			return "users cannot create CSRs yet"
 		}
 		return ""
 	})
@@ -87,15 +87,15 @@ func TestApprovalByRule(t *testing.T) {
 		want, event string
 	}{
 		{"somebody else's name", person("bob"), "alice", "people", "", "waiting for manual approval"},
-		{"a robot's name for a person", person("robot-1"), "alice", "people", "", "waiting for manual approval"},
+		{"a user requests a robot's name", person("robot-1"), "alice", "people", "", "waiting for manual approval"},
 		{
-			"a node without the right", kubelet("b"), "alice", "people", "",
+			"a node without permission", kubelet("b"), "alice", "people", "",
 			`waiting for manual approval; for rule "new-nodes", alice may not create certificatesigningrequests/nodeclient`,
 		},
-		{"his own name", person("alice"), "alice", "people", `Approved True AutoApproved: Auto approving, by the rule "own-name".; Issued`, ""},
+		{"the requester's own name", person("alice"), "alice", "people", `Approved True AutoApproved: Auto approving, by the rule "own-name".; Issued`, ""},
 		{"a robot", person("robot-1"), "factory", "robots", `Approved True AutoApproved: Auto approving, by the rule "robots".; Issued`, ""},
 		{
-			"a node with the right, which is given later", kubelet("a"), "token", "bootstrappers",
+			"a node that gets permission later", kubelet("a"), "token", "bootstrappers",
 			`Approved True AutoApproved: Auto approving kubelet client certificate after SubjectAccessReview, by the rule "new-nodes".; Issued`, "",
 		},
 	} {
@@ -140,24 +140,24 @@ func TestApprovalByRule(t *testing.T) {
 		}
 	}
 	if waiting != 3 {
-		t.Errorf("%d requests wait for a person, want 3", waiting)
+		t.Errorf("%d CSRs need manual approval, want 3", waiting)
 	}
 }
 
 // The approver must not apply its decision to a CSR that was recreated with the same name.
-func TestApprovalOfAnotherRequest(t *testing.T) {
+func TestApprovalOfRecreatedCSR(t *testing.T) {
 	t.Parallel()
 	s := start(t, "", "--controllers=")
-	judged := s.create(t, newRequest(t, "request", pkix.Name{CommonName: "kubernetes-admin"}))
-	if err := s.requests.Delete(t.Context(), judged.Name, metav1.DeleteOptions{}); err != nil {
+	evaluated := s.create(t, newRequest(t, "request", pkix.Name{CommonName: "kubernetes-admin"}))
+	if err := s.requests.Delete(t.Context(), evaluated.Name, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	s.create(t, newRequest(t, "request", pkix.Name{CommonName: "mallory"}))
 
 	// The controller's cache still has the old CSR.
 	source := cachetesting.NewFakeControllerSource()
-	source.Add(judged)
-	informer := cache.NewSharedInformer(source, judged, 0)
+	source.Add(evaluated)
+	informer := cache.NewSharedInformer(source, evaluated, 0)
 	config, err := signers.Read([]byte(`{"apiVersion": "pinnace.dev/v1alpha1", "kind": "SignersConfiguration", "authorities": [{"name": "a"}], "signers": [
 		{"signerName": "kubernetes.io/kube-apiserver-client", "authority": "a", "approval": [{"name": "own-name", "expression": "csr.subject.commonName == request.username"}]}]}`))
 	if err != nil {
@@ -167,9 +167,9 @@ func TestApprovalOfAnotherRequest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answers := &recorded{CertificateSigningRequestInterface: s.requests, approvals: make(chan error, 10)}
+	results := &approvalRecorder{CertificateSigningRequestInterface: s.requests, approvals: make(chan error, 10)}
 	controller := certificateapproval.New(certificateapproval.Config{Reviews: s.client.AuthorizationV1().SubjectAccessReviews(), Config: certificaterequests.Config{
-		Requests: answers, Informer: informer, Signers: func() *signing.Signers { return made },
+		Requests: results, Informer: informer, Signers: func() *signing.Signers { return made },
 		Events: certificaterequests.NewEvents(record.NewFakeRecorder(10)), Metrics: certificaterequests.NewMetrics(),
 	}})
 	ctx, end := context.WithCancel(t.Context())
@@ -181,18 +181,18 @@ func TestApprovalOfAnotherRequest(t *testing.T) {
 	}()
 	defer func() { end(); <-ended }()
 	select {
-	case err := <-answers.approvals:
+	case err := <-results.approvals:
 		if err == nil {
-			t.Error("the approval of a request that is gone went through")
+			t.Error("the approval of a deleted CSR succeeded")
 		}
 	case <-time.After(patience):
-		t.Fatal("the request was never judged")
+		t.Fatal("the CSR was never evaluated")
 	}
 	left, err := s.requests.Get(t.Context(), "request", metav1.GetOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if status := statusOf(left); status != "" {
-		t.Errorf("a request that nobody has judged is %s", status)
+		t.Errorf("the recreated CSR is %s", status)
 	}
 }

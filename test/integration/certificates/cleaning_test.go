@@ -92,6 +92,6 @@ func TestCleaning(t *testing.T) {
 		return cmp.Diff(stay, left)
 	})
 	if waited := time.Since(begin); waited < time.Minute {
-		t.Errorf("the request that nobody had decided on was removed after %s", waited)
+		t.Errorf("the pending CSR was deleted after %s", waited)
 	}
 }

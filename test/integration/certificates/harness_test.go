@@ -191,23 +191,23 @@ func statusOf(csr *certificatesv1.CertificateSigningRequest) string {
 func eventually(t *testing.T, ask func() string) {
 	t.Helper()
 	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		complaint := ask()
-		if complaint == "" {
+		problem := ask()
+		if problem == "" {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("still after %s: %s", patience, complaint)
+			t.Fatalf("still after %s: %s", patience, problem)
 		}
 	}
 }
 
-// recorded records the results of UpdateApproval calls.
-type recorded struct {
+// approvalRecorder records the results of UpdateApproval calls.
+type approvalRecorder struct {
 	certificatesclient.CertificateSigningRequestInterface
 	approvals chan error
 }
 
-func (r *recorded) UpdateApproval(ctx context.Context, name string, csr *certificatesv1.CertificateSigningRequest, o metav1.UpdateOptions) (*certificatesv1.CertificateSigningRequest, error) {
+func (r *approvalRecorder) UpdateApproval(ctx context.Context, name string, csr *certificatesv1.CertificateSigningRequest, o metav1.UpdateOptions) (*certificatesv1.CertificateSigningRequest, error) {
 	updated, err := r.CertificateSigningRequestInterface.UpdateApproval(ctx, name, csr, o)
 	select {
 	case r.approvals <- err:

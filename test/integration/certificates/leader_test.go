@@ -36,17 +36,17 @@ type history struct {
 	certificates, approvals map[string]map[string]bool
 }
 
-// follow watches etcd until ctx is done.
-func (h *history) follow(ctx context.Context, t *testing.T, client *clientv3.Client) {
+// watchEtcd watches etcd until ctx is done.
+func (h *history) watchEtcd(ctx context.Context, t *testing.T, client *clientv3.Client) {
 	for changes := range client.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(1)) {
 		if err := changes.Err(); err != nil {
-			t.Errorf("could not follow the requests: %v", err)
+			t.Errorf("watching CSRs: %v", err)
 			return
 		}
 		for _, event := range changes.Events {
 			var csr certificatesv1.CertificateSigningRequest
 			if _, _, err := clientscheme.Codecs.UniversalDeserializer().Decode(event.Kv.Value, nil, &csr); err != nil {
-				t.Errorf("could not read what is stored: %v", err)
+				t.Errorf("decoding the stored CSR: %v", err)
 				return
 			}
 			h.add(&csr)
@@ -95,7 +95,7 @@ func TestLeaders(t *testing.T) {
 	ctx, end := context.WithCancel(t.Context())
 	seen := &history{certificates: map[string]map[string]bool{}, approvals: map[string]map[string]bool{}}
 	var following, asking sync.WaitGroup
-	following.Go(func() { seen.follow(ctx, t, etcd.Etcd()) })
+	following.Go(func() { seen.watchEtcd(ctx, t, etcd.Etcd()) })
 	defer func() { end(); following.Wait() }()
 
 	// Each client uses one replica until it stops, and then the next.
@@ -140,9 +140,9 @@ func TestLeaders(t *testing.T) {
 		ended := time.Since(begin)
 		next := awaitLeader(t, without(replicas, leader))
 		if next == leader {
-			t.Fatal("the one that has ended leads")
+			t.Fatal("the stopped replica is still the leader")
 		}
-		t.Logf("%s: the next one leads %s after that, and %s after the end", signal, time.Since(begin).Round(time.Millisecond), (time.Since(begin) - ended).Round(time.Millisecond))
+		t.Logf("%s: the next leader took over %s after the signal and %s after the exit", signal, time.Since(begin).Round(time.Millisecond), (time.Since(begin) - ended).Round(time.Millisecond))
 		leader.start(t)
 		servers.set(replicas)
 	}
@@ -150,7 +150,7 @@ func TestLeaders(t *testing.T) {
 	asking.Wait()
 	eventually(t, func() string {
 		if issued := seen.issued(); issued < int(asked.Load()) {
-			return fmt.Sprintf("of %d requests %d have a certificate", asked.Load(), issued)
+			return fmt.Sprintf("of %d CSRs, %d have a certificate", asked.Load(), issued)
 		}
 		return ""
 	})

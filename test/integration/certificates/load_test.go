@@ -78,9 +78,9 @@ func BenchmarkCleaning(b *testing.B) {
 
 		var resting, working []time.Duration
 		for range windows / 2 {
-			resting = append(resting, ordinary(b, config)...)
+			resting = append(resting, measureLatency(b, config)...)
 			requests.gate.Unlock()
-			working = append(working, ordinary(b, config)...)
+			working = append(working, measureLatency(b, config)...)
 			requests.gate.Lock()
 		}
 		requests.gate.Unlock()
@@ -135,9 +135,9 @@ func leak(b *testing.B, config *rest.Config) {
 	creating.Wait()
 }
 
-// ordinary creates, reads, updates and deletes DaemonSets for one window, and returns the latencies. Requests start on schedule,
+// measureLatency creates, reads, updates and deletes DaemonSets for one window, and returns the latencies. Requests start on schedule,
 // however long earlier ones take.
-func ordinary(b *testing.B, config *rest.Config) []time.Duration {
+func measureLatency(b *testing.B, config *rest.Config) []time.Duration {
 	b.Helper()
 	client := connect(b, config).AppsV1().DaemonSets(metav1.NamespaceDefault)
 	var lock sync.Mutex

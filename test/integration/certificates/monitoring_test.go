@@ -31,8 +31,8 @@ var monitoring = filepath.Join("..", "..", "..", "artifacts", "monitoring")
 // metric or label would silently break a panel or an alert.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
-	shown := showEverything(t)
-	for place, used := range map[string][]use{"dashboard.json": readDashboard(t), "rules.yaml": readRules(t)} {
+	exported := scrapeBusyServer(t)
+	for place, used := range map[string][]queryUse{"dashboard.json": readDashboard(t), "rules.yaml": readRules(t)} {
 		if len(used) < 10 {
 			t.Errorf("%s has %d queries", place, len(used))
 		}
@@ -45,27 +45,27 @@ func TestMonitoring(t *testing.T) {
 			if u.name == "PinnacePodCertificatesFail" {
 				continue // the metric needs a host cluster; internal/pki/podsigner checks this alert
 			}
-			for _, missing := range q.check(shown) {
-				t.Errorf("%s: %s: the server doesn't show %s", place, u.name, missing)
+			for _, missing := range q.check(exported) {
+				t.Errorf("%s: %s: the server does not export %s", place, u.name, missing)
 			}
-			answered := q.answered(shown)
+			resultLabels := q.resultLabels(exported)
 			for _, label := range u.labels {
-				if !slices.Contains(answered, label) {
-					t.Errorf("%s: %s shows the label %s, which the answer doesn't have", place, u.name, label)
+				if !slices.Contains(resultLabels, label) {
+					t.Errorf("%s: %s uses the label %s, which the result does not have", place, u.name, label)
 				}
 			}
 		}
 	}
 }
 
-// use is a query and the panel or alert that uses it.
-type use struct {
+// queryUse is a query and the panel or alert that uses it.
+type queryUse struct {
 	name, query string
 	// labels are the labels used in a legend, column or message.
 	labels []string
 }
 
-func readDashboard(t *testing.T) []use {
+func readDashboard(t *testing.T) []queryUse {
 	t.Helper()
 	var dashboard struct {
 		Templating struct {
@@ -86,7 +86,7 @@ func readDashboard(t *testing.T) []use {
 	if err := json.Unmarshal(content, &dashboard); err != nil {
 		t.Fatal(err)
 	}
-	var used []use
+	var used []queryUse
 	values := regexp.MustCompile(`^label_values\((\w+)(\{.*\})?, (\w+)\)$`)
 	for _, variable := range dashboard.Templating.List {
 		if variable.Type != "query" {
@@ -96,7 +96,7 @@ func readDashboard(t *testing.T) []use {
 		if match == nil {
 			t.Fatalf("the variable %s is %s, want label_values", variable.Name, variable.Definition)
 		}
-		used = append(used, use{name: variable.Name, query: match[1] + "{" + strings.Trim(match[2], "{}") + "}", labels: match[3:]})
+		used = append(used, queryUse{name: variable.Name, query: match[1] + "{" + strings.Trim(match[2], "{}") + "}", labels: match[3:]})
 	}
 	legend := regexp.MustCompile(`{{\s*(\w+)\s*}}`)
 	for _, panel := range dashboard.Panels {
@@ -104,7 +104,7 @@ func readDashboard(t *testing.T) []use {
 			t.Errorf("the panel %q has no description, or no query", panel.Title)
 		}
 		for _, target := range panel.Targets {
-			u := use{name: panel.Title, query: target.Expr}
+			u := queryUse{name: panel.Title, query: target.Expr}
 			for _, match := range legend.FindAllStringSubmatch(target.LegendFormat, -1) {
 				u.labels = append(u.labels, match[1])
 			}
@@ -121,7 +121,7 @@ func readDashboard(t *testing.T) []use {
 	return used
 }
 
-func readRules(t *testing.T) []use {
+func readRules(t *testing.T) []queryUse {
 	t.Helper()
 	var file struct {
 		Groups []struct {
@@ -138,11 +138,11 @@ func readRules(t *testing.T) []use {
 	if err := yaml.Unmarshal(content, &file); err != nil {
 		t.Fatal(err)
 	}
-	var used []use
+	var used []queryUse
 	label := regexp.MustCompile(`\$labels\.(\w+)`)
 	for _, group := range file.Groups {
 		for _, rule := range group.Rules {
-			u := use{name: rule.Alert, query: rule.Expr}
+			u := queryUse{name: rule.Alert, query: rule.Expr}
 			for _, annotation := range []string{"summary", "description"} {
 				if rule.Annotations[annotation] == "" {
 					t.Errorf("%s has no %s", rule.Alert, annotation)
@@ -157,9 +157,9 @@ func readRules(t *testing.T) []use {
 	return used
 }
 
-// showEverything returns the metrics of a server that has handled every kind of CSR. It runs as a subprocess because metrics are
+// scrapeBusyServer returns the metrics of a server that has handled every kind of CSR. It runs as a subprocess because metrics are
 // global, and uses external etcd so that leader election runs.
-func showEverything(t *testing.T) testutil.Metrics {
+func scrapeBusyServer(t *testing.T) testutil.Metrics {
 	t.Helper()
 	signers := &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
 	signers.configure(t, `signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: pinnace}]`)
@@ -180,23 +180,23 @@ func showEverything(t *testing.T) testutil.Metrics {
 	s.decide(t, s.create(t, refused), certificatesv1.CertificateApproved, time.Time{})
 	s.await(t, "refused", "failed", hasFailed)
 	if _, err := s.requests.Get(t.Context(), "missing", metav1.GetOptions{}); err == nil {
-		t.Error("there is a request that nobody has made")
+		t.Error("found an unexpected CSR")
 	}
 	storeCorruptCSR(t, etcd, r.client)
 
-	var shown testutil.Metrics
+	var exported testutil.Metrics
 	eventually(t, func() string {
 		content, err := r.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
 		if err != nil {
 			return err.Error()
 		}
-		shown = testutil.NewMetrics()
-		if err := testutil.ParseMetrics(string(content), &shown); err != nil {
+		exported = testutil.NewMetrics()
+		if err := testutil.ParseMetrics(string(content), &exported); err != nil {
 			return err.Error()
 		}
 		// The counts come from an informer, which may lag.
 		counted := map[string]float64{}
-		for _, sample := range shown["pinnace_certificate_requests"] {
+		for _, sample := range exported["pinnace_certificate_requests"] {
 			counted[string(sample.Metric["state"])] += float64(sample.Value)
 		}
 		if counted["pending"] != 1 || counted["issued"] != 1 || counted["failed"] != 1 {
@@ -205,5 +205,5 @@ func showEverything(t *testing.T) testutil.Metrics {
 		return ""
 	})
 	r.end(t, syscall.SIGTERM)
-	return shown
+	return exported
 }

@@ -33,10 +33,10 @@ type matcher struct{ label, operator, value string }
 // anything else.
 func parseQuery(text string) (query, error) {
 	var q query
-	take := func(pattern string, use func(match []string)) {
+	take := func(pattern string, queryUse func(match []string)) {
 		expression := regexp.MustCompile(pattern)
 		for _, match := range expression.FindAllStringSubmatch(text, -1) {
-			use(match)
+			queryUse(match)
 		}
 		text = expression.ReplaceAllString(text, " ")
 	}
@@ -55,16 +55,16 @@ func parseQuery(text string) (query, error) {
 	take(`\[[^\]]*\]`, func([]string) {})
 	take(`\b(?:\w+\s*\(|and|or|unless|[\d.]+)`, func([]string) {}) // functions, operators, numbers
 	if rest := regexp.MustCompile(`[^\s()+*/<>=,-]+`).FindString(text); rest != "" {
-		return query{}, fmt.Errorf("what is %s? A metric has its labels in braces", rest)
+		return query{}, fmt.Errorf("cannot parse %s: a metric needs label matchers in braces", rest)
 	}
 	return q, nil
 }
 
 // labels returns all labels of the query's metrics, given the samples that the server exports.
-func (q query) labels(shown testutil.Metrics) []string {
+func (q query) labels(exported testutil.Metrics) []string {
 	labels := append([]string{"job", "instance"}, q.made...) // Prometheus adds the first two
 	for _, s := range q.selectors {
-		for _, sample := range shown[s.metric] {
+		for _, sample := range exported[s.metric] {
 			for label := range maps.Keys(sample.Metric) {
 				labels = append(labels, string(label))
 			}
@@ -73,23 +73,23 @@ func (q query) labels(shown testutil.Metrics) []string {
 	return labels
 }
 
-// answered returns the labels that the query's result can have.
-func (q query) answered(shown testutil.Metrics) []string {
+// resultLabels returns the labels that the query's result can have.
+func (q query) resultLabels(exported testutil.Metrics) []string {
 	if len(q.grouped) > 0 {
 		return q.grouped
 	}
-	return q.labels(shown)
+	return q.labels(exported)
 }
 
 // check returns the metrics and labels that the query uses but the server does not export.
-func (q query) check(shown testutil.Metrics) []string {
+func (q query) check(exported testutil.Metrics) []string {
 	var missing []string
 	for _, s := range q.selectors {
 		if s.metric != "up" { // Prometheus generates this metric
-			missing = append(missing, s.check(shown)...)
+			missing = append(missing, s.check(exported)...)
 		}
 	}
-	labels := q.labels(shown)
+	labels := q.labels(exported)
 	for _, label := range q.grouped {
 		if !slices.Contains(labels, label) {
 			missing = append(missing, "the label "+label)
@@ -100,8 +100,8 @@ func (q query) check(shown testutil.Metrics) []string {
 
 // check requires one sample with all the selector's labels and values. A regular expression may match only values that a healthy
 // server does not export.
-func (s selector) check(shown testutil.Metrics) []string {
-	samples := shown[s.metric]
+func (s selector) check(exported testutil.Metrics) []string {
+	samples := exported[s.metric]
 	if len(samples) == 0 {
 		return []string{"the metric " + s.metric}
 	}
@@ -130,28 +130,28 @@ func (s selector) check(shown testutil.Metrics) []string {
 
 func TestQueries(t *testing.T) {
 	t.Parallel()
-	shown := testutil.NewMetrics()
+	exported := testutil.NewMetrics()
 	if err := testutil.ParseMetrics(`requests{state="pending",signer="a"} 1
 requests{state="issued",signer="b"} 1
 took_bucket{le="1"} 1
-`, &shown); err != nil {
+`, &exported); err != nil {
 		t.Fatal(err)
 	}
 	for name, test := range map[string]struct{ query, want string }{
-		"all is there":                {query: `sum by (signer, job) (rate(requests{job="$job", state="pending"}[$__rate_interval])) / 2 > 0.5 or up{job=~"{}"} == 0`},
-		"a metric that isn't there":   {query: `60 * max(answers{job="a"})`, want: `the metric answers`},
-		"a label that isn't there":    {query: `requests{status=~"4.."}`, want: `requests with status=~"4.."`},
-		"a value that isn't there":    {query: `requests{state="failed"}`, want: `requests with state="failed"`},
-		"values of different samples": {query: `requests{state="pending", signer!="a"}`, want: `requests with state="pending", signer!="a"`},
-		"a pattern of errors":         {query: `requests{state=~"failed"}`},
-		"grouped by what isn't there": {query: `histogram_quantile(0.99, sum by (le, verb) (took_bucket{}))`, want: `the label verb`},
-		"a label that is made":        {query: `min by (kind) (label_replace(requests{}, "kind", "$1", "state", "(.*)")) - time()`},
-		"a metric without braces":     {query: `rate(requests[5m])`, want: `what is requests? A metric has its labels in braces`},
+		"everything exists":              {query: `sum by (signer, job) (rate(requests{job="$job", state="pending"}[$__rate_interval])) / 2 > 0.5 or up{job=~"{}"} == 0`},
+		"an unknown metric":              {query: `60 * max(answers{job="a"})`, want: `the metric answers`},
+		"an unknown label":               {query: `requests{status=~"4.."}`, want: `requests with status=~"4.."`},
+		"an unknown value":               {query: `requests{state="failed"}`, want: `requests with state="failed"`},
+		"values of different samples":    {query: `requests{state="pending", signer!="a"}`, want: `requests with state="pending", signer!="a"`},
+		"a pattern of errors":            {query: `requests{state=~"failed"}`},
+		"grouping by a missing label":    {query: `histogram_quantile(0.99, sum by (le, verb) (took_bucket{}))`, want: `the label verb`},
+		"a label that the query creates": {query: `min by (kind) (label_replace(requests{}, "kind", "$1", "state", "(.*)")) - time()`},
+		"a metric without braces":        {query: `rate(requests[5m])`, want: `what is requests? A metric has its labels in braces`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			q, err := parseQuery(test.query)
-			got := strings.Join(q.check(shown), "; ")
+			got := strings.Join(q.check(exported), "; ")
 			if err != nil {
 				got = err.Error()
 			}

@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// replaceAuthority writes a new CA to dir, and returns its certificate.
-func replaceAuthority(t *testing.T, dir string) *x509.Certificate {
+// replaceCA writes a new CA to dir, and returns its certificate.
+func replaceCA(t *testing.T, dir string) *x509.Certificate {
 	t.Helper()
 	made, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	if err != nil {
@@ -55,12 +55,12 @@ func TestReload(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := chain[0].CheckSignatureFrom(authority); err != nil {
-			t.Errorf("%s is signed by another authority: %v", name, err)
+			t.Errorf("%s is signed by another CA: %v", name, err)
 		}
 	}
 
 	dir := t.TempDir()
-	first := replaceAuthority(t, dir)
+	first := replaceCA(t, dir)
 	with := func(approval string) string {
 		return strings.ReplaceAll(`
 authorities: [{name: people, certificateFile: DIR/ca.crt, keyFile: DIR/ca.key}]
@@ -72,15 +72,15 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 	// An invalid configuration is ignored.
 	s.configure(t, with(`{name: b, expression: "true"}, {name: c, expresion: "true"}`))
 	eventually(t, func() string {
-		shown, err := s.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
-		if err != nil || !strings.Contains(string(shown), `pinnace_signers_config_reloads_total{status="failure"} `) {
-			return fmt.Sprintf("nobody has looked at the configuration with an error: %v", err)
+		exported, err := s.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
+		if err != nil || !strings.Contains(string(exported), `pinnace_signers_config_reloads_total{status="failure"} `) {
+			return fmt.Sprintf("the invalid configuration has not been loaded: %v", err)
 		}
 		return ""
 	})
 	request, err := s.requests.Get(t.Context(), "b", metav1.GetOptions{})
 	if err != nil || statusOf(request) != "" {
-		t.Errorf("a configuration with an error approves: %v, %s", err, statusOf(request))
+		t.Errorf("the invalid configuration approved a CSR: %v, %s", err, statusOf(request))
 	}
 	csr, err := s.requests.Get(t.Context(), "c", metav1.GetOptions{})
 	if err != nil {
@@ -90,7 +90,7 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 	issuedBy("c", first)
 
 	// The configuration is unchanged, but the files that it names now contain another CA.
-	second := replaceAuthority(t, dir)
+	second := replaceCA(t, dir)
 	s.configure(t, with(`{name: b, expression: "true"}`))
 	issuedBy("b", second)
 	issuedBy("d", second)

@@ -74,11 +74,11 @@ func (r *replica) end(t *testing.T, signal os.Signal) {
 	_ = r.command.Wait() // it was killed
 }
 
-// leads reports whether the replica is the leader, which approves and signs.
-func (r *replica) leads(t *testing.T) bool {
+// isLeader reports whether the replica is the leader, which approves and signs.
+func (r *replica) isLeader(t *testing.T) bool {
 	t.Helper()
-	shown, err := r.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
-	return err == nil && strings.Contains(string(shown), `leader_election_master_status{name="pinnace-certificates"} 1`)
+	exported, err := r.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
+	return err == nil && strings.Contains(string(exported), `leader_election_master_status{name="pinnace-certificates"} 1`)
 }
 
 // awaitLeader waits for a leader and returns it.
@@ -87,7 +87,7 @@ func awaitLeader(t *testing.T, replicas []*replica) *replica {
 	var leader *replica
 	eventually(t, func() string {
 		for _, r := range replicas {
-			if r.leads(t) {
+			if r.isLeader(t) {
 				leader = r
 				return ""
 			}

@@ -33,7 +33,7 @@ func (s *server) whoami(t *testing.T, certificate, key []byte) authenticationv1.
 	return review.Status.UserInfo
 }
 
-func TestFromARequestToACertificate(t *testing.T) {
+func TestApproveAndSign(t *testing.T) {
 	t.Parallel()
 	s := start(t, "")
 	alice := newRequest(t, "alice", pkix.Name{CommonName: "alice", Organization: []string{"developers"}})
@@ -54,12 +54,12 @@ func TestFromARequestToACertificate(t *testing.T) {
 	issued := s.await(t, "alice", "a certificate", hasCertificate)
 	user := s.whoami(t, issued.Status.Certificate, alice.key)
 	if user.Username != "alice" || !slices.Contains(user.Groups, "developers") {
-		t.Errorf("the certificate is of %s in %v", user.Username, user.Groups)
+		t.Errorf("the certificate is for %s in %v", user.Username, user.Groups)
 	}
 
 	const refusal = "Approved True Checked: ; Failed True SignerValidationFailure: "
 	if got := statusOf(s.await(t, "server", "failed", hasFailed)); len(got) <= len(refusal) || got[:len(refusal)] != refusal {
-		t.Errorf("the request that is refused has %s", got)
+		t.Errorf("the failed CSR has %s", got)
 	}
 	// The controllers processed both CSRs before Alice's.
 	for name, want := range map[string]string{"elsewhere": "Approved True Checked: ", "denied": "Denied True Checked: "} {

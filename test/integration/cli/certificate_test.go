@@ -196,7 +196,7 @@ func testRenew(t *testing.T, s session) {
 		s.start("certificate renew @app --approve", reload).exits(0, "is due for renewal")
 	}
 	if got := s.read("reloads"); got != "\n" {
-		t.Errorf("the failed reload was made up for %d times, want once", len(got))
+		t.Errorf("the failed reload was retried %d times, want once", len(got))
 	}
 	if s.verify("app").Equal(first) || s.read("app.key") != key {
 		t.Error("want a new certificate for the same key")

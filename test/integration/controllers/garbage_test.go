@@ -25,95 +25,95 @@ const (
 
 // step is an action on a graph and the expected states afterwards.
 type step struct {
-	do   act
+	do   action
 	want map[string]string
 }
 
-// held is a third-party finalizer.
-func held() []string { return []string{"example.com/held"} }
+// blockingFinalizer is a third-party finalizer.
+func blockingFinalizer() []string { return []string{"example.com/held"} }
 
 func TestOwnersAreDeleted(t *testing.T) {
 	for name, test := range map[string]struct {
 		members []member
 		steps   []step
 	}{
-		"in the background, dependents go later, and theirs": {
+		"background: dependents are deleted transitively": {
 			[]member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a"}}}, {name: "c", kind: daemonSet, owners: []owner{{name: "b", blocks: true}}}},
 			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "gone", "c": "gone"}}},
 		},
-		"in the background, a dependent with another owner loses the one": {
+		"background: a dependent with another owner only loses the reference": {
 			[]member{{name: "a"}, {name: "b", kind: daemonSet}, {name: "c", owners: []owner{{name: "a"}, {name: "b"}}}},
-			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "there", "c": "there, of b"}}},
+			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "present", "c": "present, owned by b"}}},
 		},
-		"an owner without a namespace has dependents in any, and such as have none": {
+		"a cluster-scoped owner has namespaced and cluster-scoped dependents": {
 			[]member{{name: "a", kind: request}, {name: "b", owners: []owner{{name: "a"}}}, {name: "c", owners: []owner{{name: "a"}}, elsewhere: true},
 				{name: "d", kind: request, owners: []owner{{name: "a"}}}},
 			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "gone", "c": "gone", "d": "gone"}}},
 		},
-		"a dependent that says so leaves its own dependents alone": {
+		"a dependent with the orphan finalizer orphans its own dependents": {
 			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a"}}, finalizers: []string{metav1.FinalizerOrphanDependents}}, {name: "c", owners: []owner{{name: "b"}}}},
-			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "gone", "c": "there"}}},
+			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "gone", "c": "present"}}},
 		},
-		"in the foreground, an owner waits for dependents that block": {
-			[]member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}, finalizers: held()}, {name: "c", owners: []owner{{name: "a", blocks: true}}}},
+		"foreground: an owner waits for blocking dependents": {
+			[]member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}, finalizers: blockingFinalizer()}, {name: "c", owners: []owner{{name: "a", blocks: true}}}},
 			[]step{
-				{remove("a", foreground), map[string]string{"a": "deleted", "b": "deleted", "c": "gone"}},
-				{free("b"), map[string]string{"a": "gone", "b": "gone", "c": "gone"}},
+				{remove("a", foreground), map[string]string{"a": "terminating", "b": "terminating", "c": "gone"}},
+				{removeFinalizers("b"), map[string]string{"a": "gone", "b": "gone", "c": "gone"}},
 			},
 		},
-		"in the foreground, an owner doesn't wait for others": {
-			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a"}}, finalizers: held()}},
-			[]step{{remove("a", foreground), map[string]string{"a": "gone", "b": "deleted"}}},
+		"foreground: an owner does not wait for non-blocking dependents": {
+			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a"}}, finalizers: blockingFinalizer()}},
+			[]step{{remove("a", foreground), map[string]string{"a": "gone", "b": "terminating"}}},
 		},
-		"in the foreground, an owner without dependents goes": {
+		"foreground: an owner without dependents is deleted": {
 			[]member{{name: "a", kind: request}},
 			[]step{{remove("a", foreground), map[string]string{"a": "gone"}}},
 		},
-		"in the foreground, each waits for the next": {
-			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a", blocks: true}}}, {name: "c", owners: []owner{{name: "b", blocks: true}}, finalizers: held()}},
+		"foreground: each object in a chain waits for its dependent": {
+			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a", blocks: true}}}, {name: "c", owners: []owner{{name: "b", blocks: true}}, finalizers: blockingFinalizer()}},
 			[]step{
-				{remove("a", foreground), map[string]string{"a": "deleted", "b": "deleted", "c": "deleted"}},
-				{free("c"), map[string]string{"a": "gone", "b": "gone", "c": "gone"}},
+				{remove("a", foreground), map[string]string{"a": "terminating", "b": "terminating", "c": "terminating"}},
+				{removeFinalizers("c"), map[string]string{"a": "gone", "b": "gone", "c": "gone"}},
 			},
 		},
-		"in the foreground, a dependent that stops to block lets its owner go": {
-			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a", blocks: true}}, finalizers: held()}},
+		"foreground: the owner is deleted when its dependent stops blocking": {
+			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a", blocks: true}}, finalizers: blockingFinalizer()}},
 			[]step{
-				{remove("a", foreground), map[string]string{"a": "deleted", "b": "deleted"}},
-				{own("b", owner{name: "a"}), map[string]string{"a": "gone", "b": "deleted"}},
+				{remove("a", foreground), map[string]string{"a": "terminating", "b": "terminating"}},
+				{setOwners("b", owner{name: "a"}), map[string]string{"a": "gone", "b": "terminating"}},
 			},
 		},
-		"in the foreground, a dependent with another owner stays": {
+		"foreground: a dependent with another owner remains": {
 			[]member{{name: "a"}, {name: "b"}, {name: "c", owners: []owner{{name: "a", blocks: true}, {name: "b", blocks: true}}}},
-			[]step{{remove("a", foreground), map[string]string{"a": "gone", "b": "there", "c": "there, of b"}}},
+			[]step{{remove("a", foreground), map[string]string{"a": "gone", "b": "present", "c": "present, owned by b"}}},
 		},
-		"in the foreground, two that own each other both go": {
+		"foreground: two objects that own each other are deleted": {
 			[]member{{name: "a"}, {name: "b", owners: []owner{{name: "a", blocks: true}}}},
 			[]step{
-				{own("a", owner{name: "b", blocks: true}), map[string]string{"a": "there, of b", "b": "there, of a"}},
+				{setOwners("a", owner{name: "b", blocks: true}), map[string]string{"a": "present, owned by b", "b": "present, owned by a"}},
 				{remove("a", foreground), map[string]string{"a": "gone", "b": "gone"}},
 			},
 		},
 		"orphans stay, and lose their owner": {
-			[]member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}}, {name: "c", kind: daemonSet, owners: []owner{{name: "a"}}, finalizers: held()}},
-			[]step{{remove("a", orphan), map[string]string{"a": "gone", "b": "there", "c": "there"}}},
+			[]member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}}, {name: "c", kind: daemonSet, owners: []owner{{name: "a"}}, finalizers: blockingFinalizer()}},
+			[]step{{remove("a", orphan), map[string]string{"a": "gone", "b": "present", "c": "present"}}},
 		},
 		"an orphan keeps its other owner, and its dependents": {
 			[]member{{name: "a", kind: request}, {name: "b"}, {name: "c", owners: []owner{{name: "a"}, {name: "b"}}}, {name: "d", owners: []owner{{name: "c"}}}},
-			[]step{{remove("a", orphan), map[string]string{"a": "gone", "b": "there", "c": "there, of b", "d": "there, of c"}}},
+			[]step{{remove("a", orphan), map[string]string{"a": "gone", "b": "present", "c": "present, owned by b", "d": "present, owned by c"}}},
 		},
-		"an Event can be an owner by one of its two groups": {
-			[]member{{name: "a", kind: event}, {name: "b", owners: []owner{{name: "a", but: func(r *metav1.OwnerReference) { r.APIVersion = "events.k8s.io/v1" }}}}},
+		"an Event can be an owner through either API group": {
+			[]member{{name: "a", kind: event}, {name: "b", owners: []owner{{name: "a", modify: func(r *metav1.OwnerReference) { r.APIVersion = "events.k8s.io/v1" }}}}},
 			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "gone"}}},
 		},
-		"a dependent without a namespace can't be owned by what has one, and stays": {
+		"a cluster-scoped dependent of a namespaced owner remains": {
 			[]member{{name: "a"}, {name: "b", kind: request, owners: []owner{{name: "a"}}}},
-			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "there, of a"}}},
+			[]step{{remove("a", background), map[string]string{"a": "gone", "b": "present, owned by a"}}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			onEach(t, func(t *testing.T, config *rest.Config) {
-				f := newFamily(t, config, test.members...)
+				f := newGraph(t, config, test.members...)
 				f.settle()
 				for _, s := range test.steps {
 					s.do(f)
@@ -124,8 +124,8 @@ func TestOwnersAreDeleted(t *testing.T) {
 	}
 }
 
-// TestCircles deletes objects in an ownership cycle in the foreground. kube-controller-manager usually leaves them in place.
-func TestCircles(t *testing.T) {
+// TestOwnershipCycles deletes objects in an ownership cycle in the foreground. kube-controller-manager usually leaves them in place.
+func TestOwnershipCycles(t *testing.T) {
 	t.Parallel()
 	for name, config := range servers {
 		if name == upstream {
@@ -133,10 +133,10 @@ func TestCircles(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := newFamily(t, config, member{name: "a"}, member{name: "b"}, member{name: "c", owners: []owner{{name: "b", blocks: true}}},
+			f := newGraph(t, config, member{name: "a"}, member{name: "b"}, member{name: "c", owners: []owner{{name: "b", blocks: true}}},
 				member{name: "d", owners: []owner{{name: "c", blocks: true}}})
-			own("a", owner{name: "a", blocks: true})(f)
-			own("b", owner{name: "d", blocks: true})(f)
+			setOwners("a", owner{name: "a", blocks: true})(f)
+			setOwners("b", owner{name: "d", blocks: true})(f)
 			f.settle()
 			for _, name := range []string{"a", "b", "c", "d"} {
 				remove(name, foreground)(f)
@@ -146,56 +146,56 @@ func TestCircles(t *testing.T) {
 	}
 }
 
-// TestOwnersAreAbsent covers references to missing or impossible owners.
-func TestOwnersAreAbsent(t *testing.T) {
-	but := func(change func(*metav1.OwnerReference)) owner { return owner{name: "a", but: change} }
-	nobody := but(func(r *metav1.OwnerReference) { r.UID, r.Name = "nobody", "nobody" })
+// TestMissingOwners covers references to missing or impossible owners.
+func TestMissingOwners(t *testing.T) {
+	modify := func(change func(*metav1.OwnerReference)) owner { return owner{name: "a", modify: change} }
+	missingOwner := modify(func(r *metav1.OwnerReference) { r.UID, r.Name = "nobody", "nobody" })
 	many := make([]owner, 0, 31)
 	for i := range 30 {
-		many = append(many, but(func(r *metav1.OwnerReference) { r.Name = "nobody"; r.UID = types.UID("nobody-" + strconv.Itoa(i)) }))
+		many = append(many, modify(func(r *metav1.OwnerReference) { r.Name = "nobody"; r.UID = types.UID("nobody-" + strconv.Itoa(i)) }))
 	}
-	unserved := but(func(r *metav1.OwnerReference) {
+	unserved := modify(func(r *metav1.OwnerReference) {
 		r.APIVersion, r.Kind, r.Name, r.UID = "example.com/v1", "Widget", "widget", "1"
 	})
 	for name, test := range map[string]struct {
 		dependent member
 		want      string
 	}{
-		"somebody who never was":                  {member{owners: []owner{nobody}}, "gone"},
-		"a namesake of another time":              {member{owners: []owner{but(func(r *metav1.OwnerReference) { r.UID = "before" })}}, "gone"},
-		"an object by another name":               {member{owners: []owner{but(func(r *metav1.OwnerReference) { r.Name = "b" })}}, "gone"},
-		"an object as if it were of another kind": {member{owners: []owner{but(func(r *metav1.OwnerReference) { r.Kind = "DaemonSet" })}}, "gone"},
-		"an object in another namespace":          {member{owners: []owner{{name: "a"}}, elsewhere: true}, "gone"},
-		"a kind that isn't served":                {member{owners: []owner{unserved}}, "there, of widget"},
-		"a version that isn't served":             {member{owners: []owner{but(func(r *metav1.OwnerReference) { r.APIVersion = "apps/v1beta1" })}}, "there, of a"},
-		"many who never were":                     {member{owners: many}, "gone"},
-		"one who is there, and many who aren't":   {member{owners: append(many, owner{name: "a"})}, "there, of a"},
-		"one who is there, and one who isn't":     {member{owners: []owner{{name: "a"}, nobody}}, "there, of a"},
-		"one who is there, and another name for it": {
-			member{owners: []owner{{name: "a"}, but(func(r *metav1.OwnerReference) { r.Name = "b" })}}, "there",
+		"an owner that never existed":                 {member{owners: []owner{missingOwner}}, "gone"},
+		"an owner with the same name and another UID": {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.UID = "before" })}}, "gone"},
+		"an owner's UID with another name":            {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.Name = "b" })}}, "gone"},
+		"an owner's UID with another kind":            {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.Kind = "DaemonSet" })}}, "gone"},
+		"an object in another namespace":              {member{owners: []owner{{name: "a"}}, elsewhere: true}, "gone"},
+		"a kind that isn't served":                    {member{owners: []owner{unserved}}, "present, owned by widget"},
+		"a version that isn't served":                 {member{owners: []owner{modify(func(r *metav1.OwnerReference) { r.APIVersion = "apps/v1beta1" })}}, "present, owned by a"},
+		"many missing owners":                         {member{owners: many}, "gone"},
+		"one existing owner and many missing ones":    {member{owners: append(many, owner{name: "a"})}, "present, owned by a"},
+		"one existing and one missing owner":          {member{owners: []owner{{name: "a"}, missingOwner}}, "present, owned by a"},
+		"an existing owner, and its UID with another name": {
+			member{owners: []owner{{name: "a"}, modify(func(r *metav1.OwnerReference) { r.Name = "b" })}}, "present",
 		},
-		"one who isn't there, and a kind that isn't served": {
-			member{owners: []owner{nobody, unserved}}, "there, of nobody and widget",
+		"a missing owner and an unserved kind": {
+			member{owners: []owner{missingOwner, unserved}}, "present, owned by nobody and widget",
 		},
-		"nobody, and it has no namespace": {member{kind: request, owners: []owner{but(func(r *metav1.OwnerReference) {
+		"a missing owner of a cluster-scoped dependent": {member{kind: request, owners: []owner{modify(func(r *metav1.OwnerReference) {
 			r.APIVersion, r.Kind = "certificates.k8s.io/v1", "CertificateSigningRequest"
 		})}}, "gone"},
 	} {
 		test.dependent.name = "dependent"
 		t.Run(name, func(t *testing.T) {
 			onEach(t, func(t *testing.T, config *rest.Config) {
-				f := newFamily(t, config, member{name: "a"}, test.dependent)
-				f.want(map[string]string{"a": "there", "dependent": test.want})
+				f := newGraph(t, config, member{name: "a"}, test.dependent)
+				f.want(map[string]string{"a": "present", "dependent": test.want})
 			})
 		})
 	}
 }
 
 // An Event explains why an object whose owner is in another namespace was deleted.
-func TestOwnersElsewhereAreToldOf(t *testing.T) {
+func TestCrossNamespaceOwnerEvent(t *testing.T) {
 	onEach(t, func(t *testing.T, config *rest.Config) {
-		f := newFamily(t, config, member{name: "a"}, member{name: "dependent", owners: []owner{{name: "a"}}, elsewhere: true})
-		f.want(map[string]string{"a": "there", "dependent": "gone"})
+		f := newGraph(t, config, member{name: "a"}, member{name: "dependent", owners: []owner{{name: "a"}}, elsewhere: true})
+		f.want(map[string]string{"a": "present", "dependent": "gone"})
 		events := f.client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "events"}).Namespace(f.elsewhere)
 		var got string
 		err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
@@ -210,7 +210,7 @@ func TestOwnersElsewhereAreToldOf(t *testing.T) {
 			t.Fatalf("there is no Event: %v", err)
 		}
 		want := fmt.Sprintf("OwnerRefInvalidNamespace: ownerRef [apps/v1/ControllerRevision, namespace: %s, name: a, uid: %s] does not exist in namespace %q",
-			f.elsewhere, f.made["a"].GetUID(), f.elsewhere)
+			f.elsewhere, f.created["a"].GetUID(), f.elsewhere)
 		if got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}

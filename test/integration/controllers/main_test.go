@@ -33,7 +33,7 @@ func run(m *testing.M) (code int) {
 	defer func() {
 		for i := len(stops) - 1; i >= 0; i-- {
 			if err := stops[i](ctx); err != nil {
-				fmt.Fprintln(os.Stderr, "could not stop:", err)
+				fmt.Fprintln(os.Stderr, "teardown failed:", err)
 				code = 1
 			}
 		}
@@ -45,12 +45,12 @@ func run(m *testing.M) (code int) {
 		return config, err
 	}
 	var err error
-	if servers["alone"], err = start(); err != nil {
-		fmt.Fprintln(os.Stderr, "could not start:", err)
+	if servers["standalone"], err = start(); err != nil {
+		fmt.Fprintln(os.Stderr, "setup failed:", err)
 		return 1
 	}
 	if _, missing := kube.Assets(); missing != nil {
-		fmt.Fprintln(os.Stderr, "tested on one server only:", missing)
+		fmt.Fprintln(os.Stderr, "testing only the standalone server:", missing)
 		return m.Run()
 	}
 	etcd, cluster := &kube.Cluster{EtcdOnly: true}, &kube.Cluster{}
@@ -58,14 +58,14 @@ func run(m *testing.M) (code int) {
 	err = etcd.Start(ctx)
 	for range 2 {
 		if err == nil {
-			servers["two of one etcd"], err = start("--etcd-servers=" + etcd.EtcdEndpoint())
+			servers["two replicas"], err = start("--etcd-servers=" + etcd.EtcdEndpoint())
 		}
 	}
 	if err == nil {
 		servers[upstream], err = startCluster(ctx, cluster)
 	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "could not start:", err)
+		fmt.Fprintln(os.Stderr, "setup failed:", err)
 		return 1
 	}
 	return m.Run()

@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// report holds the expected conditions of a terminating namespace, by type. Omitted conditions must be as in good.
+// report holds the expected conditions of a terminating namespace, by type. Omitted conditions must match emptyNamespaceConditions.
 type report map[string]string
 
 const (
@@ -22,8 +22,8 @@ const (
 	finalizersRemain = "NamespaceFinalizersRemaining"
 )
 
-// good holds the conditions of an empty namespace.
-func good() report {
+// emptyNamespaceConditions holds the conditions of an empty namespace.
+func emptyNamespaceConditions() report {
 	return report{
 		"NamespaceDeletionDiscoveryFailure":           "False ResourcesDiscovered: All resources successfully discovered",
 		"NamespaceDeletionGroupVersionParsingFailure": "False ParsedGroupVersions: All legacy kube types successfully parsed",
@@ -37,61 +37,61 @@ func TestNamespacesAreDeleted(t *testing.T) {
 	for name, test := range map[string]struct {
 		members []member
 		// prepare runs before the deletion.
-		prepare act
-		// says holds the expected conditions while the deletion is blocked, or nil if it is not. free is called after they are
+		prepare action
+		// wantConditions holds the expected conditions while the deletion is blocked, or nil if it is not. removeFinalizers runs after they are
 		// checked.
-		says report
-		free act
+		wantConditions   report
+		removeFinalizers action
 	}{
-		"an empty one goes": {},
-		"what is in one goes with it": {
+		"an empty namespace is deleted": {},
+		"its contents are deleted": {
 			members: []member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}}, {name: "c", finalizers: []string{metav1.FinalizerOrphanDependents}}},
 		},
-		"objects that are held are counted, and awaited": {
-			members: []member{{name: "a", kind: daemonSet, finalizers: held()}, {name: "b", finalizers: append(held(), "example.com/another")}, {name: "c"}},
-			says: report{
+		"objects with finalizers are counted and block the deletion": {
+			members: []member{{name: "a", kind: daemonSet, finalizers: blockingFinalizer()}, {name: "b", finalizers: append(blockingFinalizer(), "example.com/another")}, {name: "c"}},
+			wantConditions: report{
 				contentRemains:   "True SomeResourcesRemain: Some resources are remaining: controllerrevisions.apps has 1 resource instances, daemonsets.apps has 1 resource instances",
 				finalizersRemain: "True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/another in 1 resource instances, example.com/held in 2 resource instances",
 			},
-			free: func(f *family) { free("a")(f); free("b")(f) },
+			removeFinalizers: func(f *graph) { removeFinalizers("a")(f); removeFinalizers("b")(f) },
 		},
-		"an owner that waits for a dependent waits no longer": {
-			members: []member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}, finalizers: held()}},
-			prepare: func(f *family) { f.settle(); remove("a", foreground)(f) },
-			says: report{
+		"a foreground deletion in the namespace completes": {
+			members: []member{{name: "a", kind: daemonSet}, {name: "b", owners: []owner{{name: "a", blocks: true}}, finalizers: blockingFinalizer()}},
+			prepare: func(f *graph) { f.settle(); remove("a", foreground)(f) },
+			wantConditions: report{
 				contentRemains:   "True SomeResourcesRemain: Some resources are remaining: controllerrevisions.apps has 1 resource instances",
 				finalizersRemain: "True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/held in 1 resource instances",
 			},
-			free: free("b"),
+			removeFinalizers: removeFinalizers("b"),
 		},
-		"one with a finalizer of somebody else is emptied, and stays": {
-			members: []member{{name: "a"}},
-			prepare: finalize("kubernetes", "example.com/mine"),
-			says:    report{"finalizers": "example.com/mine"},
-			free:    finalize(),
+		"a namespace with a third-party finalizer is emptied but remains": {
+			members:          []member{{name: "a"}},
+			prepare:          finalize("kubernetes", "example.com/mine"),
+			wantConditions:   report{"finalizers": "example.com/mine"},
+			removeFinalizers: finalize(),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			onEach(t, func(t *testing.T, config *rest.Config) {
-				f := newFamily(t, config, append(test.members, member{name: "elsewhere", elsewhere: true})...)
+				f := newGraph(t, config, append(test.members, member{name: "elsewhere", elsewhere: true})...)
 				if test.prepare != nil {
 					test.prepare(f)
 				}
 				if err := namespaces(f.client).Delete(t.Context(), f.here, metav1.DeleteOptions{}); err != nil {
 					t.Fatal(err)
 				}
-				if test.says != nil {
-					f.wantReport(test.says)
+				if test.wantConditions != nil {
+					f.wantReport(test.wantConditions)
 					f.wantClosed()
-					test.free(f)
+					test.removeFinalizers(f)
 				}
 				f.wantGone()
-				want := map[string]string{"elsewhere": "there"}
+				want := map[string]string{"elsewhere": "present"}
 				for _, m := range test.members {
 					want[m.name] = "gone"
 				}
-				if diff := cmp.Diff(want, f.fates()); diff != "" {
-					t.Errorf("fates (-want +got):\n%s", diff)
+				if diff := cmp.Diff(want, f.states()); diff != "" {
+					t.Errorf("states (-want +got):\n%s", diff)
 				}
 			})
 		})
@@ -101,23 +101,23 @@ func TestNamespacesAreDeleted(t *testing.T) {
 // The controller does not empty a namespace whose finalizer a user has removed.
 func TestNamespacesWithoutFinalizers(t *testing.T) {
 	onEach(t, func(t *testing.T, config *rest.Config) {
-		f, later := newFamily(t, config, member{name: "a"}), newFamily(t, config)
+		f, later := newGraph(t, config, member{name: "a"}), newGraph(t, config)
 		finalize()(f)
-		for _, deleted := range []*family{f, later} {
+		for _, deleted := range []*graph{f, later} {
 			if err := namespaces(f.client).Delete(t.Context(), deleted.here, metav1.DeleteOptions{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		later.wantGone()
-		if diff := cmp.Diff(map[string]string{"a": "there"}, f.fates()); diff != "" {
-			t.Errorf("fates (-want +got):\n%s", diff)
+		if diff := cmp.Diff(map[string]string{"a": "present"}, f.states()); diff != "" {
+			t.Errorf("states (-want +got):\n%s", diff)
 		}
 	})
 }
 
 // finalize replaces spec.finalizers of the graph's namespace.
-func finalize(finalizers ...string) act {
-	return func(f *family) {
+func finalize(finalizers ...string) action {
+	return func(f *graph) {
 		f.Helper()
 		eventually(f.T, func() string {
 			namespace := f.namespace()
@@ -136,7 +136,7 @@ func finalize(finalizers ...string) act {
 	}
 }
 
-func (f *family) namespace() *unstructured.Unstructured {
+func (f *graph) namespace() *unstructured.Unstructured {
 	f.Helper()
 	namespace, err := namespaces(f.client).Get(f.Context(), f.here, metav1.GetOptions{})
 	if err != nil {
@@ -146,11 +146,11 @@ func (f *family) namespace() *unstructured.Unstructured {
 }
 
 // wantReport waits until the graph's namespace has the expected conditions.
-func (f *family) wantReport(says report) {
+func (f *graph) wantReport(wantConditions report) {
 	f.Helper()
-	want := good()
+	want := emptyNamespaceConditions()
 	want["finalizers"] = "kubernetes"
-	for condition, text := range says {
+	for condition, text := range wantConditions {
 		want[condition] = text
 	}
 	eventually(f.T, func() string {
@@ -168,18 +168,18 @@ func (f *family) wantReport(says report) {
 }
 
 // wantClosed checks that the graph's namespace rejects new objects.
-func (f *family) wantClosed() {
+func (f *graph) wantClosed() {
 	f.Helper()
 	object := body(f.T, revision)
 	object.SetName("late")
 	_, err := f.resource(member{}).Create(f.Context(), object, metav1.CreateOptions{})
 	if !apierrors.HasStatusCause(err, "NamespaceTerminating") {
-		f.Errorf("an object for a deleted namespace: %v", err)
+		f.Errorf("creating an object in a terminating namespace: %v", err)
 	}
 }
 
 // wantGone waits until the graph's namespace is gone.
-func (f *family) wantGone() {
+func (f *graph) wantGone() {
 	f.Helper()
 	eventually(f.T, func() string {
 		namespace, err := namespaces(f.client).Get(f.Context(), f.here, metav1.GetOptions{})
@@ -190,6 +190,6 @@ func (f *family) wantGone() {
 			f.Fatal(err)
 		}
 		text, _ := namespace.MarshalJSON()
-		return "still there: " + string(text)
+		return "still exists: " + string(text)
 	})
 }

@@ -32,15 +32,15 @@ func TestRestart(t *testing.T) {
 	}
 
 	config, stop := start("--controllers=")
-	family := newFamily(t, config,
+	graph := newGraph(t, config,
 		member{name: "a"}, member{name: "of-a", owners: []owner{{name: "a"}}},
 		member{name: "b"}, member{name: "of-b", owners: []owner{{name: "b", blocks: true}}},
 		member{name: "c"}, member{name: "of-c", owners: []owner{{name: "c"}}},
 	)
-	remove("a", background)(family)
-	remove("b", foreground)(family)
-	remove("c", orphan)(family)
-	emptied := newFamily(t, config, member{name: "a"}, member{name: "b", finalizers: held()})
+	remove("a", background)(graph)
+	remove("b", foreground)(graph)
+	remove("c", orphan)(graph)
+	emptied := newGraph(t, config, member{name: "a"}, member{name: "b", finalizers: blockingFinalizer()})
 	if err := namespaces(emptied.client).Delete(t.Context(), emptied.here, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -48,13 +48,13 @@ func TestRestart(t *testing.T) {
 
 	config, stop = start()
 	defer stop()
-	family.connect(config)
-	family.want(map[string]string{"a": "gone", "of-a": "gone", "b": "gone", "of-b": "gone", "c": "gone", "of-c": "there"})
+	graph.connect(config)
+	graph.want(map[string]string{"a": "gone", "of-a": "gone", "b": "gone", "of-b": "gone", "c": "gone", "of-c": "present"})
 	emptied.connect(config)
 	emptied.wantReport(report{
 		contentRemains:   "True SomeResourcesRemain: Some resources are remaining: controllerrevisions.apps has 1 resource instances",
 		finalizersRemain: "True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/held in 1 resource instances",
 	})
-	free("b")(emptied)
+	removeFinalizers("b")(emptied)
 	emptied.wantGone()
 }

@@ -37,28 +37,28 @@ func TestCSRCertificate(t *testing.T) {
 		// want is the error detail, or empty if the certificate is accepted.
 		want string
 	}{
-		"one":                              {certificate: leaf},
-		"a chain":                          {certificate: slices.Concat(leaf, authority)},
-		"the same twice":                   {certificate: slices.Concat(leaf, leaf)},
-		"one of another key and subject":   {certificate: authority},
-		"text around the blocks":           {certificate: slices.Concat([]byte("first\n"), leaf, []byte("between\n"), authority, []byte("last\n"))},
-		"two certificates in one block":    {certificate: encode("CERTIFICATE", slices.Concat(block.Bytes, issuer.Bytes))},
-		"no newline at the end":            {certificate: bytes.TrimSuffix(leaf, []byte("\n"))},
-		"a private key after it":           {certificate: slices.Concat(leaf, encode("EC PRIVATE KEY", der)), want: only("EC PRIVATE KEY")},
-		"a private key before it":          {certificate: slices.Concat(encode("EC PRIVATE KEY", der), leaf), want: only("EC PRIVATE KEY")},
-		"a request":                        {certificate: gen.RobotRequest(), want: only("CERTIFICATE REQUEST")},
-		"X509 CERTIFICATE":                 {certificate: encode("X509 CERTIFICATE", block.Bytes), want: only("X509 CERTIFICATE")},
-		"TRUSTED CERTIFICATE":              {certificate: encode("TRUSTED CERTIFICATE", block.Bytes), want: only("TRUSTED CERTIFICATE")},
-		"a PEM header":                     {certificate: bytes.Replace(leaf, []byte("-\n"), []byte("-\nComment: x\n\n"), 1), want: "no PEM block headers are permitted"},
-		"a PEM header in the second block": {certificate: slices.Concat(leaf, bytes.Replace(authority, []byte("-\n"), []byte("-\nComment: x\n\n"), 1)), want: "no PEM block headers are permitted"},
-		"text":                             {certificate: []byte("text"), want: none},
-		"bare DER":                         {certificate: block.Bytes, want: none},
-		"a newline":                        {certificate: []byte("\n"), want: none},
-		"three zero bytes in a block":      {certificate: encode("CERTIFICATE", []byte{0, 0, 0}), want: "x509: malformed certificate"},
-		"an empty block":                   {certificate: encode("CERTIFICATE", nil), want: "found CERTIFICATE PEM block containing 0 certificates"},
-		"DER that is cut":                  {certificate: encode("CERTIFICATE", block.Bytes[:len(block.Bytes)-1]), want: "x509: malformed certificate"},
-		"a byte after the DER":             {certificate: encode("CERTIFICATE", append(bytes.Clone(block.Bytes), 0)), want: "x509: malformed certificate"},
-		"a good one and a broken one":      {certificate: slices.Concat(leaf, encode("CERTIFICATE", []byte("x"))), want: "x509: malformed certificate"},
+		"one":            {certificate: leaf},
+		"a chain":        {certificate: slices.Concat(leaf, authority)},
+		"the same twice": {certificate: slices.Concat(leaf, leaf)},
+		"a certificate with another key and subject": {certificate: authority},
+		"text around the blocks":                     {certificate: slices.Concat([]byte("first\n"), leaf, []byte("between\n"), authority, []byte("last\n"))},
+		"two certificates in one block":              {certificate: encode("CERTIFICATE", slices.Concat(block.Bytes, issuer.Bytes))},
+		"no newline at the end":                      {certificate: bytes.TrimSuffix(leaf, []byte("\n"))},
+		"a private key after it":                     {certificate: slices.Concat(leaf, encode("EC PRIVATE KEY", der)), want: only("EC PRIVATE KEY")},
+		"a private key before it":                    {certificate: slices.Concat(encode("EC PRIVATE KEY", der), leaf), want: only("EC PRIVATE KEY")},
+		"a request":                                  {certificate: gen.RobotRequest(), want: only("CERTIFICATE REQUEST")},
+		"X509 CERTIFICATE":                           {certificate: encode("X509 CERTIFICATE", block.Bytes), want: only("X509 CERTIFICATE")},
+		"TRUSTED CERTIFICATE":                        {certificate: encode("TRUSTED CERTIFICATE", block.Bytes), want: only("TRUSTED CERTIFICATE")},
+		"a PEM header":                               {certificate: bytes.Replace(leaf, []byte("-\n"), []byte("-\nComment: x\n\n"), 1), want: "no PEM block headers are permitted"},
+		"a PEM header in the second block":           {certificate: slices.Concat(leaf, bytes.Replace(authority, []byte("-\n"), []byte("-\nComment: x\n\n"), 1)), want: "no PEM block headers are permitted"},
+		"text":                                       {certificate: []byte("text"), want: none},
+		"bare DER":                                   {certificate: block.Bytes, want: none},
+		"a newline":                                  {certificate: []byte("\n"), want: none},
+		"three zero bytes in a block":                {certificate: encode("CERTIFICATE", []byte{0, 0, 0}), want: "x509: malformed certificate"},
+		"an empty block":                             {certificate: encode("CERTIFICATE", nil), want: "found CERTIFICATE PEM block containing 0 certificates"},
+		"truncated DER":                              {certificate: encode("CERTIFICATE", block.Bytes[:len(block.Bytes)-1]), want: "x509: malformed certificate"},
+		"a byte after the DER":                       {certificate: encode("CERTIFICATE", append(bytes.Clone(block.Bytes), 0)), want: "x509: malformed certificate"},
+		"a valid and an invalid certificate":         {certificate: slices.Concat(leaf, encode("CERTIFICATE", []byte("x"))), want: "x509: malformed certificate"},
 	}
 	for about, test := range tests {
 		t.Run(about, func(t *testing.T) {
@@ -83,7 +83,7 @@ func TestCSRCertificateIsImmutable(t *testing.T) {
 	t.Parallel()
 	const modified = "status.certificate: Forbidden: updates may not modify existing certificate content"
 	leaf := base64.StdEncoding.EncodeToString(gen.RobotCertificate())
-	for _, w := range writings() {
+	for _, w := range updateMethods() {
 		t.Run(w.about+": other bytes", func(t *testing.T) {
 			t.Parallel()
 			name, _ := ts.CreateCSR(t)
@@ -125,13 +125,13 @@ func TestCSRCertificateIsImmutable(t *testing.T) {
 			ts.WantCSRUnchanged(t, name, before)
 		})
 	}
-	t.Run("an empty string where there is none", func(t *testing.T) {
+	t.Run("an empty string when there is no certificate", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(nil)}, http.StatusOK)
 		// Storage distinguishes an empty certificate from a missing one, so this is a write with no visible change.
 		if a.Text("metadata.resourceVersion") == before.Text("metadata.resourceVersion") {
-			t.Error("the resource version is the old one")
+			t.Error("the resourceVersion did not change")
 		}
 		before.Object["metadata"].(map[string]any)["resourceVersion"] = a.Text("metadata.resourceVersion")
 		ts.WantCSRUnchanged(t, name, before)

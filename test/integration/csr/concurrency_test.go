@@ -19,24 +19,24 @@ import (
 // concurrently sends all calls concurrently and returns the responses in their order.
 func concurrently(t *testing.T, calls ...ts.Request) []ts.Response {
 	t.Helper()
-	answers := make([]ts.Response, len(calls))
+	responses := make([]ts.Response, len(calls))
 	var group sync.WaitGroup
 	start := make(chan struct{})
 	for i, c := range calls {
 		group.Go(func() {
 			<-start
-			answers[i] = ts.Send(t, c)
+			responses[i] = ts.Send(t, c)
 		})
 	}
 	close(start)
 	group.Wait()
-	return answers
+	return responses
 }
 
 // codes returns the sorted status codes.
-func codes(answers []ts.Response) []int {
+func codes(responses []ts.Response) []int {
 	out := []int{}
-	for _, a := range answers {
+	for _, a := range responses {
 		out = append(out, a.Code)
 	}
 	slices.Sort(out)
@@ -77,13 +77,13 @@ func TestCSRTwoApprovers(t *testing.T) {
 				if loser == http.StatusConflict {
 					version = before.Text("metadata.resourceVersion")
 				}
-				answers := concurrently(t, decide(name, "Denied", version), decide(name, "Approved", version))
-				if diff := cmp.Diff([]int{http.StatusOK, loser}, codes(answers)); diff != "" {
+				responses := concurrently(t, decide(name, "Denied", version), decide(name, "Approved", version))
+				if diff := cmp.Diff([]int{http.StatusOK, loser}, codes(responses)); diff != "" {
 					t.Errorf("codes (-want +got):\n%s", diff)
 				}
-				winner := answers[0]
+				winner := responses[0]
 				if winner.Code != http.StatusOK {
-					winner = answers[1]
+					winner = responses[1]
 				}
 				ts.WantCSRUnchanged(t, name, winner)
 				if len(ts.Conditions(winner)) != 1 {
@@ -92,7 +92,7 @@ func TestCSRTwoApprovers(t *testing.T) {
 			}
 		})
 	}
-	t.Run("two who replace", func(t *testing.T) {
+	t.Run("two concurrent updates", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		put := func(kind string) ts.Request {
@@ -118,7 +118,7 @@ func TestCSRConcurrentWrites(t *testing.T) {
 			t.Errorf("codes (-want +got):\n%s", diff)
 		}
 	})
-	t.Run("patches without a version all arrive", func(t *testing.T) {
+	t.Run("all patches without a resourceVersion succeed", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		calls, want := []ts.Request{}, map[string]any{}
@@ -135,11 +135,11 @@ func TestCSRConcurrentWrites(t *testing.T) {
 	t.Run("approver and signer don't lose each other's write", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
-		answers := concurrently(t,
+		responses := concurrently(t,
 			ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, "approval"), ContentType: ts.MergePatch, Body: ts.WithConditions(ts.Condition("Approved"))},
 			ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(gen.RobotCertificate())},
 		)
-		if diff := cmp.Diff([]int{http.StatusOK, http.StatusOK}, codes(answers)); diff != "" {
+		if diff := cmp.Diff([]int{http.StatusOK, http.StatusOK}, codes(responses)); diff != "" {
 			t.Errorf("codes (-want +got):\n%s", diff)
 		}
 		after := ts.GetCSR(t, name)
@@ -153,8 +153,8 @@ func TestCSRConcurrentWrites(t *testing.T) {
 		sign := func(pem []byte) ts.Request {
 			return ts.Request{Method: http.MethodPatch, Path: ts.CSRPath(name, "status"), ContentType: ts.MergePatch, Body: ts.WithCertificate(pem)}
 		}
-		answers := concurrently(t, sign(gen.RobotCertificate()), sign(gen.RobotAuthority()))
-		if diff := cmp.Diff([]int{http.StatusOK, http.StatusUnprocessableEntity}, codes(answers)); diff != "" {
+		responses := concurrently(t, sign(gen.RobotCertificate()), sign(gen.RobotAuthority()))
+		if diff := cmp.Diff([]int{http.StatusOK, http.StatusUnprocessableEntity}, codes(responses)); diff != "" {
 			t.Errorf("codes (-want +got):\n%s", diff)
 		}
 	})

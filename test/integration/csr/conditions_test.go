@@ -14,8 +14,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// oneVerdict is the error for conditions that include both Approved and Denied.
-const oneVerdict = `status.conditions: Invalid value: "{conditions[{\"type\": \"Approved\"}], conditions[{\"type\": \"Denied\"}]}": must specify at most one of: ` +
+// approvedAndDenied is the error for conditions that include both Approved and Denied.
+const approvedAndDenied = `status.conditions: Invalid value: "{conditions[{\"type\": \"Approved\"}], conditions[{\"type\": \"Denied\"}]}": must specify at most one of: ` +
 	"`conditions[{\"type\": \"Approved\"}]`, `conditions[{\"type\": \"Denied\"}]`"
 
 func TestCSRConditionRules(t *testing.T) {
@@ -54,23 +54,23 @@ func TestCSRConditionRules(t *testing.T) {
 		},
 		"approve and deny": {
 			written:  []string{"Approved", "Denied"},
-			approval: []string{oneVerdict},
-			status:   []string{mayNot("add", "Approved"), mayNot("add", "Denied"), oneVerdict},
+			approval: []string{approvedAndDenied},
+			status:   []string{mayNot("add", "Approved"), mayNot("add", "Denied"), approvedAndDenied},
 		},
 		"deny and approve": {
 			written:  []string{"Denied", "Approved"},
-			approval: []string{oneVerdict},
-			status:   []string{mayNot("add", "Approved"), mayNot("add", "Denied"), oneVerdict},
+			approval: []string{approvedAndDenied},
+			status:   []string{mayNot("add", "Approved"), mayNot("add", "Denied"), approvedAndDenied},
 		},
 		"deny what was approved": {
 			stored: []string{"Approved"}, written: []string{"Approved", "Denied"},
-			approval: []string{oneVerdict},
-			status:   []string{mayNot("add", "Denied"), oneVerdict},
+			approval: []string{approvedAndDenied},
+			status:   []string{mayNot("add", "Denied"), approvedAndDenied},
 		},
 		"approve what was denied": {
 			stored: []string{"Denied"}, written: []string{"Denied", "Approved"},
-			approval: []string{oneVerdict},
-			status:   []string{mayNot("add", "Approved"), oneVerdict},
+			approval: []string{approvedAndDenied},
+			status:   []string{mayNot("add", "Approved"), approvedAndDenied},
 		},
 		"turn an approval into denial": {
 			stored: []string{"Approved"}, written: []string{"Denied"},
@@ -95,7 +95,7 @@ func TestCSRConditionRules(t *testing.T) {
 			want:   []string{"Failed=True", "Approved=True"},
 			status: []string{mayNot("add", "Approved")},
 		},
-		"only failed instead": {
+		"replace with Failed": {
 			stored: []string{"Approved"}, written: []string{"Failed"},
 			approval: []string{mayNot("remove", "Approved")},
 			status:   []string{mayNot("remove", "Approved")},
@@ -132,7 +132,7 @@ func TestCSRConditionRules(t *testing.T) {
 			stored: []string{"Weird=False"}, written: []string{"Weird=True"},
 			want: []string{"Weird=True"},
 		},
-		"another type, no known status": {
+		"another type, invalid status": {
 			written:  []string{"Weird=Maybe"},
 			approval: []string{`status.conditions[0].status: Unsupported value: "Maybe": ` + anyOfThree},
 			status:   []string{`status.conditions[0].status: Unsupported value: "Maybe": ` + anyOfThree},
@@ -188,11 +188,11 @@ func TestCSRConditionRules(t *testing.T) {
 			status:   []string{`status.conditions[2].type: Duplicate value: "Weird"`},
 		},
 		"approve again": {stored: []string{"Approved"}, written: []string{"Approved"}, want: []string{"Approved=True"}},
-		"the order is the client's": {
+		"the client's order is preserved": {
 			stored: []string{"Weird", "Approved", "Odd"}, written: []string{"Odd", "Approved", "Weird"},
 			want: []string{"Odd=True", "Approved=True", "Weird=True"},
 		},
-		"unapprove by False": {
+		"revoke an approval with False": {
 			stored: []string{"Approved"}, written: []string{"Approved=False"},
 			approval: []string{`status.conditions[0].status: Unsupported value: "False": ` + onlyTrue},
 			want:     []string{"Approved=True"},
@@ -265,7 +265,7 @@ func TestCSRConditionFields(t *testing.T) {
 			"type": "Approved", "status": "True", "lastUpdateTime": long, "lastTransitionTime": longer,
 		}))
 	})
-	t.Run("a time left out is now, the other is kept", func(t *testing.T) {
+	t.Run("an omitted time defaults to now, and the other is kept", func(t *testing.T) {
 		t.Parallel()
 		since := time.Now()
 		name, _ := ts.CreateCSR(t)
@@ -275,7 +275,7 @@ func TestCSRConditionFields(t *testing.T) {
 		checkRecent(t, a, "status.conditions.1.lastUpdateTime", since)
 		checkField(t, a, "status.conditions.1.lastTransitionTime", long)
 	})
-	t.Run("null is a time left out", func(t *testing.T) {
+	t.Run("null is the same as an omitted time", func(t *testing.T) {
 		t.Parallel()
 		since := time.Now()
 		name, _ := ts.CreateCSR(t)
@@ -285,7 +285,7 @@ func TestCSRConditionFields(t *testing.T) {
 		checkRecent(t, a, "status.conditions.0.lastUpdateTime", since)
 		checkRecent(t, a, "status.conditions.0.lastTransitionTime", since)
 	})
-	t.Run("a time that is none", func(t *testing.T) {
+	t.Run("an invalid time", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		a := ts.Send(t, ts.Request{Method: http.MethodPut, Path: ts.CSRPath(name, "approval"), Body: merged(before.Object, ts.WithConditions(ts.Condition("Approved", "lastUpdateTime", "yesterday")))})
@@ -312,7 +312,7 @@ func TestCSRConditionFields(t *testing.T) {
 			checkRecent(t, a, "status.conditions.0.lastUpdateTime", since)
 			checkRecent(t, a, "status.conditions.0.lastTransitionTime", since)
 		})
-		t.Run("a condition that comes back has a new transition time, through "+endpoint, func(t *testing.T) {
+		t.Run("a re-added condition has a new transition time, through "+endpoint, func(t *testing.T) {
 			t.Parallel()
 			since := time.Now()
 			name, _ := ts.CreateCSR(t)
@@ -321,7 +321,7 @@ func TestCSRConditionFields(t *testing.T) {
 			a := write(t, name, endpoint, ts.Condition("Weird"))
 			checkRecent(t, a, "status.conditions.0.lastTransitionTime", since)
 		})
-		t.Run("no conditions leave no list, through "+endpoint, func(t *testing.T) {
+		t.Run("removing all conditions removes the list, through "+endpoint, func(t *testing.T) {
 			t.Parallel()
 			name, _ := ts.CreateCSR(t)
 			write(t, name, endpoint, ts.Condition("Weird"))
@@ -348,7 +348,7 @@ func TestCSRConditionFields(t *testing.T) {
 		write(t, name, "status", ts.Condition("Approved=False", "reason", "new", "message", "text", "lastUpdateTime", longer, "lastTransitionTime", longer))
 		ts.WantCSRUnchanged(t, name, approved)
 	})
-	t.Run("reason and message are free, empty ones are not written out", func(t *testing.T) {
+	t.Run("reason and message are arbitrary, and omitted if empty", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		a := write(t, name, "approval", ts.Condition("Approved", "reason", "", "message", "first\nsecond <&>"))

@@ -63,7 +63,7 @@ func TestCSRCreate(t *testing.T) {
 	body := ts.CSR(t, name, gen.WithExpirationSeconds(3600), gen.WithUsages("digital signature", "client auth"))
 	a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: body, Header: asAlice()}, http.StatusCreated)
 	if diff := cmp.Diff(a.Object, ts.GetCSR(t, name).Object); diff != "" {
-		t.Errorf("the answer is not what is stored (-answer +stored):\n%s", diff)
+		t.Errorf("the response differs from the stored object (-response +stored):\n%s", diff)
 	}
 	checkServerMetadata(t, a, since)
 
@@ -112,7 +112,7 @@ func TestCSRCreateDropsServerOwnedFields(t *testing.T) {
 	})
 	a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: body, Header: asAlice()}, http.StatusCreated)
 	if a.Text("metadata.uid") == "11111111-1111-1111-1111-111111111111" {
-		t.Error("the client chose the uid")
+		t.Error("the server kept the client's uid")
 	}
 	delete(a.Object["metadata"].(map[string]any), "managedFields")
 	checkServerMetadata(t, a, since)
@@ -197,7 +197,7 @@ func TestCSRCreateBody(t *testing.T) {
 			want: badRequest(unrecognized + "json: cannot unmarshal array into Go value of type struct { APIVersion string " +
 				`"json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" } (5b5d)`),
 		},
-		"JSON that is cut off": {
+		"truncated JSON": {
 			raw:  `{"kind":`,
 			want: badRequest(unrecognized + `unexpected end of JSON input ({"kind":)`),
 		},
@@ -213,7 +213,7 @@ func TestCSRCreateBody(t *testing.T) {
 			change: in("spec", "usages", "client auth"),
 			want:   undecodable("json: cannot unmarshal string into Go struct field CertificateSigningRequestSpec.spec.usages of type []v1.KeyUsage"),
 		},
-		"a content type that nobody knows": {
+		"an unknown content type": {
 			raw: "frob", contentType: "text/plain",
 			want: ts.StatusSummary{Code: http.StatusUnsupportedMediaType, Reason: "UnsupportedMediaType", Message: "the body of the request was in an unknown format - " +
 				"accepted media types include: application/json, application/yaml, application/vnd.kubernetes.protobuf"},
@@ -305,7 +305,7 @@ func TestCSRMethods(t *testing.T) {
 			http.MethodGet, "/apis/certificates.k8s.io/v1/namespaces/t/certificatesigningrequests", nil, notFound,
 		},
 		"the singular in the path": {http.MethodGet, "/apis/certificates.k8s.io/v1/certificatesigningrequest", nil, notFound},
-		"a version that never was": {http.MethodGet, "/apis/certificates.k8s.io/v9/certificatesigningrequests", nil, notFound},
+		"an unknown version":       {http.MethodGet, "/apis/certificates.k8s.io/v9/certificatesigningrequests", nil, notFound},
 		"a version that was removed": {
 			http.MethodPost, "/apis/certificates.k8s.io/v1beta1/certificatesigningrequests", ts.CSR(t, name), notFound,
 		},
@@ -412,11 +412,11 @@ func TestCSRGenerateName(t *testing.T) {
 		return ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: body})
 	}
 	for about, test := range map[string]struct{ prefix, want string }{
-		"a plain prefix":            {"node-csr-", `^node-csr-[bcdfghjklmnpqrstvwxz2456789]{5}$`},
-		"blanks and capitals":       {"Node CSR_", `^Node CSR_[a-z0-9]{5}$`},
-		"100 characters are cut":    {strings.Repeat("p", 100), `^p{58}[a-z0-9]{5}$`},
-		"300 characters are cut":    {strings.Repeat("p", 300), `^p{58}[a-z0-9]{5}$`},
-		"a dot, which is no prefix": {".", `^\.[a-z0-9]{5}$`},
+		"a plain prefix":         {"node-csr-", `^node-csr-[bcdfghjklmnpqrstvwxz2456789]{5}$`},
+		"blanks and capitals":    {"Node CSR_", `^Node CSR_[a-z0-9]{5}$`},
+		"100 characters are cut": {strings.Repeat("p", 100), `^p{58}[a-z0-9]{5}$`},
+		"300 characters are cut": {strings.Repeat("p", 300), `^p{58}[a-z0-9]{5}$`},
+		"a dot as the prefix":    {".", `^\.[a-z0-9]{5}$`},
 	} {
 		t.Run(about, func(t *testing.T) {
 			t.Parallel()
@@ -432,7 +432,7 @@ func TestCSRGenerateName(t *testing.T) {
 		name := ts.UniqueName("csr")
 		checkField(t, generated(t, "node-csr-", name), "metadata.name", name)
 	})
-	t.Run("many at once get names of their own", func(t *testing.T) {
+	t.Run("concurrent creates get distinct names", func(t *testing.T) {
 		t.Parallel()
 		seen := map[string]bool{}
 		for range 20 {

@@ -17,7 +17,7 @@ import (
 
 func TestCSRDelete(t *testing.T) {
 	t.Parallel()
-	t.Run("the answer says what was deleted", func(t *testing.T) {
+	t.Run("the response identifies the deleted object", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		a := ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name)}, http.StatusOK)
@@ -28,12 +28,12 @@ func TestCSRDelete(t *testing.T) {
 			},
 		}
 		if diff := cmp.Diff(want, a.Object); diff != "" {
-			t.Errorf("answer (-want +got):\n%s", diff)
+			t.Errorf("response (-want +got):\n%s", diff)
 		}
 		ts.WantCSRNotFound(t, name)
 		ts.WantStatus(t, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name)}), name, ts.CSRNotFound())
 	})
-	t.Run("the name is free again, and the new object another", func(t *testing.T) {
+	t.Run("the name can be reused by a new object", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		ts.Approve(t, name)
@@ -83,13 +83,13 @@ func TestCSRDelete(t *testing.T) {
 			body: `{"preconditions":{"resourceVersion":"1"}}`,
 			want: conflict("the ResourceVersion in the precondition (1) does not match the ResourceVersion in record ($VERSION). The object might have been modified"),
 		},
-		"a policy that nobody knows":       {query: "?propagationPolicy=Bogus", want: invalid(`propagationPolicy: Unsupported value: "Bogus": supported values: "Foreground", "Background", "Orphan", "nil"`)},
-		"two ways of orphaning":            {body: `{"orphanDependents":true,"propagationPolicy":"Orphan"}`, want: invalid(`propagationPolicy: Invalid value: "Orphan": orphanDependents and deletionPropagation cannot be both set`)},
-		"a dry run that nobody knows":      {query: "?dryRun=Some", want: invalid(`dryRun: Unsupported value: ["Some"]: supported values: "All"`)},
-		"a grace period that is none":      {query: "?gracePeriodSeconds=abc", want: badRequest(`strconv.ParseInt: parsing "abc": invalid syntax`)},
-		"another kind":                     {body: `{"kind":"Frob","apiVersion":"v9"}`, want: badRequest(`no kind "Frob" is registered for version "v9" in scheme "pkg/runtime/scheme.go:111"`)},
-		"garbage":                          {body: `{"`, want: badRequest("couldn't get version/kind; json parse error: unexpected end of JSON input")},
-		"options in the body beat a query": {query: "?propagationPolicy=Bogus", body: `{"propagationPolicy":"Background"}`},
+		"an unknown policy":                      {query: "?propagationPolicy=Bogus", want: invalid(`propagationPolicy: Unsupported value: "Bogus": supported values: "Foreground", "Background", "Orphan", "nil"`)},
+		"a policy with orphanDependents":         {body: `{"orphanDependents":true,"propagationPolicy":"Orphan"}`, want: invalid(`propagationPolicy: Invalid value: "Orphan": orphanDependents and deletionPropagation cannot be both set`)},
+		"an unknown dry run":                     {query: "?dryRun=Some", want: invalid(`dryRun: Unsupported value: ["Some"]: supported values: "All"`)},
+		"an invalid grace period":                {query: "?gracePeriodSeconds=abc", want: badRequest(`strconv.ParseInt: parsing "abc": invalid syntax`)},
+		"another kind":                           {body: `{"kind":"Frob","apiVersion":"v9"}`, want: badRequest(`no kind "Frob" is registered for version "v9" in scheme "pkg/runtime/scheme.go:111"`)},
+		"garbage":                                {body: `{"`, want: badRequest("couldn't get version/kind; json parse error: unexpected end of JSON input")},
+		"options in the body override the query": {query: "?propagationPolicy=Bogus", body: `{"propagationPolicy":"Background"}`},
 	}
 	for about, test := range tests {
 		t.Run(about, func(t *testing.T) {
@@ -138,7 +138,7 @@ func TestCSRFinalizers(t *testing.T) {
 		metadata["deletionTimestamp"], metadata["deletionGracePeriodSeconds"] = a.Text("metadata.deletionTimestamp"), float64(0)
 		metadata["resourceVersion"] = a.Text("metadata.resourceVersion")
 		if diff := cmp.Diff(want, a.Object); diff != "" {
-			t.Errorf("answer (-want +got):\n%s", diff)
+			t.Errorf("response (-want +got):\n%s", diff)
 		}
 		ts.WantCSRUnchanged(t, name, a)
 
@@ -160,7 +160,7 @@ func TestCSRFinalizers(t *testing.T) {
 		ts.WantCSRNotFound(t, name)
 	})
 	for _, endpoint := range []string{"status", "approval"} {
-		t.Run("the finalizer can be taken away through "+endpoint, func(t *testing.T) {
+		t.Run("the finalizer can be removed through "+endpoint, func(t *testing.T) {
 			t.Parallel()
 			name, _ := ts.CreateCSR(t, hold)
 			ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name)}, http.StatusOK)
@@ -170,7 +170,7 @@ func TestCSRFinalizers(t *testing.T) {
 			ts.WantCSRNotFound(t, name)
 		})
 	}
-	t.Run("a generation, which only a client can have given, counts up", func(t *testing.T) {
+	t.Run("a client-supplied generation is incremented", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t, hold, func(csr *certificatesv1.CertificateSigningRequest) { csr.Generation = 7 })
 		a := ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name)}, http.StatusOK)
@@ -203,7 +203,7 @@ func TestCSRFinalizers(t *testing.T) {
 			after := ts.GetCSR(t, name)
 			checkField(t, after, "metadata.finalizers", test.stays)
 			if after.Text("metadata.deletionTimestamp") == "" {
-				t.Error("it is not being deleted")
+				t.Error("the object is not terminating")
 			}
 			patch(t, name, finalizers())
 			ts.WantCSRNotFound(t, name)

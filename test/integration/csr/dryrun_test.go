@@ -59,7 +59,7 @@ func TestCSRDryRun(t *testing.T) {
 	})
 
 	certificate := base64.StdEncoding.EncodeToString(gen.RobotCertificate())
-	for _, w := range writings() {
+	for _, w := range updateMethods() {
 		for endpoint, test := range map[string]struct {
 			subresource []string
 			change      map[string]any
@@ -118,7 +118,7 @@ func TestCSRDryRun(t *testing.T) {
 		})
 	}
 
-	t.Run("a value that nobody knows", func(t *testing.T) {
+	t.Run("an unknown value", func(t *testing.T) {
 		t.Parallel()
 		name, before := ts.CreateCSR(t)
 		want := func(kind string) ts.StatusSummary {

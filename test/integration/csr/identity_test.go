@@ -42,7 +42,7 @@ func TestCSRIdentity(t *testing.T) {
 			header: http.Header{"Impersonate-User": {"carol"}, "Impersonate-Group": {"system:masters"}},
 			want:   map[string]any{"username": "carol", "groups": []any{"system:masters", "system:authenticated"}},
 		},
-		"a group that is there twice": {
+		"a duplicate group": {
 			header: http.Header{"Impersonate-User": {"carol"}, "Impersonate-Group": {"devs", "system:masters", "devs"}},
 			want:   map[string]any{"username": "carol", "groups": []any{"devs", "system:masters", "devs", "system:authenticated"}},
 		},
@@ -84,7 +84,7 @@ func TestCSRIdentity(t *testing.T) {
 		})
 	}
 
-	t.Run("server-side apply creates for its user too", func(t *testing.T) {
+	t.Run("server-side apply also records the requester", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		a := ts.MustSend(t, ts.Request{
@@ -96,7 +96,7 @@ func TestCSRIdentity(t *testing.T) {
 		}
 	})
 
-	t.Run("nobody who writes later becomes the one who asked", func(t *testing.T) {
+	t.Run("later writers do not change the requester", func(t *testing.T) {
 		t.Parallel()
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: ts.CSR(t, ts.UniqueName("csr")), Header: asAlice()}, http.StatusCreated)
 		name := a.Text("metadata.name")

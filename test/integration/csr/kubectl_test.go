@@ -42,7 +42,7 @@ func TestCSRKubectlCertificate(t *testing.T) {
 		approved = "certificatesigningrequest.certificates.k8s.io/$NAME approved\n"
 		denied   = "certificatesigningrequest.certificates.k8s.io/$NAME denied\n"
 	)
-	verdict := func(name string, want ...string) {
+	decision := func(name string, want ...string) {
 		t.Helper()
 		if diff := cmp.Diff(want, ts.Conditions(ts.GetCSR(t, name))); diff != "" {
 			t.Errorf("conditions (-want +got):\n%s", diff)
@@ -50,21 +50,21 @@ func TestCSRKubectlCertificate(t *testing.T) {
 	}
 	c, _ := ts.CreateCSR(t)
 	checkKubectl(t, k, c, ts.Output{Stdout: approved}, "", "certificate", "approve", c)
-	verdict(c, "Approved=True/KubectlApprove")
+	decision(c, "Approved=True/KubectlApprove")
 	first := ts.GetCSR(t, c)
 	checkField(t, first, "status.conditions.0.message", "This CSR was approved by kubectl certificate approve.")
 	checkKubectl(t, k, c, ts.Output{Stdout: approved}, "", "certificate", "approve", c)
 	ts.WantCSRUnchanged(t, c, first)
 	checkKubectl(t, k, c, ts.Output{Stdout: approved}, "", "certificate", "approve", c, "--force")
-	verdict(c, "Approved=True/KubectlApprove")
+	decision(c, "Approved=True/KubectlApprove")
 	checkKubectl(t, k, c, ts.Output{Code: 1, Stderr: "error: certificate signing request \"$NAME\" is already Approved\n"}, "", "certificate", "deny", c)
-	verdict(c, "Approved=True/KubectlApprove")
+	decision(c, "Approved=True/KubectlApprove")
 
 	d, _ := ts.CreateCSR(t)
 	checkKubectl(t, k, d, ts.Output{Stdout: denied}, "", "certificate", "deny", d)
-	verdict(d, "Denied=True/KubectlDeny")
+	decision(d, "Denied=True/KubectlDeny")
 	checkKubectl(t, k, d, ts.Output{Code: 1, Stderr: "error: certificate signing request \"$NAME\" is already Denied\n"}, "", "certificate", "approve", d)
-	verdict(d, "Denied=True/KubectlDeny")
+	decision(d, "Denied=True/KubectlDeny")
 
 	missing := ts.UniqueName("csr")
 	checkKubectl(t, k, missing, ts.Output{
@@ -192,6 +192,6 @@ func TestCSRKubectlExplain(t *testing.T) {
 	}
 	bogus := k.Run(t, "", "explain", "csr.spec.bogus")
 	if bogus.Code != 1 || bogus.Stderr != "error: field \"bogus\" does not exist\n" {
-		t.Errorf("explain of a field that isn't there: %v", bogus)
+		t.Errorf("explain of an unknown field: %v", bogus)
 	}
 }

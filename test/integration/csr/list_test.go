@@ -84,24 +84,24 @@ func selectors() map[string]struct {
 		labels, fields string
 		want           []string
 	}{
-		"a signer":                              {"", "spec.signerName=$ONE", []string{"$A", "$B"}},
-		"a signer with two equal signs":         {"", "spec.signerName==$OTHER", []string{"$C"}},
-		"every signer but one":                  {"family=$LABEL", "spec.signerName!=$ONE", []string{"$C"}},
-		"two signers exclude each other":        {"", "spec.signerName=$ONE,spec.signerName=$OTHER", []string{}},
-		"a signer nobody uses":                  {"", "spec.signerName=$ONE.not", []string{}},
-		"a signer is not a prefix":              {"family=$LABEL", "spec.signerName=example.com", []string{}},
-		"an empty signer":                       {"family=$LABEL", "spec.signerName=", []string{}},
-		"a name":                                {"", "metadata.name=$B", []string{"$B"}},
-		"every name but one":                    {"family=$LABEL", "metadata.name!=$B", []string{"$A", "$C"}},
-		"a name and its signer":                 {"", "metadata.name=$A,spec.signerName=$ONE", []string{"$A"}},
-		"a name and another signer":             {"", "metadata.name=$A,spec.signerName=$OTHER", []string{}},
-		"a label":                               {"family=$LABEL,color=red", "", []string{"$A", "$C"}},
-		"a set of labels":                       {"family=$LABEL,color in (blue,green)", "", []string{"$B"}},
-		"a label and a signer":                  {"color=red", "spec.signerName=$ONE", []string{"$A"}},
-		"a label that is missing and a signer":  {"!color", "spec.signerName=$ONE", []string{}},
-		"a label, and two fields at the end":    {"family=$LABEL", "spec.signerName!=$OTHER,metadata.name!=$A", []string{"$B"}},
-		"the whole family":                      {"family=$LABEL", "", []string{"$A", "$B", "$C"}},
-		"a backslash before what is no special": {"family=$LABEL", `spec.signerName=a\,b`, []string{}},
+		"a signer":                             {"", "spec.signerName=$ONE", []string{"$A", "$B"}},
+		"a signer with two equal signs":        {"", "spec.signerName==$OTHER", []string{"$C"}},
+		"every signer but one":                 {"family=$LABEL", "spec.signerName!=$ONE", []string{"$C"}},
+		"two signers exclude each other":       {"", "spec.signerName=$ONE,spec.signerName=$OTHER", []string{}},
+		"an unused signer":                     {"", "spec.signerName=$ONE.not", []string{}},
+		"a signer is not a prefix":             {"family=$LABEL", "spec.signerName=example.com", []string{}},
+		"an empty signer":                      {"family=$LABEL", "spec.signerName=", []string{}},
+		"a name":                               {"", "metadata.name=$B", []string{"$B"}},
+		"every name but one":                   {"family=$LABEL", "metadata.name!=$B", []string{"$A", "$C"}},
+		"a name and its signer":                {"", "metadata.name=$A,spec.signerName=$ONE", []string{"$A"}},
+		"a name and another signer":            {"", "metadata.name=$A,spec.signerName=$OTHER", []string{}},
+		"a label":                              {"family=$LABEL,color=red", "", []string{"$A", "$C"}},
+		"a set of labels":                      {"family=$LABEL,color in (blue,green)", "", []string{"$B"}},
+		"a label and a signer":                 {"color=red", "spec.signerName=$ONE", []string{"$A"}},
+		"a label that is missing and a signer": {"!color", "spec.signerName=$ONE", []string{}},
+		"a label and two fields":               {"family=$LABEL", "spec.signerName!=$OTHER,metadata.name!=$A", []string{"$B"}},
+		"the whole set":                        {"family=$LABEL", "", []string{"$A", "$B", "$C"}},
+		"an invalid escape sequence":           {"family=$LABEL", `spec.signerName=a\,b`, []string{}},
 	}
 }
 
@@ -152,7 +152,7 @@ func TestCSRList(t *testing.T) {
 					t.Errorf("names with %q (-want +got):\n%s", more, diff)
 				}
 				if _, isList := a.Field("items").([]any); !isList {
-					t.Errorf("items is no list: %s", a.Raw)
+					t.Errorf("items is not a list: %s", a.Raw)
 				}
 			}
 		})
@@ -230,7 +230,7 @@ func TestCSRDeleteCollection(t *testing.T) {
 			checkField(t, a, "apiVersion", "certificates.k8s.io/v1")
 			checkField(t, a, "items", want)
 			if diff := cmp.Diff(left, remaining(t, f)); diff != "" {
-				t.Errorf("what is left (-want +got):\n%s", diff)
+				t.Errorf("remaining objects (-want +got):\n%s", diff)
 			}
 		})
 	}
@@ -248,10 +248,10 @@ func TestCSRDeleteCollection(t *testing.T) {
 			}
 		}
 		if diff := cmp.Diff([]string{f.a, f.b, f.c}, remaining(t, f)); diff != "" {
-			t.Errorf("what is left (-want +got):\n%s", diff)
+			t.Errorf("remaining objects (-want +got):\n%s", diff)
 		}
 	})
-	t.Run("an object with a finalizer stays until it is released", func(t *testing.T) {
+	t.Run("an object remains until its finalizer is removed", func(t *testing.T) {
 		t.Parallel()
 		f := newCSRSet(t)
 		finalizers := func(list ...any) ts.Request {
@@ -262,15 +262,15 @@ func TestCSRDeleteCollection(t *testing.T) {
 		ts.MustSend(t, finalizers("example.com/hold"), http.StatusOK)
 		ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRsPath + f.query("", "spec.signerName=$ONE")}, http.StatusOK)
 		if diff := cmp.Diff([]string{f.a, f.c}, remaining(t, f)); diff != "" {
-			t.Errorf("what is left (-want +got):\n%s", diff)
+			t.Errorf("remaining objects (-want +got):\n%s", diff)
 		}
 		if ts.GetCSR(t, f.a).Text("metadata.deletionTimestamp") == "" {
-			t.Error("it is not being deleted")
+			t.Error("the object is not terminating")
 		}
 		ts.MustSend(t, finalizers(), http.StatusOK)
 		ts.WantCSRNotFound(t, f.a)
 	})
-	t.Run("options that don't fit", func(t *testing.T) {
+	t.Run("invalid options", func(t *testing.T) {
 		t.Parallel()
 		f := newCSRSet(t)
 		path := ts.CSRsPath + f.query("family=$LABEL", "")
@@ -285,7 +285,7 @@ func TestCSRDeleteCollection(t *testing.T) {
 			Message: `DeleteOptions.meta.k8s.io "" is invalid: dryRun: Unsupported value: ["Some"]: supported values: "All"`,
 		})
 		if diff := cmp.Diff([]string{f.a, f.b, f.c}, remaining(t, f)); diff != "" {
-			t.Errorf("what is left (-want +got):\n%s", diff)
+			t.Errorf("remaining objects (-want +got):\n%s", diff)
 		}
 	})
 }

@@ -33,13 +33,13 @@ func TestCSROwnershipOnCreate(t *testing.T) {
 		"metadata": map[string]any{"labels": map[string]any{"a": "b"}},
 		"status":   map[string]any{"certificate": base64.StdEncoding.EncodeToString(gen.RobotCertificate()), "conditions": []any{ts.Condition("Approved")}},
 	}
-	t.Run("POST: spec and status are nobody's", func(t *testing.T) {
+	t.Run("POST: spec and status have no owner", func(t *testing.T) {
 		t.Parallel()
 		body := ts.CSR(t, ts.UniqueName("csr"))
 		a := ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath + "?fieldManager=m", Body: body}, http.StatusCreated)
 		checkField(t, a, "metadata.managedFields", nil)
 	})
-	t.Run("POST: metadata is the creator's", func(t *testing.T) {
+	t.Run("POST: the creator owns metadata", func(t *testing.T) {
 		t.Parallel()
 		since := time.Now()
 		body := merged(ts.CSR(t, ts.UniqueName("csr")), everything)
@@ -59,7 +59,7 @@ func TestCSROwnershipOnCreate(t *testing.T) {
 		}, http.StatusCreated)
 		ts.WantOwnership(t, a, map[string][]string{"robot Update": {"f:metadata f:labels .", "f:metadata f:labels f:a"}})
 	})
-	t.Run("POST: entries that the client sends are kept, but for what the request itself sets", func(t *testing.T) {
+	t.Run("POST: client-supplied entries are kept, except for fields that the request sets", func(t *testing.T) {
 		t.Parallel()
 		body := merged(ts.CSR(t, ts.UniqueName("csr")), everything, map[string]any{"metadata": map[string]any{
 			"managedFields": []any{map[string]any{
@@ -72,7 +72,7 @@ func TestCSROwnershipOnCreate(t *testing.T) {
 			"earlier Apply": {"f:metadata f:labels f:x"}, "m Update": {"f:metadata f:labels .", "f:metadata f:labels f:a"},
 		})
 	})
-	t.Run("apply: spec and status are nobody's", func(t *testing.T) {
+	t.Run("apply: spec and status have no owner", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		a := ts.MustSend(t, ts.Request{
@@ -81,7 +81,7 @@ func TestCSROwnershipOnCreate(t *testing.T) {
 		checkField(t, a, "metadata.managedFields", nil)
 		checkField(t, a, "status", map[string]any{})
 	})
-	t.Run("apply: metadata is the applier's", func(t *testing.T) {
+	t.Run("apply: the applier owns metadata", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("csr")
 		a := ts.MustSend(t, ts.Request{
@@ -115,7 +115,7 @@ func TestCSROwnershipByEndpoint(t *testing.T) {
 	creator := []string{"f:metadata f:annotations .", "f:metadata f:annotations f:note"}
 	label := []string{"f:metadata f:labels f:a"}
 	issued := []string{"f:status f:certificate"}
-	for _, w := range writings() {
+	for _, w := range updateMethods() {
 		manager, labels := "writer Update", append(label, "f:metadata f:labels .")
 		approved := append(ownedCondition("Approved", "lastTransitionTime", "lastUpdateTime", "reason", "status", "type"), "f:status f:conditions .")
 		if w.about == "server-side apply" {
@@ -261,11 +261,11 @@ func TestCSRApplyConflicts(t *testing.T) {
 			first:       ts.WithConditions(ts.Condition("Approved")), second: ts.WithConditions(ts.Condition("Denied")),
 			want: ts.StatusSummary{
 				Code: http.StatusUnprocessableEntity, Reason: "Invalid",
-				Message: `CertificateSigningRequest.certificates.k8s.io "$NAME" is invalid: ` + oneVerdict,
+				Message: `CertificateSigningRequest.certificates.k8s.io "$NAME" is invalid: ` + approvedAndDenied,
 			},
 			forced: func(t *testing.T, name string, a ts.Response) {
 				t.Helper()
-				ts.WantCSRInvalid(t, a, name, oneVerdict)
+				ts.WantCSRInvalid(t, a, name, approvedAndDenied)
 			},
 		},
 		"the same certificate": {
@@ -296,7 +296,7 @@ func TestCSRApplyConflicts(t *testing.T) {
 		})
 	}
 
-	t.Run("an update of another manager is in the way too", func(t *testing.T) {
+	t.Run("another manager's update also conflicts", func(t *testing.T) {
 		t.Parallel()
 		name := newTrackedCSR(t)
 		ts.MustSend(t, ts.Request{
@@ -313,7 +313,7 @@ func TestCSRApplyConflicts(t *testing.T) {
 		checkField(t, a, "details.causes", causes)
 	})
 
-	t.Run("what was there before the first apply is in the way", func(t *testing.T) {
+	t.Run("fields from before the first apply conflict", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		ts.SetConditions(t, name, ts.Condition("Approved", "reason", "x"))

@@ -91,7 +91,7 @@ func TestCSRRatcheting(t *testing.T) {
 		"an unknown usage, twice, and an empty one": {stored: gen.WithUsages("x", "x", "")},
 		"no usages":                                 {stored: gen.WithUsages(), label: []string{"spec.usages: Required value"}},
 		"no signer":                                 {stored: gen.WithSigner(""), label: []string{"spec.signerName: Required value"}},
-		"a signer that is none": {
+		"an invalid signer": {
 			stored: gen.WithSigner("robot"),
 			label:  []string{"spec.signerName: Invalid value: \"robot\": must be a fully qualified domain and path of the form 'example.com/signer-name'"},
 		},
@@ -99,11 +99,11 @@ func TestCSRRatcheting(t *testing.T) {
 			stored: gen.WithExpirationSeconds(1),
 			label:  []string{"spec.expirationSeconds: Invalid value: 1: may not specify a duration less than 600 seconds (10 minutes)"},
 		},
-		"a request that is none": {
+		"an invalid request": {
 			stored: gen.WithRequest([]byte("text")),
 			label:  []string{`spec.request: Invalid value: "` + base64.StdEncoding.EncodeToString([]byte("text")) + `": PEM block type must be CERTIFICATE REQUEST`},
 		},
-		"an unknown usage is only tolerated beside what is right": {
+		"an unknown usage is tolerated only if the rest is valid": {
 			stored: func(csr *certificatesv1.CertificateSigningRequest) {
 				gen.WithUsages("frob")(csr)
 				gen.WithExpirationSeconds(1)(csr)
@@ -127,23 +127,23 @@ func TestCSRRatcheting(t *testing.T) {
 		"an empty type": {
 			stored: conditions("=True"), endpoint: "approval", change: ts.WithConditions(ts.Condition(""), ts.Condition("Approved")),
 		},
-		"an empty type, and another of them": {
+		"an empty type, and adding another": {
 			stored: conditions("=True"), endpoint: "approval", change: ts.WithConditions(ts.Condition(""), ts.Condition("")),
 			refused: []string{`status.conditions[1].type: Duplicate value: ""`},
 		},
 		"no status": {stored: conditions("Weird="), label: []string{"status.conditions[0].status: Required value"}},
-		"a status that is none": {
+		"an invalid status": {
 			stored: conditions("Weird=Maybe"),
 			label:  []string{`status.conditions[0].status: Unsupported value: "Maybe": supported values: "False", "True", "Unknown"`},
 		},
 		"an approval that is False": {
 			stored: conditions("Approved=False"), label: []string{`status.conditions[0].status: Unsupported value: "False": supported values: "True"`},
 		},
-		"a certificate that is none": {
+		"an invalid certificate": {
 			stored: gen.WithCertificate([]byte("text")), endpoint: "status", change: ts.WithCertificate([]byte("other text")),
 			refused: []string{"status.certificate: Forbidden: updates may not modify existing certificate content"},
 		},
-		"a certificate that is none, replaced by one": {
+		"an invalid certificate, replaced by a valid one": {
 			stored: gen.WithCertificate([]byte("text")), endpoint: "status", change: ts.WithCertificate(gen.RobotCertificate()),
 			refused: []string{"status.certificate: Forbidden: updates may not modify existing certificate content"},
 		},
@@ -203,7 +203,7 @@ func TestCSRRatcheting(t *testing.T) {
 			t.Errorf("a label through approval: got %d: %s", a.Code, a.Raw)
 		}
 		if a := label("4", "status"); a.Code != http.StatusOK || a.Text("metadata.labels.a") != "4" {
-			t.Errorf("a label through status at last: got %d: %s", a.Code, a.Raw)
+			t.Errorf("a label through status after approval: got %d: %s", a.Code, a.Raw)
 		}
 	})
 }

@@ -193,26 +193,26 @@ func TestCSRSignerName(t *testing.T) {
 		"the legacy signer": {"kubernetes.io/legacy-unknown", []string{
 			invalid("kubernetes.io/legacy-unknown", "the legacy signerName is not allowed via this API version"),
 		}},
-		"the signer of API clients":             {"kubernetes.io/kube-apiserver-client", nil},
-		"the signer of kubelets as clients":     {"kubernetes.io/kube-apiserver-client-kubelet", nil},
-		"the signer of kubelets as servers":     {"kubernetes.io/kubelet-serving", nil},
-		"a Kubernetes signer that never was":    {"kubernetes.io/nonexistent", nil},
-		"a signer that only starts like legacy": {"kubernetes.io/legacy-unknown-not", nil},
-		"no slash":                              {"example.com", []string{invalid("example.com", "must be a fully qualified domain and path of the form 'example.com/signer-name'")}},
-		"two slashes":                           {"example.com/a/b", []string{invalid("example.com/a/b", "must be a fully qualified domain and path of the form 'example.com/signer-name'")}},
-		"no path":                               {"example.com/", []string{part("", "", subdomain)}},
-		"no domain":                             {"/robot", []string{part("", "", label), invalid("", oneLabel)}},
-		"only a slash":                          {"/", []string{part("", "", label), invalid("", oneLabel), part("", "", subdomain)}},
-		"a domain of one label":                 {"example/robot", []string{invalid("example", oneLabel)}},
-		"a domain of two labels":                {"a.b/robot", nil},
-		"a capital in the domain":               {"Example.com/robot", []string{part("Example.com", "Example", label)}},
-		"a capital in the path":                 {"example.com/Robot", []string{part("Robot", "Robot", subdomain)}},
-		"an underscore in the path":             {"example.com/robot_1", []string{part("robot_1", "robot_1", subdomain)}},
-		"a dot in the path":                     {"example.com/ns.name", nil},
-		"two dots in the path":                  {"example.com/ns..name", []string{part("ns..name", "", subdomain)}},
-		"two dots in the domain":                {"example..com/robot", []string{part("example..com", "", label)}},
-		"a blank in the path":                   {"example.com/a b", []string{part("a b", "a b", subdomain)}},
-		"a label of 63 characters":              {strings.Repeat("a", 63) + ".io/x", nil},
+		"the signer of API clients":                 {"kubernetes.io/kube-apiserver-client", nil},
+		"the signer of kubelets as clients":         {"kubernetes.io/kube-apiserver-client-kubelet", nil},
+		"the signer of kubelets as servers":         {"kubernetes.io/kubelet-serving", nil},
+		"an unknown Kubernetes signer":              {"kubernetes.io/nonexistent", nil},
+		"a signer with the legacy name as a prefix": {"kubernetes.io/legacy-unknown-not", nil},
+		"no slash":                  {"example.com", []string{invalid("example.com", "must be a fully qualified domain and path of the form 'example.com/signer-name'")}},
+		"two slashes":               {"example.com/a/b", []string{invalid("example.com/a/b", "must be a fully qualified domain and path of the form 'example.com/signer-name'")}},
+		"no path":                   {"example.com/", []string{part("", "", subdomain)}},
+		"no domain":                 {"/robot", []string{part("", "", label), invalid("", oneLabel)}},
+		"only a slash":              {"/", []string{part("", "", label), invalid("", oneLabel), part("", "", subdomain)}},
+		"a domain of one label":     {"example/robot", []string{invalid("example", oneLabel)}},
+		"a domain of two labels":    {"a.b/robot", nil},
+		"a capital in the domain":   {"Example.com/robot", []string{part("Example.com", "Example", label)}},
+		"a capital in the path":     {"example.com/Robot", []string{part("Robot", "Robot", subdomain)}},
+		"an underscore in the path": {"example.com/robot_1", []string{part("robot_1", "robot_1", subdomain)}},
+		"a dot in the path":         {"example.com/ns.name", nil},
+		"two dots in the path":      {"example.com/ns..name", []string{part("ns..name", "", subdomain)}},
+		"two dots in the domain":    {"example..com/robot", []string{part("example..com", "", label)}},
+		"a blank in the path":       {"example.com/a b", []string{part("a b", "a b", subdomain)}},
+		"a label of 63 characters":  {strings.Repeat("a", 63) + ".io/x", nil},
 		"a label of 64 characters": {strings.Repeat("a", 64) + ".io/x", []string{
 			part(strings.Repeat("a", 64)+".io", strings.Repeat("a", 64), "must be no more than 63 characters"),
 		}},
@@ -259,16 +259,16 @@ func TestCSRUsages(t *testing.T) {
 		usages any
 		want   []string
 	}{
-		"missing":            {nil, []string{"spec.usages: Required value"}},
-		"null":               {json.RawMessage("null"), []string{"spec.usages: Required value"}},
-		"empty":              {[]string{}, []string{"spec.usages: Required value"}},
-		"all of them":        {knownUsages, nil},
-		"an unknown one":     {[]string{"client auth", "frob"}, []string{`spec.usages[1]: Unsupported value: "frob": ` + all}},
-		"capitals":           {[]string{"Client Auth"}, []string{`spec.usages[0]: Unsupported value: "Client Auth": ` + all}},
-		"an empty one":       {[]string{""}, []string{`spec.usages[0]: Unsupported value: "": ` + all}},
-		"a duplicate":        {[]string{"client auth", "server auth", "client auth"}, []string{`spec.usages[2]: Duplicate value: "client auth"`}},
-		"the same thrice":    {[]string{"any", "any", "any"}, []string{`spec.usages[1]: Duplicate value: "any"`, `spec.usages[2]: Duplicate value: "any"`}},
-		"unknown duplicates": {[]string{"x", "x"}, []string{`spec.usages[0]: Unsupported value: "x": ` + all, `spec.usages[1]: Unsupported value: "x": ` + all, `spec.usages[1]: Duplicate value: "x"`}},
+		"missing":                    {nil, []string{"spec.usages: Required value"}},
+		"null":                       {json.RawMessage("null"), []string{"spec.usages: Required value"}},
+		"empty":                      {[]string{}, []string{"spec.usages: Required value"}},
+		"all of them":                {knownUsages, nil},
+		"an unknown one":             {[]string{"client auth", "frob"}, []string{`spec.usages[1]: Unsupported value: "frob": ` + all}},
+		"capitals":                   {[]string{"Client Auth"}, []string{`spec.usages[0]: Unsupported value: "Client Auth": ` + all}},
+		"an empty one":               {[]string{""}, []string{`spec.usages[0]: Unsupported value: "": ` + all}},
+		"a duplicate":                {[]string{"client auth", "server auth", "client auth"}, []string{`spec.usages[2]: Duplicate value: "client auth"`}},
+		"the same usage three times": {[]string{"any", "any", "any"}, []string{`spec.usages[1]: Duplicate value: "any"`, `spec.usages[2]: Duplicate value: "any"`}},
+		"unknown duplicates":         {[]string{"x", "x"}, []string{`spec.usages[0]: Unsupported value: "x": ` + all, `spec.usages[1]: Unsupported value: "x": ` + all, `spec.usages[1]: Duplicate value: "x"`}},
 	}
 	for _, usage := range knownUsages {
 		tests["only "+usage] = struct {
@@ -304,7 +304,7 @@ func TestCSRExpirationSeconds(t *testing.T) {
 	tooShort := func(value string) []string {
 		return []string{"spec.expirationSeconds: Invalid value: " + value + ": may not specify a duration less than 600 seconds (10 minutes)"}
 	}
-	unfit := func(kind string) ts.StatusSummary {
+	malformed := func(kind string) ts.StatusSummary {
 		return undecodable("json: cannot unmarshal " + kind + " into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32")
 	}
 	tests := map[string]struct {
@@ -315,16 +315,16 @@ func TestCSRExpirationSeconds(t *testing.T) {
 		invalid []string
 		bad     ts.StatusSummary
 	}{
-		"one second too few": {value: "599", invalid: tooShort("599")},
-		"the least":          {value: "600", stored: float64(600)},
-		"zero":               {value: "0", invalid: tooShort("0")},
-		"negative":           {value: "-1", invalid: tooShort("-1")},
-		"the most":           {value: "2147483647", stored: float64(2147483647)},
-		"too many":           {value: "2147483648", bad: unfit("number 2147483648")},
-		"a string":           {value: `"600"`, bad: unfit("string")},
-		"a decimal point":    {value: "600.0", bad: unfit("number 600.0")},
-		"an exponent":        {value: "6e2", bad: unfit("number 6e2")},
-		"null":               {value: "null"},
+		"one second too short": {value: "599", invalid: tooShort("599")},
+		"the least":            {value: "600", stored: float64(600)},
+		"zero":                 {value: "0", invalid: tooShort("0")},
+		"negative":             {value: "-1", invalid: tooShort("-1")},
+		"the most":             {value: "2147483647", stored: float64(2147483647)},
+		"too many":             {value: "2147483648", bad: malformed("number 2147483648")},
+		"a string":             {value: `"600"`, bad: malformed("string")},
+		"a decimal point":      {value: "600.0", bad: malformed("number 600.0")},
+		"an exponent":          {value: "6e2", bad: malformed("number 6e2")},
+		"null":                 {value: "null"},
 	}
 	for about, test := range tests {
 		t.Run(about, func(t *testing.T) {

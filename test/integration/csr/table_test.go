@@ -149,7 +149,7 @@ func TestCSRTableFormats(t *testing.T) {
 		}
 		checkField(t, a, "metadata.resourceVersion", object.Text("metadata.resourceVersion"))
 	}
-	t.Run("a write answers with a table too", func(t *testing.T) {
+	t.Run("a write also returns a table", func(t *testing.T) {
 		t.Parallel()
 		name, _ := ts.CreateCSR(t)
 		a := ts.MustSend(t, ts.Request{

@@ -17,21 +17,21 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// writing is one way to update an object. Each converts the same merge patch to its own request format.
-type writing struct {
+// updateMethod is one way to update an object. Each converts the same merge patch to its own request format.
+type updateMethod struct {
 	about string
 	call  func(t *testing.T, name, path string, change map[string]any) ts.Request
 }
 
-// writings lists PUT and the four patch types.
-func writings() []writing {
+// updateMethods lists PUT and the four patch types.
+func updateMethods() []updateMethod {
 	patch := func(contentType, query string, body func(name string, change map[string]any) any) func(*testing.T, string, string, map[string]any) ts.Request {
 		return func(_ *testing.T, name, path string, change map[string]any) ts.Request {
 			return ts.Request{Method: http.MethodPatch, Path: path + query, ContentType: contentType, Body: body(name, change)}
 		}
 	}
 	asIs := func(_ string, change map[string]any) any { return change }
-	return []writing{
+	return []updateMethod{
 		{"replace", func(t *testing.T, name, path string, change map[string]any) ts.Request {
 			t.Helper()
 			return ts.Request{Method: http.MethodPut, Path: path, Body: merged(ts.GetCSR(t, name).Object, change)}
@@ -68,7 +68,7 @@ func TestCSRSpecIsImmutable(t *testing.T) {
 		"usages": []any{"frob", "frob"}, "expirationSeconds": 1,
 	}})
 	for endpoint, subresource := range endpoints {
-		for _, w := range writings() {
+		for _, w := range updateMethods() {
 			t.Run(w.about+" of "+endpoint, func(t *testing.T) {
 				t.Parallel()
 				name, before := ts.CreateCSR(t, gen.WithExpirationSeconds(3600))
@@ -115,7 +115,7 @@ func TestCSRStatusByEndpoint(t *testing.T) {
 	t.Parallel()
 	certificate := base64.StdEncoding.EncodeToString(gen.RobotCertificate())
 	other := base64.StdEncoding.EncodeToString(gen.RobotAuthority())
-	for _, w := range writings() {
+	for _, w := range updateMethods() {
 		write := func(t *testing.T, name string, change map[string]any, subresource ...string) ts.Response {
 			t.Helper()
 			return ts.Send(t, w.call(t, name, ts.CSRPath(name, subresource...), change))
@@ -204,7 +204,7 @@ func TestCSRReplacePreconditions(t *testing.T) {
 		"no resource version":                 {change: unset("resourceVersion")},
 		"resource version 0":                  {change: set("resourceVersion", "0")},
 		"an old resource version":             {change: set("resourceVersion", "1"), want: csrModified},
-		"a resource version that is none": {
+		"an invalid resource version": {
 			change: set("resourceVersion", "abc"),
 			want:   ts.StatusSummary{Code: http.StatusInternalServerError, Message: `strconv.ParseUint: parsing "abc": invalid syntax`},
 		},
@@ -317,10 +317,10 @@ func TestCSRPatchBodies(t *testing.T) {
 		// want is the expected error, or zero if the patch is accepted. None of these patches changes the object.
 		want ts.StatusSummary
 	}{
-		"JSON patch: a test that holds":       {ts.JSONPatch, `[{"op":"test","path":"/spec/signerName","value":"example.com/robot"}]`, ts.StatusSummary{}},
-		"JSON patch: a test that fails":       {ts.JSONPatch, `[{"op":"test","path":"/spec/signerName","value":"example.com/x"}]`, invalid(rejected)},
-		"JSON patch: remove what isn't there": {ts.JSONPatch, `[{"op":"remove","path":"/status/conditions"}]`, invalid(rejected)},
-		"JSON patch: append to what isn't":    {ts.JSONPatch, `[{"op":"add","path":"/status/conditions/-","value":{}}]`, invalid(rejected)},
+		"JSON patch: a test that passes":       {ts.JSONPatch, `[{"op":"test","path":"/spec/signerName","value":"example.com/robot"}]`, ts.StatusSummary{}},
+		"JSON patch: a test that fails":        {ts.JSONPatch, `[{"op":"test","path":"/spec/signerName","value":"example.com/x"}]`, invalid(rejected)},
+		"JSON patch: remove a missing field":   {ts.JSONPatch, `[{"op":"remove","path":"/status/conditions"}]`, invalid(rejected)},
+		"JSON patch: append to a missing list": {ts.JSONPatch, `[{"op":"add","path":"/status/conditions/-","value":{}}]`, invalid(rejected)},
 		"JSON patch: not a list": {
 			ts.JSONPatch, `{"op":"add"}`, badRequest("error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp"),
 		},
@@ -330,20 +330,20 @@ func TestCSRPatchBodies(t *testing.T) {
 		"merge patch: a list": {
 			ts.MergePatch, `[]`, badRequest("error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}"),
 		},
-		"merge patch: an old version":         {ts.MergePatch, `{"metadata":{"resourceVersion":"1","labels":{"a":"b"}}}`, csrModified},
-		"merge patch: another uid":            {ts.MergePatch, `{"metadata":{"uid":"1"}}`, otherUID},
-		"merge patch: another name":           {ts.MergePatch, `{"metadata":{"name":"other"}}`, badRequest(wrong)},
-		"merge patch: no name":                {ts.MergePatch, `{"metadata":{"name":null}}`, badRequest(noName)},
-		"strategic: nothing":                  {ts.StrategicPatch, `{}`, ts.StatusSummary{}},
-		"strategic: a directive nobody knows": {ts.StrategicPatch, `{"spec":{"$patch":"frob"}}`, internal("unknown patch type: frob in map: map[$patch:frob]")},
-		"strategic: an old version":           {ts.StrategicPatch, `{"metadata":{"resourceVersion":"1","labels":{"a":"b"}}}`, csrModified},
-		"strategic: another name":             {ts.StrategicPatch, `{"metadata":{"name":"other"}}`, badRequest(wrong)},
+		"merge patch: an old version":     {ts.MergePatch, `{"metadata":{"resourceVersion":"1","labels":{"a":"b"}}}`, csrModified},
+		"merge patch: another uid":        {ts.MergePatch, `{"metadata":{"uid":"1"}}`, otherUID},
+		"merge patch: another name":       {ts.MergePatch, `{"metadata":{"name":"other"}}`, badRequest(wrong)},
+		"merge patch: no name":            {ts.MergePatch, `{"metadata":{"name":null}}`, badRequest(noName)},
+		"strategic: nothing":              {ts.StrategicPatch, `{}`, ts.StatusSummary{}},
+		"strategic: an unknown directive": {ts.StrategicPatch, `{"spec":{"$patch":"frob"}}`, internal("unknown patch type: frob in map: map[$patch:frob]")},
+		"strategic: an old version":       {ts.StrategicPatch, `{"metadata":{"resourceVersion":"1","labels":{"a":"b"}}}`, csrModified},
+		"strategic: another name":         {ts.StrategicPatch, `{"metadata":{"name":"other"}}`, badRequest(wrong)},
 		"strategic: a field of another type": {
 			ts.StrategicPatch, `{"spec":{"expirationSeconds":"x"}}`,
 			invalid(` "" is invalid: patch: Invalid value: "map[spec:map[expirationSeconds:x]]": unrecognized type: int32`),
 		},
-		"apply: nothing but the name": {ts.ApplyPatch, `{` + head + `,"metadata":{"name":"$NAME"}}`, ts.StatusSummary{}},
-		"apply: no name":              {ts.ApplyPatch, `{` + head + `}`, ts.StatusSummary{}},
+		"apply: only the name": {ts.ApplyPatch, `{` + head + `,"metadata":{"name":"$NAME"}}`, ts.StatusSummary{}},
+		"apply: no name":       {ts.ApplyPatch, `{` + head + `}`, ts.StatusSummary{}},
 		"apply: no apiVersion": {
 			ts.ApplyPatch, `{"kind":"CertificateSigningRequest","metadata":{"name":"$NAME"}}`,
 			badRequest("invalid object type: /, Kind=CertificateSigningRequest"),
@@ -352,7 +352,7 @@ func TestCSRPatchBodies(t *testing.T) {
 		"apply: managedFields":           {ts.ApplyPatch, `{` + head + `,"metadata":{"name":"$NAME","managedFields":[]}}`, badRequest("metadata.managedFields must be nil")},
 		"apply: an unknown field":        {ts.ApplyPatch, `{` + head + `,"metadata":{"name":"$NAME"},"spec":{"frob":1}}`, internal(untyped + ".spec.frob: field not declared in schema")},
 		"apply: a field of another type": {ts.ApplyPatch, `{` + head + `,"metadata":{"name":"$NAME"},"spec":{"usages":7}}`, internal(untyped + ".spec.usages: expected list, got &{7}")},
-		"a patch type that nobody knows": {
+		"an unknown patch type": {
 			"application/frob", `{}`, ts.StatusSummary{Code: http.StatusUnsupportedMediaType, Reason: "UnsupportedMediaType", Message: "415: Unsupported Media Type"},
 		},
 	}
@@ -396,7 +396,7 @@ func TestCSRPatchBodies(t *testing.T) {
 			ts.WantCSRUnchanged(t, name, before)
 		})
 		for _, contentType := range []string{ts.JSONPatch, ts.MergePatch, ts.StrategicPatch} {
-			t.Run(contentType+" of what doesn't exist, "+endpoint, func(t *testing.T) {
+			t.Run(contentType+" of a missing object, "+endpoint, func(t *testing.T) {
 				t.Parallel()
 				body := "{}"
 				if contentType == ts.JSONPatch {

@@ -34,19 +34,19 @@ func TestCSRWatch(t *testing.T) {
 		t.Run(about, func(t *testing.T) {
 			t.Parallel()
 			f := csrSet{one: "example.com/" + ts.UniqueName("one"), other: "example.com/" + ts.UniqueName("other"), label: ts.UniqueName("label")}
-			name, stranger := ts.UniqueName("csr"), ts.UniqueName("csr")
+			name, unrelated := ts.UniqueName("csr"), ts.UniqueName("csr")
 			list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.CSRsPath + "?limit=1"}, http.StatusOK)
 			path := strings.ReplaceAll(f.expand(path), "$NEW", name)
 			path = ts.WithQuery(path, "resourceVersion="+list.Text("metadata.resourceVersion"))
 			stream := ts.StartWatch(t, ts.Request{Path: path})
 
 			// The watch must not report a CSR with another signer and label.
-			ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: ts.CSR(t, stranger, gen.WithSigner(f.other))}, http.StatusCreated)
+			ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.CSRsPath, Body: ts.CSR(t, unrelated, gen.WithSigner(f.other))}, http.StatusCreated)
 			check := func(kind string, a ts.Response) {
 				t.Helper()
 				event := expectEvents(t, stream, kind+" "+name)
 				if diff := cmp.Diff(a.Object, event.Object); diff != "" {
-					t.Errorf("object of the event %s (-answer +event):\n%s", kind, diff)
+					t.Errorf("object of the event %s (-response +event):\n%s", kind, diff)
 				}
 			}
 			check("ADDED", f.create(t, name, f.one))
@@ -57,7 +57,7 @@ func TestCSRWatch(t *testing.T) {
 			ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name)}, http.StatusOK)
 			event := expectEvents(t, stream, "DELETED "+name)
 			if event.Text("metadata.resourceVersion") == last.Text("metadata.resourceVersion") {
-				t.Error("the event of the deletion has the resource version of the write before")
+				t.Error("the DELETED event has the resourceVersion of the previous write")
 			}
 			event.Object["metadata"].(map[string]any)["resourceVersion"] = last.Text("metadata.resourceVersion")
 			if diff := cmp.Diff(last.Object, event.Object); diff != "" {
@@ -80,19 +80,19 @@ func TestCSRWatchStart(t *testing.T) {
 		path string
 		want []string
 	}{
-		"no resource version: what there is":             {watch, []string{"ADDED $A", "ADDED $B"}},
-		"the deprecated URL: what there is":              {ts.CSRsWatchPath + "?" + one, []string{"ADDED $A", "ADDED $B"}},
-		"the deprecated URL of one object":               {ts.CSRsWatchPath + "/$A", []string{"ADDED $A"}},
-		"from the newest resource version: nothing":      {watch + "&resourceVersion=$VERSION", nil},
-		"a label and a field":                            {watch + "&labelSelector=color%3Dred", []string{"ADDED $A"}},
-		"no resource version, bookmarks: one at the end": {watch + bookmark, []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
-		"initial events without bookmarks":               {watch + initial, []string{"ADDED $A", "ADDED $B"}},
-		"initial events with bookmarks":                  {watch + initial + bookmark, []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
-		"initial events with bookmarks, from a version":  {watch + initial + bookmark + "&resourceVersion=$VERSION", []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
-		"no initial events, asked for so":                {watch + "&sendInitialEvents=false&resourceVersionMatch=NotOlderThan", nil},
-		"the deprecated URL, initial events":             {ts.CSRsWatchPath + "?watch=true&" + one + initial + bookmark, []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
-		"the deprecated URL of one, from the newest":     {ts.CSRsWatchPath + "/$A?resourceVersion=$VERSION", nil},
-		"the deprecated URL of one, with initial events": {ts.CSRsWatchPath + "/$A?watch=true" + initial + bookmark, []string{"ADDED $A", "BOOKMARK"}},
+		"no resource version: existing objects":                     {watch, []string{"ADDED $A", "ADDED $B"}},
+		"the deprecated URL: existing objects":                      {ts.CSRsWatchPath + "?" + one, []string{"ADDED $A", "ADDED $B"}},
+		"the deprecated URL of one object":                          {ts.CSRsWatchPath + "/$A", []string{"ADDED $A"}},
+		"from the newest resource version: nothing":                 {watch + "&resourceVersion=$VERSION", nil},
+		"a label and a field":                                       {watch + "&labelSelector=color%3Dred", []string{"ADDED $A"}},
+		"no resource version, bookmarks: one at the end":            {watch + bookmark, []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
+		"initial events without bookmarks":                          {watch + initial, []string{"ADDED $A", "ADDED $B"}},
+		"initial events with bookmarks":                             {watch + initial + bookmark, []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
+		"initial events with bookmarks, from a version":             {watch + initial + bookmark + "&resourceVersion=$VERSION", []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
+		"sendInitialEvents=false":                                   {watch + "&sendInitialEvents=false&resourceVersionMatch=NotOlderThan", nil},
+		"the deprecated URL, initial events":                        {ts.CSRsWatchPath + "?watch=true&" + one + initial + bookmark, []string{"ADDED $A", "ADDED $B", "BOOKMARK"}},
+		"the deprecated URL of one object, from the newest version": {ts.CSRsWatchPath + "/$A?resourceVersion=$VERSION", nil},
+		"the deprecated URL of one object, with initial events":     {ts.CSRsWatchPath + "/$A?watch=true" + initial + bookmark, []string{"ADDED $A", "BOOKMARK"}},
 	}
 	for about, test := range tests {
 		t.Run(about, func(t *testing.T) {
@@ -211,14 +211,14 @@ func TestCSRWatchFormats(t *testing.T) {
 		checkField(t, event, "apiVersion", "meta.k8s.io/v1")
 		checkField(t, event, "spec", nil)
 	})
-	t.Run("a GET of one object is no watch", func(t *testing.T) {
+	t.Run("a GET of one object is not a watch", func(t *testing.T) {
 		t.Parallel()
 		a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.CSRPath(f.a) + "?watch=true"}, http.StatusOK)
 		if diff := cmp.Diff(ts.GetCSR(t, f.a).Object, a.Object); diff != "" {
 			t.Errorf("object (-want +got):\n%s", diff)
 		}
 	})
-	t.Run("a name in the URL takes no field of another", func(t *testing.T) {
+	t.Run("a field selector must match the name in the URL", func(t *testing.T) {
 		t.Parallel()
 		for _, selector := range []string{"metadata.name=" + f.b, "spec.signerName=" + f.one} {
 			a := ts.Send(t, ts.Request{Method: http.MethodGet, Path: ts.CSRsWatchPath + "/" + f.a + "?timeoutSeconds=1&fieldSelector=" + url.QueryEscape(selector)})

@@ -58,7 +58,7 @@ func TestCSRLifecycle(t *testing.T) {
 	}
 	// Repeating the request with the same name reuses the CSR.
 	if again, sameUID, err := csr.RequestCertificate(client, request, name, signer, &hour, usages, key); err != nil || again != name || sameUID != uid {
-		t.Fatalf("asked again: %s %s, %v; want %s %s", again, sameUID, err, name, uid)
+		t.Fatalf("repeated request: %s %s, %v; want %s %s", again, sameUID, err, name, uid)
 	}
 	waited := make(chan []byte, 1)
 	failed := make(chan error, 1)
@@ -171,7 +171,7 @@ func TestCSRInformer(t *testing.T) {
 			defer cancel()
 			factory.Start(ctx.Done())
 			if !cache.WaitForCacheSync(ctx.Done(), informer.Informer().HasSynced) {
-				t.Fatal("the informer did not get in sync")
+				t.Fatal("the informer did not sync")
 			}
 			if got := len(informer.Informer().GetStore().List()); got != before {
 				t.Errorf("%d objects in the store, want %d", got, before)

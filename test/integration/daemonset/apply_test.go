@@ -273,17 +273,17 @@ func TestDaemonSetApplyRejected(t *testing.T) {
 		"another kind":        {"d", object(ts.Merge("kind: Deployment")), badRequest("invalid object type: apps/v1, Kind=Deployment")},
 		"another namespace":   {"d", object(ts.Metadata("namespace: other")), badRequest("the namespace of the provided object does not match the namespace sent on the request")},
 		"another uid":         {"d", object(ts.Metadata("uid: '123'")), ts.Invalid(t, "DaemonSet.apps", "d", `metadata.uid: Invalid value: "123": field is immutable`)},
-		"a uid of none": {"nope", ts.DaemonSet(t, "nope", ts.Metadata("uid: '123'")), ts.Failure{
+		"the uid of a missing object": {"nope", ts.DaemonSet(t, "nope", ts.Metadata("uid: '123'")), ts.Failure{
 			Code: http.StatusConflict, Reason: "Conflict", Details: "{name: nope, group: apps, kind: daemonsets}",
 			Message: `Operation cannot be fulfilled on daemonsets.apps "nope": uid mismatch: the provided object specified uid 123, and no existing object was found`,
 		}},
-		"a list":                           {"d", "[]", badRequest("error decoding patch: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal array into Go value of type map[string]interface {}")},
-		"a string":                         {"d", "a", badRequest("error decoding patch: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal string into Go value of type map[string]interface {}")},
-		"null":                             {"d", "null", badRequest("invalid object type: /, Kind=")},
-		"nothing":                          {"d", "", badRequest("invalid object type: /, Kind=")},
-		"no YAML":                          {"d", "{", badRequest("error decoding patch: error converting YAML to JSON: yaml: line 1: did not find expected node content")},
-		"no name, for one that is missing": {"nope", ts.DaemonSet(t, "nope", ts.Metadata("name: null")), badRequest("the name of the object (nope based on URL) was undeterminable: name must be provided")},
-		"nothing but a name": {"nope", "{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: nope}}", ts.Invalid(t, "DaemonSet.apps", "nope",
+		"a list":                        {"d", "[]", badRequest("error decoding patch: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal array into Go value of type map[string]interface {}")},
+		"a string":                      {"d", "a", badRequest("error decoding patch: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal string into Go value of type map[string]interface {}")},
+		"null":                          {"d", "null", badRequest("invalid object type: /, Kind=")},
+		"nothing":                       {"d", "", badRequest("invalid object type: /, Kind=")},
+		"no YAML":                       {"d", "{", badRequest("error decoding patch: error converting YAML to JSON: yaml: line 1: did not find expected node content")},
+		"no name, for a missing object": {"nope", ts.DaemonSet(t, "nope", ts.Metadata("name: null")), badRequest("the name of the object (nope based on URL) was undeterminable: name must be provided")},
+		"only a name": {"nope", "{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: nope}}", ts.Invalid(t, "DaemonSet.apps", "nope",
 			"spec.template.metadata.labels: Invalid value: null: `selector` does not match template `labels`", "spec.template.spec.containers: Required value")},
 	}
 	for name, test := range tests {
@@ -345,7 +345,7 @@ func TestDaemonSetManagedFieldsCleared(t *testing.T) {
 // The server ignores managedFields that would take minutes to parse.
 func TestDaemonSetManagedFieldsTooLong(t *testing.T) {
 	t.Parallel()
-	ts.SkipIfExternal(t, "kube-apiserver answers 504 after half a minute")
+	ts.SkipIfExternal(t, "kube-apiserver returns 504 after 30 seconds")
 	ns := ts.NewNamespace(t)
 	path := ts.DaemonSetPath(ns, "d")
 	var fields strings.Builder

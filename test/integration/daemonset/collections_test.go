@@ -124,22 +124,22 @@ func TestDaemonSetDeleteCollection(t *testing.T) {
 		}
 	}
 
-	want("those that a dry run names", []string{"a", "b", "c", "d", "kept"}, ts.ItemNames(remove("?dryRun=All")))
-	want("those left by a dry run", []string{"a", "b", "c", "d", "kept"}, left())
+	want("objects returned by a dry run", []string{"a", "b", "c", "d", "kept"}, ts.ItemNames(remove("?dryRun=All")))
+	want("objects left by a dry run", []string{"a", "b", "c", "d", "kept"}, left())
 
 	byField := remove("?fieldSelector=metadata.name%3Db")
 	ts.WantFields(t, byField, http.StatusOK, map[string]string{"kind": "DaemonSetList", "apiVersion": "apps/v1", "items.0.spec.revisionHistoryLimit": "10"})
-	want("those deleted by name", []string{"b"}, ts.ItemNames(byField))
-	want("those deleted by label", []string{"a", "c"}, ts.ItemNames(remove("?labelSelector=name+in+(a,c,x)")))
-	want("those left by selectors", []string{"d", "kept"}, left())
+	want("objects deleted by name", []string{"b"}, ts.ItemNames(byField))
+	want("objects deleted by label", []string{"a", "c"}, ts.ItemNames(remove("?labelSelector=name+in+(a,c,x)")))
+	want("objects left by selectors", []string{"d", "kept"}, left())
 
-	want("all that were deleted", []string{"d", "kept"}, ts.ItemNames(remove("")))
-	want("those with a finalizer", []string{"kept"}, left())
+	want("all deleted objects", []string{"d", "kept"}, ts.ItemNames(remove("")))
+	want("objects with a finalizer", []string{"kept"}, left())
 	kept := ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "kept")))
 	wantDaemonSet(t, kept, http.StatusOK, ns, ts.Metadata(`{name: kept, labels: {name: kept}, finalizers: [example.com/hold],
 		generation: 2, deletionTimestamp: TIME, deletionGracePeriodSeconds: 0}`))
 	ts.MustSend(t, ts.Patch(ts.MergePatch, ts.DaemonSetPath(ns, "kept"), `{"metadata":{"finalizers":null}}`))
-	want("those left at the end", nil, left())
+	want("objects left at the end", nil, left())
 }
 
 func TestDaemonSetDeleteCollectionWithBody(t *testing.T) {
@@ -329,10 +329,10 @@ func TestDaemonSetInformer(t *testing.T) {
 		options []informers.SharedInformerOption
 		want    map[string]bool
 	}{
-		"all namespaces":  {nil, map[string]bool{ns + "/d": true, ns + "/e": true}},
-		"one namespace":   {[]informers.SharedInformerOption{informers.WithNamespace(ns)}, map[string]bool{ns + "/d": true, ns + "/e": true}},
-		"an empty one":    {[]informers.SharedInformerOption{informers.WithNamespace(empty)}, map[string]bool{}},
-		"one name of one": {[]informers.SharedInformerOption{informers.WithNamespace(ns), informers.WithTweakListOptions(byName)}, map[string]bool{ns + "/d": true}},
+		"all namespaces":            {nil, map[string]bool{ns + "/d": true, ns + "/e": true}},
+		"one namespace":             {[]informers.SharedInformerOption{informers.WithNamespace(ns)}, map[string]bool{ns + "/d": true, ns + "/e": true}},
+		"an empty namespace":        {[]informers.SharedInformerOption{informers.WithNamespace(empty)}, map[string]bool{}},
+		"one name in one namespace": {[]informers.SharedInformerOption{informers.WithNamespace(ns), informers.WithTweakListOptions(byName)}, map[string]bool{ns + "/d": true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -66,7 +66,7 @@ func TestControllerRevisionLifecycle(t *testing.T) {
 		"details": map[string]any{"name": "r", "group": "apps", "kind": "controllerrevisions", "uid": created.Field("metadata.uid")},
 	}
 	if diff := cmp.Diff(want, deleted.Object); diff != "" {
-		t.Errorf("the answer to the deletion differs (-want +got):\n%s", diff)
+		t.Errorf("the response to the deletion differs (-want +got):\n%s", diff)
 	}
 	missing := ts.Failure{
 		Code: http.StatusNotFound, Reason: "NotFound", Message: `controllerrevisions.apps "r" not found`, Details: "{name: r, group: apps, kind: controllerrevisions}",
@@ -133,7 +133,7 @@ func TestControllerRevisionCollections(t *testing.T) {
 	})
 	deleted := ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: list + "?labelSelector=mark%3D" + mark}, http.StatusOK)
 	if diff := cmp.Diff([]string{"a", "b"}, ts.ItemNames(deleted)); diff != "" {
-		t.Errorf("the deleted ones differ (-want +got):\n%s", diff)
+		t.Errorf("the deleted objects differ (-want +got):\n%s", diff)
 	}
 	if left := ts.ItemNames(ts.MustSend(t, ts.Get(list))); left != nil {
 		t.Errorf("%v are left", left)
@@ -145,7 +145,7 @@ func TestControllerRevisionCollections(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff([]string{"ADDED b", "DELETED b"}, []string{one.Next(t).Summary(), one.Next(t).Summary()}); diff != "" {
-		t.Errorf("the events of one differ (-want +got):\n%s", diff)
+		t.Errorf("the events of one object differ (-want +got):\n%s", diff)
 	}
 }
 

@@ -30,7 +30,7 @@ func TestControllerRevisionCreateRejected(t *testing.T) {
 		"data a list":         {"r", data([]any{1}), noObject},
 		"data a boolean":      {"r", data(true), noObject},
 		"a negative revision": {"r", ts.Merge("revision: -1"), []string{"revision: Invalid value: -1: must be greater than or equal to 0"}},
-		"something wrong everywhere": {"N_1", ts.Merge("{revision: -1, data: null}"), []string{
+		"every field is invalid": {"N_1", ts.Merge("{revision: -1, data: null}"), []string{
 			`metadata.name: Invalid value: "N_1": ` + ts.MsgSubdomain,
 			"revision: Invalid value: -1: must be greater than or equal to 0",
 			"data: Required value: data is mandatory",
@@ -139,7 +139,7 @@ func TestControllerRevisionUpdateRejected(t *testing.T) {
 			ts.WantUnchanged(t, before, ts.MustSend(t, ts.Get(path)))
 		})
 	}
-	t.Run("strategic: data, which has no fields", func(t *testing.T) {
+	t.Run("strategic: data has no schema", func(t *testing.T) {
 		t.Parallel()
 		name := ts.UniqueName("r")
 		createRevision(t, ns, name)

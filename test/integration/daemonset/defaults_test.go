@@ -15,8 +15,8 @@ import (
 func TestDaemonSetDefaults(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ sent, want []ts.Mutation }{
-		"nothing but what is needed": {},
-		"everything of spec given": {
+		"only required fields": {},
+		"all spec fields set": {
 			sent: []ts.Mutation{ts.Spec("{minReadySeconds: 5, revisionHistoryLimit: 0, updateStrategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 25%, maxUnavailable: 0}}}")},
 			want: []ts.Mutation{ts.Spec("{minReadySeconds: 5, revisionHistoryLimit: 0, updateStrategy: {rollingUpdate: {maxSurge: 25%, maxUnavailable: 0}}}")},
 		},
@@ -40,11 +40,11 @@ func TestDaemonSetDefaults(t *testing.T) {
 			sent: []ts.Mutation{ts.Spec("updateStrategy: {type: OnDelete, rollingUpdate: {}}")},
 			want: []ts.Mutation{ts.Spec("updateStrategy: {type: OnDelete, rollingUpdate: {maxUnavailable: 0, maxSurge: 0}}")},
 		},
-		"OnDelete with a rolling update that would be refused: kept": {
+		"OnDelete keeps an invalid rolling update": {
 			sent: []ts.Mutation{ts.Spec("updateStrategy: {type: OnDelete, rollingUpdate: {maxUnavailable: 150%, maxSurge: -4}}")},
 			want: []ts.Mutation{ts.Spec("updateStrategy: {type: OnDelete, rollingUpdate: {maxUnavailable: 150%, maxSurge: -4}}")},
 		},
-		"status and what only the server sets: dropped": {
+		"status and server-set fields are dropped": {
 			sent: []ts.Mutation{
 				ts.Merge("status: {numberReady: 3, observedGeneration: 9, conditions: [{type: A, status: 'True'}]}"),
 				ts.Metadata("{generation: 7, uid: x, creationTimestamp: '2001-01-01T00:00:00Z', deletionTimestamp: '2001-01-01T00:00:00Z', deletionGracePeriodSeconds: 3, selfLink: /a}"),
@@ -56,7 +56,7 @@ func TestDaemonSetDefaults(t *testing.T) {
 			want: []ts.Mutation{ts.Metadata(`{labels: {a: b}, annotations: {c: d}, finalizers: [example.com/a],
 				ownerReferences: [{apiVersion: v1, kind: Node, name: foo, uid: u, controller: true, blockOwnerDeletion: false}]}`)},
 		},
-		"metadata of the template: only labels and annotations mean something, the rest is kept": {
+		"all template metadata is kept": {
 			sent: []ts.Mutation{template("metadata: {name: foo, namespace: other, annotations: {a: b}, generateName: g, creationTimestamp: null, finalizers: [example.com/a]}")},
 			want: []ts.Mutation{template("metadata: {name: foo, namespace: other, annotations: {a: b}, generateName: g, finalizers: [example.com/a]}")},
 		},
@@ -77,7 +77,7 @@ func TestDaemonSetDefaults(t *testing.T) {
 			sent: []ts.Mutation{container("image: 'img:latest@sha256:0000000000000000000000000000000000000000000000000000000000000000'")},
 			want: []ts.Mutation{container("{image: 'img:latest@sha256:0000000000000000000000000000000000000000000000000000000000000000', imagePullPolicy: Always}")},
 		},
-		"image that is no reference": {
+		"an invalid image reference": {
 			sent: []ts.Mutation{container("image: IMG")}, want: []ts.Mutation{container("image: IMG")},
 		},
 		"host network: no host ports": {
@@ -88,7 +88,7 @@ func TestDaemonSetDefaults(t *testing.T) {
 			sent: []ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}"), container("ports: [{containerPort: 8080, hostPort: 54323}]")},
 			want: []ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}"), container("ports: [{containerPort: 8080, hostPort: 54323, protocol: TCP}]")},
 		},
-		"serviceAccount names the account, too": {
+		"serviceAccount sets serviceAccountName": {
 			sent: []ts.Mutation{pod("serviceAccount: robot")}, want: []ts.Mutation{pod("{serviceAccount: robot, serviceAccountName: robot}")},
 		},
 		"serviceAccountName wins": {

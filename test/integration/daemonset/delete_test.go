@@ -32,34 +32,34 @@ func TestDaemonSetDelete(t *testing.T) {
 		// dry is set if the request must change nothing.
 		dry bool
 	}{
-		"no options":                            {},
-		"null":                                  {body: "null"},
-		"an empty object":                       {body: "{}"},
-		"options of another group":              {body: `{"kind":"DeleteOptions","apiVersion":"apps/v1"}`},
-		"options of another version":            {body: `{"kind":"DeleteOptions","apiVersion":"v9"}`},
-		"options of the group of all options":   {body: `{"kind":"DeleteOptions","apiVersion":"meta.k8s.io/v1"}`},
-		"a negative grace period":               {query: "?gracePeriodSeconds=-1"},
-		"a negative grace period in the body":   {body: ts.DeleteOptions(`"gracePeriodSeconds":-5`)},
-		"a grace period, which there is none":   {query: "?gracePeriodSeconds=5"},
-		"unknown parameters":                    {query: "?frob=1&fieldSelector=x=y"},
-		"in the background":                     {query: "?propagationPolicy=Background"},
-		"dependents not orphaned":               {query: "?orphanDependents=false"},
-		"in the foreground":                     {query: "?propagationPolicy=Foreground", left: "[foregroundDeletion]"},
-		"in the foreground, told by the body":   {body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), left: "[foregroundDeletion]"},
-		"in the foreground, told in YAML":       {contentType: ts.ContentYAML, body: "{kind: DeleteOptions, apiVersion: v1, propagationPolicy: Foreground}", left: "[foregroundDeletion]"},
-		"the body wins over the query":          {query: "?propagationPolicy=Background", body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), left: "[foregroundDeletion]"},
-		"orphaning":                             {query: "?propagationPolicy=Orphan", left: "[orphan]"},
-		"orphaning in the old way":              {query: "?orphanDependents=true", left: "[orphan]"},
-		"orphaning in the old way in the body":  {body: ts.DeleteOptions(`"orphanDependents":true`), left: "[orphan]"},
-		"orphaning, not really":                 {query: "?orphanDependents=true&dryRun=All", left: "[orphan]", dry: true},
-		"in the foreground, not really":         {query: "?propagationPolicy=Foreground&dryRun=All", left: "[foregroundDeletion]", dry: true},
-		"not really":                            {query: "?dryRun=All", dry: true},
-		"not really, told by the body":          {body: ts.DeleteOptions(`"dryRun":["All"]`), dry: true},
-		"a finalizer":                           {finalizers: "[example.com/b]", left: "[example.com/b]"},
-		"a finalizer, at once":                  {finalizers: "[example.com/b]", query: "?gracePeriodSeconds=0", left: "[example.com/b]"},
-		"a finalizer and orphaning":             {finalizers: "[example.com/b, foregroundDeletion]", query: "?propagationPolicy=Orphan", left: "[example.com/b, orphan]"},
-		"the foreground's finalizer, kept":      {finalizers: "[foregroundDeletion]", left: "[foregroundDeletion]"},
-		"the foreground's finalizer, overruled": {finalizers: "[foregroundDeletion]", query: "?propagationPolicy=Background"},
+		"no options":                             {},
+		"null":                                   {body: "null"},
+		"an empty object":                        {body: "{}"},
+		"options of another group":               {body: `{"kind":"DeleteOptions","apiVersion":"apps/v1"}`},
+		"options of another version":             {body: `{"kind":"DeleteOptions","apiVersion":"v9"}`},
+		"options of meta.k8s.io":                 {body: `{"kind":"DeleteOptions","apiVersion":"meta.k8s.io/v1"}`},
+		"a negative grace period":                {query: "?gracePeriodSeconds=-1"},
+		"a negative grace period in the body":    {body: ts.DeleteOptions(`"gracePeriodSeconds":-5`)},
+		"an ignored grace period":                {query: "?gracePeriodSeconds=5"},
+		"unknown parameters":                     {query: "?frob=1&fieldSelector=x=y"},
+		"in the background":                      {query: "?propagationPolicy=Background"},
+		"dependents not orphaned":                {query: "?orphanDependents=false"},
+		"in the foreground":                      {query: "?propagationPolicy=Foreground", left: "[foregroundDeletion]"},
+		"foreground, in the body":                {body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), left: "[foregroundDeletion]"},
+		"foreground, in a YAML body":             {contentType: ts.ContentYAML, body: "{kind: DeleteOptions, apiVersion: v1, propagationPolicy: Foreground}", left: "[foregroundDeletion]"},
+		"the body wins over the query":           {query: "?propagationPolicy=Background", body: ts.DeleteOptions(`"propagationPolicy":"Foreground"`), left: "[foregroundDeletion]"},
+		"orphaning":                              {query: "?propagationPolicy=Orphan", left: "[orphan]"},
+		"orphanDependents in the query":          {query: "?orphanDependents=true", left: "[orphan]"},
+		"orphanDependents in the body":           {body: ts.DeleteOptions(`"orphanDependents":true`), left: "[orphan]"},
+		"orphaning, dry run":                     {query: "?orphanDependents=true&dryRun=All", left: "[orphan]", dry: true},
+		"foreground, dry run":                    {query: "?propagationPolicy=Foreground&dryRun=All", left: "[foregroundDeletion]", dry: true},
+		"not really":                             {query: "?dryRun=All", dry: true},
+		"dry run, in the body":                   {body: ts.DeleteOptions(`"dryRun":["All"]`), dry: true},
+		"a finalizer":                            {finalizers: "[example.com/b]", left: "[example.com/b]"},
+		"a finalizer, with no grace period":      {finalizers: "[example.com/b]", query: "?gracePeriodSeconds=0", left: "[example.com/b]"},
+		"a finalizer and orphaning":              {finalizers: "[example.com/b, foregroundDeletion]", query: "?propagationPolicy=Orphan", left: "[example.com/b, orphan]"},
+		"the foreground finalizer is kept":       {finalizers: "[foregroundDeletion]", left: "[foregroundDeletion]"},
+		"the foreground finalizer is overridden": {finalizers: "[foregroundDeletion]", query: "?propagationPolicy=Background"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -75,7 +75,7 @@ func TestDaemonSetDelete(t *testing.T) {
 					"details": map[string]any{"name": "d", "group": "apps", "kind": "daemonsets", "uid": created.Field("metadata.uid")},
 				}
 				if diff := cmp.Diff(want, got.Object); diff != "" {
-					t.Errorf("the answer differs (-want +got):\n%s", diff)
+					t.Errorf("the response differs (-want +got):\n%s", diff)
 				}
 			} else {
 				wantDaemonSet(t, got, http.StatusOK, ns, deleting(test.left))
@@ -116,14 +116,14 @@ func TestDaemonSetDeleteRejected(t *testing.T) {
 	}{
 		"an unknown policy": {"?propagationPolicy=Bogus", nil, refused(`propagationPolicy: Unsupported value: "Bogus": ` + policies)},
 		"an empty policy":   {"?propagationPolicy=", nil, refused(`propagationPolicy: Unsupported value: "": ` + policies)},
-		"two ways of orphaning": {
+		"a policy with orphanDependents": {
 			"?propagationPolicy=Orphan&orphanDependents=true", nil, refused(`propagationPolicy: Invalid value: "Orphan": orphanDependents and deletionPropagation cannot be both set`),
 		},
-		"two ways of orphaning in the body": {
+		"a policy with orphanDependents in the body": {
 			"", ts.DeleteOptions(`"propagationPolicy":"Orphan","orphanDependents":true`),
 			refused(`propagationPolicy: Invalid value: "Orphan": orphanDependents and deletionPropagation cannot be both set`),
 		},
-		"a grace period that is no number": {"?gracePeriodSeconds=abc", nil, badRequest(`strconv.ParseInt: parsing "abc": invalid syntax`)},
+		"a non-numeric grace period": {"?gracePeriodSeconds=abc", nil, badRequest(`strconv.ParseInt: parsing "abc": invalid syntax`)},
 		"an old uid": {"", ts.DeleteOptions(`"preconditions":{"uid":"nope"}`), conflict("DaemonSet",
 			"the UID in the precondition (nope) does not match the UID in record ("+created.Text("metadata.uid")+"). The object might have been deleted and then recreated")},
 		"an old version": {"", ts.DeleteOptions(`"preconditions":{"resourceVersion":"1"}`), conflict("DaemonSet",
@@ -132,9 +132,9 @@ func TestDaemonSetDeleteRejected(t *testing.T) {
 		"half a body": {"", "{", badRequest("couldn't get version/kind; json parse error: unexpected end of JSON input")},
 		"a list": {"", "[]", badRequest(
 			`couldn't get version/kind; json parse error: json: cannot unmarshal array into Go value of type struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" }`)},
-		"unsafe, of an object that can be read": {"?ignoreStoreReadErrorWithClusterBreakingPotential=true", nil, conflict("daemonsets",
+		"unsafe deletion of a readable object": {"?ignoreStoreReadErrorWithClusterBreakingPotential=true", nil, conflict("daemonsets",
 			"StorageError: invalid object, Code: 4, Key: /registry/daemonsets/"+ns+"/d, ResourceVersion: 0, AdditionalErrorMsg: unsafe deletion is not allowed because the object is decodable from storage")},
-		"unsafe, with a grace period": {"?ignoreStoreReadErrorWithClusterBreakingPotential=true&gracePeriodSeconds=1", nil,
+		"unsafe deletion with a grace period": {"?ignoreStoreReadErrorWithClusterBreakingPotential=true&gracePeriodSeconds=1", nil,
 			refused("ignoreStoreReadErrorWithClusterBreakingPotential: Invalid value: true: cannot be set together with .gracePeriodSeconds")},
 	}
 	for name, test := range tests {

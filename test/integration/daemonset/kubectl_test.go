@@ -90,7 +90,7 @@ func TestKubectlRollout(t *testing.T) {
 	ns := ts.NewNamespace(t)
 	k := ts.NewKubectl(t, ns)
 	created := ts.CreateDaemonSet(t, ns, "x")
-	restartUntilTooSoon(t, k, ns)
+	restartUntilSameSecond(t, k, ns)
 	k.WantOutput(t, "Waiting for daemon set spec update to be observed...", "rollout", "status", "ds/x", "--watch=false")
 	k.WantError(t, "error: no last revision to roll back to", "rollout", "undo", "ds/x")
 	k.WantOutput(t, "No rollout history found.", "rollout", "history", "ds/x")
@@ -110,9 +110,9 @@ func TestKubectlRollout(t *testing.T) {
 	}
 }
 
-// restartUntilTooSoon restarts x repeatedly. Each restart increments both generations, until two fall in the same second and
+// restartUntilSameSecond restarts x repeatedly. Each restart increments both generations, until two fall in the same second and
 // kubectl refuses to send the empty patch.
-func restartUntilTooSoon(t *testing.T, k ts.Kubectl, ns string) {
+func restartUntilSameSecond(t *testing.T, k ts.Kubectl, ns string) {
 	t.Helper()
 	generation := 1
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
@@ -130,11 +130,11 @@ func restartUntilTooSoon(t *testing.T, k ts.Kubectl, ns string) {
 		}
 		const tooSoon = "if restart has already been triggered within the past second, please wait before attempting to trigger another"
 		if generation == 1 || !strings.Contains(out.Stderr, tooSoon) {
-			t.Errorf("restart %d says %s", generation, out.Stderr)
+			t.Errorf("restart %d printed %s", generation, out.Stderr)
 		}
 		return
 	}
-	t.Error("no two restarts fell into one second")
+	t.Error("no two restarts happened in the same second")
 }
 
 // TestKubectlRolloutHistory lists ControllerRevisions like the DaemonSet controller's, and rolls back to one.
@@ -208,17 +208,17 @@ func TestKubectlPrune(t *testing.T) {
 
 	dry := k.MustRun(t, a, append(slices.Clone(prune), "--dry-run=server")...)
 	if !strings.Contains(dry, "daemonset.apps/b pruned (server dry run)") || strings.Contains(dry, "daemonset.apps/a pruned") {
-		t.Errorf("the dry run says %s", dry)
+		t.Errorf("the dry run printed %s", dry)
 	}
 	ts.WantCode(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "b"))), http.StatusOK)
 	if out := k.MustRun(t, a, prune...); !strings.Contains(out, "daemonset.apps/b pruned") {
-		t.Errorf("kubectl says %s", out)
+		t.Errorf("kubectl printed %s", out)
 	}
 	ts.WantFailure(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "b"))), ts.DaemonSetNotFound("b"))
 
 	k.MustRun(t, b, "apply", "--server-side", "-f", "-")
 	if out := k.MustRun(t, a, prune...); strings.Contains(out, "pruned") {
-		t.Errorf("kubectl says %s", out)
+		t.Errorf("kubectl printed %s", out)
 	}
 	ts.WantCode(t, ts.Send(t, ts.Get(ts.DaemonSetPath(ns, "b"))), http.StatusOK)
 }

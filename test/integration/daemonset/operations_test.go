@@ -103,7 +103,7 @@ func TestDaemonSetLifecycle(t *testing.T) {
 		"details": map[string]any{"name": "d", "group": "apps", "kind": "daemonsets", "uid": created.Field("metadata.uid")},
 	}
 	if diff := cmp.Diff(want, deleted.Object); diff != "" {
-		t.Errorf("the answer to the deletion differs (-want +got):\n%s", diff)
+		t.Errorf("the response to the deletion differs (-want +got):\n%s", diff)
 	}
 	ts.WantFailure(t, ts.Send(t, ts.Get(path)), ts.DaemonSetNotFound("d"))
 	ts.WantFailure(t, ts.Send(t, ts.Request{Method: http.MethodDelete, Path: path}), ts.DaemonSetNotFound("d"))
@@ -133,7 +133,7 @@ func TestDaemonSetYAML(t *testing.T) {
 	wantDaemonSet(t, created, http.StatusCreated, ns)
 	read := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.DaemonSetPath(ns, "d"), Accept: ts.ContentYAML}, http.StatusOK)
 	if contentType := read.Header.Get("Content-Type"); contentType != ts.ContentYAML {
-		t.Errorf("the answer is of type %s", contentType)
+		t.Errorf("the response is of type %s", contentType)
 	}
 	if diff := cmp.Diff(created.Object, ts.FromYAML(t, string(read.Raw))); diff != "" {
 		t.Errorf("the object differs (-created +read):\n%s", diff)
@@ -188,30 +188,30 @@ func TestDaemonSetRequestsRejected(t *testing.T) {
 		call ts.Request
 		want ts.Failure
 	}{
-		"reading a missing one":             {ts.Get(missing), ts.DaemonSetNotFound("nope")},
-		"reading the status of one":         {ts.Get(missing + "/status"), ts.DaemonSetNotFound("nope")},
-		"replacing a missing one":           {ts.Request{Method: http.MethodPut, Path: missing, Body: ts.DaemonSet(t, "nope")}, ts.DaemonSetNotFound("nope")},
-		"replacing the status of one":       {ts.Request{Method: http.MethodPut, Path: missing + "/status", Body: ts.DaemonSet(t, "nope")}, ts.DaemonSetNotFound("nope")},
-		"merge patch of a missing one":      {ts.Patch(ts.MergePatch, missing, "{}"), ts.DaemonSetNotFound("nope")},
-		"strategic patch of a missing one":  {ts.Patch(ts.StrategicPatch, missing, "{}"), ts.DaemonSetNotFound("nope")},
-		"JSON patch of a missing one":       {ts.Patch(ts.JSONPatch, missing, "[]"), ts.DaemonSetNotFound("nope")},
-		"applying the status of one":        {ts.Patch(ts.ApplyPatch, missing+"/status?fieldManager=m", ts.DaemonSet(t, "nope")), ts.DaemonSetNotFound("nope")},
-		"deleting a missing one":            {ts.Request{Method: http.MethodDelete, Path: missing}, ts.DaemonSetNotFound("nope")},
-		"replacing a collection":            {ts.Request{Method: http.MethodPut, Path: list, Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
-		"patching a collection":             {ts.Patch(ts.MergePatch, list, "{}"), ts.MethodNotAllowed()},
-		"options of a collection":           {ts.Request{Method: http.MethodOptions, Path: list}, ts.MethodNotAllowed()},
-		"creating at an object":             {ts.Request{Method: http.MethodPost, Path: path, Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
-		"options of an object":              {ts.Request{Method: http.MethodOptions, Path: path}, ts.MethodNotAllowed()},
-		"creating a status":                 {ts.Request{Method: http.MethodPost, Path: path + "/status", Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
-		"deleting a status":                 {ts.Request{Method: http.MethodDelete, Path: path + "/status"}, ts.MethodNotAllowed()},
-		"creating in no namespace":          {ts.Request{Method: http.MethodPost, Path: "/apis/apps/v1/daemonsets", Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
-		"deleting in all namespaces":        {ts.Request{Method: http.MethodDelete, Path: "/apis/apps/v1/daemonsets"}, ts.MethodNotAllowed()},
-		"creating at a watch":               {ts.Request{Method: http.MethodPost, Path: "/apis/apps/v1/watch/daemonsets", Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
-		"deleting at a watch":               {ts.Request{Method: http.MethodDelete, Path: "/apis/apps/v1/watch/namespaces/" + ns + "/daemonsets/d"}, ts.MethodNotAllowed()},
-		"a scale, which it does not have":   {ts.Get(path + "/scale"), unknownPath},
-		"an unknown subresource":            {ts.Get(path + "/bogus"), unknownPath},
-		"a patch of no known type":          {ts.Patch("text/plain", path, "{}"), patchType},
-		"a patch that is called plain JSON": {ts.Patch(ts.ContentJSON, path, "{}"), patchType},
+		"reading a missing object":                 {ts.Get(missing), ts.DaemonSetNotFound("nope")},
+		"reading the status of a missing object":   {ts.Get(missing + "/status"), ts.DaemonSetNotFound("nope")},
+		"replacing a missing object":               {ts.Request{Method: http.MethodPut, Path: missing, Body: ts.DaemonSet(t, "nope")}, ts.DaemonSetNotFound("nope")},
+		"replacing the status of a missing object": {ts.Request{Method: http.MethodPut, Path: missing + "/status", Body: ts.DaemonSet(t, "nope")}, ts.DaemonSetNotFound("nope")},
+		"merge patch of a missing object":          {ts.Patch(ts.MergePatch, missing, "{}"), ts.DaemonSetNotFound("nope")},
+		"strategic patch of a missing object":      {ts.Patch(ts.StrategicPatch, missing, "{}"), ts.DaemonSetNotFound("nope")},
+		"JSON patch of a missing object":           {ts.Patch(ts.JSONPatch, missing, "[]"), ts.DaemonSetNotFound("nope")},
+		"applying the status of a missing object":  {ts.Patch(ts.ApplyPatch, missing+"/status?fieldManager=m", ts.DaemonSet(t, "nope")), ts.DaemonSetNotFound("nope")},
+		"deleting a missing object":                {ts.Request{Method: http.MethodDelete, Path: missing}, ts.DaemonSetNotFound("nope")},
+		"replacing a collection":                   {ts.Request{Method: http.MethodPut, Path: list, Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
+		"patching a collection":                    {ts.Patch(ts.MergePatch, list, "{}"), ts.MethodNotAllowed()},
+		"OPTIONS on a collection":                  {ts.Request{Method: http.MethodOptions, Path: list}, ts.MethodNotAllowed()},
+		"creating at an object":                    {ts.Request{Method: http.MethodPost, Path: path, Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
+		"OPTIONS on an object":                     {ts.Request{Method: http.MethodOptions, Path: path}, ts.MethodNotAllowed()},
+		"creating a status":                        {ts.Request{Method: http.MethodPost, Path: path + "/status", Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
+		"deleting a status":                        {ts.Request{Method: http.MethodDelete, Path: path + "/status"}, ts.MethodNotAllowed()},
+		"creating in no namespace":                 {ts.Request{Method: http.MethodPost, Path: "/apis/apps/v1/daemonsets", Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
+		"deleting in all namespaces":               {ts.Request{Method: http.MethodDelete, Path: "/apis/apps/v1/daemonsets"}, ts.MethodNotAllowed()},
+		"creating at a watch":                      {ts.Request{Method: http.MethodPost, Path: "/apis/apps/v1/watch/daemonsets", Body: ts.DaemonSet(t, "d")}, ts.MethodNotAllowed()},
+		"deleting at a watch":                      {ts.Request{Method: http.MethodDelete, Path: "/apis/apps/v1/watch/namespaces/" + ns + "/daemonsets/d"}, ts.MethodNotAllowed()},
+		"the scale subresource":                    {ts.Get(path + "/scale"), unknownPath},
+		"an unknown subresource":                   {ts.Get(path + "/bogus"), unknownPath},
+		"an unknown patch type":                    {ts.Patch("text/plain", path, "{}"), patchType},
+		"a patch sent as application/json":         {ts.Patch(ts.ContentJSON, path, "{}"), patchType},
 		"a body of an unknown type": {
 			ts.Request{Method: http.MethodPost, Path: list, ContentType: "text/plain", Body: "a"},
 			ts.Failure{
@@ -227,9 +227,9 @@ func TestDaemonSetRequestsRejected(t *testing.T) {
 			ts.Patch(ts.ApplyPatch, path, "{}"),
 			ts.Invalid(t, "PatchOptions.meta.k8s.io", "", "fieldManager: Required value: is required for apply patch"),
 		},
-		"list by a field that is not selectable":       {ts.Get(list + "?fieldSelector=spec.x%3D1"), unknownField},
-		"watch by a field that is not selectable":      {ts.Get(list + "?watch=true&fieldSelector=spec.x%3D1"), unknownField},
-		"delete many by a field that isn't selectable": {ts.Request{Method: http.MethodDelete, Path: list + "?fieldSelector=spec.x%3D1"}, unknownField},
+		"list by a field that is not selectable":             {ts.Get(list + "?fieldSelector=spec.x%3D1"), unknownField},
+		"watch by a field that is not selectable":            {ts.Get(list + "?watch=true&fieldSelector=spec.x%3D1"), unknownField},
+		"DeleteCollection by a field that is not selectable": {ts.Request{Method: http.MethodDelete, Path: list + "?fieldSelector=spec.x%3D1"}, unknownField},
 		"a label selector that can't be parsed": {
 			ts.Get(list + "?labelSelector=a%3D%3D%3Db"),
 			ts.Failure{Code: http.StatusBadRequest, Reason: "BadRequest", Message: "unable to parse requirement: found '=', expected: identifier"},
@@ -245,7 +245,7 @@ func TestDaemonSetRequestsRejected(t *testing.T) {
 			ts.WantFailure(t, ts.Send(t, test.call), test.want)
 		})
 	}
-	for name, path := range map[string]string{"head of a collection": list, "head of an object": path} {
+	for name, path := range map[string]string{"HEAD on a collection": list, "HEAD on an object": path} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ts.WantCode(t, ts.Send(t, ts.Request{Method: http.MethodHead, Path: path}), http.StatusMethodNotAllowed)

@@ -30,14 +30,14 @@ func TestDaemonSetPatchRejected(t *testing.T) {
 	}{
 		"JSON: a test that fails":     {ts.JSONPatch, `[{"op":"test","path":"/spec/minReadySeconds","value":5}]`, unappliable},
 		"JSON: nothing to remove":     {ts.JSONPatch, `[{"op":"remove","path":"/spec/nope"}]`, unappliable},
-		"JSON: no pointer":            {ts.JSONPatch, `[{"op":"replace","path":"invalid","value":1}]`, unappliable},
+		"JSON: an invalid pointer":    {ts.JSONPatch, `[{"op":"replace","path":"invalid","value":1}]`, unappliable},
 		"JSON: an unknown operation":  {ts.JSONPatch, `[{"op":"frob","path":"/spec"}]`, unappliable},
-		"JSON: behind the end":        {ts.JSONPatch, `[{"op":"add","path":"/spec/template/spec/containers/5","value":{}}]`, unappliable},
-		"JSON: a member of nothing":   {ts.JSONPatch, `[{"op":"add","path":"/spec/template/metadata/annotations/a","value":"b"}]`, unappliable},
+		"JSON: an index past the end": {ts.JSONPatch, `[{"op":"add","path":"/spec/template/spec/containers/5","value":{}}]`, unappliable},
+		"JSON: a missing parent":      {ts.JSONPatch, `[{"op":"add","path":"/spec/template/metadata/annotations/a","value":"b"}]`, unappliable},
 		"JSON: a time that isn't set": {ts.JSONPatch, `[{"op":"remove","path":"/spec/template/metadata/creationTimestamp"}]`, unappliable},
-		"JSON: no JSON":               {ts.JSONPatch, "feafeczea", badRequest("invalid JSON patch")},
-		"JSON: nothing at all":        {ts.JSONPatch, "", badRequest("invalid JSON patch")},
-		"JSON: no list":               {ts.JSONPatch, `{"op":"add"}`, badRequest("error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp")},
+		"JSON: malformed":             {ts.JSONPatch, "feafeczea", badRequest("invalid JSON patch")},
+		"JSON: an empty body":         {ts.JSONPatch, "", badRequest("invalid JSON patch")},
+		"JSON: not a list":            {ts.JSONPatch, `{"op":"add"}`, badRequest("error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp")},
 		"JSON: no name left": {
 			ts.JSONPatch, `[{"op":"remove","path":"/metadata/name"}]`, badRequest("the name of the object (d based on URL) was undeterminable: name must be provided"),
 		},
@@ -45,14 +45,14 @@ func TestDaemonSetPatchRejected(t *testing.T) {
 			ts.JSONPatch, `[{"op":"replace","path":"/metadata/uid","value":"x"}]`,
 			ts.Invalid(t, "DaemonSet.apps", name, `metadata.uid: Invalid value: "x": field is immutable`),
 		},
-		"merge: no JSON":       {ts.MergePatch, "garbage", badRequest("invalid JSON patch")},
-		"merge: nothing":       {ts.MergePatch, "", badRequest("invalid JSON patch")},
-		"merge: null":          {ts.MergePatch, "null", badRequest("Invalid JSON Patch")},
-		"merge: a list":        {ts.MergePatch, "[]", badRequest("error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}")},
-		"merge: a string":      {ts.MergePatch, `"x"`, badRequest("error decoding patch: json: cannot unmarshal string into Go value of type map[string]interface {}")},
-		"merge: another name":  {ts.MergePatch, `{"metadata":{"name":"other"}}`, badRequest("the name of the object (other) does not match the name on the URL (d)")},
-		"merge: no name":       {ts.MergePatch, `{"metadata":{"name":null}}`, badRequest("the name of the object (d based on URL) was undeterminable: name must be provided")},
-		"merge: another place": {ts.MergePatch, `{"metadata":{"namespace":"other"}}`, badRequest("the namespace of the provided object does not match the namespace sent on the request")},
+		"merge: malformed":         {ts.MergePatch, "garbage", badRequest("invalid JSON patch")},
+		"merge: nothing":           {ts.MergePatch, "", badRequest("invalid JSON patch")},
+		"merge: null":              {ts.MergePatch, "null", badRequest("Invalid JSON Patch")},
+		"merge: a list":            {ts.MergePatch, "[]", badRequest("error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}")},
+		"merge: a string":          {ts.MergePatch, `"x"`, badRequest("error decoding patch: json: cannot unmarshal string into Go value of type map[string]interface {}")},
+		"merge: another name":      {ts.MergePatch, `{"metadata":{"name":"other"}}`, badRequest("the name of the object (other) does not match the name on the URL (d)")},
+		"merge: no name":           {ts.MergePatch, `{"metadata":{"name":null}}`, badRequest("the name of the object (d based on URL) was undeterminable: name must be provided")},
+		"merge: another namespace": {ts.MergePatch, `{"metadata":{"namespace":"other"}}`, badRequest("the namespace of the provided object does not match the namespace sent on the request")},
 		"merge: no spec left": {
 			ts.MergePatch, `{"spec":null}`, ts.Invalid(t, "DaemonSet.apps", name, "spec.selector: Invalid value: null: field is immutable",
 				"spec.template.metadata.labels: Invalid value: null: `selector` does not match template `labels`", "spec.template.spec.containers: Required value"),
@@ -64,18 +64,18 @@ func TestDaemonSetPatchRejected(t *testing.T) {
 			},
 		},
 		"merge: no version":               {ts.MergePatch, `{"metadata":{"resourceVersion":"abc"}}`, internal(`strconv.ParseUint: parsing "abc": invalid syntax`)},
-		"strategic: no JSON":              {ts.StrategicPatch, "garbage", badRequest("invalid JSON patch")},
+		"strategic: malformed":            {ts.StrategicPatch, "garbage", badRequest("invalid JSON patch")},
 		"strategic: nothing":              {ts.StrategicPatch, "", badRequest("invalid JSON patch")},
 		"strategic: a list":               {ts.StrategicPatch, "[]", badRequest("json: cannot unmarshal array into Go value of type map[string]interface {}")},
 		"strategic: an unknown directive": {ts.StrategicPatch, `{"spec":{"$patch":"frob"}}`, internal("unknown patch type: frob in map: map[$patch:frob]")},
 		"strategic: no merge key": {
 			ts.StrategicPatch, `{"spec":{"template":{"spec":{"containers":[{"image":"q"}]}}}}`, internal("map: map[image:q] does not contain declared merge key: name"),
 		},
-		"strategic: an order of others": {
+		"strategic: $setElementOrder with other elements": {
 			ts.StrategicPatch, `{"spec":{"template":{"spec":{"$setElementOrder/containers":[{"name":"zz"}],"containers":[{"name":"c"}]}}}}`,
 			internal("The order in patch list:\n[map[name:c]]\n doesn't match $setElementOrder list:\n[map[name:zz]]\n"),
 		},
-		"strategic: keys to retain that don't fit": {
+		"strategic: invalid $retainKeys": {
 			ts.StrategicPatch, `{"spec":{"updateStrategy":{"$retainKeys":["type"],"type":"OnDelete","rollingUpdate":{}}}}`,
 			badRequest("invalid patch format of retainKeys"),
 		},
@@ -126,7 +126,7 @@ func TestDaemonSetPatchUndecodableResult(t *testing.T) {
 			contentType: ts.StrategicPatch, patch: `{"spec":{"template":{"spec":{"containers":"x"}}}}`,
 			quoted: "map[spec:map[template:map[spec:map[containers:x]]]]", cause: "cannot restore slice from string",
 		},
-		"merge: a template generation that is no number": {
+		"merge: a non-numeric template generation": {
 			contentType: ts.MergePatch, patch: `{"metadata":{"annotations":{"deprecated.daemonset.template.generation":"zz"}}}`,
 			patched: []ts.Mutation{ts.Metadata("annotations: {deprecated.daemonset.template.generation: zz}")}, cause: `strconv.ParseInt: parsing "zz": invalid syntax`,
 		},
@@ -228,7 +228,7 @@ func TestDaemonSetPatchFieldValidation(t *testing.T) {
 				}
 			})
 		}
-		t.Run(name+", a mode that is none", func(t *testing.T) {
+		t.Run(name+", an unknown mode", func(t *testing.T) {
 			t.Parallel()
 			ns := ts.NewNamespace(t)
 			ts.CreateDaemonSet(t, ns, "d")
@@ -280,16 +280,16 @@ func TestDaemonSetPatchAccepted(t *testing.T) {
 		contentType, patch string
 		want               []ts.Mutation
 	}{
-		"JSON: no operations":   {contentType: ts.JSONPatch, patch: "[]"},
-		"JSON: null":            {contentType: ts.JSONPatch, patch: "null"},
-		"JSON: nothing is null": {contentType: ts.JSONPatch, patch: `[{"op":"test","path":"/spec/minReadySeconds","value":null}]`},
+		"JSON: no operations":                 {contentType: ts.JSONPatch, patch: "[]"},
+		"JSON: null":                          {contentType: ts.JSONPatch, patch: "null"},
+		"JSON: a missing field tests as null": {contentType: ts.JSONPatch, patch: `[{"op":"test","path":"/spec/minReadySeconds","value":null}]`},
 		"JSON: the template has no time, which is null": {
 			contentType: ts.JSONPatch, patch: `[{"op":"test","path":"/spec/template/metadata/creationTimestamp","value":null}]`,
 		},
 		"JSON: the template's time set to null": {
 			contentType: ts.JSONPatch, patch: `[{"op":"replace","path":"/spec/template/metadata/creationTimestamp","value":null}]`,
 		},
-		"JSON: an annotation, which is no change of the spec": {
+		"JSON: an annotation, which is not a change of the spec": {
 			contentType: ts.JSONPatch, patch: `[{"op":"add","path":"/metadata/annotations/kubectl.kubernetes.io~1restartedAt","value":"now"}]`,
 			want: []ts.Mutation{ts.Metadata("annotations: {kubectl.kubernetes.io/restartedAt: now}")},
 		},
@@ -308,7 +308,7 @@ func TestDaemonSetPatchAccepted(t *testing.T) {
 		},
 		"merge: another version of the group": {contentType: ts.MergePatch, patch: `{"apiVersion":"apps/v1beta2"}`},
 		"merge: no kind":                      {contentType: ts.MergePatch, patch: `{"kind":null}`},
-		"merge: what only the server sets":    {contentType: ts.MergePatch, patch: `{"metadata":{"generation":999,"creationTimestamp":"2001-01-01T00:00:00Z","selfLink":"x","uid":null}}`},
+		"merge: server-set fields":            {contentType: ts.MergePatch, patch: `{"metadata":{"generation":999,"creationTimestamp":"2001-01-01T00:00:00Z","selfLink":"x","uid":null}}`},
 		"merge: any version":                  {contentType: ts.MergePatch, patch: `{"metadata":{"resourceVersion":"0"}}`},
 		"merge: no version":                   {contentType: ts.MergePatch, patch: `{"metadata":{"resourceVersion":""}}`},
 		"merge: a null that is defaulted": {
@@ -328,7 +328,7 @@ func TestDaemonSetPatchAccepted(t *testing.T) {
 			created: three, contentType: ts.StrategicPatch, patch: `{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}`,
 			want: []ts.Mutation{ts.Spec("updateStrategy: {type: OnDelete, rollingUpdate: null}"), ts.Metadata("generation: 2")},
 		},
-		"strategic: keys to retain": {
+		"strategic: $retainKeys": {
 			contentType: ts.StrategicPatch, patch: `{"spec":{"updateStrategy":{"$retainKeys":["type"],"type":"OnDelete"}}}`,
 			want: []ts.Mutation{ts.Spec("updateStrategy: {type: OnDelete, rollingUpdate: null}"), ts.Metadata("generation: 2")},
 		},

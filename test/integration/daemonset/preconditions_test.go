@@ -50,8 +50,8 @@ func TestDaemonSetPutRejected(t *testing.T) {
 		"no name":           {"d", []ts.Mutation{ts.Metadata("name: null")}, badRequest("the name of the object (d based on URL) was undeterminable: name must be provided")},
 		"another namespace": {"d", []ts.Mutation{ts.Metadata("namespace: other")}, badRequest("the namespace of the provided object does not match the namespace sent on the request")},
 		"another version":   {"d", []ts.Mutation{ts.Merge("apiVersion: apps/v1beta2")}, badRequest("the API version in the data (apps/v1beta2) does not match the expected API version (apps/v1)")},
-		"one that is missing, which PUT does not create":               {"nope", nil, ts.DaemonSetNotFound("nope")},
-		"one that is missing, of a version, which PUT does not create": {"nope", []ts.Mutation{ts.Metadata("resourceVersion: '5'")}, ts.DaemonSetNotFound("nope")},
+		"a missing object, which PUT does not create":                {"nope", nil, ts.DaemonSetNotFound("nope")},
+		"a missing object with a version, which PUT does not create": {"nope", []ts.Mutation{ts.Metadata("resourceVersion: '5'")}, ts.DaemonSetNotFound("nope")},
 		"a spec that is refused": {"d", []ts.Mutation{ts.Spec("minReadySeconds: -1")},
 			ts.Invalid(t, "DaemonSet.apps", "d", "spec.minReadySeconds: Invalid value: -1: must be greater than or equal to 0")},
 	}
@@ -63,8 +63,8 @@ func TestDaemonSetPutRejected(t *testing.T) {
 		})
 	}
 	for sentence, test := range map[string]struct{ change, prefix string }{
-		"another kind":        {"kind: Deployment", `Deployment in version "v1" cannot be handled as a DaemonSet: `},
-		"a version of no one": {"apiVersion: apps/v2", `DaemonSet in version "v2" cannot be handled as a DaemonSet: no kind "DaemonSet" is registered for version "apps/v2" in scheme `},
+		"another kind":          {"kind: Deployment", `Deployment in version "v1" cannot be handled as a DaemonSet: `},
+		"a nonexistent version": {"apiVersion: apps/v2", `DaemonSet in version "v2" cannot be handled as a DaemonSet: no kind "DaemonSet" is registered for version "apps/v2" in scheme `},
 	} {
 		t.Run(sentence, func(t *testing.T) {
 			t.Parallel()
@@ -80,12 +80,12 @@ func TestDaemonSetPutRejected(t *testing.T) {
 func TestDaemonSetPutAccepted(t *testing.T) {
 	t.Parallel()
 	for name, sent := range map[string]ts.Mutation{
-		"no version, which updates any": ts.Metadata("{}"),
-		"version 0":                     ts.Metadata("resourceVersion: '0'"),
-		"an empty uid and no time":      ts.Metadata("{uid: '', creationTimestamp: null}"),
-		"no namespace":                  ts.Metadata("namespace: null"),
-		"no kind and no version":        ts.Merge("{kind: null, apiVersion: null}"),
-		"another time of creation":      ts.Metadata("creationTimestamp: '2001-01-01T00:00:00Z'"),
+		"no version, for an unconditional update": ts.Metadata("{}"),
+		"version 0":                 ts.Metadata("resourceVersion: '0'"),
+		"an empty uid and no time":  ts.Metadata("{uid: '', creationTimestamp: null}"),
+		"no namespace":              ts.Metadata("namespace: null"),
+		"no kind and no version":    ts.Merge("{kind: null, apiVersion: null}"),
+		"another creationTimestamp": ts.Metadata("creationTimestamp: '2001-01-01T00:00:00Z'"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -108,17 +108,17 @@ func TestDaemonSetPutConcurrently(t *testing.T) {
 	ns := ts.NewNamespace(t)
 	created := ts.CreateDaemonSet(t, ns, "d")
 	const writers = 8
-	answers := make([]ts.Response, writers)
+	responses := make([]ts.Response, writers)
 	var group sync.WaitGroup
-	for i := range answers {
+	for i := range responses {
 		body := ts.Mutate(t, ts.ToObject(t, created.Object), ts.Spec(fmt.Sprintf("minReadySeconds: %d", i+1)))
 		group.Go(func() {
-			answers[i] = ts.Send(t, ts.Request{Method: http.MethodPut, Path: ts.DaemonSetPath(ns, "d"), Body: body})
+			responses[i] = ts.Send(t, ts.Request{Method: http.MethodPut, Path: ts.DaemonSetPath(ns, "d"), Body: body})
 		})
 	}
 	group.Wait()
 	var made []ts.Response
-	for _, a := range answers {
+	for _, a := range responses {
 		if a.Code == http.StatusOK {
 			made = append(made, a)
 			continue
@@ -126,7 +126,7 @@ func TestDaemonSetPutConcurrently(t *testing.T) {
 		ts.WantFailure(t, a, modified("d"))
 	}
 	if len(made) != 1 {
-		t.Fatalf("%d updates were made", len(made))
+		t.Fatalf("%d updates succeeded", len(made))
 	}
 	ts.WantUnchanged(t, made[0], ts.MustSend(t, ts.Get(ts.DaemonSetPath(ns, "d"))))
 }
@@ -190,7 +190,7 @@ func TestDaemonSetGenerateName(t *testing.T) {
 		got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), Body: ts.DaemonSet(t, "x", ts.Metadata("{name: null, generateName: "+base+"}"))})
 		name := got.Text("metadata.name")
 		if !ts.GeneratedName(kept).MatchString(name) {
-			t.Errorf("the name made of %s is %q", base, name)
+			t.Errorf("the name generated from %s is %q", base, name)
 		}
 		wantDaemonSet(t, got, http.StatusCreated, ns, ts.Metadata("{name: "+name+", generateName: "+base+"}"))
 	}
@@ -256,7 +256,7 @@ func postChunked(t *testing.T, path string, body any) ts.Response {
 		t.Fatal(err)
 	}
 	if err := json.Unmarshal(out.Raw, &out.Object); err != nil {
-		t.Fatalf("the answer is no JSON: %v: %s", err, out.Raw)
+		t.Fatalf("the response is not JSON: %v: %s", err, out.Raw)
 	}
 	return out
 }
@@ -315,7 +315,7 @@ spec:
 				Message: `DaemonSet in version "v1" cannot be handled as a DaemonSet: strict decoding error: ` + strict[body],
 			})
 		})
-		t.Run(name+" a mode that is none", func(t *testing.T) {
+		t.Run(name+" an unknown mode", func(t *testing.T) {
 			t.Parallel()
 			ts.WantFailure(t, post(t, "strict"), ts.Invalid(t, "CreateOptions.meta.k8s.io", "",
 				`fieldValidation: Unsupported value: "strict": supported values: "", "Ignore", "Strict", "Warn"`))

@@ -35,13 +35,13 @@ func TestDaemonSetStatusRejected(t *testing.T) {
 				"status.collisionCount: Invalid value: -9: cannot be decremented",
 			},
 		},
-		"fewer collisions":         {`{"status":{"collisionCount":2}}`, []string{"status.collisionCount: Invalid value: 2: cannot be decremented"}},
-		"no collisions":            {`{"status":{"collisionCount":null}}`, []string{"status.collisionCount: Invalid value: 0: cannot be decremented"}},
-		"no status":                {`{"status":null}`, []string{"status.collisionCount: Invalid value: 0: cannot be decremented"}},
-		"another uid":              {`{"metadata":{"uid":"x"}}`, []string{`metadata.uid: Invalid value: "x": field is immutable`}},
-		"a bad label":              {`{"metadata":{"labels":{"a b":"c"}}}`, []string{`metadata.labels: Invalid value: "a b": ` + ts.MsgQualifiedName}},
-		"a finalizer of no domain": {`{"metadata":{"finalizers":["nodomain"]}}`, []string{`metadata.finalizers[0]: Invalid value: "nodomain": name is neither a standard finalizer name nor is it fully qualified`}},
-		"metadata before the rest": {`{"metadata":{"uid":"x"},"status":{"numberReady":-1}}`, []string{`metadata.uid: Invalid value: "x": field is immutable`, "status.numberReady: Invalid value: -1: must be greater than or equal to 0"}},
+		"fewer collisions":             {`{"status":{"collisionCount":2}}`, []string{"status.collisionCount: Invalid value: 2: cannot be decremented"}},
+		"no collisions":                {`{"status":{"collisionCount":null}}`, []string{"status.collisionCount: Invalid value: 0: cannot be decremented"}},
+		"no status":                    {`{"status":null}`, []string{"status.collisionCount: Invalid value: 0: cannot be decremented"}},
+		"another uid":                  {`{"metadata":{"uid":"x"}}`, []string{`metadata.uid: Invalid value: "x": field is immutable`}},
+		"a bad label":                  {`{"metadata":{"labels":{"a b":"c"}}}`, []string{`metadata.labels: Invalid value: "a b": ` + ts.MsgQualifiedName}},
+		"a finalizer without a domain": {`{"metadata":{"finalizers":["nodomain"]}}`, []string{`metadata.finalizers[0]: Invalid value: "nodomain": name is neither a standard finalizer name nor is it fully qualified`}},
+		"metadata errors come first":   {`{"metadata":{"uid":"x"},"status":{"numberReady":-1}}`, []string{`metadata.uid: Invalid value: "x": field is immutable`, "status.numberReady: Invalid value: -1: must be greater than or equal to 0"}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -63,7 +63,7 @@ func TestDaemonSetStatusAccepted(t *testing.T) {
 		contentType, patch string
 		want               []ts.Mutation
 	}{
-		"numbers that don't fit together, a label and a spec, which is dropped": {
+		"inconsistent counters, a label and an ignored spec": {
 			ts.MergePatch, `{"status":{"currentNumberScheduled":2,"desiredNumberScheduled":3,"numberMisscheduled":0,"numberReady":5,"observedGeneration":77,"collisionCount":3},
 				"spec":{"minReadySeconds":9},"metadata":{"labels":{"s":"1"}}}`,
 			[]ts.Mutation{

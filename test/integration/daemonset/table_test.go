@@ -108,7 +108,7 @@ func TestDaemonSetPartialMetadata(t *testing.T) {
 }
 
 // PartialObjectMetadata omits the template generation annotation.
-func TestDaemonSetMetadataThatIsNotServed(t *testing.T) {
+func TestDaemonSetPartialMetadataOmitsTemplateGeneration(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
 	want := ts.CreateDaemonSet(t, ns, "d").Field("metadata")

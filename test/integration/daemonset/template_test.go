@@ -87,11 +87,11 @@ func TestDaemonSetWarnings(t *testing.T) {
 				`spec.template.metadata.annotations[container.apparmor.security.beta.kubernetes.io/c]: deprecated since v1.30; use the "appArmorProfile" field instead`,
 			},
 		},
-		"the AppArmor annotation beside the same field": {
+		"the AppArmor annotation with the same field": {
 			[]ts.Mutation{template("metadata: {annotations: {container.apparmor.security.beta.kubernetes.io/c: runtime/default}}"), container("securityContext: {appArmorProfile: {type: RuntimeDefault}}")},
 			nil,
 		},
-		"volumes that are no more": {
+		"removed volume plugins": {
 			[]ts.Mutation{pod("volumes: [{name: a, photonPersistentDisk: {pdID: x}}, {name: b, gitRepo: {repository: 'https://x'}}, {name: c, scaleIO: {gateway: g, system: s, secretRef: {name: s}, volumeName: v}}, {name: d, flocker: {datasetName: d}}, {name: e, storageos: {volumeName: v}}, {name: f, quobyte: {registry: 'r:1', volume: v}}, {name: g, glusterfs: {endpoints: e, path: p}}, {name: h, cephfs: {monitors: [m]}}, {name: i, rbd: {monitors: [m], image: i}}, {name: j, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1m}}}}}}]")},
 			[]string{
 				"spec.template.spec.volumes[0].photonPersistentDisk: deprecated in v1.11, non-functional in v1.16+",
@@ -125,7 +125,7 @@ func TestDaemonSetWarnings(t *testing.T) {
 				`spec.template.spec.hostAliases[1].ip: duplicate ip "10.0.0.1"`,
 			},
 		},
-		"an address that is not in its usual form": {
+		"a non-canonical IP address": {
 			[]ts.Mutation{pod(`dnsConfig: {nameservers: ["2001:db8:0:0::1"]}`)},
 			[]string{
 				`spec.template.spec.dnsConfig.nameservers[0]: IPv6 address "2001:db8:0:0::1" should be in RFC 5952 canonical format ("2001:db8::1")`,
@@ -138,20 +138,20 @@ func TestDaemonSetWarnings(t *testing.T) {
 				`spec.template.spec.imagePullSecrets[2].name: invalid empty name ""`,
 			},
 		},
-		"part of a byte of overhead": {
+		"fractional bytes in overhead": {
 			[]ts.Mutation{pod("overhead: {memory: 1500m}")},
 			[]string{
 				`spec.template.spec.overhead[memory]: fractional byte value "1500m" is invalid, must be an integer`,
 			},
 		},
-		"parts of a byte": {
+		"fractional bytes": {
 			[]ts.Mutation{container("resources: {limits: {memory: 1.5}, requests: {ephemeral-storage: 100m}}")},
 			[]string{
 				`spec.template.spec.containers[0].resources.limits[memory]: fractional byte value "1500m" is invalid, must be an integer`,
 				`spec.template.spec.containers[0].resources.requests[ephemeral-storage]: fractional byte value "100m" is invalid, must be an integer`,
 			},
 		},
-		"part of a byte in Gi": {
+		"fractional bytes in Gi": {
 			[]ts.Mutation{container("resources: {requests: {memory: 0.9Gi}}")},
 			[]string{
 				`spec.template.spec.containers[0].resources.requests[memory]: fractional byte value "966367641600m" is invalid, must be an integer`,
@@ -169,7 +169,7 @@ func TestDaemonSetWarnings(t *testing.T) {
 				`spec.template.spec.containers[0].env[1]: hides previous definition of "FOO", which may be dropped when using apply`,
 			},
 		},
-		"a variable twice, the second made from the first": {
+		"a duplicate variable that refers to the first": {
 			[]ts.Mutation{container(`env: [{name: FOO, value: a}, {name: FOO, value: "$(FOO)b"}]`)},
 			nil,
 		},
@@ -179,7 +179,7 @@ func TestDaemonSetWarnings(t *testing.T) {
 				"spec.template.spec.containers[0].ports[1]: duplicate port definition with spec.template.spec.containers[0].ports[0]",
 			},
 		},
-		"a port twice, once of the host": {
+		"a duplicate port, one with a host port": {
 			[]ts.Mutation{container("ports: [{containerPort: 80, hostPort: 81}, {containerPort: 80}]")},
 			[]string{
 				"spec.template.spec.containers[0].ports[1]: overlapping port definition with spec.template.spec.containers[0].ports[0]",
@@ -209,7 +209,7 @@ func TestDaemonSetWarnings(t *testing.T) {
 				"spec.template.spec.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1",
 			},
 		},
-		"a host port and surge, which nobody warns of": {
+		"a host port with surge has no warning": {
 			[]ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}"), container("ports: [{containerPort: 8080, hostPort: 54323}]")},
 			nil,
 		},
@@ -246,12 +246,12 @@ func TestDaemonSetDisabledFields(t *testing.T) {
 			sent: []ts.Mutation{pod("os: {name: linux}"), container("lifecycle: {stopSignal: SIGUSR1}")}, want: []ts.Mutation{pod("os: {name: linux}")},
 			without: []ts.Mutation{pod("os: {name: linux}")},
 		},
-		"stop signal beside a hook": {
+		"stop signal with a hook": {
 			sent:    []ts.Mutation{container("lifecycle: {stopSignal: SIGUSR1, preStop: {sleep: {seconds: 1}}}")},
 			without: []ts.Mutation{container("lifecycle: {preStop: {sleep: {seconds: 1}}}")},
 			want:    []ts.Mutation{container("lifecycle: {preStop: {sleep: {seconds: 1}}}")},
 		},
-		"mode of an empty directory": {
+		"emptyDir mode": {
 			sent:    []ts.Mutation{pod("volumes: [{name: v, emptyDir: {mode: 448}}]")},
 			without: []ts.Mutation{pod("volumes: [{name: v, emptyDir: {}}]")},
 			want:    []ts.Mutation{pod("volumes: [{name: v, emptyDir: {}}]")},
@@ -261,7 +261,7 @@ func TestDaemonSetDisabledFields(t *testing.T) {
 			without: []ts.Mutation{pod("volumes: [{name: v, emptyDir: {}}]"), container("volumeMounts: [{name: v, mountPath: /v}]")},
 			want:    []ts.Mutation{pod("volumes: [{name: v, emptyDir: {}}]"), container("volumeMounts: [{name: v, mountPath: /v}]")},
 		},
-		"users of files": {
+		"file owners": {
 			sent: []ts.Mutation{pod(`volumes: [{name: s, secret: {secretName: s, defaultUser: 5, items: [{key: a, path: b, user: 6}]}},
 				{name: p, projected: {defaultUser: 5, sources: [{serviceAccountToken: {path: t, user: 5}}]}}]`)},
 			without: []ts.Mutation{pod("volumes: [{name: s, secret: {secretName: s, items: [{key: a, path: b}]}}, {name: p, projected: {sources: [{serviceAccountToken: {path: t}}]}}]")},
@@ -280,7 +280,7 @@ func TestDaemonSetDisabledFields(t *testing.T) {
 			without: []ts.Mutation{container("livenessProbe: {grpc: {port: 80}}")},
 			want:    []ts.Mutation{container(`livenessProbe: {grpc: {port: 80, service: ""}, timeoutSeconds: 1, periodSeconds: 10, successThreshold: 1, failureThreshold: 3}`)},
 		},
-		"annotations that once were init containers": {
+		"legacy init container annotations": {
 			sent: []ts.Mutation{template(`metadata: {annotations: {pod.beta.kubernetes.io/init-containers: "[]", pod.alpha.kubernetes.io/init-containers: "[]",
 				pod.beta.kubernetes.io/init-container-statuses: x, pod.alpha.kubernetes.io/init-container-statuses: x, keep: me}}`)},
 			without: []ts.Mutation{template("metadata: {annotations: {keep: me}}")},
@@ -316,8 +316,8 @@ func TestDaemonSetEnabledFields(t *testing.T) {
 			sent: []ts.Mutation{pod("volumes: [{name: v, emptyDir: {}}]"), container("env: [{name: A, valueFrom: {fileKeyRef: {volumeName: v, path: p, key: k}}}]")},
 			want: []ts.Mutation{pod("volumes: [{name: v, emptyDir: {}}]"), container("env: [{name: A, valueFrom: {fileKeyRef: {volumeName: v, path: p, key: k, optional: false}}}]")},
 		},
-		"users of the pod's own": {sent: []ts.Mutation{pod("hostUsers: false")}, want: []ts.Mutation{pod("hostUsers: false")}},
-		"resources of the pod":   {sent: []ts.Mutation{pod("resources: {requests: {cpu: 1}}")}, want: []ts.Mutation{pod("resources: {requests: {cpu: '1'}}")}},
+		"user namespaces":      {sent: []ts.Mutation{pod("hostUsers: false")}, want: []ts.Mutation{pod("hostUsers: false")}},
+		"resources of the pod": {sent: []ts.Mutation{pod("resources: {requests: {cpu: 1}}")}, want: []ts.Mutation{pod("resources: {requests: {cpu: '1'}}")}},
 		"policies of the security context": {
 			sent: []ts.Mutation{pod("securityContext: {supplementalGroupsPolicy: Strict, seLinuxChangePolicy: Recursive}")},
 			want: []ts.Mutation{pod("securityContext: {supplementalGroupsPolicy: Strict, seLinuxChangePolicy: Recursive}")},

@@ -50,7 +50,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`metadata.annotations: Invalid value: "a b": ` + ts.MsgQualifiedName,
 			},
 		},
-		"finalizers: no domain, a bad domain, both ways of deleting": {
+		"finalizers: no domain, a bad domain, orphan with foreground": {
 			[]ts.Mutation{ts.Metadata(`finalizers: [nodomain, "a b/c", foregroundDeletion, orphan]`)},
 			[]string{
 				`metadata.finalizers: Invalid value: "a b/c": prefix part ` + ts.MsgSubdomain,
@@ -99,20 +99,20 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				"spec.template.metadata.labels: Invalid value: null: `selector` does not match template `labels`",
 			},
 		},
-		"a selector value that no label can have": {
+		"an invalid selector value": {
 			[]ts.Mutation{ts.Spec(`selector: {matchLabels: {app: "-bad-"}}`)},
 			[]string{
 				`spec.selector.matchLabels: Invalid value: "-bad-": ` + ts.MsgLabelValue,
 			},
 		},
-		"a selector value that no label can have, and a label that has it": {
+		"an invalid selector value with a matching label": {
 			[]ts.Mutation{ts.Spec(`selector: {matchLabels: {app: "-bad-"}}`), template(`metadata: {labels: {app: "-bad-"}}`)},
 			[]string{
 				`spec.selector.matchLabels: Invalid value: "-bad-": ` + ts.MsgLabelValue,
 				`spec.template.labels: Invalid value: "-bad-": ` + ts.MsgLabelValue,
 			},
 		},
-		"a selector key that no label can have": {
+		"an invalid selector key": {
 			[]ts.Mutation{ts.Spec(`selector: {matchLabels: {app: x, "a b": x}}`)},
 			[]string{
 				`spec.selector.matchLabels: Invalid value: "a b": ` + ts.MsgQualifiedName,
@@ -183,7 +183,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				"spec.updateStrategy.rollingUpdate.maxUnavailable: Required value: cannot be 0 when maxSurge is 0",
 			},
 		},
-		"maxSurge beside the default of maxUnavailable": {
+		"maxSurge with the default of maxUnavailable": {
 			[]ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: 1}}")},
 			[]string{
 				"spec.updateStrategy.rollingUpdate.maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero",
@@ -211,7 +211,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				"spec.updateStrategy.rollingUpdate.maxSurge: Invalid value: -1: may not be set when maxUnavailable is non-zero",
 			},
 		},
-		"strings that are no percentages": {
+		"strings that are not percentages": {
 			[]ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: some, maxUnavailable: 1.5%}}")},
 			[]string{
 				`spec.updateStrategy.rollingUpdate.maxUnavailable: Invalid value: "1.5%": ` + ts.MsgPercent,
@@ -332,7 +332,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.containers[0].env[4].valueFrom.fieldRef.fieldPath: Invalid value: "spec.bogus": error converting fieldPath: field label not supported: spec.bogus`,
 			},
 		},
-		"a mount of no volume, and one without anything": {
+		"a mount of a missing volume, and an empty mount": {
 			[]ts.Mutation{container(`volumeMounts: [{name: v, mountPath: /a}, {name: "", mountPath: ""}]`)},
 			[]string{
 				`spec.template.spec.containers[0].volumeMounts[0].name: Not found: "v"`,
@@ -387,7 +387,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.containers[0].resources.requests[cpu]: Invalid value: "-1": must be greater than or equal to 0`,
 			},
 		},
-		"part of an extended resource": {
+		"a fractional extended resource": {
 			[]ts.Mutation{container("resources: {limits: {example.com/x: 1.5}}")},
 			[]string{
 				`spec.template.spec.containers[0].resources.limits[example.com/x]: Invalid value: "1500m": must be an integer`,
@@ -399,7 +399,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.nodeSelector: Invalid value: "a b": ` + ts.MsgQualifiedName,
 			},
 		},
-		"tolerations: a value for nothing, no key, a bad effect, seconds without effect, an operator that is off": {
+		"tolerations: a value with Exists, no key, a bad effect, seconds without effect, a disabled operator": {
 			[]ts.Mutation{pod("tolerations: [{key: a, operator: Exists, value: v}, {operator: Equal}, {key: a, effect: Bogus}, {key: a, tolerationSeconds: 5}, {key: a, operator: Gt, value: x}]")},
 			[]string{
 				"spec.template.spec.tolerations[0].operator: Invalid value: \"v\": value must be empty when `operator` is 'Exists'",
@@ -418,7 +418,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey: Invalid value: "": ` + ts.MsgQualifiedName,
 			},
 		},
-		"DNS policy None and a nameserver that is no address": {
+		"DNS policy None and an invalid nameserver": {
 			[]ts.Mutation{pod("{dnsPolicy: None, dnsConfig: {nameservers: [x]}}")},
 			[]string{
 				`spec.template.spec.dnsConfig.nameservers[0]: Invalid value: "x": ` + ts.MsgIPAddress,
@@ -436,7 +436,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.dnsPolicy: Unsupported value: "Bogus": supported values: "ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"`,
 			},
 		},
-		"security: a bad user, a bad sysctl, namespaces both shared and the host's": {
+		"security: a bad user, a bad sysctl, shareProcessNamespace with hostPID": {
 			[]ts.Mutation{pod(`{securityContext: {runAsUser: -1, sysctls: [{name: "a..b", value: "1"}]}, hostPID: true, shareProcessNamespace: true}`)},
 			[]string{
 				"spec.template.spec.securityContext.runAsUser: Invalid value: -1: must be between 0 and 2147483647, inclusive",
@@ -444,7 +444,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				"spec.template.spec.shareProcessNamespace: Invalid value: true: ShareProcessNamespace and HostPID cannot both be enabled",
 			},
 		},
-		"a privileged container, which the server has to be told to allow": {
+		"a privileged container without --allow-privileged": {
 			[]ts.Mutation{container("securityContext: {privileged: true}")},
 			[]string{
 				"spec.template.spec.containers[0].securityContext.privileged: Forbidden: disallowed by cluster policy",
@@ -473,7 +473,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.topologySpreadConstraints[1].{topologyKey, whenUnsatisfiable}: Duplicate value: "{z, DoNotSchedule}"`,
 			},
 		},
-		"Windows and the host's processes": {
+		"Windows with hostPID": {
 			[]ts.Mutation{pod("{os: {name: windows}, hostPID: true}")},
 			[]string{
 				"spec.template.spec.hostPID: Forbidden: cannot be set for a windows pod",
@@ -516,7 +516,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.schedulingGates[2]: Duplicate value: "c"`,
 			},
 		},
-		"users of its own and the host's network": {
+		"user namespaces with hostNetwork": {
 			[]ts.Mutation{pod("{hostUsers: false, hostNetwork: true}")},
 			[]string{
 				"spec.template.spec.hostNetwork: Forbidden: when `hostUsers` is false",
@@ -534,7 +534,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.containers[0].resizePolicy: Unsupported value: "disk": supported values: "cpu", "memory"`,
 			},
 		},
-		"a sidecar that never restarts": {
+		"an init container with an unknown restart policy": {
 			[]ts.Mutation{pod("initContainers: [{name: i, image: i, restartPolicy: Bogus}]")},
 			[]string{
 				`spec.template.spec.initContainers[0].restartPolicy: Unsupported value: "Bogus": supported values: "Always", "Never", "OnFailure"`,
@@ -546,7 +546,7 @@ func TestDaemonSetCreateRejected(t *testing.T) {
 				`spec.template.spec.containers[0].resources.claims[0]: Not found: "k": must be one of the names in pod.spec.resourceClaims which is empty`,
 			},
 		},
-		"something wrong everywhere": {
+		"every field is invalid": {
 			[]ts.Mutation{ts.Metadata("name: D_1"), ts.Spec("{minReadySeconds: -1, revisionHistoryLimit: -1, updateStrategy: {rollingUpdate: {maxSurge: 1}}, selector: {matchLabels: {app: z}}}"), pod("{restartPolicy: Never, activeDeadlineSeconds: 5}"), container(`name: ""`)},
 			[]string{
 				`metadata.name: Invalid value: "D_1": ` + ts.MsgSubdomain,
@@ -642,7 +642,7 @@ func TestDaemonSetCreateUndecodable(t *testing.T) {
 		"memory 1gi":   {object(container(`resources: {requests: {memory: 1gi}}`)), undecodable(quantity)},
 		"cpu true":     {object(container(`resources: {requests: {cpu: true}}`)), undecodable(quantity)},
 		"an empty cpu": {object(container(`resources: {requests: {cpu: ""}}`)), undecodable(quantity)},
-		"a template generation that is no number": {object(ts.Metadata("annotations: {deprecated.daemonset.template.generation: abc}")),
+		"a non-numeric template generation": {object(ts.Metadata("annotations: {deprecated.daemonset.template.generation: abc}")),
 			undecodable(`strconv.ParseInt: parsing "abc": invalid syntax`)},
 		"an empty template generation": {object(ts.Metadata("annotations: {deprecated.daemonset.template.generation: ''}")),
 			undecodable(`strconv.ParseInt: parsing "": invalid syntax`)},
@@ -654,11 +654,11 @@ func TestDaemonSetCreateUndecodable(t *testing.T) {
 			badRequest("the namespace of the provided object does not match the namespace sent on the request")},
 		"no body":     {"", badRequest("the object provided is unrecognized (must be of type DaemonSet): couldn't get version/kind; json parse error: unexpected end of JSON input (<empty>)")},
 		"half a body": {"{", badRequest("the object provided is unrecognized (must be of type DaemonSet): couldn't get version/kind; json parse error: unexpected end of JSON input ({)")},
-		"YAML called JSON": {"a: b",
+		"YAML sent as JSON": {"a: b",
 			badRequest("the object provided is unrecognized (must be of type DaemonSet): couldn't get version/kind; json parse error: invalid character 'a' looking for beginning of value (613a2062)")},
-		"a list":             {"[]", badRequest(`the object provided is unrecognized (must be of type DaemonSet): couldn't get version/kind; json parse error: json: cannot unmarshal array into Go value of type struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" } (5b5d)`)},
-		"null":               {"null", nothing},
-		"nothing but a kind": {`{"kind":"DaemonSet"}`, nothing},
+		"a list":      {"[]", badRequest(`the object provided is unrecognized (must be of type DaemonSet): couldn't get version/kind; json parse error: json: cannot unmarshal array into Go value of type struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" } (5b5d)`)},
+		"null":        {"null", nothing},
+		"only a kind": {`{"kind":"DaemonSet"}`, nothing},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -696,7 +696,7 @@ func TestDaemonSetCreateAccepted(t *testing.T) {
 			map[string]string{"spec.updateStrategy.rollingUpdate": "{maxSurge: 10%, maxUnavailable: 0}"},
 			nil,
 		},
-		"maxSurge 0% beside maxUnavailable": {
+		"maxSurge 0% with maxUnavailable": {
 			[]ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: 0%, maxUnavailable: 1}}")},
 			map[string]string{"spec.updateStrategy.rollingUpdate": "{maxSurge: 0%, maxUnavailable: 1}"},
 			nil,
@@ -716,7 +716,7 @@ func TestDaemonSetCreateAccepted(t *testing.T) {
 			map[string]string{"kind": "DaemonSet", "apiVersion": "apps/v1"},
 			nil,
 		},
-		"a quantity larger than a number can be": {
+		"a quantity that overflows": {
 			[]ts.Mutation{container(`resources: {requests: {cpu: "9223372036854775808"}}`)},
 			map[string]string{"spec.template.spec.containers.0.resources.requests.cpu": `"9223372036854775808"`},
 			nil,
@@ -726,7 +726,7 @@ func TestDaemonSetCreateAccepted(t *testing.T) {
 			map[string]string{"metadata.managedFields.0.operation": "Update", "metadata.managedFields.1": "null"},
 			nil,
 		},
-		"a quantity with a part of a byte": {
+		"a quantity with fractional bytes": {
 			[]ts.Mutation{container("resources: {requests: {memory: 0.9Gi}, limits: {memory: 1.5Gi}}")},
 			map[string]string{"spec.template.spec.containers.0.resources": "{requests: {memory: 966367641600m}, limits: {memory: 1536Mi}}"},
 			[]string{`spec.template.spec.containers[0].resources.requests[memory]: fractional byte value "966367641600m" is invalid, must be an integer`},
@@ -784,7 +784,7 @@ func TestDaemonSetUpdateRejected(t *testing.T) {
 			patch:  `{"spec":{"template":{"metadata":{"labels":{"app":"z"}}}}}`,
 			causes: []string{"spec.template.metadata.labels: Invalid value: {\"app\":\"z\"}: `selector` does not match template `labels`"},
 		},
-		"maxSurge beside maxUnavailable": {
+		"maxSurge with maxUnavailable": {
 			patch: `{"spec":{"updateStrategy":{"rollingUpdate":{"maxSurge":"25%"}}}}`, strategic: true,
 			causes: []string{`spec.updateStrategy.rollingUpdate.maxSurge: Invalid value: "25%": may not be set when maxUnavailable is non-zero`},
 		},
@@ -827,7 +827,7 @@ func TestDaemonSetUpdateRejected(t *testing.T) {
 		"another uid": {
 			patch: `{"metadata":{"uid":"x"}}`, causes: []string{`metadata.uid: Invalid value: "x": field is immutable`},
 		},
-		"a time of deletion": {
+		"a deletionTimestamp": {
 			patch:  `{"metadata":{"deletionTimestamp":"2001-01-01T00:00:00Z"}}`,
 			causes: []string{`metadata.deletionTimestamp: Invalid value: "2001-01-01T00:00:00Z": field is immutable`},
 		},
@@ -845,7 +845,7 @@ func TestDaemonSetUpdateRejected(t *testing.T) {
 			patch:  `{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Pod","name":"p","uid":""}]}}`,
 			causes: []string{"metadata.ownerReferences[0].uid: Required value: must not be empty"},
 		},
-		"something wrong everywhere": {
+		"every field is invalid": {
 			patch: `{"metadata":{"uid":"x","labels":{"a b":"c"}},"spec":{"selector":{"matchLabels":{"app":"z"}},"minReadySeconds":-1,"template":{"spec":{"restartPolicy":"Never"}}}}`,
 			causes: []string{
 				`metadata.labels: Invalid value: "a b": ` + ts.MsgQualifiedName,

@@ -61,7 +61,7 @@ func TestAddingAResource(t *testing.T) {
 	}
 	last := len(steps) - 1
 	if len(steps) < 4 || !strings.HasPrefix(steps[0].command, "make ") || !strings.HasPrefix(steps[last-1].command, "rm ") {
-		t.Fatalf("the page doesn't generate, use what it has, remove it and generate again: %+v", steps)
+		t.Fatalf("the page must generate the resource, use it, remove it and generate again: %+v", steps)
 	}
 	generate(t, dir, steps[0])
 	inModule(t, dir, "go build -o pinnace ./cmd/pinnace")

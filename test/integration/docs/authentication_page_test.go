@@ -38,7 +38,7 @@ func TestAuthenticationPage(t *testing.T) {
 		after: func(config *rest.Config) {
 			ts.Poll(t, func() string {
 				if a := ts.Send(t, ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/api"}); a.Code != http.StatusOK {
-					return "the issuer's token isn't known: " + string(a.Raw)
+					return "the issuer's token is not accepted: " + string(a.Raw)
 				}
 				return ""
 			})

@@ -96,7 +96,7 @@ func parseConsole(text string) ([]consoleStep, error) {
 			steps = append(steps, consoleStep{line: number, command: command})
 			commandEnded = false
 		case len(steps) == first:
-			return nil, fmt.Errorf("line %d: a console block begins with no command: %q", number, line)
+			return nil, fmt.Errorf("line %d: a console block does not begin with a command: %q", number, line)
 		case continues && !commandEnded:
 			steps[len(steps)-1].command += "\n" + more
 		default:
@@ -186,14 +186,14 @@ func TestNormalize(t *testing.T) {
 		a, b string
 		same bool
 	}{
-		"seconds, port and directory of a start": {
+		"startup time, port and directory": {
 			"Pinnace is ready after 0.30 s, with etcd in /a/.pinnace/etcd.\n https://127.0.0.1:7443\n", "Pinnace is ready after 12.01 s, with etcd in /b/c/.pinnace/etcd.\n https://127.0.0.1:1\n", true,
 		},
-		"times":                       {`at: "2026-11-30T23:07:10Z"`, `at: "2027-01-02T03:04:05Z"`, true},
-		"ages, and widths with them":  {"NAME   AGE   KIND\na      0s    b\n", "NAME   AGE    KIND\na      1m40s  b", true},
-		"an age at the end of a line": {"NAME  AGE\na     3s\n", "NAME  AGE\na     12s\n", true},
-		"white space at ends":         {"a \t\n\nb\n", "a\n\nb\n\n", true},
-		"a column":                    {"NAME   AGE   KIND\na      0s    b\n", "NAME   AGE   KIND\na      0s    c\n", false},
+		"times":                        {`at: "2026-11-30T23:07:10Z"`, `at: "2027-01-02T03:04:05Z"`, true},
+		"ages and their column widths": {"NAME   AGE   KIND\na      0s    b\n", "NAME   AGE    KIND\na      1m40s  b", true},
+		"an age at the end of a line":  {"NAME  AGE\na     3s\n", "NAME  AGE\na     12s\n", true},
+		"white space at ends":          {"a \t\n\nb\n", "a\n\nb\n\n", true},
+		"a column":                     {"NAME   AGE   KIND\na      0s    b\n", "NAME   AGE   KIND\na      0s    c\n", false},
 		"a duration that isn't an age": {
 			"NAME   AGE   DURATION\na      0s    24h\n", "NAME   AGE   DURATION\na      0s    12h\n", false,
 		},

@@ -40,7 +40,7 @@ func TestGettingStarted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(steps) < 2 || steps[0].command != makeRun {
-		t.Fatalf("the page doesn't begin with %q and go on from there: %+v", makeRun, steps)
+		t.Fatalf("the page must begin with %q and have further commands: %+v", makeRun, steps)
 	}
 	dir := t.TempDir()
 	if err := os.CopyFS(filepath.Join(dir, "artifacts", "examples"), os.DirFS(filepath.Join(root, "artifacts", "examples"))); err != nil {
@@ -60,7 +60,7 @@ func TestGettingStarted(t *testing.T) {
 		left = append(left, entry.Name())
 	}
 	if diff := cmp.Diff([]string{pageDataDir, "artifacts"}, left); diff != "" {
-		t.Errorf("the page doesn't tidy up its files (-want +got):\n%s", diff)
+		t.Errorf("the page does not remove its files (-want +got):\n%s", diff)
 	}
 }
 
@@ -95,11 +95,11 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 		select {
 		case err := <-exited:
 			if err != nil {
-				t.Errorf("the server ended with %v: %s", err, &stderr)
+				t.Errorf("the server exited with %v: %s", err, &stderr)
 			}
 		case <-time.After(30 * time.Second):
 			_ = command.Process.Kill()
-			t.Error("the server did not end within 30 s")
+			t.Error("the server did not exit within 30 s")
 		}
 	})
 

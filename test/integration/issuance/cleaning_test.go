@@ -27,31 +27,31 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// old describes a backdated CSR.
-type old struct {
+// backdatedCSR describes a backdated CSR.
+type backdatedCSR struct {
 	conditions []certificatesv1.RequestConditionType
 	// expires is the certificate's remaining lifetime, or zero for no certificate.
 	expires time.Duration
 	age     time.Duration
-	// goes is set if the cleaner must delete the CSR.
-	goes bool
+	// wantDeleted is set if the cleaner must delete the CSR.
+	wantDeleted bool
 }
 
 // TestCleaning checks how long CSRs in each state are retained.
 func TestCleaning(t *testing.T) {
 	const approved, denied, failed = certificatesv1.CertificateApproved, certificatesv1.CertificateDenied, certificatesv1.CertificateFailed
-	tests := map[string]old{
+	tests := map[string]backdatedCSR{
 		"pending for 23 hours":              {age: 23 * time.Hour},
-		"pending for 25 hours":              {age: 25 * time.Hour, goes: true},
+		"pending for 25 hours":              {age: 25 * time.Hour, wantDeleted: true},
 		"denied 50 minutes ago":             {conditions: []certificatesv1.RequestConditionType{denied}, age: 50 * time.Minute},
-		"denied 70 minutes ago":             {conditions: []certificatesv1.RequestConditionType{denied}, age: 70 * time.Minute, goes: true},
+		"denied 70 minutes ago":             {conditions: []certificatesv1.RequestConditionType{denied}, age: 70 * time.Minute, wantDeleted: true},
 		"failed 50 minutes ago":             {conditions: []certificatesv1.RequestConditionType{approved, failed}, age: 50 * time.Minute},
-		"failed 70 minutes ago":             {conditions: []certificatesv1.RequestConditionType{approved, failed}, age: 70 * time.Minute, goes: true},
+		"failed 70 minutes ago":             {conditions: []certificatesv1.RequestConditionType{approved, failed}, age: 70 * time.Minute, wantDeleted: true},
 		"approved, unissued for 23 hours":   {conditions: []certificatesv1.RequestConditionType{approved}, age: 23 * time.Hour},
-		"approved, unissued for 25 hours":   {conditions: []certificatesv1.RequestConditionType{approved}, age: 25 * time.Hour, goes: true},
+		"approved, unissued for 25 hours":   {conditions: []certificatesv1.RequestConditionType{approved}, age: 25 * time.Hour, wantDeleted: true},
 		"issued 50 minutes ago":             {conditions: []certificatesv1.RequestConditionType{approved}, expires: time.Hour, age: 50 * time.Minute},
-		"issued 70 minutes ago":             {conditions: []certificatesv1.RequestConditionType{approved}, expires: time.Hour, age: 70 * time.Minute, goes: true},
-		"issued just now, and expired soon": {conditions: []certificatesv1.RequestConditionType{approved}, expires: -time.Minute, goes: true},
+		"issued 70 minutes ago":             {conditions: []certificatesv1.RequestConditionType{approved}, expires: time.Hour, age: 70 * time.Minute, wantDeleted: true},
+		"issued just now, and expired soon": {conditions: []certificatesv1.RequestConditionType{approved}, expires: -time.Minute, wantDeleted: true},
 	}
 	onEach(t, func(t *testing.T, s *server) {
 		if s.clean == nil {
@@ -59,7 +59,7 @@ func TestCleaning(t *testing.T) {
 		}
 		names := map[string]string{}
 		for name, test := range tests {
-			names[name] = s.createOld(t, test)
+			names[name] = s.createBackdated(t, test)
 		}
 		check := func(t *testing.T, config *rest.Config) {
 			requests := clientOf(t, config).CertificatesV1().CertificateSigningRequests()
@@ -69,8 +69,8 @@ func TestCleaning(t *testing.T) {
 				for name, test := range tests {
 					_, err := requests.Get(t.Context(), names[name], metav1.GetOptions{})
 					switch {
-					case err == nil && test.goes:
-						return "still there: " + name
+					case err == nil && test.wantDeleted:
+						return "still exists: " + name
 					case err == nil:
 						left = append(left, name)
 					case !apierrors.IsNotFound(err):
@@ -80,7 +80,7 @@ func TestCleaning(t *testing.T) {
 				return ""
 			})
 			for name, test := range tests {
-				if !test.goes && !slices.Contains(left, name) {
+				if !test.wantDeleted && !slices.Contains(left, name) {
 					t.Errorf("%s: it's gone", name)
 				}
 			}
@@ -95,15 +95,15 @@ func TestCleaning(t *testing.T) {
 	})
 }
 
-// createOld creates a backdated CSR and returns its name.
-func (s *server) createOld(t *testing.T, o old) string {
+// createBackdated creates a backdated CSR and returns its name.
+func (s *server) createBackdated(t *testing.T, o backdatedCSR) string {
 	t.Helper()
 	client := s.as(t, "")
 	requests := client.CertificatesV1().CertificateSigningRequests()
 	csr := request{signer: "example.com/old", template: node(), usages: []certificatesv1.KeyUsage{clientAuth}}.create(t, client)
 	for _, condition := range o.conditions {
 		csr.Status.Conditions = append(csr.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
-			Type: condition, Status: corev1.ConditionTrue, Reason: byPerson,
+			Type: condition, Status: corev1.ConditionTrue, Reason: manualReason,
 		})
 	}
 	csr, err := requests.UpdateApproval(t.Context(), csr.Name, csr, metav1.UpdateOptions{})

@@ -33,18 +33,18 @@ func TestKubelet(t *testing.T) {
 		t.Skipf(`run "make kube-binaries" without KUBEBUILDER_ASSETS: %v`, err)
 	}
 	onEach(t, func(t *testing.T, s *server) {
-		t.Run("gets its first certificate by a bootstrap token", func(t *testing.T) {
+		t.Run("bootstraps its first certificate with a token", func(t *testing.T) {
 			t.Parallel()
 			k := s.newKubelet(t, program, "new")
-			s.checkRequestor(t, k.awaitOther(t, nil), bootstrapUser)
+			s.checkRequestor(t, k.awaitNewCertificate(t, nil), bootstrapUser)
 			k.checkKubeconfig(t, s)
 		})
-		t.Run("renews an old one by that", func(t *testing.T) {
+		t.Run("renews an old certificate", func(t *testing.T) {
 			t.Parallel()
 			k := s.newKubelet(t, program, "aged")
 			s.storeOld(t, k.node, k.certificates())
 			before := k.certificate()
-			s.checkRequestor(t, k.awaitOther(t, before), "system:node:"+k.node)
+			s.checkRequestor(t, k.awaitNewCertificate(t, before), "system:node:"+k.node)
 			k.checkKubeconfig(t, s)
 		})
 	})
@@ -90,8 +90,8 @@ func (k *kubelet) certificate() *tls.Certificate {
 	return &pair
 }
 
-// awaitOther runs the kubelet until its certificate differs from before.
-func (k *kubelet) awaitOther(t *testing.T, before *tls.Certificate) *tls.Certificate {
+// awaitNewCertificate runs the kubelet until its certificate differs from before.
+func (k *kubelet) awaitNewCertificate(t *testing.T, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
 	// The kubelet requests certificates during startup, and exits if there is no container runtime. This socket delays that by
 	// not responding.
@@ -142,7 +142,7 @@ authorization: {mode: AlwaysAllow}
 			return ""
 		}
 		if over {
-			t.Fatalf("kubelet has ended without a new certificate:\n%s", &printed)
+			t.Fatalf("the kubelet exited without a new certificate:\n%s", &printed)
 		}
 		return "kubelet has no new certificate"
 	})
@@ -159,6 +159,6 @@ func (k *kubelet) checkKubeconfig(t *testing.T, s *server) {
 		t.Fatal(err)
 	}
 	if got, want := whoAmI(t, config), "system:node:"+k.node; got != want {
-		t.Errorf("the server takes it for %s, want %s", got, want)
+		t.Errorf("authenticated as %s, want %s", got, want)
 	}
 }

@@ -37,8 +37,8 @@ const (
 	nodesGroup = "system:nodes"
 	// requestorsGroup may only create CSRs.
 	requestorsGroup = "developers"
-	// servingLife is the lifetime of the serving CA. It is shorter than the default lifetime of a certificate.
-	servingLife = 30 * 24 * time.Hour
+	// servingCALifetime is the lifetime of the serving CA. It is shorter than the default lifetime of a certificate.
+	servingCALifetime = 30 * 24 * time.Hour
 )
 
 // server is a server under test.
@@ -64,28 +64,28 @@ func run(m *testing.M) (code int) {
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "issuance-")
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "could not make a directory:", err)
+		fmt.Fprintln(os.Stderr, "creating a directory:", err)
 		return 1
 	}
 	stops := []func(context.Context) error{func(context.Context) error { return os.RemoveAll(dir) }}
 	defer func() {
 		for i := len(stops) - 1; i >= 0; i-- {
 			if err := stops[i](ctx); err != nil {
-				fmt.Fprintln(os.Stderr, "could not stop:", err)
+				fmt.Fprintln(os.Stderr, "teardown failed:", err)
 				code = 1
 			}
 		}
 	}()
 	f, err := writeFiles(dir)
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "could not write files:", err)
+		fmt.Fprintln(os.Stderr, "writing files:", err)
 		return 1
 	}
 	alone := &envtest.Environment{StartTimeout: patience, StopTimeout: patience}
 	stops = append(stops, alone.Stop)
-	servers["Pinnace"], err = f.startAlone(ctx, alone)
+	servers["Pinnace"], err = f.startStandalone(ctx, alone)
 	if _, missing := kube.Assets(); missing != nil {
-		fmt.Fprintln(os.Stderr, "tested on one server only:", missing)
+		fmt.Fprintln(os.Stderr, "testing only the standalone server:", missing)
 	} else if err == nil {
 		mixed := &envtest.Environment{StartTimeout: patience, StopTimeout: patience}
 		etcd, cluster := &kube.Cluster{EtcdOnly: true}, &kube.Cluster{Args: []string{"--token-auth-file=" + f.tokens}}
@@ -96,7 +96,7 @@ func run(m *testing.M) (code int) {
 		}
 	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "could not start:", err)
+		fmt.Fprintln(os.Stderr, "setup failed:", err)
 		return 1
 	}
 	return m.Run()
@@ -110,7 +110,7 @@ type files struct {
 
 func writeFiles(dir string) (out files, err error) {
 	now := time.Now()
-	out.serving, err = pki.NewCA(pki.Terms{Name: "serving-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(servingLife)})
+	out.serving, err = pki.NewCA(pki.Terms{Name: "serving-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(servingCALifetime)})
 	if err != nil {
 		return out, err
 	}
@@ -135,8 +135,8 @@ signers:
 	return out, err
 }
 
-// startAlone starts Pinnace with its own controllers.
-func (f files) startAlone(ctx context.Context, alone *envtest.Environment) (*server, error) {
+// startStandalone starts Pinnace with its own controllers.
+func (f files) startStandalone(ctx context.Context, alone *envtest.Environment) (*server, error) {
 	alone.Args = []string{"--token-auth-file=" + f.tokens, "--signers-config=" + f.signers}
 	config, err := alone.Start(ctx)
 	if err != nil {

@@ -32,36 +32,36 @@ import (
 // old certificate to renew it.
 func TestCertificateManager(t *testing.T) {
 	onEach(t, func(t *testing.T, s *server) {
-		t.Run("gets the first", func(t *testing.T) {
+		t.Run("bootstraps its first certificate", func(t *testing.T) {
 			t.Parallel()
 			manager := s.manage(t, "first", t.TempDir())
 			if manager.Current() != nil {
-				t.Fatal("it has a certificate before it starts")
+				t.Fatal("the manager has a certificate before it starts")
 			}
 			manager.Start()
-			current := awaitOther(t, manager, nil)
+			current := awaitNewCertificate(t, manager, nil)
 			s.checkRequestor(t, current, bootstrapUser)
 			if got := s.whoIs(t, current); got != "system:node:first" {
-				t.Errorf("the certificate is of %s", got)
+				t.Errorf("the certificate is for %s", got)
 			}
 		})
-		t.Run("renews an old one", func(t *testing.T) {
+		t.Run("renews an old certificate", func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			s.storeOld(t, "old", dir)
 			manager := s.manage(t, "old", dir)
 			before := manager.Current()
 			if before == nil {
-				t.Fatal("it doesn't know its certificate")
+				t.Fatal("the manager did not load its certificate")
 			}
 			manager.Start()
-			after := awaitOther(t, manager, before)
+			after := awaitNewCertificate(t, manager, before)
 			s.checkRequestor(t, after, "system:node:old")
 			if !after.Leaf.NotAfter.After(before.Leaf.NotAfter) {
-				t.Errorf("the new one ends at %s, the old one at %s", after.Leaf.NotAfter, before.Leaf.NotAfter)
+				t.Errorf("the new certificate expires at %s, the old one at %s", after.Leaf.NotAfter, before.Leaf.NotAfter)
 			}
 			if got := s.whoIs(t, after); got != "system:node:old" {
-				t.Errorf("the certificate is of %s", got)
+				t.Errorf("the certificate is for %s", got)
 			}
 		})
 	})
@@ -98,7 +98,7 @@ func TestServingCertificateManager(t *testing.T) {
 				t.Cleanup(manager.Stop)
 			}
 			s.approveNext(t, "system:node:server")
-			current = awaitOther(t, manager, current)
+			current = awaitNewCertificate(t, manager, current)
 			if got := current.Leaf.IPAddresses; !slices.EqualFunc(got, []net.IP{ip}, net.IP.Equal) {
 				t.Errorf("the certificate is for %s, want %s", got, ip)
 			}
@@ -113,7 +113,7 @@ func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 	if err != nil {
 		t.Fatal(err)
 	}
-	template, life := node(called("system:node:"+name)), time.Hour
+	template, life := node(withCommonName("system:node:"+name)), time.Hour
 	ctx := t.Context()
 	manager, err := certificate.NewManager(&certificate.Config{
 		Ctx: &ctx,
@@ -136,8 +136,8 @@ func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 	return manager
 }
 
-// awaitOther waits until a manager has a certificate that differs from before, which may be nil.
-func awaitOther(t *testing.T, manager certificate.Manager, before *tls.Certificate) *tls.Certificate {
+// awaitNewCertificate waits until a manager has a certificate that differs from before, which may be nil.
+func awaitNewCertificate(t *testing.T, manager certificate.Manager, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
 	var current *tls.Certificate
 	eventually(t, func() string {
@@ -157,7 +157,7 @@ func (s *server) storeOld(t *testing.T, name, dir string) {
 		t.Fatal(err)
 	}
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: node(called("system:node:" + name)).Subject,
+		SerialNumber: big.NewInt(1), Subject: node(withCommonName("system:node:" + name)).Subject,
 		NotBefore: time.Now().Add(-10 * time.Hour), NotAfter: time.Now().Add(time.Hour / 2),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}, s.clients.Certificate, key.Public(), s.clients.Key)
@@ -187,12 +187,12 @@ func (s *server) checkRequestor(t *testing.T, issued *tls.Certificate, want stri
 	for _, csr := range list.Items {
 		if block, _ := pem.Decode(csr.Status.Certificate); block != nil && bytes.Equal(block.Bytes, issued.Certificate[0]) {
 			if csr.Spec.Username != want {
-				t.Errorf("%s has asked for it, want %s", csr.Spec.Username, want)
+				t.Errorf("the requester is %s, want %s", csr.Spec.Username, want)
 			}
 			return
 		}
 	}
-	t.Error("nobody has asked for the certificate")
+	t.Error("no CSR has the certificate")
 }
 
 // whoIs returns the user that the server authenticates a certificate as.
@@ -231,6 +231,6 @@ func (s *server) approveNext(t *testing.T, user string) {
 				return ""
 			}
 		}
-		return user + " has asked for nothing"
+		return user + " has no pending CSR"
 	})
 }

@@ -35,8 +35,8 @@ const (
 	kubeletClient  = certificatesv1.KubeAPIServerClientKubeletSignerName
 	kubeletServing = certificatesv1.KubeletServingSignerName
 
-	// byPerson is the reason in the conditions that tests set manually.
-	byPerson = "ByPerson"
+	// manualReason is the reason in the conditions that tests set manually.
+	manualReason = "ByPerson"
 )
 
 // request describes a CSR to create.
@@ -93,15 +93,15 @@ func decide(t *testing.T, client kubernetes.Interface, csr *certificatesv1.Certi
 	t.Helper()
 	csr = csr.DeepCopy()
 	csr.Status.Conditions = append(csr.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
-		Type: decision, Status: corev1.ConditionTrue, Reason: byPerson,
+		Type: decision, Status: corev1.ConditionTrue, Reason: manualReason,
 	})
 	if _, err := client.CertificatesV1().CertificateSigningRequests().UpdateApproval(t.Context(), csr.Name, csr, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// settled waits until a CSR is issued or has failed.
-func settled(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {
+// awaitResult waits until a CSR is issued or has failed.
+func awaitResult(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	var csr *certificatesv1.CertificateSigningRequest
 	eventually(t, func() string {
@@ -115,7 +115,7 @@ func settled(t *testing.T, client kubernetes.Interface, name string) *certificat
 			}
 		}
 		if len(csr.Status.Certificate) == 0 {
-			return fmt.Sprintf("no certificate, and no reason why: %v", csr.Status.Conditions)
+			return fmt.Sprintf("neither issued nor failed: %v", csr.Status.Conditions)
 		}
 		return ""
 	})
@@ -128,7 +128,7 @@ func (s *server) outcome(t *testing.T, csr *certificatesv1.CertificateSigningReq
 	t.Helper()
 	var lines []string
 	for _, condition := range csr.Status.Conditions {
-		if condition.Reason != byPerson {
+		if condition.Reason != manualReason {
 			lines = append(lines, fmt.Sprintf("%s=%s %s: %s", condition.Type, condition.Status, condition.Reason, condition.Message))
 		}
 		if condition.LastUpdateTime.IsZero() || condition.LastTransitionTime.IsZero() {
@@ -171,14 +171,14 @@ func (s *server) check(t *testing.T, csr *certificatesv1.CertificateSigningReque
 		t.Errorf("the issuer is %s, want %s", certificate.Issuer, issuer.Subject)
 	}
 	if certificate.SignatureAlgorithm != x509.ECDSAWithSHA256 {
-		t.Errorf("it's signed with %s", certificate.SignatureAlgorithm)
+		t.Errorf("the signature algorithm is %s", certificate.SignatureAlgorithm)
 	}
 	if !certificate.BasicConstraintsValid || certificate.IsCA {
-		t.Error("the certificate doesn't say that it's no CA's")
+		t.Error("the certificate lacks the constraint CA:FALSE")
 	}
 	// Signers backdate by five minutes for clock skew. Certificate times are whole seconds.
 	if signed := certificate.NotBefore.Add(5 * time.Minute); signed.Before(csr.CreationTimestamp.Time) || signed.After(time.Now()) {
-		t.Errorf("valid from %s on, want five minutes before it was signed", certificate.NotBefore)
+		t.Errorf("valid from %s, want five minutes before it was signed", certificate.NotBefore)
 	}
 	verifyWithOpenSSL(t, certificate, issuer)
 	return certificate
@@ -189,7 +189,7 @@ func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	t.Helper()
 	openssl, err := exec.LookPath("openssl")
 	if err != nil {
-		t.Skip("the chain isn't verified, for want of openssl: ", err)
+		t.Skip("skipping verification because openssl is missing: ", err)
 	}
 	purpose := "sslclient"
 	if certificate.ExtKeyUsage[0] == x509.ExtKeyUsageServerAuth {

@@ -41,7 +41,7 @@ func TestSigning(t *testing.T) {
 					test.signer = signer
 					csr := test.create(t, requestor)
 					decide(t, client, csr, certificatesv1.CertificateApproved)
-					if diff := cmp.Diff(test.want, s.outcome(t, settled(t, client, csr.Name))); diff != "" {
+					if diff := cmp.Diff(test.want, s.outcome(t, awaitResult(t, client, csr.Name))); diff != "" {
 						t.Errorf("(-want +got):\n%s", diff)
 					}
 				})
@@ -107,11 +107,11 @@ func clientSignings() map[string]signing {
 			request{template: ann, usages: []certificatesv1.KeyUsage{clientAuth, keyEncipherment, digitalSignature}},
 			[]string{subject, "names", "usages digitalSignature keyEncipherment clientAuth", signingKey, "life 8760h0m0s"},
 		},
-		"names of all sorts": {request{template: named, usages: auth}, []string{
+		"every SAN type": {request{template: named, usages: auth}, []string{
 			subject, "names DNS:a.example DNS:*.b.example IP:192.0.2.1 IP:2001:db8::1 email:ann@example.com URI:spiffe://example.com/ann",
 			"usages clientAuth", plainNames, "life 8760h0m0s",
 		}},
-		"a name of another sort": {
+		"an unsupported SAN type": {
 			request{template: principal, usages: auth}, []string{subject, "names DNS:a.example", "usages clientAuth", plainNames, "life 8760h0m0s"},
 		},
 		"names and no subject": {
@@ -123,7 +123,7 @@ func clientSignings() map[string]signing {
 		"a server's usage": {
 			request{template: ann, usages: []certificatesv1.KeyUsage{clientAuth, serverAuth}}, refused("invalid usage for client certificate: server auth"),
 		},
-		"another name for digital signature": {
+		"the alias of digital signature": {
 			request{template: ann, usages: []certificatesv1.KeyUsage{clientAuth, certificatesv1.UsageSigning}}, refused("invalid usage for client certificate: signing"),
 		},
 		"an authority's usage": {
@@ -147,7 +147,7 @@ func node(changes ...func(*x509.CertificateRequest)) x509.CertificateRequest {
 func inGroups(names ...string) func(*x509.CertificateRequest) {
 	return func(r *x509.CertificateRequest) { r.Subject.Organization = names }
 }
-func called(name string) func(*x509.CertificateRequest) {
+func withCommonName(name string) func(*x509.CertificateRequest) {
 	return func(r *x509.CertificateRequest) { r.Subject.CommonName = name }
 }
 func withDNS(r *x509.CertificateRequest)   { r.DNSNames = []string{"a.example"} }
@@ -166,19 +166,19 @@ func kubeletClientSignings() map[string]signing {
 		},
 		"another group":    {request{template: node(inGroups("developers")), usages: usages}, refused("subject organization is not system:nodes")},
 		"one more group":   {request{template: node(inGroups("system:nodes", "developers")), usages: usages}, refused("subject organization is not system:nodes")},
-		"no node's name":   {request{template: node(called("ann")), usages: usages}, refused("subject common name does not begin with system:node:")},
+		"no node's name":   {request{template: node(withCommonName("ann")), usages: usages}, refused("subject common name does not begin with system:node:")},
 		"a DNS name":       {request{template: node(withDNS), usages: usages}, refused("DNS subjectAltNames are not allowed")},
 		"an address":       {request{template: node(withIP), usages: usages}, refused("IP subjectAltNames are not allowed")},
 		"an email address": {request{template: node(withEmail), usages: usages}, refused("Email subjectAltNames are not allowed")},
 		"a URI":            {request{template: node(withURI), usages: usages}, refused("URI subjectAltNames are not allowed")},
 		"one more usage":   {request{template: node(), usages: append(usages[:2:2], serverAuth)}, refused(otherUsages)},
-		"a usage too few":  {request{template: node(), usages: usages[1:]}, refused(otherUsages)},
+		"a missing usage":  {request{template: node(), usages: usages[1:]}, refused(otherUsages)},
 		// Only the first violation is reported.
 		"all wrong": {
-			request{template: node(inGroups(), called("ann"), withDNS, withIP, withEmail, withURI), usages: usages[1:]}, refused("subject organization is not system:nodes"),
+			request{template: node(inGroups(), withCommonName("ann"), withDNS, withIP, withEmail, withURI), usages: usages[1:]}, refused("subject organization is not system:nodes"),
 		},
-		"all names":              {request{template: node(called("ann"), withDNS, withIP, withEmail, withURI), usages: usages[1:]}, refused("DNS subjectAltNames are not allowed")},
-		"a wrong usage and name": {request{template: node(called("ann")), usages: usages[1:]}, refused("subject common name does not begin with system:node:")},
+		"all names":              {request{template: node(withCommonName("ann"), withDNS, withIP, withEmail, withURI), usages: usages[1:]}, refused("DNS subjectAltNames are not allowed")},
+		"a wrong usage and name": {request{template: node(withCommonName("ann")), usages: usages[1:]}, refused("subject common name does not begin with system:node:")},
 	}
 }
 
@@ -196,11 +196,11 @@ func kubeletServingSignings() map[string]signing {
 			[]string{subject, "names IP:192.0.2.1", "usages digitalSignature keyEncipherment serverAuth", signingName, "life 1h5m0s"},
 		},
 		"another group":          {request{template: node(inGroups("developers"), withDNS), usages: usages}, refused("subject organization is not system:nodes")},
-		"no node's name":         {request{template: node(called("ann"), withDNS), usages: usages}, refused("subject common name does not begin with system:node:")},
+		"no node's name":         {request{template: node(withCommonName("ann"), withDNS), usages: usages}, refused("subject common name does not begin with system:node:")},
 		"no names":               {request{template: node(), usages: usages}, refused("DNS or IP subjectAltName is required")},
 		"an email address":       {request{template: node(withDNS, withEmail), usages: usages}, refused("Email subjectAltNames are not allowed")},
 		"a URI":                  {request{template: node(withDNS, withURI), usages: usages}, refused("URI subjectAltNames are not allowed")},
 		"one more usage":         {request{template: node(withDNS), usages: append(usages[:2:2], clientAuth)}, refused(otherUsages)},
-		"a wrong usage and name": {request{template: node(called("ann"), withDNS), usages: usages[1:]}, refused(otherUsages)},
+		"a wrong usage and name": {request{template: node(withCommonName("ann"), withDNS), usages: usages[1:]}, refused(otherUsages)},
 	}
 }

@@ -117,7 +117,7 @@ func stored(t *testing.T, etcd *clientv3.Client, prefix string) string {
 	}
 	value := found.Kvs[0].Value
 	if !bytes.HasPrefix(value, []byte(prefix)) || bytes.Contains(value, []byte("BEGIN CERTIFICATE")) {
-		return fmt.Sprintf("stored is %.60q, want it to begin with %s", value, prefix)
+		return fmt.Sprintf("the stored value is %.60q, want the prefix %s", value, prefix)
 	}
 	return ""
 }

@@ -59,7 +59,7 @@ func (b *monitoredServer) resident(t *testing.T) int {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", b.pid))
 	if err != nil {
-		t.Fatalf("the server has ended: %v", err)
+		t.Fatalf("the server has exited: %v", err)
 	}
 	_, line, _ := strings.Cut(string(status), "VmRSS:")
 	var kilobytes int
@@ -120,8 +120,8 @@ func TestHostileInput(t *testing.T) {
 	} {
 		b.checkRequests(t, group)
 	}
-	t.Run("what would cost too much", func(t *testing.T) {
-		ts.SkipIfExternal(t, "kube-apiserver answers 504 after half a minute, or runs out of memory")
+	t.Run("expensive requests", func(t *testing.T) {
+		ts.SkipIfExternal(t, "kube-apiserver returns 504 after 30 seconds, or runs out of memory")
 		b.checkRequests(t, costly(namespace))
 		b.checkRequests(t, disguised(namespace))
 	})
@@ -193,7 +193,7 @@ func oversized(namespace string) map[string]hostile {
 		"a list for a merge key": hostilePatch(namespace, ts.StrategicPatch,
 			`{"spec":{"template":{"spec":{"$setElementOrder/containers":[{"name":["a"]}],"containers":[{"name":["a"]}]}}}}`, http.StatusBadRequest),
 		"a large configuration": hostilePatch(namespace, ts.ApplyPatch, tooLarge, http.StatusRequestEntityTooLarge),
-		"large options of a deletion": {ts.Request{
+		"large DeleteOptions": {ts.Request{
 			Method: http.MethodDelete, Path: ts.DaemonSetPath(namespace, "x") + "?dryRun=All", Body: tooLarge,
 		}, http.StatusRequestEntityTooLarge},
 		"100 MiB, packed": packed,
@@ -208,17 +208,17 @@ func nested(namespace string) map[string]hostile {
 		aliases += fmt.Sprintf("%c: &%[1]c [%s*%[3]c]\n", name, strings.Repeat(fmt.Sprintf("*%c,", name-1), 8), name-1)
 	}
 	return map[string]hostile{
-		"deep lists":                   hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x"},"x":`+lists+`}`, http.StatusBadRequest),
-		"deep maps":                    hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x"},"x":`+maps+`}`, http.StatusBadRequest),
-		"deep YAML":                    hostilePost(ts.NamespacesPath, ts.ContentYAML, `{"metadata":{"name":"x"},"x":`+lists+`}`, http.StatusBadRequest),
-		"a list that only begins":      hostilePost(ts.NamespacesPath, ts.ContentJSON, strings.Repeat("[", 1<<20), http.StatusBadRequest),
-		"a YAML list that only begins": hostilePost(ts.NamespacesPath, ts.ContentYAML, strings.Repeat("[", 1<<20), http.StatusBadRequest),
-		"a deep JSON patch":            hostilePatch(namespace, ts.JSONPatch, `[{"op":"add","path":"/x","value":`+lists+`}]`, http.StatusBadRequest),
-		"a deep merge patch":           hostilePatch(namespace, ts.MergePatch, `{"x":`+maps+`}`, http.StatusBadRequest),
-		"a deep strategic patch":       hostilePatch(namespace, ts.StrategicPatch, `{"x":`+maps+`}`, http.StatusBadRequest),
-		"a deep configuration":         hostilePatch(namespace, ts.ApplyPatch, `{"x":`+maps+`}`, http.StatusBadRequest),
-		"aliases of aliases":           hostilePost(ts.NamespacesPath, ts.ContentYAML, "metadata: {name: x}\n"+aliases, http.StatusBadRequest),
-		"aliases of aliases to apply":  hostilePatch(namespace, ts.ApplyPatch, aliases, http.StatusBadRequest),
+		"deep lists":                        hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x"},"x":`+lists+`}`, http.StatusBadRequest),
+		"deep maps":                         hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x"},"x":`+maps+`}`, http.StatusBadRequest),
+		"deep YAML":                         hostilePost(ts.NamespacesPath, ts.ContentYAML, `{"metadata":{"name":"x"},"x":`+lists+`}`, http.StatusBadRequest),
+		"deeply nested unclosed lists":      hostilePost(ts.NamespacesPath, ts.ContentJSON, strings.Repeat("[", 1<<20), http.StatusBadRequest),
+		"deeply nested unclosed YAML lists": hostilePost(ts.NamespacesPath, ts.ContentYAML, strings.Repeat("[", 1<<20), http.StatusBadRequest),
+		"a deep JSON patch":                 hostilePatch(namespace, ts.JSONPatch, `[{"op":"add","path":"/x","value":`+lists+`}]`, http.StatusBadRequest),
+		"a deep merge patch":                hostilePatch(namespace, ts.MergePatch, `{"x":`+maps+`}`, http.StatusBadRequest),
+		"a deep strategic patch":            hostilePatch(namespace, ts.StrategicPatch, `{"x":`+maps+`}`, http.StatusBadRequest),
+		"a deep configuration":              hostilePatch(namespace, ts.ApplyPatch, `{"x":`+maps+`}`, http.StatusBadRequest),
+		"aliases of aliases":                hostilePost(ts.NamespacesPath, ts.ContentYAML, "metadata: {name: x}\n"+aliases, http.StatusBadRequest),
+		"aliases of aliases to apply":       hostilePatch(namespace, ts.ApplyPatch, aliases, http.StatusBadRequest),
 		"aliases of aliases, to delete": {ts.Request{
 			Method: http.MethodDelete, Path: ts.DaemonSetPath(namespace, "x"), ContentType: ts.ContentYAML, Body: aliases,
 		}, http.StatusBadRequest},
@@ -234,10 +234,10 @@ func manyOperations(namespace string) map[string]hostile {
 	}
 	large := `{"op":"add","path":"/x","value":["` + strings.Repeat("x", 2_000_000) + `"]},`
 	return map[string]hostile{
-		"10,000 operations":              hostilePatch(namespace, ts.JSONPatch, "["+repeat(10_000, test)+"]", http.StatusOK),
-		"10,001 operations":              hostilePatch(namespace, ts.JSONPatch, "["+repeat(10_001, test)+"]", http.StatusRequestEntityTooLarge),
-		"copies that double":             hostilePatch(namespace, ts.JSONPatch, "["+doubling+"]", http.StatusUnprocessableEntity),
-		"many copies of something large": hostilePatch(namespace, ts.JSONPatch, "["+large+repeat(9_000, copied)+"]", http.StatusUnprocessableEntity),
+		"10,000 operations":            hostilePatch(namespace, ts.JSONPatch, "["+repeat(10_000, test)+"]", http.StatusOK),
+		"10,001 operations":            hostilePatch(namespace, ts.JSONPatch, "["+repeat(10_001, test)+"]", http.StatusRequestEntityTooLarge),
+		"exponential copies":           hostilePatch(namespace, ts.JSONPatch, "["+doubling+"]", http.StatusUnprocessableEntity),
+		"many copies of a large value": hostilePatch(namespace, ts.JSONPatch, "["+large+repeat(9_000, copied)+"]", http.StatusUnprocessableEntity),
 	}
 }
 
@@ -256,10 +256,10 @@ func directives(namespace string) map[string]hostile {
 	}
 	const pod = `{"spec":{"template":{"spec":{`
 	return map[string]hostile{
-		"deletions from a list":  hostilePatch(namespace, ts.StrategicPatch, fill(pod+`"containers":[`, `{"name":"c%d","$patch":"delete"}`, `]}}}}`), http.StatusOK),
-		"an order for a list":    hostilePatch(namespace, ts.StrategicPatch, fill(pod+`"$setElementOrder/containers":[`, `{"name":"c%d"}`, `]}}}}`), http.StatusOK),
-		"keys that are to stay":  hostilePatch(namespace, ts.StrategicPatch, fill(`{"spec":{"updateStrategy":{"$retainKeys":[`, `"k%d"`, `]}}}`), http.StatusOK),
-		"strings that are to go": hostilePatch(namespace, ts.StrategicPatch, fill(`{"metadata":{"$deleteFromPrimitiveList/finalizers":[`, `"f%d"`, `]}}`), http.StatusOK),
+		"deletions from a list":           hostilePatch(namespace, ts.StrategicPatch, fill(pod+`"containers":[`, `{"name":"c%d","$patch":"delete"}`, `]}}}}`), http.StatusOK),
+		"a long $setElementOrder":         hostilePatch(namespace, ts.StrategicPatch, fill(pod+`"$setElementOrder/containers":[`, `{"name":"c%d"}`, `]}}}}`), http.StatusOK),
+		"a long $retainKeys":              hostilePatch(namespace, ts.StrategicPatch, fill(`{"spec":{"updateStrategy":{"$retainKeys":[`, `"k%d"`, `]}}}`), http.StatusOK),
+		"a long $deleteFromPrimitiveList": hostilePatch(namespace, ts.StrategicPatch, fill(`{"metadata":{"$deleteFromPrimitiveList/finalizers":[`, `"f%d"`, `]}}`), http.StatusOK),
 	}
 }
 
@@ -294,23 +294,23 @@ func costly(namespace string) map[string]hostile {
 		return hostilePost("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", ts.ContentJSON, `{"apiVersion":"authorization.k8s.io/v1","kind":"SelfSubjectAccessReview","spec":`+
 			`{"resourceAttributes":{"verb":"list","resource":"namespaces","labelSelector":{`+selector+`}}}}`, want)
 	}
-	mistakes := `{"spec":{"template":{"spec":{"containers":[{"name":"c","image":"i","ports":[` + repeat(40_000, `{"containerPort":99999}`) + `]}]}}}}`
+	invalidCases := `{"spec":{"template":{"spec":{"containers":[{"name":"c","image":"i","ports":[` + repeat(40_000, `{"containerPort":99999}`) + `]}]}}}}`
 	out := map[string]hostile{
-		"150,000 wrong labels":             hostilePatch(namespace, ts.MergePatch, `{"metadata":{"labels":{`+labels.String()[1:]+`}}}`, http.StatusUnprocessableEntity),
-		"a list of wrong values to select": {ts.Request{Method: http.MethodGet, Path: ts.NamespacesPath + "?labelSelector=a+in+(" + wrong.String() + ")"}, http.StatusBadRequest},
-		"the same, for a review":           reviewed(`"rawSelector":"a in (`+wrong.String()+`)"`, http.StatusCreated),
-		"a million empty requirements":     reviewed(`"requirements":[`+repeat(1_000_000, "{}")+`]`, http.StatusUnprocessableEntity),
-		"40,000 mistakes":                  hostilePatch(namespace, ts.MergePatch, mistakes, http.StatusUnprocessableEntity),
-		"60,000 new containers":            hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
-		"insertions into a long list":      hostilePatch(namespace, ts.JSONPatch, inserted, http.StatusRequestEntityTooLarge),
-		"a look into something deep":       hostilePatch(namespace, ts.JSONPatch, looked, http.StatusRequestEntityTooLarge),
-		"a merge with something deep":      hostilePatch(namespace, ts.MergePatch, deep, http.StatusRequestEntityTooLarge),
-		"180,000 variables":                hostilePost(ts.DaemonSetsPath(namespace)+"?dryRun=All", ts.ContentJSON, keyed, http.StatusCreated),
-		"180,000 variables to apply":       hostilePatch(namespace, ts.ApplyPatch, strings.Replace(keyed, `"y"`, `"x"`, 1), http.StatusRequestEntityTooLarge),
-		"new containers, through /status":  hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
-		"new containers, for good":         hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
+		"150,000 wrong labels":                     hostilePatch(namespace, ts.MergePatch, `{"metadata":{"labels":{`+labels.String()[1:]+`}}}`, http.StatusUnprocessableEntity),
+		"many invalid selector values":             {ts.Request{Method: http.MethodGet, Path: ts.NamespacesPath + "?labelSelector=a+in+(" + wrong.String() + ")"}, http.StatusBadRequest},
+		"many invalid selector values in a review": reviewed(`"rawSelector":"a in (`+wrong.String()+`)"`, http.StatusCreated),
+		"a million empty requirements":             reviewed(`"requirements":[`+repeat(1_000_000, "{}")+`]`, http.StatusUnprocessableEntity),
+		"40,000 mistakes":                          hostilePatch(namespace, ts.MergePatch, invalidCases, http.StatusUnprocessableEntity),
+		"60,000 new containers":                    hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
+		"insertions into a long list":              hostilePatch(namespace, ts.JSONPatch, inserted, http.StatusRequestEntityTooLarge),
+		"a path into a deeply nested value":        hostilePatch(namespace, ts.JSONPatch, looked, http.StatusRequestEntityTooLarge),
+		"a merge with a deeply nested value":       hostilePatch(namespace, ts.MergePatch, deep, http.StatusRequestEntityTooLarge),
+		"180,000 variables":                        hostilePost(ts.DaemonSetsPath(namespace)+"?dryRun=All", ts.ContentJSON, keyed, http.StatusCreated),
+		"180,000 variables to apply":               hostilePatch(namespace, ts.ApplyPatch, strings.Replace(keyed, `"y"`, `"x"`, 1), http.StatusRequestEntityTooLarge),
+		"new containers, through /status":          hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
+		"new containers, main endpoint":            hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
 	}
-	for name, path := range map[string]string{"new containers, through /status": "/status", "new containers, for good": ""} {
+	for name, path := range map[string]string{"new containers, through /status": "/status", "new containers, main endpoint": ""} {
 		h := out[name]
 		h.Path = ts.DaemonSetPath(namespace, "x") + path
 		out[name] = h
@@ -353,19 +353,19 @@ func invalidUTF8(namespace string) map[string]hostile {
 	dryRun := ts.NamespacesPath + "?dryRun=All"
 	user := `{"spec":{"user":"` + notUTF8 + `","resourceAttributes":{"verb":"` + notUTF8 + `"}}}`
 	out := map[string]hostile{
-		"a garbled name":             hostilePost(dryRun, ts.ContentJSON, `{"metadata":{"name":"`+notUTF8+`"}}`, http.StatusUnprocessableEntity),
-		"a garbled name in YAML":     hostilePost(dryRun, ts.ContentYAML, `{"metadata":{"name":"`+notUTF8+`"}}`, http.StatusBadRequest),
-		"a garbled key of a label":   hostilePost(dryRun, ts.ContentJSON, object(`"labels":{"`+notUTF8+`":"b"}`), http.StatusUnprocessableEntity),
-		"a garbled label":            hostilePost(dryRun, ts.ContentJSON, object(`"labels":{"a":"`+notUTF8+`"}`), http.StatusUnprocessableEntity),
-		"a garbled annotation":       hostilePost(dryRun, ts.ContentJSON, object(`"annotations":{"a":"`+notUTF8+`"}`), http.StatusCreated),
-		"a garbled kind":             hostilePost(dryRun, ts.ContentJSON, `{"kind":"`+notUTF8+`","metadata":{"name":"x"}}`, http.StatusBadRequest),
-		"a garbled field":            hostilePost(dryRun+"&fieldValidation=Strict", ts.ContentJSON, `{"`+notUTF8+`":1,"metadata":{"name":"x"}}`, http.StatusBadRequest),
-		"garbled protobuf":           hostilePost(dryRun, "application/vnd.kubernetes.protobuf", "k8s\x00"+strings.Repeat(notUTF8, 100), http.StatusBadRequest),
-		"a garbled media type":       hostilePost(dryRun, notUTF8, `{}`, http.StatusUnsupportedMediaType),
-		"a garbled merge patch":      hostilePatch(namespace, ts.MergePatch, `{"metadata":{"annotations":{"a":"`+notUTF8+`"}}}`, http.StatusOK),
-		"a garbled configuration":    hostilePatch(namespace, ts.ApplyPatch, `{"metadata":{"annotations":{"a":"`+notUTF8+`"}}}`, http.StatusBadRequest),
-		"a garbled question of user": hostilePost("/apis/authorization.k8s.io/v1/subjectaccessreviews", ts.ContentJSON, user, http.StatusCreated),
-		"a garbled token to review":  hostilePost("/apis/authentication.k8s.io/v1/tokenreviews", ts.ContentJSON, `{"spec":{"token":"`+notUTF8+`"}}`, http.StatusCreated),
+		"a garbled name":            hostilePost(dryRun, ts.ContentJSON, `{"metadata":{"name":"`+notUTF8+`"}}`, http.StatusUnprocessableEntity),
+		"a garbled name in YAML":    hostilePost(dryRun, ts.ContentYAML, `{"metadata":{"name":"`+notUTF8+`"}}`, http.StatusBadRequest),
+		"a garbled key of a label":  hostilePost(dryRun, ts.ContentJSON, object(`"labels":{"`+notUTF8+`":"b"}`), http.StatusUnprocessableEntity),
+		"a garbled label":           hostilePost(dryRun, ts.ContentJSON, object(`"labels":{"a":"`+notUTF8+`"}`), http.StatusUnprocessableEntity),
+		"a garbled annotation":      hostilePost(dryRun, ts.ContentJSON, object(`"annotations":{"a":"`+notUTF8+`"}`), http.StatusCreated),
+		"a garbled kind":            hostilePost(dryRun, ts.ContentJSON, `{"kind":"`+notUTF8+`","metadata":{"name":"x"}}`, http.StatusBadRequest),
+		"a garbled field":           hostilePost(dryRun+"&fieldValidation=Strict", ts.ContentJSON, `{"`+notUTF8+`":1,"metadata":{"name":"x"}}`, http.StatusBadRequest),
+		"garbled protobuf":          hostilePost(dryRun, "application/vnd.kubernetes.protobuf", "k8s\x00"+strings.Repeat(notUTF8, 100), http.StatusBadRequest),
+		"a garbled media type":      hostilePost(dryRun, notUTF8, `{}`, http.StatusUnsupportedMediaType),
+		"a garbled merge patch":     hostilePatch(namespace, ts.MergePatch, `{"metadata":{"annotations":{"a":"`+notUTF8+`"}}}`, http.StatusOK),
+		"a garbled configuration":   hostilePatch(namespace, ts.ApplyPatch, `{"metadata":{"annotations":{"a":"`+notUTF8+`"}}}`, http.StatusBadRequest),
+		"a garbled access review":   hostilePost("/apis/authorization.k8s.io/v1/subjectaccessreviews", ts.ContentJSON, user, http.StatusCreated),
+		"a garbled token to review": hostilePost("/apis/authentication.k8s.io/v1/tokenreviews", ts.ContentJSON, `{"spec":{"token":"`+notUTF8+`"}}`, http.StatusCreated),
 	}
 	for query, want := range map[string]int{
 		"/%ff": http.StatusNotFound, "/%00%ff/status": http.StatusNotFound, "?labelSelector=a%3D%ff": http.StatusBadRequest,
@@ -426,7 +426,7 @@ func highCardinality(t *testing.T, config *rest.Config) {
 	after := metrics(t, config)
 	for series := range after {
 		if strings.Contains(strings.ToLower(series), mark) {
-			t.Errorf("a client has named the series %s", series)
+			t.Errorf("a client chose the name of the series %s", series)
 		}
 	}
 	// Allow a few new series for the first request of each kind.
@@ -481,7 +481,7 @@ func rapidReset(t *testing.T, config *rest.Config) {
 			_, _ = io.Copy(io.Discard, connection)
 		}()
 		if err := resetStreams(connection, strings.TrimPrefix(config.Host, "https://")); err != nil {
-			t.Logf("the server has hung up: %v", err)
+			t.Logf("the server closed the connection: %v", err)
 		}
 		_ = connection.Close()
 		<-drained

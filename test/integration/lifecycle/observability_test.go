@@ -38,8 +38,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// observed returns a server in its own process, unless it is external, because metrics and profiles are per process.
-func observed(t *testing.T) *rest.Config {
+// dedicatedServer returns a server in its own process, unless it is external, because metrics and profiles are per process.
+func dedicatedServer(t *testing.T) *rest.Config {
 	t.Helper()
 	if ts.External() {
 		return ts.Config()
@@ -110,19 +110,19 @@ func TestHealth(t *testing.T) {
 		// want are patterns; each must match.
 		want []string
 	}{
-		"alive":                      {path: "/livez", code: 200, want: []string{`^ok$`}},
-		"ready":                      {path: "/readyz", code: 200, want: []string{`^ok$`}},
-		"healthy":                    {path: "/healthz", code: 200, want: []string{`^ok$`}},
-		"one check":                  {path: "/livez/etcd", code: 200, want: []string{`^ok$`}},
-		"one check in detail":        {path: "/livez/etcd?verbose", code: 200, want: []string{`^ok$`}},
-		"one check of readiness":     {path: "/readyz/etcd-readiness", code: 200, want: []string{`^ok$`}},
-		"a check that is a hook":     {path: "/readyz/poststarthook/storage-readiness", code: 200, want: []string{`^ok$`}},
-		"liveness has no readiness":  {path: "/livez/etcd-readiness", code: 404, want: []string{`^404 page not found\n$`}},
-		"a check that isn't there":   {path: "/livez/odd", code: 404, want: []string{`^404 page not found\n$`}},
-		"without one check":          {path: "/readyz?exclude=etcd&verbose", code: 200, want: []string{`(?m)^\[\+\]etcd excluded: ok$`, `(?m)^\[\+\]etcd-readiness ok$`, `readyz check passed\n$`}},
-		"without two checks":         {path: "/livez?exclude=etcd&exclude=ping&verbose", code: 200, want: []string{`(?m)^\[\+\]ping excluded: ok$`, `(?m)^\[\+\]etcd excluded: ok$`}},
-		"without one, not in detail": {path: "/livez?exclude=etcd", code: 200, want: []string{`^ok$`}},
-		"without a check that isn't there": {
+		"alive":                           {path: "/livez", code: 200, want: []string{`^ok$`}},
+		"ready":                           {path: "/readyz", code: 200, want: []string{`^ok$`}},
+		"healthy":                         {path: "/healthz", code: 200, want: []string{`^ok$`}},
+		"one check":                       {path: "/livez/etcd", code: 200, want: []string{`^ok$`}},
+		"one check in detail":             {path: "/livez/etcd?verbose", code: 200, want: []string{`^ok$`}},
+		"one check of readiness":          {path: "/readyz/etcd-readiness", code: 200, want: []string{`^ok$`}},
+		"a post-start hook check":         {path: "/readyz/poststarthook/storage-readiness", code: 200, want: []string{`^ok$`}},
+		"liveness omits readiness checks": {path: "/livez/etcd-readiness", code: 404, want: []string{`^404 page not found\n$`}},
+		"an unknown check":                {path: "/livez/odd", code: 404, want: []string{`^404 page not found\n$`}},
+		"without one check":               {path: "/readyz?exclude=etcd&verbose", code: 200, want: []string{`(?m)^\[\+\]etcd excluded: ok$`, `(?m)^\[\+\]etcd-readiness ok$`, `readyz check passed\n$`}},
+		"without two checks":              {path: "/livez?exclude=etcd&exclude=ping&verbose", code: 200, want: []string{`(?m)^\[\+\]ping excluded: ok$`, `(?m)^\[\+\]etcd excluded: ok$`}},
+		"without one check, not verbose":  {path: "/livez?exclude=etcd", code: 200, want: []string{`^ok$`}},
+		"without an unknown check": {
 			path: "/livez?exclude=odd&verbose", code: 200,
 			want: []string{`(?m)^\[\+\]etcd ok$`, `warn: some health checks cannot be excluded: no matches for "odd"\nlivez check passed\n$`},
 		},
@@ -216,29 +216,29 @@ func TestHealthWithoutEtcd(t *testing.T) {
 			}
 			for _, check := range failing {
 				if want := "[-]" + check + " failed: reason withheld\n"; !strings.Contains(string(a.Raw), want) {
-					return fmt.Sprintf("/%s answers %s, want %s", endpoint, a.Raw, want)
+					return fmt.Sprintf("/%s returned %s, want %s", endpoint, a.Raw, want)
 				}
 			}
 			if want := endpoint + " check failed\n"; !strings.HasSuffix(string(a.Raw), want) {
-				return fmt.Sprintf("/%s answers %s, want %s", endpoint, a.Raw, want)
+				return fmt.Sprintf("/%s returned %s, want %s", endpoint, a.Raw, want)
 			}
 			return ""
 		})
 	}
 	if a := get("/livez/ping"); a.Code != http.StatusOK {
-		t.Errorf("/livez/ping answers %d: %s", a.Code, a.Raw)
+		t.Errorf("/livez/ping returned %d: %s", a.Code, a.Raw)
 	}
 	if a := get("/livez?exclude=etcd"); a.Code != http.StatusOK || string(a.Raw) != "ok" {
-		t.Errorf("without the check of etcd /livez answers %d: %s", a.Code, a.Raw)
+		t.Errorf("/livez without the etcd check returned %d: %s", a.Code, a.Raw)
 	}
 	if a := get("/livez/etcd"); a.Code != http.StatusInternalServerError || !strings.Contains(string(a.Raw), "internal server error: ") {
-		t.Errorf("/livez/etcd answers %d: %s", a.Code, a.Raw)
+		t.Errorf("/livez/etcd returned %d: %s", a.Code, a.Raw)
 	}
 
 	g.open(t)
 	ts.Poll(t, func() string {
 		if a := get("/readyz"); a.Code != http.StatusOK {
-			return fmt.Sprintf("/readyz answers %d with etcd back: %s", a.Code, a.Raw)
+			return fmt.Sprintf("/readyz returned %d after etcd recovered: %s", a.Code, a.Raw)
 		}
 		return ""
 	})
@@ -255,7 +255,7 @@ func TestHealthDuringShutdown(t *testing.T) {
 	ts.Poll(t, func() string {
 		a := ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/readyz", Accept: "*/*"})
 		if a.Code != http.StatusInternalServerError || !strings.Contains(string(a.Raw), "[-]shutdown failed: reason withheld\n") {
-			return fmt.Sprintf("/readyz answers %d: %s", a.Code, a.Raw)
+			return fmt.Sprintf("/readyz returned %d: %s", a.Code, a.Raw)
 		}
 		return ""
 	})
@@ -264,10 +264,10 @@ func TestHealthDuringShutdown(t *testing.T) {
 	select {
 	case err := <-p.Exited:
 		if err != nil {
-			t.Errorf("the program ended with %v: %s", err, p.Stderr)
+			t.Errorf("the program exited with %v: %s", err, p.Stderr)
 		}
 	case <-time.After(30 * time.Second):
-		t.Errorf("the program did not end: %s", p.Stderr)
+		t.Errorf("the program did not exit: %s", p.Stderr)
 	}
 }
 
@@ -283,7 +283,7 @@ func TestVersion(t *testing.T) {
 			}
 		}
 		if got := a.Text("gitVersion"); !ts.External() && !regexp.MustCompile(`^v1\.37\.2\+pinnace-[0-9A-Za-z.-]+$`).MatchString(got) {
-			t.Errorf("%s: gitVersion is %s, want v1.37.2 with our own version behind it", path, got)
+			t.Errorf("%s: gitVersion is %s, want v1.37.2 followed by Pinnace's version", path, got)
 		}
 	}
 }
@@ -306,7 +306,7 @@ func metrics(t *testing.T, config *rest.Config) map[string]float64 {
 		}
 		value, err := strconv.ParseFloat(line[end+1:], 64)
 		if err != nil {
-			t.Fatalf("%s is no sample: %v", line, err)
+			t.Fatalf("%s is not a sample: %v", line, err)
 		}
 		samples[line[:end]] = value
 	}
@@ -332,7 +332,7 @@ func total(samples map[string]float64, metric string, labels ...string) (sum flo
 
 func TestMetrics(t *testing.T) {
 	t.Parallel()
-	config := observed(t)
+	config := dedicatedServer(t)
 	created := []string{`code="201"`, `resource="namespaces"`, `verb="POST"`, `version="v1"`}
 	before := metrics(t, config)
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPost, Path: "/api/v1/namespaces", Body: map[string]any{
@@ -345,10 +345,10 @@ func TestMetrics(t *testing.T) {
 		metric string
 		labels []string
 	}{
-		"requests":             {metric: "apiserver_request_total", labels: created},
-		"their latency":        {metric: "apiserver_request_duration_seconds_count", labels: []string{`resource="namespaces"`, `verb="POST"`}},
-		"requests to etcd":     {metric: "etcd_requests_total", labels: []string{`operation="create"`, `namespaces`}},
-		"the latency of those": {metric: "etcd_request_duration_seconds_count", labels: []string{`operation="create"`, `namespaces`}},
+		"requests":                    {metric: "apiserver_request_total", labels: created},
+		"their latency":               {metric: "apiserver_request_duration_seconds_count", labels: []string{`resource="namespaces"`, `verb="POST"`}},
+		"requests to etcd":            {metric: "etcd_requests_total", labels: []string{`operation="create"`, `namespaces`}},
+		"latency of requests to etcd": {metric: "etcd_request_duration_seconds_count", labels: []string{`operation="create"`, `namespaces`}},
 	} {
 		earlier, _ := total(before, test.metric, test.labels...)
 		later, _ := total(after, test.metric, test.labels...)
@@ -371,7 +371,7 @@ func TestMetrics(t *testing.T) {
 		t.Errorf("the database has %g bytes, want at least a page", size)
 	}
 	if syncs, _ := total(after, "etcd_disk_wal_fsync_duration_seconds_count"); !ts.External() && syncs == 0 {
-		t.Error("nothing is told of the disk beneath the embedded etcd")
+		t.Error("no metric reports the embedded etcd's disk")
 	}
 	// A request for an unknown path is also counted.
 	ts.Send(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api/v1/namespaces/" + ts.UniqueName("gone")})
@@ -383,7 +383,7 @@ func TestMetrics(t *testing.T) {
 // TestIssuedCertificateMetrics checks that certificates are counted by whether they have the requested lifetime.
 func TestIssuedCertificateMetrics(t *testing.T) {
 	t.Parallel()
-	config := observed(t)
+	config := dedicatedServer(t)
 	key, now := ts.ECDSAKey(t, elliptic.P256()), time.Now()
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: now, NotAfter: now.Add(time.Hour)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
@@ -415,7 +415,7 @@ func TestIssuedCertificateMetrics(t *testing.T) {
 // The server exports the expiry time of each certificate that it depends on.
 func TestExpiryMetrics(t *testing.T) {
 	t.Parallel()
-	ts.SkipIfExternal(t, "the metric is ours")
+	ts.SkipIfExternal(t, "the metric is specific to Pinnace")
 	config := ts.StartProcess(t, t.TempDir()).Config
 	const metric, day = "pinnace_serving_certificate_expiration_timestamp_seconds", 24 * 60 * 60
 	for kind, days := range map[string]float64{"serving": 365, "admin": 365, "ca": 3650} {
@@ -433,7 +433,7 @@ func TestExpiryMetrics(t *testing.T) {
 // The health check metrics serve as service level indicators.
 func TestHealthMetrics(t *testing.T) {
 	t.Parallel()
-	config := observed(t)
+	config := dedicatedServer(t)
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/readyz", Accept: "*/*"})
 	a := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/metrics/slis", Accept: "*/*"}, http.StatusOK)
 	for _, check := range []string{"ping", "etcd", "etcd-readiness", "poststarthook/storage-readiness"} {
@@ -473,7 +473,7 @@ rules:
 	for line := range strings.Lines(string(data)) {
 		var event auditv1.Event
 		if err := json.Unmarshal([]byte(line), &event); err != nil {
-			t.Fatalf("%s is no event: %v", line, err)
+			t.Fatalf("%s is not an event: %v", line, err)
 		}
 		events[string(event.AuditID)] = event
 	}
@@ -493,7 +493,7 @@ rules:
 		t.Errorf("event of the creation has no objects: %+v", event)
 	}
 	if event := events[read.Header.Get("Audit-Id")]; event.Level != auditv1.LevelMetadata || event.Verb != "get" || event.ResponseObject != nil {
-		t.Errorf("event of the reading is %+v, want metadata alone", event)
+		t.Errorf("event of the read is %+v, want only metadata", event)
 	}
 	if event, ok := events[listed.Header.Get("Audit-Id")]; ok {
 		t.Errorf("an event was written against the policy: %+v", event)
@@ -566,7 +566,7 @@ func TestTracingConfigurationIsValidated(t *testing.T) {
 			flag: "--tracing-config-file=" + file,
 			want: "--tracing-config-file: failed to validate tracing configuration: ",
 		},
-		"a file that isn't there": {
+		"a missing file": {
 			flag: "--tracing-config-file=/nonexistent",
 			want: "--tracing-config-file: tracing-config-file /nonexistent does not exist",
 		},
@@ -596,7 +596,7 @@ func TestProfiling(t *testing.T) {
 		"off by default: verbosity":   {config: ts.Config(), path: "/debug/flags/v", code: 404},
 		"on":                          {config: profiled, path: "/debug/pprof/", code: 200, want: "Types of profiles available"},
 		"on: one profile":             {config: profiled, path: "/debug/pprof/goroutine?debug=1", code: 200, want: "goroutine profile: total"},
-		"on for administrators alone": {config: rest.AnonymousClientConfig(profiled), path: "/debug/pprof/", code: 403},
+		"on, for administrators only": {config: rest.AnonymousClientConfig(profiled), path: "/debug/pprof/", code: 403},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

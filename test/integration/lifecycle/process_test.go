@@ -40,19 +40,19 @@ func TestProcessLifecycle(t *testing.T) {
 	}
 	ca := p.Config.CAData
 	if err := p.Stop(t, syscall.SIGTERM); err != nil {
-		t.Errorf("the program ended with %v after SIGTERM: %s", err, p.Stderr)
+		t.Errorf("the program exited with %v after SIGTERM: %s", err, p.Stderr)
 	}
 	if serverlog.WithoutMachineWarnings(p.Stderr.String()) != "" {
-		t.Errorf("the program is not quiet: %s", p.Stderr)
+		t.Errorf("unexpected log output: %s", p.Stderr)
 	}
 
 	p = ts.StartProcess(t, dir)
 	ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/api/v1/namespaces/kept"})
 	if !bytes.Equal(ca, p.Config.CAData) {
-		t.Error("the second start made another CA")
+		t.Error("the second start generated another CA")
 	}
 	if err := p.Stop(t, os.Interrupt); err != nil {
-		t.Errorf("the program ended with %v after SIGINT: %s", err, p.Stderr)
+		t.Errorf("the program exited with %v after SIGINT: %s", err, p.Stderr)
 	}
 }
 
@@ -67,7 +67,7 @@ func TestProcessShutdownClosesWatches(t *testing.T) {
 		close(ended)
 	}()
 	if err := p.Stop(t, syscall.SIGTERM); err != nil {
-		t.Errorf("the program ended with %v: %s", err, p.Stderr)
+		t.Errorf("the program exited with %v: %s", err, p.Stderr)
 	}
 	select {
 	case <-ended:
@@ -75,7 +75,7 @@ func TestProcessShutdownClosesWatches(t *testing.T) {
 		t.Error("the watch did not end with the program")
 	}
 	if serverlog.WithoutMachineWarnings(p.Stderr.String()) != "" {
-		t.Errorf("the stop was not quiet: %s", p.Stderr)
+		t.Errorf("unexpected log output at shutdown: %s", p.Stderr)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestProcessDataDirLocked(t *testing.T) {
 			}
 			want := fmt.Sprintf("error: data directory %s is in use by process %d (", dir, p.Command.Process.Pid)
 			if !strings.HasPrefix(stderr, want) || strings.Count(stderr, "\n") != 1 {
-				t.Errorf("it says %s, want one line that begins with %s", stderr, want)
+				t.Errorf("got %s, want one line that begins with %s", stderr, want)
 			}
 			ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/readyz"})
 		})
@@ -217,7 +217,7 @@ func TestProcessStartupErrors(t *testing.T) {
 			args: []string{"swim"}, code: 2,
 			want: []string{`^error: unknown command "swim" for "pinnace"$`, `^see: pinnace --help$`},
 		},
-		"an external etcd that is not there": {
+		"an unreachable external etcd": {
 			args: []string{"standalone", "--data-dir=" + t.TempDir(), "--secure-port=0", "--etcd-servers=http://127.0.0.1:1", "--storage-initialization-timeout=2s"}, code: 1,
 			want: []string{`^error: etcd at http://127\.0\.0\.1:1 is not ready: no response within 2s \(--storage-initialization-timeout\): .*connection refused`},
 		},

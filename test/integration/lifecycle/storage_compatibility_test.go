@@ -157,7 +157,7 @@ func (k interchangeKind) named(t *testing.T, name string) *unstructured.Unstruct
 // interchangeServers starts kube-apiserver and Pinnace over one etcd.
 func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client) {
 	t.Helper()
-	ts.SkipIfExternal(t, "it starts both servers itself")
+	ts.SkipIfExternal(t, "the test starts both servers itself")
 	assets, err := kube.Assets()
 	if err != nil {
 		t.Skip(err)
@@ -205,7 +205,7 @@ func TestStorageCompatibility(t *testing.T) {
 	for name, kind := range interchangeKinds(t) {
 		for _, direction := range [][2]side{{theirs, ours}, {ours, theirs}} {
 			t.Run(fmt.Sprintf("%s from %s to %s", name, direction[0].name, direction[1].name), func(t *testing.T) {
-				handOver(t, kind, direction[0], direction[1])
+				testInterchange(t, kind, direction[0], direction[1])
 			})
 		}
 		t.Run(name+" in the same bytes", func(t *testing.T) {
@@ -229,8 +229,8 @@ func awaitNamespace(t *testing.T, s side) {
 	})
 }
 
-// handOver creates an object through the server from, and performs all other operations through to.
-func handOver(t *testing.T, kind interchangeKind, from, to side) {
+// testInterchange creates an object through the server from, and performs all other operations through to.
+func testInterchange(t *testing.T, kind interchangeKind, from, to side) {
 	ctx, name := t.Context(), strings.ToLower("from-"+from.name)
 	created, err := kind.on(from).Create(ctx, kind.named(t, name), metav1.CreateOptions{})
 	if err != nil {
@@ -275,12 +275,12 @@ func handOver(t *testing.T, kind interchangeKind, from, to side) {
 	back.SetLabels(map[string]string{"back": "yes"})
 	back, err = kind.on(from).Update(ctx, back, metav1.UpdateOptions{})
 	write("update back", back, err)
-	writes = append(writes, deleteHeld(t, kind, to, name)...)
+	writes = append(writes, deleteWithFinalizer(t, kind, to, name)...)
 	for _, s := range []side{from, to} {
 		if _, err := kind.on(s).Get(ctx, name, metav1.GetOptions{}); !apierrors.IsNotFound(err) {
-			t.Errorf("%s has it after the deletion: %v", s.name, err)
+			t.Errorf("%s still has the object after the deletion: %v", s.name, err)
 		}
-		sawWrites(t, s.name, watches[s.name], writes)
+		checkWatchEvents(t, s.name, watches[s.name], writes)
 	}
 }
 
@@ -293,7 +293,7 @@ func sameOnBoth(t *testing.T, kind interchangeKind, want *unstructured.Unstructu
 			t.Fatalf("%s: %v", s.name, err)
 		}
 		if diff := cmp.Diff(want.Object, got.Object); diff != "" {
-			t.Errorf("%s has it otherwise (-want +got):\n%s", s.name, diff)
+			t.Errorf("%s returned a different object (-want +got):\n%s", s.name, diff)
 		}
 	}
 }
@@ -305,8 +305,8 @@ func writeStatus(t *testing.T, kind interchangeKind, by side, object *unstructur
 	return kind.on(by).Update(t.Context(), object, metav1.UpdateOptions{}, kind.subresource)
 }
 
-// deleteHeld deletes the object, removes its finalizers, and returns the states that a watch should report.
-func deleteHeld(t *testing.T, kind interchangeKind, by side, name string) []*unstructured.Unstructured {
+// deleteWithFinalizer deletes the object, removes its finalizers, and returns the states that a watch should report.
+func deleteWithFinalizer(t *testing.T, kind interchangeKind, by side, name string) []*unstructured.Unstructured {
 	t.Helper()
 	if err := kind.on(by).Delete(t.Context(), name, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
@@ -316,7 +316,7 @@ func deleteHeld(t *testing.T, kind interchangeKind, by side, name string) []*uns
 		t.Fatal(err)
 	}
 	if held.GetDeletionTimestamp() == nil {
-		t.Error("it is not being deleted")
+		t.Error("the object is not terminating")
 	}
 	freed := held.DeepCopy()
 	freed.SetFinalizers(nil)
@@ -334,8 +334,8 @@ func deleteHeld(t *testing.T, kind interchangeKind, by side, name string) []*uns
 	return []*unstructured.Unstructured{held, freed, finalized}
 }
 
-// sawWrites checks that a watch reported all writes, ending with the deletion.
-func sawWrites(t *testing.T, server string, w apiwatch.Interface, writes []*unstructured.Unstructured) {
+// checkWatchEvents checks that a watch reported all writes, ending with the deletion.
+func checkWatchEvents(t *testing.T, server string, w apiwatch.Interface, writes []*unstructured.Unstructured) {
 	t.Helper()
 	late := time.After(interchangeTimeout)
 	for i, want := range writes {
@@ -358,7 +358,7 @@ func sawWrites(t *testing.T, server string, w apiwatch.Interface, writes []*unst
 				t.Errorf("%s: event %d differs (-written +seen):\n%s", server, i+1, diff)
 			}
 		case <-late:
-			t.Fatalf("%s: there is no event of write %d", server, i+1)
+			t.Fatalf("%s: no event for write %d", server, i+1)
 		}
 	}
 }
@@ -409,7 +409,7 @@ func storedLifecycle(t *testing.T, kind interchangeKind, by side, etcd *clientv3
 		propagation = metav1.DeletePropagationBackground // with the other policy, kube-apiserver orders the finalizers randomly
 	}
 	note("is being deleted", kind.on(by).Delete(ctx, name, metav1.DeleteOptions{PropagationPolicy: &propagation}))
-	deleteHeld(t, kind, by, name)
+	deleteWithFinalizer(t, kind, by, name)
 	if left, err := etcd.Get(ctx, kind.key(name), clientv3.WithPrefix()); err != nil || left.Count != 0 {
 		t.Errorf("%s leaves %d keys behind: %v", by.name, left.Count, err)
 	}
@@ -438,9 +438,9 @@ func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name s
 		}
 		encoded, err := out.Envelope.Marshal()
 		if err != nil || !bytes.Equal(encoded, body) {
-			t.Errorf("the envelope is not what it decodes to: %v", err)
+			t.Errorf("the envelope does not round-trip: %v", err)
 		}
-		out.Bytes = equalized(t, kind, out.Envelope.Raw)
+		out.Bytes = normalized(t, kind, out.Envelope.Raw)
 		out.Envelope.Raw = nil
 	}
 	if want := []string{kind.key(name)}; !slices.Equal(out.Keys, want) {
@@ -449,9 +449,9 @@ func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name s
 	return out
 }
 
-// equalized decodes an object, normalizes the fields that vary between writes, and encodes it again. It first checks that the
+// normalized decodes an object, normalizes the fields that vary between writes, and encodes it again. It first checks that the
 // bytes round-trip, so that normalizing hides no difference.
-func equalized(t *testing.T, kind interchangeKind, raw []byte) []byte {
+func normalized(t *testing.T, kind interchangeKind, raw []byte) []byte {
 	t.Helper()
 	object := kind.message()
 	if err := object.Unmarshal(raw); err != nil {
@@ -459,7 +459,7 @@ func equalized(t *testing.T, kind interchangeKind, raw []byte) []byte {
 	}
 	encoded, err := object.Marshal()
 	if err != nil || !bytes.Equal(encoded, raw) {
-		t.Errorf("the stored bytes are not what the object encodes to: %v", err)
+		t.Errorf("the stored bytes do not round-trip: %v", err)
 	}
 	then := metav1.Unix(1, 0)
 	object.SetUID("uid")

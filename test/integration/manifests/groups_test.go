@@ -17,7 +17,7 @@ import (
 )
 
 // Every group served in aggregated mode has an APIService that Pinnace may modify.
-func TestGroupsAreKnownToTheCluster(t *testing.T) {
+func TestGroupsHaveAPIServices(t *testing.T) {
 	t.Parallel()
 	var want []string
 	for _, group := range registry.Groups() {

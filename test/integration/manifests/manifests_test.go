@@ -169,20 +169,20 @@ func TestCluster(t *testing.T) {
 		if dir == demo {
 			continue
 		}
-		t.Run("accepts "+filepath.Base(dir), func(t *testing.T) { accepts(t, k, dir) })
+		t.Run("accepts "+filepath.Base(dir), func(t *testing.T) { checkAccepted(t, k, dir) })
 	}
 	for overlay, apiServices := range apiServiceRights() {
-		t.Run("grants no more than is meant by "+overlay, func(t *testing.T) { grants(t, k, overlay, apiServices) })
+		t.Run("grants only the expected permissions in "+overlay, func(t *testing.T) { checkPermissions(t, k, overlay, apiServices) })
 	}
-	t.Run("refuses the programs nothing", func(t *testing.T) { refusesNothing(t, k) })
+	t.Run("grants the programs all they need", func(t *testing.T) { checkPermissionsSuffice(t, k) })
 	t.Run("accepts renamed-demo", func(t *testing.T) {
 		k.apply(t, []byte(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "demo"}}`))
-		accepts(t, k, demo)
+		checkAccepted(t, k, demo)
 	})
 }
 
-// accepts applies a kustomization and creates a pod for each workload, because Pod Security admission enforces only on pods.
-func accepts(t *testing.T, k tools, dir string) {
+// checkAccepted applies a kustomization and creates a pod for each workload, because Pod Security admission enforces only on pods.
+func checkAccepted(t *testing.T, k tools, dir string) {
 	workloads := 0
 	for _, object := range objects(t, k.install(t, dir)) {
 		pod := podOf(t, object)
@@ -191,7 +191,7 @@ func accepts(t *testing.T, k tools, dir string) {
 		}
 		workloads++
 		if err := k.create(t, pod, metav1.DryRunAll); err != nil {
-			t.Errorf("%s %s gets no pods: %v", object.GetKind(), object.GetName(), err)
+			t.Errorf("cannot create a pod for %s %s: %v", object.GetKind(), object.GetName(), err)
 		}
 	}
 	if workloads == 0 {
@@ -231,8 +231,8 @@ func TestServiceMonitor(t *testing.T) {
 	}
 }
 
-// TestImageOfEtcd checks that the etcd image has the same version as the embedded etcd.
-func TestImageOfEtcd(t *testing.T) {
+// TestEtcdImageVersion checks that the etcd image has the same version as the embedded etcd.
+func TestEtcdImageVersion(t *testing.T) {
 	t.Parallel()
 	content, err := os.ReadFile(filepath.Join(artifacts, "components", "etcd", "statefulset.yaml"))
 	if err != nil {

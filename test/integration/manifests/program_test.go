@@ -99,15 +99,15 @@ func (c *container) stop(t *testing.T) {
 	select {
 	case <-c.ended:
 	case <-time.After(startTimeout):
-		t.Fatal("the process does not end")
+		t.Fatal("the process did not exit")
 	}
 	if c.err != nil {
 		t.Errorf("the process has failed: %v", c.err)
 	}
 }
 
-// passes waits until a probe succeeds, sending it as the kubelet would.
-func (c *container) passes(t *testing.T, name string, probe *corev1.Probe, port int) {
+// awaitProbe waits until a probe succeeds, sending it as the kubelet would.
+func (c *container) awaitProbe(t *testing.T, name string, probe *corev1.Probe, port int) {
 	t.Helper()
 	scheme := strings.ToLower(string(probe.HTTPGet.Scheme))
 	if scheme == "" {
@@ -119,7 +119,7 @@ func (c *container) passes(t *testing.T, name string, probe *corev1.Probe, port 
 	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, startTimeout, true, func(ctx context.Context) (bool, error) {
 		select {
 		case <-c.ended:
-			return false, fmt.Errorf("the process has ended: %w", c.err)
+			return false, fmt.Errorf("the process exited: %w", c.err)
 		default:
 		}
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
@@ -131,7 +131,7 @@ func (c *container) passes(t *testing.T, name string, probe *corev1.Probe, port 
 			last = err
 			return false, nil
 		}
-		last = fmt.Errorf("the answer is %s", response.Status)
+		last = fmt.Errorf("the response is %s", response.Status)
 		return response.StatusCode == http.StatusOK, response.Body.Close()
 	})
 	if err != nil {
@@ -139,11 +139,11 @@ func (c *container) passes(t *testing.T, name string, probe *corev1.Probe, port 
 	}
 }
 
-func (c *container) passesAll(t *testing.T, port int) {
+func (c *container) awaitProbes(t *testing.T, port int) {
 	t.Helper()
-	c.passes(t, "startup", c.StartupProbe, port)
-	c.passes(t, "liveness", c.LivenessProbe, port)
-	c.passes(t, "readiness", c.ReadinessProbe, port)
+	c.awaitProbe(t, "startup", c.StartupProbe, port)
+	c.awaitProbe(t, "liveness", c.LivenessProbe, port)
+	c.awaitProbe(t, "readiness", c.ReadinessProbe, port)
 }
 
 // ports finds free ports, which stay reserved until the test is over.
@@ -161,9 +161,9 @@ func ports(t *testing.T, n int) []int {
 	return out
 }
 
-// refusesNothing runs etcd and Pinnace as their containers would run, with the certificates from etcd's script and only the
+// checkPermissionsSuffice runs etcd and Pinnace as their containers would run, with the certificates from etcd's script and only the
 // service account's token. No request may be forbidden.
-func refusesNothing(t *testing.T, k tools) {
+func checkPermissionsSuffice(t *testing.T, k tools) {
 	overlays := map[string][]byte{}
 	for overlay := range apiServiceRights() {
 		overlays[overlay] = k.render(t, filepath.Join(artifacts, "overlays", overlay))
@@ -177,7 +177,7 @@ func refusesNothing(t *testing.T, k tools) {
 		"$(POD_NAME).pinnace-etcd.pinnace-system.svc", "localhost", "$(POD_NAME)", "pinnace-etcd-0", "0.0.0.0", "127.0.0.1",
 		":2379", fmt.Sprint(":", client), ":2380", fmt.Sprint(":", peer), ":2381", fmt.Sprint(":", metrics),
 	), fmt.Sprintf("--initial-cluster=pinnace-etcd-0=https://localhost:%d", peer)) // the other two members do not run
-	etcd.passesAll(t, metrics)
+	etcd.awaitProbes(t, metrics)
 
 	here := []string{"/etc/pinnace/etcd", secrets["pinnace-etcd-client"]}
 	for member := range 3 {
@@ -195,17 +195,17 @@ func refusesNothing(t *testing.T, k tools) {
 				t.Fatal(err)
 			}
 			pinnace, port := startPinnace(t, manifests, strings.NewReplacer(here...), "--kubeconfig="+kubeconfig)
-			k.reach(t, port)
+			k.connectAPIServices(t, port)
 			if pinnace.stop(t); strings.Contains(strings.ToLower(pinnace.log.String()), "forbidden") {
-				t.Error("something is forbidden to the service account")
+				t.Error("a request of the service account was forbidden")
 			}
 		})
 	}
 }
 
-// reach points the APIServices at a local port and waits until they are available, which requires Pinnace to have issued its
+// connectAPIServices points the APIServices at a local port and waits until they are available, which requires Pinnace to have issued its
 // serving certificate and set the caBundle.
-func (k tools) reach(t *testing.T, port int) {
+func (k tools) connectAPIServices(t *testing.T, port int) {
 	t.Helper()
 	if err := k.cluster.Route(t.Context(), "pinnace-system", "pinnace", port); err != nil {
 		t.Fatal(err)
@@ -251,7 +251,7 @@ func startPinnace(t *testing.T, manifests []byte, here *strings.Replacer, furthe
 	port := ports(t, 1)[0]
 	pinnace := containerOf(t, manifests, "pinnace")
 	pinnace.start(t, self, here, append(further, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port), "--shutdown-delay-duration=0")...)
-	pinnace.passesAll(t, port)
+	pinnace.awaitProbes(t, port)
 	return pinnace, port
 }
 

@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// everywhere lists Pinnace's cluster-wide permissions, except those on APIServices.
-const everywhere = `
+// clusterWideRights lists Pinnace's cluster-wide permissions, except those on APIServices.
+const clusterWideRights = `
 create tokenreviews.authentication.k8s.io
 create subjectaccessreviews.authorization.k8s.io
 get,list,watch namespaces
@@ -34,9 +34,9 @@ func apiServiceRights() map[string]string {
 	}
 }
 
-// grants compares the service account's permissions with the expected ones, so that any added permission must also be listed
+// checkPermissions compares the service account's permissions with the expected ones, so that any added permission must also be listed
 // here.
-func grants(t *testing.T, k tools, overlay, apiServices string) {
+func checkPermissions(t *testing.T, k tools, overlay, apiServices string) {
 	k.install(t, filepath.Join(artifacts, "overlays", overlay))
 	pinnace, err := k.cluster.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")
 	if err != nil {
@@ -47,7 +47,7 @@ func grants(t *testing.T, k tools, overlay, apiServices string) {
 		"kube-system":    "\nget,list,watch configmaps extension-apiserver-authentication",
 		"pinnace-system": "\ncreate,get,patch,update,watch secrets pinnace-serving",
 	} {
-		want := strings.Split(strings.TrimSpace(everywhere+apiServices+further), "\n")
+		want := strings.Split(strings.TrimSpace(clusterWideRights+apiServices+further), "\n")
 		slices.Sort(want)
 		if diff := cmp.Diff(want, rights(t, k, pinnace, namespace)); diff != "" {
 			t.Errorf("in namespace %s (-want +got):\n%s", namespace, diff)
@@ -67,15 +67,15 @@ func rights(t *testing.T, k tools, config *rest.Config, namespace string) []stri
 		if err != nil {
 			t.Fatal(err)
 		}
-		answer, err := client.AuthorizationV1().SelfSubjectRulesReviews().Create(t.Context(),
+		result, err := client.AuthorizationV1().SelfSubjectRulesReviews().Create(t.Context(),
 			&authorizationv1.SelfSubjectRulesReview{Spec: authorizationv1.SelfSubjectRulesReviewSpec{Namespace: namespace}}, metav1.CreateOptions{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if answer.Status.Incomplete {
-			t.Fatalf("the answer is incomplete: %s", answer.Status.EvaluationError)
+		if result.Status.Incomplete {
+			t.Fatalf("the response is incomplete: %s", result.Status.EvaluationError)
 		}
-		for _, rule := range answer.Status.ResourceRules {
+		for _, rule := range result.Status.ResourceRules {
 			slices.Sort(rule.Verbs)
 			line := strings.Join(rule.Verbs, ",") + " " + strings.Join(rule.Resources, ",")
 			if group := strings.Join(rule.APIGroups, ","); group != "" {
@@ -83,7 +83,7 @@ func rights(t *testing.T, k tools, config *rest.Config, namespace string) []stri
 			}
 			out = append(out, strings.TrimSpace(line+" "+strings.Join(rule.ResourceNames, ",")))
 		}
-		for _, rule := range answer.Status.NonResourceRules {
+		for _, rule := range result.Status.NonResourceRules {
 			out = append(out, fmt.Sprint(rule.Verbs, rule.NonResourceURLs))
 		}
 		slices.Sort(out)

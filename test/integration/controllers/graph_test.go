@@ -44,22 +44,22 @@ type owner struct {
 	name string
 	// blocks sets blockOwnerDeletion.
 	blocks bool
-	// but modifies the reference.
-	but func(*metav1.OwnerReference)
+	// modify modifies the reference.
+	modify func(*metav1.OwnerReference)
 }
 
-// family is one test's set of owners and dependents, in dedicated namespaces.
-type family struct {
+// graph is one test's set of owners and dependents, in dedicated namespaces.
+type graph struct {
 	*testing.T
 	client          dynamic.Interface
 	here, elsewhere string
 	members         map[string]member
-	made            map[string]*unstructured.Unstructured
+	created         map[string]*unstructured.Unstructured
 }
 
-func newFamily(t *testing.T, config *rest.Config, members ...member) *family {
+func newGraph(t *testing.T, config *rest.Config, members ...member) *graph {
 	t.Helper()
-	f := &family{T: t, members: map[string]member{}, made: map[string]*unstructured.Unstructured{}}
+	f := &graph{T: t, members: map[string]member{}, created: map[string]*unstructured.Unstructured{}}
 	f.connect(config)
 	f.here, f.elsewhere = newNamespace(t, f.client), newNamespace(t, f.client)
 	for _, m := range members {
@@ -69,7 +69,7 @@ func newFamily(t *testing.T, config *rest.Config, members ...member) *family {
 }
 
 // connect points the graph's clients at a server.
-func (f *family) connect(config *rest.Config) {
+func (f *graph) connect(config *rest.Config) {
 	f.Helper()
 	client, err := dynamic.NewForConfig(config)
 	if err != nil {
@@ -84,11 +84,11 @@ func namespaces(client dynamic.Interface) dynamic.ResourceInterface {
 
 func newNamespace(t *testing.T, client dynamic.Interface) string {
 	t.Helper()
-	made, err := namespaces(client).Create(t.Context(), parse(t, "{apiVersion: v1, kind: Namespace, metadata: {generateName: family-}}"), metav1.CreateOptions{})
+	created, err := namespaces(client).Create(t.Context(), parse(t, "{apiVersion: v1, kind: Namespace, metadata: {generateName: family-}}"), metav1.CreateOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return made.GetName()
+	return created.GetName()
 }
 
 func parse(t *testing.T, text string) *unstructured.Unstructured {
@@ -123,7 +123,7 @@ func body(t *testing.T, kind string) *unstructured.Unstructured {
 	return parse(t, `{apiVersion: apps/v1, kind: ControllerRevision, revision: 1, data: {a: b}}`)
 }
 
-func (f *family) resource(m member) dynamic.ResourceInterface {
+func (f *graph) resource(m member) dynamic.ResourceInterface {
 	switch m.kind {
 	case request:
 		return f.client.Resource(schema.GroupVersionResource{Group: "certificates.k8s.io", Version: "v1", Resource: request})
@@ -141,30 +141,30 @@ func (f *family) resource(m member) dynamic.ResourceInterface {
 	return resource.Namespace(f.here)
 }
 
-// called returns an object's name on the server. Cluster-scoped names must be unique across tests.
-func (f *family) called(m member) string {
+// serverName returns an object's name on the server. Cluster-scoped names must be unique across tests.
+func (f *graph) serverName(m member) string {
 	if m.kind == request {
 		return f.here + "-" + m.name
 	}
 	return m.name
 }
 
-func (f *family) reference(o owner) metav1.OwnerReference {
-	to := f.made[o.name]
+func (f *graph) reference(o owner) metav1.OwnerReference {
+	to := f.created[o.name]
 	out := metav1.OwnerReference{APIVersion: to.GetAPIVersion(), Kind: to.GetKind(), Name: to.GetName(), UID: to.GetUID()}
 	if o.blocks {
 		out.BlockOwnerDeletion = &o.blocks
 	}
-	if o.but != nil {
-		o.but(&out)
+	if o.modify != nil {
+		o.modify(&out)
 	}
 	return out
 }
 
-func (f *family) add(m member) {
+func (f *graph) add(m member) {
 	f.Helper()
 	object := body(f.T, m.kind)
-	object.SetName(f.called(m))
+	object.SetName(f.serverName(m))
 	if m.kind == event {
 		if err := unstructured.SetNestedField(object.Object, f.here, "involvedObject", "namespace"); err != nil {
 			f.Fatal(err)
@@ -176,79 +176,79 @@ func (f *family) add(m member) {
 		references = append(references, f.reference(o))
 	}
 	object.SetOwnerReferences(references)
-	made, err := f.resource(m).Create(f.Context(), object, metav1.CreateOptions{})
+	created, err := f.resource(m).Create(f.Context(), object, metav1.CreateOptions{})
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.members[m.name], f.made[m.name] = m, made
+	f.members[m.name], f.created[m.name] = m, created
 }
 
 // settle waits until the garbage collector has seen all earlier writes, by waiting for it to delete an object created after them.
-func (f *family) settle() {
+func (f *graph) settle() {
 	f.Helper()
 	for _, kind := range []string{daemonSet, request, revision} {
-		nobody := owner{but: func(r *metav1.OwnerReference) { r.UID = "nobody" }}
-		f.made[""] = body(f.T, kind)
-		f.made[""].SetName("nobody")
-		garbage := member{name: "garbage", kind: kind, owners: []owner{nobody}}
+		missingOwner := owner{modify: func(r *metav1.OwnerReference) { r.UID = "nobody" }}
+		f.created[""] = body(f.T, kind)
+		f.created[""].SetName("nobody")
+		garbage := member{name: "garbage", kind: kind, owners: []owner{missingOwner}}
 		f.add(garbage)
 		delete(f.members, garbage.name)
 		eventually(f.T, func() string {
-			if _, err := f.resource(garbage).Get(f.Context(), f.called(garbage), metav1.GetOptions{}); !apierrors.IsNotFound(err) {
-				return "garbage isn't collected"
+			if _, err := f.resource(garbage).Get(f.Context(), f.serverName(garbage), metav1.GetOptions{}); !apierrors.IsNotFound(err) {
+				return "the garbage collector has not caught up"
 			}
 			return ""
 		})
 	}
 }
 
-// fates describes each object as gone, deleted (terminating) or present, with its owners.
-func (f *family) fates() map[string]string {
+// states describes each object as gone, terminating or present, with its owners.
+func (f *graph) states() map[string]string {
 	f.Helper()
-	fates := map[string]string{}
+	states := map[string]string{}
 	for name, m := range f.members {
-		object, err := f.resource(m).Get(f.Context(), f.called(m), metav1.GetOptions{})
+		object, err := f.resource(m).Get(f.Context(), f.serverName(m), metav1.GetOptions{})
 		switch {
 		case apierrors.IsNotFound(err):
-			fates[name] = "gone"
+			states[name] = "gone"
 			continue
 		case err != nil:
 			f.Fatal(err)
 		case object.GetDeletionTimestamp() != nil:
-			fates[name] = "deleted"
+			states[name] = "terminating"
 			continue
 		}
-		fate := "there"
+		state := "present"
 		var owners []string
 		for _, reference := range object.GetOwnerReferences() {
 			owners = append(owners, strings.TrimPrefix(reference.Name, f.here+"-"))
 		}
 		if slices.Sort(owners); len(owners) > 0 {
-			fate += ", of " + strings.Join(owners, " and ")
+			state += ", owned by " + strings.Join(owners, " and ")
 		}
-		fates[name] = fate
+		states[name] = state
 	}
-	return fates
+	return states
 }
 
 // want waits until the objects have the expected states, and checks that those states persist.
-func (f *family) want(fates map[string]string) {
+func (f *graph) want(states map[string]string) {
 	f.Helper()
-	eventually(f.T, func() string { return cmp.Diff(fates, f.fates()) })
+	eventually(f.T, func() string { return cmp.Diff(states, f.states()) })
 	f.settle()
-	if diff := cmp.Diff(fates, f.fates()); diff != "" {
-		f.Errorf("fates, a little later (-want +got):\n%s", diff)
+	if diff := cmp.Diff(states, f.states()); diff != "" {
+		f.Errorf("states after settling (-want +got):\n%s", diff)
 	}
 }
 
-// act is an action on an object in a graph.
-type act func(f *family)
+// action is an action on an object in a graph.
+type action func(f *graph)
 
 // remove deletes an object, unless the garbage collector already has.
-func remove(name string, policy metav1.DeletionPropagation) act {
-	return func(f *family) {
+func remove(name string, policy metav1.DeletionPropagation) action {
+	return func(f *graph) {
 		m := f.members[name]
-		err := f.resource(m).Delete(f.Context(), f.called(m), metav1.DeleteOptions{PropagationPolicy: &policy})
+		err := f.resource(m).Delete(f.Context(), f.serverName(m), metav1.DeleteOptions{PropagationPolicy: &policy})
 		if err != nil && !apierrors.IsNotFound(err) {
 			f.Fatal(err)
 		}
@@ -256,27 +256,27 @@ func remove(name string, policy metav1.DeletionPropagation) act {
 }
 
 // change patches an object's metadata.
-func change(name string, metadata func(*family) map[string]any) act {
-	return func(f *family) {
+func change(name string, metadata func(*graph) map[string]any) action {
+	return func(f *graph) {
 		patch, err := json.Marshal(map[string]any{"metadata": metadata(f)})
 		if err != nil {
 			f.Fatal(err)
 		}
 		m := f.members[name]
-		if _, err := f.resource(m).Patch(f.Context(), f.called(m), types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		if _, err := f.resource(m).Patch(f.Context(), f.serverName(m), types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 			f.Fatal(err)
 		}
 	}
 }
 
-// free removes an object's finalizers.
-func free(name string) act {
-	return change(name, func(*family) map[string]any { return map[string]any{"finalizers": nil} })
+// removeFinalizers removes an object's finalizers.
+func removeFinalizers(name string) action {
+	return change(name, func(*graph) map[string]any { return map[string]any{"finalizers": nil} })
 }
 
-// own replaces an object's owners.
-func own(name string, owners ...owner) act {
-	return change(name, func(f *family) map[string]any {
+// setOwners replaces an object's owners.
+func setOwners(name string, owners ...owner) action {
+	return change(name, func(f *graph) map[string]any {
 		references := []metav1.OwnerReference{}
 		for _, o := range owners {
 			references = append(references, f.reference(o))

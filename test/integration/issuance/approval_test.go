@@ -31,19 +31,19 @@ func TestApproving(t *testing.T) {
 		"a bootstrap token, for a node": {bootstrapUser, bootstrapGroup, forNode, byBootstrapper, "new-nodes"},
 		"a node, for itself":            {"system:node:a", nodesGroup, forNode, bySelf, "renewals"},
 		"a node, for another":           {"system:node:b", nodesGroup, forNode, "", ""},
-		"somebody, for a node":          {"ann", requestorsGroup, forNode, "", ""},
-		"a bootstrap token, for a name that is no node's": {
-			bootstrapUser, bootstrapGroup, request{signer: kubeletClient, template: node(called("ann")), usages: clientUsages}, "", "",
+		"another user, for a node":      {"ann", requestorsGroup, forNode, "", ""},
+		"a bootstrap token, for a name that is not a node's": {
+			bootstrapUser, bootstrapGroup, request{signer: kubeletClient, template: node(withCommonName("ann")), usages: clientUsages}, "", "",
 		},
 		"a bootstrap token, for a node with a DNS name": {
 			bootstrapUser, bootstrapGroup, request{signer: kubeletClient, template: node(withDNS), usages: clientUsages}, "", "",
 		},
-		"a bootstrap token, for a server": {
+		"a bootstrap token, for a serving certificate": {
 			bootstrapUser, bootstrapGroup, request{signer: kubeletServing, template: node(withDNS), usages: servingUsages}, "", "",
 		},
-		"a node, for its server":                 {"system:node:a", nodesGroup, request{signer: kubeletServing, template: node(withDNS), usages: servingUsages}, "", ""},
-		"a node, for itself by another signer":   {"system:node:a", nodesGroup, request{signer: apiClient, template: node(), usages: clientUsages}, "", ""},
-		"a node, for a signer that nobody knows": {"system:node:a", nodesGroup, request{signer: "example.com/nodes", template: node(), usages: clientUsages}, "", ""},
+		"a node, for its serving certificate":  {"system:node:a", nodesGroup, request{signer: kubeletServing, template: node(withDNS), usages: servingUsages}, "", ""},
+		"a node, for itself by another signer": {"system:node:a", nodesGroup, request{signer: apiClient, template: node(), usages: clientUsages}, "", ""},
+		"a node, for an unknown signer":        {"system:node:a", nodesGroup, request{signer: "example.com/nodes", template: node(), usages: clientUsages}, "", ""},
 	}
 	onEach(t, func(t *testing.T, s *server) {
 		for name, test := range tests {
@@ -52,9 +52,9 @@ func TestApproving(t *testing.T) {
 				client := s.as(t, "")
 				csr := test.create(t, s.as(t, test.user, test.group, "system:authenticated"))
 				if test.approved == "" {
-					s.passLater(t)
+					s.awaitControllers(t)
 					if got := read(t, client, csr.Name).Status; len(got.Conditions) > 0 || len(got.Certificate) > 0 {
-						t.Errorf("somebody has decided: %v", got.Conditions)
+						t.Errorf("the CSR was approved or denied: %v", got.Conditions)
 					}
 					return
 				}
@@ -62,7 +62,7 @@ func TestApproving(t *testing.T) {
 				if s.namesRules {
 					want = strings.TrimSuffix(want, ".") + fmt.Sprintf(", by the rule %q.", test.rule)
 				}
-				if diff := cmp.Diff(want, s.outcome(t, settled(t, client, csr.Name))[0]); diff != "" {
+				if diff := cmp.Diff(want, s.outcome(t, awaitResult(t, client, csr.Name))[0]); diff != "" {
 					t.Errorf("(-want +got):\n%s", diff)
 				}
 			})
@@ -70,31 +70,31 @@ func TestApproving(t *testing.T) {
 	})
 }
 
-// TestDecisionsOfPersons checks that the controllers ignore denied CSRs and CSRs for an external signer.
-func TestDecisionsOfPersons(t *testing.T) {
+// TestManualDecisions checks that the controllers ignore denied CSRs and CSRs for an external signer.
+func TestManualDecisions(t *testing.T) {
 	onEach(t, func(t *testing.T, s *server) {
 		client := s.as(t, "")
 		bootstrapper := s.as(t, bootstrapUser, bootstrapGroup, "system:authenticated")
 		// A valid node name could be approved before the test denies the CSR, so this name is invalid.
-		denied := request{signer: kubeletClient, template: node(called("ann")), usages: []certificatesv1.KeyUsage{digitalSignature, clientAuth}}.create(t, bootstrapper)
+		denied := request{signer: kubeletClient, template: node(withCommonName("ann")), usages: []certificatesv1.KeyUsage{digitalSignature, clientAuth}}.create(t, bootstrapper)
 		decide(t, client, denied, certificatesv1.CertificateDenied)
 		elsewhere := request{signer: "example.com/nodes", template: node(), usages: []certificatesv1.KeyUsage{clientAuth}}.create(t, bootstrapper)
 		decide(t, client, elsewhere, certificatesv1.CertificateApproved)
-		s.passLater(t)
+		s.awaitControllers(t)
 		for _, csr := range []*certificatesv1.CertificateSigningRequest{denied, elsewhere} {
 			if got := read(t, client, csr.Name); len(got.Status.Conditions) != 1 || len(got.Status.Certificate) > 0 {
-				t.Errorf("a controller has acted: %v", got.Status.Conditions)
+				t.Errorf("a controller changed the CSR: %v", got.Status.Conditions)
 			}
 		}
 	})
 }
 
-// passLater creates a CSR and waits for its certificate, which shows that the controllers have seen all earlier CSRs.
-func (s *server) passLater(t *testing.T) {
+// awaitControllers creates a CSR and waits for its certificate, which shows that the controllers have seen all earlier CSRs.
+func (s *server) awaitControllers(t *testing.T) {
 	t.Helper()
 	later := request{signer: kubeletClient, template: node(func(r *x509.CertificateRequest) { r.Subject.CommonName = "system:node:later" }),
 		usages: []certificatesv1.KeyUsage{digitalSignature, clientAuth}}.create(t, s.as(t, bootstrapUser, bootstrapGroup, "system:authenticated"))
-	settled(t, s.as(t, ""), later.Name)
+	awaitResult(t, s.as(t, ""), later.Name)
 }
 
 func read(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {
