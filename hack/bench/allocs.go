@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	// allowance is the share by which a count may differ from the one that is written down. Two runs have differed by up to 3 %.
+	// tolerance is the fraction by which a count may differ from the baseline. Identical runs differ by up to 3%.
 	allowance = 0.05
-	// steadyShare of the requests is enough for that.
+	// allocsShare scales the request counts down. The result is still precise enough for tolerance.
 	steadyShare = 0.3
 )
 
-// allocs are allocations per request.
+// allocs holds the number of allocations per request for each workload.
 type allocs struct {
-	// built names the Go and the architecture, on which the counts depend.
+	// built is the Go version and architecture, which affect the counts.
 	built string
 	rows  []allocsRow
 }
@@ -36,12 +36,12 @@ type allocsRow struct {
 	count    float64
 }
 
-// guardAllocs compares what Pinnace allocates for a request with what a file says, or writes the file.
+// guardAllocs compares Pinnace's allocations per request with the baseline file, or updates that file.
 func guardAllocs(ctx context.Context, args []string) error {
 	set := flag.NewFlagSet("bench allocs", flag.ExitOnError)
 	update := set.Bool("update", false, "write the file instead of comparing with it")
 	path := set.String("file", filepath.Join("hack", "bench", "allocs.txt"), "path of the baseline file")
-	_ = set.Parse(args) // it exits when something is wrong
+	_ = set.Parse(args) // exits on error
 	found, err := countAllocs(ctx)
 	if err != nil {
 		return err
@@ -70,7 +70,7 @@ func guardAllocs(ctx context.Context, args []string) error {
 	return err
 }
 
-// countAllocs counts the requests on a server without controllers, and issuance on one with them.
+// countAllocs measures API requests on a server without controllers, and issuance on a server with them.
 func countAllocs(ctx context.Context) (*allocs, error) {
 	found := &allocs{built: runtime.Version() + " " + runtime.GOARCH}
 	if err := found.add(ctx, pinnace("Pinnace", program), all()); err != nil {
@@ -79,13 +79,13 @@ func countAllocs(ctx context.Context) (*allocs, error) {
 	return found, found.add(ctx, issuingPinnace("Pinnace", program), [][]workload{{steadyIssuance()}})
 }
 
-// add runs workloads and appends their counts. A workload that is not a request has none.
+// add runs workloads and appends their counts. It skips workloads that record no allocations, such as startup.
 func (a *allocs) add(ctx context.Context, c contender, parts [][]workload) (err error) {
 	began := time.Now()
 	r := run{
 		contenders: []contender{c}, parts: parts,
 		rounds: 1, share: steadyShare, steady: true, limit: 10 * time.Minute,
-		// The pace of the disk makes no difference to the counts.
+		// Disk latency does not affect the counts.
 		probe: func(string) (time.Duration, error) { return 0, nil },
 		log: func(format string, args ...any) {
 			fmt.Fprintf(os.Stderr, "%6s  %s\n", time.Since(began).Round(time.Second), fmt.Sprintf(format, args...))
@@ -107,7 +107,7 @@ func (a *allocs) add(ctx context.Context, c contender, parts [][]workload) (err 
 	return nil
 }
 
-// mean has that of two counts of each workload. The lower one would let growth pass.
+// mean averages the counts of two runs. Taking the minimum instead could hide a regression.
 func (a *allocs) mean(other *allocs) *allocs {
 	out := &allocs{built: a.built}
 	for i, row := range a.rows {
@@ -118,7 +118,7 @@ func (a *allocs) mean(other *allocs) *allocs {
 
 var errGrown = errors.New("allocations increased; if this is intended, run make update-allocs")
 
-// compare tells what differs from what was written down. What has to be mended is an error.
+// compare reports how found differs from the baseline a. It returns an error if a count grew or the set of workloads changed.
 func (a *allocs) compare(found *allocs) (report string, err error) {
 	text, kinds := a.differences(found)
 	switch {
@@ -136,7 +136,7 @@ func (a *allocs) compare(found *allocs) (report string, err error) {
 	return text, err
 }
 
-// differences are a line each, and their kinds: new, gone, grown, shrunk.
+// differences returns one line per difference, and the kinds that occurred: new, gone, grown or shrunk.
 func (a *allocs) differences(found *allocs) (text string, kinds map[string]bool) {
 	kinds = map[string]bool{}
 	tell := func(kind, format string, args ...any) {
@@ -163,7 +163,7 @@ func (a *allocs) differences(found *allocs) (text string, kinds map[string]bool)
 	return text, kinds
 }
 
-// count is 0 for a workload that isn't there.
+// count returns the allocations of a workload, or 0 if it is unknown.
 func (a *allocs) count(workload string) float64 {
 	for _, row := range a.rows {
 		if row.workload == workload {
@@ -173,8 +173,8 @@ func (a *allocs) count(workload string) float64 {
 	return 0
 }
 
-// sameCompiler tells whether two builds are of the same release of Go and for the same architecture. Compilers and standard libraries
-// differ in what they allocate, but hardly between patches of a release.
+// sameCompiler reports whether two builds have the same Go minor version and architecture. Allocation counts change between Go
+// releases, but rarely between patch releases.
 func sameCompiler(a, b string) bool {
 	goA, archA, _ := strings.Cut(a, " ")
 	goB, archB, _ := strings.Cut(b, " ")
@@ -192,7 +192,7 @@ func (a *allocs) String() string {
 	return text
 }
 
-// parseAllocs reads what String writes.
+// parseAllocs parses the output of allocs.String.
 func parseAllocs(text string) (*allocs, error) {
 	a := &allocs{}
 	for line := range strings.Lines(strings.TrimPrefix(text, allocsHeader)) {

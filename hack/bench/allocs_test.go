@@ -17,7 +17,7 @@ func TestCompareAllocs(t *testing.T) {
 		rows        []allocsRow
 		report, err string
 	}{
-		"a little more or less is the same": {
+		"changes within the tolerance pass": {
 			built: "go1.26.1 amd64", rows: []allocsRow{{"GET", 104}, {"PUT", 960}},
 			report: "All 2 counts are within 5 % of the baseline.\n",
 		},
@@ -26,16 +26,16 @@ func TestCompareAllocs(t *testing.T) {
 			report: "grown   GET: from 100 to 106 allocations per request, +6 %\nshrunk  PUT: from 1000 to 500 allocations per request, -50 %\n",
 			err:    "allocations increased; if this is intended, run make update-allocs",
 		},
-		"less is told": {
+		"an improvement is reported": {
 			built: amd, rows: []allocsRow{{"GET", 100}, {"PUT", 500}},
 			report: "shrunk  PUT: from 1000 to 500 allocations per request, -50 %\nTo record the improvement, run make update-allocs\n",
 		},
-		"the file has to have the workloads": {
+		"a changed set of workloads fails": {
 			built: amd, rows: []allocsRow{{"GET", 100}, {"POST", 500}},
 			report: "new     POST: 500 allocations per request\ngone    PUT\n",
 			err:    "the set of workloads changed; run make update-allocs",
 		},
-		"another Go proves nothing": {
+		"not enforced with another Go version": {
 			built: "go1.27.0 amd64", rows: []allocsRow{{"GET", 200}, {"PUT", 1000}},
 			report: "grown   GET: from 100 to 200 allocations per request, +100 %\n" +
 				"Not enforced: the baseline was recorded with go1.26.8 amd64, and this run used go1.27.0 amd64.\n",
@@ -72,6 +72,6 @@ func TestParseAllocs(t *testing.T) {
 		t.Error(diff)
 	}
 	if _, err := parseAllocs("many  GET CSR\n"); err == nil {
-		t.Error("a line without a count is no error")
+		t.Error("got no error for a line without a count")
 	}
 }

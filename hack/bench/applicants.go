@@ -14,19 +14,19 @@ import (
 	"fmt"
 )
 
-// applicant is a node that needs a client certificate. kube-controller-manager approves no other kind automatically.
+// applicant is a node that requests a client certificate. kube-controller-manager approves only node CSRs automatically.
 type applicant struct {
-	// name has the same length for all applicants.
+	// name has the same length for all nodes.
 	name, commonName string
 	key              *ecdsa.PublicKey
 	// request is a PKCS #10 request in PEM.
 	request []byte
 }
 
-// applicants caches applicants, so that all servers get the same requests. The zero value is ready to use.
+// applicants caches keys and CSRs, so that all servers get the same requests. The zero value is ready to use.
 type applicants struct{ made []applicant }
 
-// get returns n applicants, starting at number first. Each has its own P-256 key.
+// get returns n nodes, starting at index first. Each has its own P-256 key.
 func (a *applicants) get(first, n int) ([]applicant, error) {
 	for len(a.made) < first+n {
 		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -44,7 +44,7 @@ func (a *applicants) get(first, n int) ([]applicant, error) {
 	return a.made[first : first+n], nil
 }
 
-// check returns an error unless chain starts with a certificate for the applicant's name and key.
+// check returns an error unless chain starts with a certificate for the node's name and key.
 func (a applicant) check(chain []byte) error {
 	block, _ := pem.Decode(chain)
 	if block == nil {

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// describe tells what is measured, and where.
+// describe returns the report's header: the date, the program versions and the machine.
 func describe(ctx context.Context, assets, program string) (string, error) {
 	var text strings.Builder
 	line := func(name, value string) { fmt.Fprintf(&text, "- %s: %s\n", name, value) }
@@ -34,7 +34,7 @@ func describe(ctx context.Context, assets, program string) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", strings.Join(c.args, " "), err)
 		}
-		// The last word of the first line, in all of them.
+		// For all of these commands, the version is the last word of the first line.
 		first, _, _ := strings.Cut(string(output), "\n")
 		line(c.name, first[strings.LastIndexByte(first, ' ')+1:])
 	}
@@ -55,7 +55,7 @@ func describe(ctx context.Context, assets, program string) (string, error) {
 	return text.String(), nil
 }
 
-// procValue finds the first line "key : value" in a file of /proc.
+// procValue returns the value of the first "key : value" line in a file under /proc.
 func procValue(file, key string) (string, error) {
 	content, err := os.ReadFile(filepath.Join("/proc", file))
 	if err != nil {
@@ -66,13 +66,13 @@ func procValue(file, key string) (string, error) {
 			return strings.TrimSpace(value), nil
 		}
 	}
-	return "unknown", nil // not every architecture names its processor
+	return "unknown", nil // some architectures report no CPU model
 }
 
-// quietShare is how much of one CPU others may use on a machine that counts as quiet.
+// maxBackgroundCores is the CPU usage of other processes above which the report is marked as low confidence.
 const quietShare = 0.1
 
-// conditions tells how the run went, and first of all what its figures are worth.
+// conditions returns the report's lines about the rounds, disk latency and background load, with any low-confidence warning.
 func (out *result) conditions(r run) string {
 	text := fmt.Sprintf("- Rounds: %d\n", out.rounds)
 	if r.share != 1 {
@@ -99,7 +99,7 @@ func (out *result) conditions(r run) string {
 	return text
 }
 
-// legend says what the workloads are.
+// legend returns a Markdown list that describes the workloads.
 func legend(workloads []workload) string {
 	var text strings.Builder
 	for _, w := range workloads {

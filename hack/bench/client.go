@@ -18,13 +18,13 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// request is ready to be sent, so that the client does next to nothing while a server is measured.
+// request is encoded in advance, so that the client uses little CPU time during a measurement.
 type request struct {
 	method, path string
-	contentType  string // of the body
-	accept       string // JSON when empty
+	contentType  string
+	accept       string // defaults to JSON
 	body         []byte
-	// until is in the last line that is read of an answer that doesn't end by itself.
+	// until, if set, stops reading a streaming response at the first line that contains it.
 	until string
 }
 
@@ -33,7 +33,7 @@ var (
 	errConflict  = errors.New("409 Conflict")
 )
 
-// client sends requests over a connection of its own.
+// client sends requests over its own connection.
 type client struct {
 	http *http.Client
 	url  string
@@ -44,20 +44,20 @@ func newClient(config *rest.Config) (*client, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Compression is left out: it would be the client's load as well.
+	// Compression is off because decompressing would add load in the client.
 	transport := &http.Transport{TLSClientConfig: tls, ForceAttemptHTTP2: true, DisableCompression: true}
 	return &client{&http.Client{Transport: transport}, config.Host}, nil
 }
 
 func (c *client) close() { c.http.CloseIdleConnections() }
 
-// open sends a request and returns the body of the answer, which has to be closed. Any status but 2xx is an error.
+// open sends a request and returns the response body, which the caller must close. A status other than 2xx is an error.
 func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {
 	sent, err := http.NewRequestWithContext(ctx, r.method, c.url+r.path, bytes.NewReader(r.body))
 	if err != nil {
 		return nil, err
 	}
-	// Managed fields bear the first word of it.
+	// The server derives the field manager name from the User-Agent.
 	sent.Header.Set("User-Agent", "bench")
 	if r.contentType != "" {
 		sent.Header.Set("Content-Type", r.contentType)
@@ -84,7 +84,7 @@ func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {
 	return answer.Body, nil
 }
 
-// read returns the whole answer.
+// read sends a request and returns the response body.
 func (c *client) read(ctx context.Context, r request) ([]byte, error) {
 	body, err := c.open(ctx, r)
 	if err != nil {
@@ -94,7 +94,7 @@ func (c *client) read(ctx context.Context, r request) ([]byte, error) {
 	return io.ReadAll(body)
 }
 
-// do sends a request and reads the answer without keeping it.
+// do sends a request and discards the response body.
 func (c *client) do(ctx context.Context, r request) error {
 	body, err := c.open(ctx, r)
 	if err != nil {
@@ -108,7 +108,7 @@ func (c *client) do(ctx context.Context, r request) error {
 	return err
 }
 
-// readUntil reads lines of less than 64 KiB until one has a text.
+// readUntil reads lines until one contains text. Lines must be shorter than 64 KiB.
 func readUntil(body io.Reader, text string) error {
 	lines := bufio.NewReaderSize(body, 64<<10)
 	for {
@@ -122,7 +122,7 @@ func readUntil(body io.Reader, text string) error {
 	}
 }
 
-// closedLoop sends all requests; each worker sends its next one when it has the answer to the last. An error ends it.
+// closedLoop sends all requests. Each worker waits for a response before it sends its next request. It stops at the first error.
 func (c *client) closedLoop(ctx context.Context, workers int, requests []request) error {
 	group, ctx := errgroup.WithContext(ctx)
 	var next atomic.Int64
@@ -142,8 +142,8 @@ func (c *client) closedLoop(ctx context.Context, workers int, requests []request
 	return group.Wait()
 }
 
-// openLoop sends so many requests a second, whether or not earlier ones have been answered. It returns how long each took since it
-// was due: what a request waits because the server or the client is late counts.
+// openLoop sends rate requests per second without waiting for responses. It returns each request's latency from its scheduled
+// start, which includes queueing in the server and delays in the client.
 func (c *client) openLoop(ctx context.Context, rate float64, requests []request) ([]time.Duration, error) {
 	group, running := errgroup.WithContext(ctx)
 	took := make([]time.Duration, len(requests))

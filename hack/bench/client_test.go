@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// serve starts a server that takes one request after the other, and fails those for /bad. seen counts requests by path.
+// serve starts a server that handles one request at a time and fails requests for /bad. seen counts the requests by path.
 func serve(t *testing.T, each time.Duration) (c *client, seen map[string]int) {
 	var mu sync.Mutex
 	seen = map[string]int{}
@@ -44,16 +44,16 @@ func TestClosedLoop(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(seen) != 50 || seen["/0"] != 1 || seen["/49"] != 1 {
-		t.Errorf("50 requests arrived as %v", seen)
+		t.Errorf("got requests %v, want each of 50 once", seen)
 	}
 	err := c.closedLoop(t.Context(), 2, append(numbered(3), request{method: http.MethodPut, path: "/bad"}))
 	if err == nil || !strings.Contains(err.Error(), "PUT /bad: 409 Conflict: this is bad") {
-		t.Errorf("a request that fails is reported as %v", err)
+		t.Errorf("got error %v, want the 409 for PUT /bad", err)
 	}
 }
 
-// TestOpenLoopCountsWaiting has a server that needs 5 ms for each request and gets one every millisecond: the last of 20 is due after
-// 19 ms, and can't have its answer before 100 ms have passed.
+// The server needs 5 ms per request and gets one every millisecond. The last of 20 requests is due at 19 ms and cannot complete
+// before 100 ms, so its latency must be at least 81 ms.
 func TestOpenLoopCountsWaiting(t *testing.T) {
 	t.Parallel()
 	c, seen := serve(t, 5*time.Millisecond)
@@ -64,15 +64,15 @@ func TestOpenLoopCountsWaiting(t *testing.T) {
 	var longest time.Duration
 	for _, one := range took {
 		if one < 5*time.Millisecond {
-			t.Errorf("a request took %v", one)
+			t.Errorf("got latency %v, want at least 5ms", one)
 		}
 		longest = max(longest, one)
 	}
 	if len(seen) != 20 || longest < 81*time.Millisecond {
-		t.Errorf("%d requests were sent, and the longest took %v", len(seen), longest)
+		t.Errorf("got %d requests with maximum latency %v, want 20 and at least 81ms", len(seen), longest)
 	}
 	if _, err := c.openLoop(t.Context(), 1000, []request{{method: http.MethodGet, path: "/bad"}}); err == nil {
-		t.Error("a request that fails is not reported")
+		t.Error("got no error for a failed request")
 	}
 }
 
@@ -87,7 +87,7 @@ func TestReadUntil(t *testing.T) {
 		"nowhere":                {"one\ntwo\n", false},
 	} {
 		if err := readUntil(strings.NewReader(test.stream), "end"); (err == nil) != test.found {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got error %v, want found = %t", name, err, test.found)
 		}
 	}
 }
@@ -101,7 +101,7 @@ func TestFollow(t *testing.T) {
 	}
 	for name, stream := range map[string]string{"one is missing": event(0), "out of order": event(1) + event(0)} {
 		if got, err := follow(strings.NewReader(stream), 2, since); err == nil {
-			t.Errorf("%s: %v", name, got)
+			t.Errorf("%s: got %v, want an error", name, got)
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 // watch cache has to confirm with etcd that it is up to date.
 func listBesideWrites(ctx context.Context, s *session) error {
 	const (
-		lists, writes = 40, 50 // a second
+		lists, writes = 40, 50 // per second
 		seconds       = 3
 		objects       = 100
 	)

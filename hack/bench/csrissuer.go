@@ -41,7 +41,8 @@ func kubernetesStack(assets string) contender {
 	}}
 }
 
-// nodeSigners approves what kube-controller-manager approves: the client certificate of a new node, after a SubjectAccessReview.
+// nodeSigners has the same approval rule as kube-controller-manager: a new node's client CSR is approved after a
+// SubjectAccessReview.
 const nodeSigners = `apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 signers:
@@ -51,7 +52,7 @@ signers:
   - {name: nodes, subresource: nodeclient}
 `
 
-// issuingPinnace is a built program with embedded etcd and all controllers.
+// issuingPinnace runs a pinnace binary with embedded etcd and all controllers.
 func issuingPinnace(name, program string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		signers := filepath.Join(dir, "signers.yaml")

@@ -13,16 +13,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// moved tells whether the slowest probe took over a quarter longer than the fastest.
+// moved reports whether the slowest fsync probe took over 25% longer than the fastest.
 func moved(syncs []time.Duration) bool { return slices.Max(syncs)*4 > slices.Min(syncs)*5 }
 
-// probeDisk is how long it takes to sync 4 KiB, the median of many. What servers have left to write is written before.
+// probeDisk returns the median time to write and fsync 4 KiB. It first flushes the servers' pending writes.
 //
-// That is the pace of a moment: on a machine with nothing to do, it was between 99 and 205 µs within minutes, and 300 for some seconds.
-// What counts is the median of several.
+// The result fluctuates, by a factor of up to three on an idle machine, so callers take the median of several probes.
 //
-// A sync that waits on the CPU to which the disk reports takes up to a third less or more than one on another, whatever the disk does. So
-// each CPU is tried, and the fastest counts.
+// An fsync on the CPU that handles the disk's interrupts can be a third faster or slower than on another CPU. probeDisk therefore
+// probes from each CPU and returns the lowest result.
 func probeDisk(dir string) (_ time.Duration, err error) {
 	unix.Sync()
 	file, err := os.CreateTemp(dir, "probe-")
@@ -30,7 +29,7 @@ func probeDisk(dir string) (_ time.Duration, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, file.Close(), os.Remove(file.Name())) }()
-	// A log is written into a file that is there already.
+	// Preallocate the file, as a write-ahead log does.
 	if _, err := file.Write(make([]byte, probes*probeSize)); err != nil {
 		return 0, err
 	}
@@ -59,9 +58,9 @@ func probeDisk(dir string) (_ time.Duration, err error) {
 
 const probes, probeSize = 200, 4 << 10
 
-// probeFrom is the median of probes that one of the usable CPUs makes.
+// probeFrom returns the median fsync time while the thread is pinned to cpu. It then restores the affinity to usable.
 func probeFrom(cpu int, usable unix.CPUSet, file *os.File) (_ time.Duration, err error) {
-	// The thread mustn't end: with it would the servers that it has started.
+	// Unlock the thread afterwards so that it does not exit, which would kill the servers that it started (Pdeathsig).
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	var only unix.CPUSet

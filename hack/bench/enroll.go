@@ -12,9 +12,9 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// issuer is the protocol in which a server issues certificates.
+// issuer is the client side of a server's protocol for issuing certificates.
 type issuer interface {
-	// connect returns a client with an open connection of its own.
+	// connect returns a client that has its own open connection.
 	connect(ctx context.Context) (*client, error)
 	// encode builds the request for a certificate. That is the client's work, so it is done before the measurement.
 	encode(a applicant) (request, error)
@@ -31,7 +31,8 @@ type enrollment struct {
 	clients, count int
 }
 
-// scaled returns the enrollment for a share of the requests. A burst, in which each client gets one certificate, stays one.
+// scaled multiplies the number of certificates by share. It caps the clients at that number, so a burst still has one certificate
+// per client.
 func (e enrollment) scaled(share float64) enrollment {
 	e.count = max(1, int(float64(e.count)*share))
 	e.clients = min(e.clients, e.count)

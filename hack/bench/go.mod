@@ -1,4 +1,4 @@
-// Module bench measures Pinnace beside kube-apiserver. It's a module of its own so that what it depends on stays out of the product's.
+// Module bench compares Pinnace with kube-apiserver. It is a separate module to keep its dependencies out of the main go.mod.
 module github.com/pinnace-io/pinnace/hack/bench
 
 go 1.26.0

@@ -130,11 +130,11 @@ func medianAndRange(values []float64, scale float64) string {
 	return fmt.Sprintf("%s (%s to %s)", digits(median(values)*scale), digits(low*scale), digits(high*scale))
 }
 
-// Events are limited per second, so their share would depend on the machine. These counts stay within the initial burst, in
-// which each certificate has two.
+// The server rate-limits Events, so the number written per certificate would depend on the machine's speed. These counts stay
+// within the limiter's initial burst, so every certificate gets exactly two Events.
 const steadyWarmUp, steadyCount = 20, 170
 
-// steadyIssuance is the workload of the allocation guard.
+// steadyIssuance is the issuance workload of "make verify-allocs".
 func steadyIssuance() workload {
 	return workload{"issue a certificate", "", func(ctx context.Context, s *session) error {
 		nodes := new(applicants)

@@ -35,14 +35,14 @@ type flags struct {
 	headline func(*result) string
 	// peerVersions are lines for the report's header, about programs other than kube-apiserver and etcd.
 	peerVersions string
-	// followUp, if set, measures more after the rounds, and returns Markdown for the full report.
+	// followUp, if set, runs further measurements after the rounds, and returns Markdown for the full report.
 	followUp func(context.Context) (string, error)
 }
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM) //nolint:forbidigo // the program begins here
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM) //nolint:forbidigo // main creates the root context
 	defer stop()
-	// The API server's library has gRPC complain of each attempt to reach an etcd that is just starting.
+	// Silence gRPC, which logs every failed connection attempt while etcd starts.
 	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))
 	command, args := compare, os.Args[1:]
 	if len(args) > 0 {
@@ -56,7 +56,7 @@ func main() {
 	}
 }
 
-// commands are what the program does beside the comparison, by its first argument.
+// commands returns the subcommands by name. Without one, the program runs compare.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
 		"aggregated":  aggregated,
@@ -73,10 +73,10 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 	}
 }
 
-// manyRounds is how a comparison runs unless its flags say something else.
+// manyRounds returns the default settings of a comparison.
 func manyRounds() run { return run{rounds: 6, enough: 5, limit: 25 * time.Minute} }
 
-// newFlags has the flags that all comparisons have.
+// newFlags defines the flags that all comparisons share.
 func newFlags(name string, defaults run) (*flag.FlagSet, *flags) {
 	set, f := flag.NewFlagSet(name, flag.ExitOnError), &flags{run: defaults}
 	set.IntVar(&f.rounds, "rounds", f.rounds, "number of times each server is measured; confidence intervals need at least 5")
@@ -92,7 +92,7 @@ func compare(ctx context.Context, args []string) error {
 	pattern := set.String("only", "", "run the workloads that match this regular expression, such as 'PATCH|apply'")
 	paired := set.Bool("paired", false, "compare bin/pinnace only with the --before binary")
 	set.StringVar(&f.before, "before", "", "path of a second pinnace binary to measure, such as one built before a change")
-	_ = set.Parse(args) // it exits when something is wrong
+	_ = set.Parse(args) // exits on error
 	assets, err := kube.Assets()
 	if err != nil {
 		return err
@@ -128,12 +128,12 @@ func selectWorkloads(match func(name string) bool) (parts [][]workload) {
 	return parts
 }
 
-// program is what is measured, in the root of the repository.
+// program is the binary under test, relative to the repository root.
 const program = "bin/pinnace"
 
 var errNoRound = errors.New("no round completed: raise --limit, use an idle machine, or pass --noisy")
 
-// publish measures, prints the figures, and writes them into the document as those of a command.
+// publish runs the comparison, prints the report, and updates the generated sections for command in the Markdown files.
 func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if f.rounds < 1 || f.share <= 0 {
 		return errors.New("--rounds and --share must be greater than 0")
@@ -228,8 +228,7 @@ func writeSamples(path string, out *result, r run) (err error) {
 	return out.writeSamples(file, r.contenders, r.workloads())
 }
 
-// writeDocument replaces what a command has written into a document earlier: what stands between the line that names the command and
-// the line "<!-- END results -->".
+// writeDocument replaces the text between the BEGIN marker for command and the next END marker in a Markdown file.
 func writeDocument(path, command, figures string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {

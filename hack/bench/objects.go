@@ -11,7 +11,7 @@ import (
 
 const (
 	userName = "bench"
-	// Nobody signs for these two. Each hundredth request is for the rare one.
+	// No controller signs for these signers. Every hundredth CSR uses rareSigner.
 	signer     = "bench.example/signer"
 	rareSigner = "bench.example/rare"
 
@@ -19,10 +19,10 @@ const (
 	protobufType = "application/vnd.kubernetes.protobuf"
 )
 
-// collection is objects of a kind whose names are a prefix and a number.
+// collection describes objects of one resource that are named <prefix>-<number>.
 type collection struct {
 	path, prefix string
-	// body is the object of a name. What differs between two writes of one object is turn.
+	// body returns the JSON of an object. turn is a value that makes each write differ from the previous one.
 	body func(name string, number int, turn string) []byte
 }
 
@@ -36,37 +36,37 @@ func (c collection) create(i int) request {
 	return request{method: http.MethodPost, path: c.path, contentType: jsonType, body: c.body(c.name(i), i, "0")}
 }
 
-// requests are the CertificateSigningRequests that are read and listed.
+// requests returns the CSRs that the read workloads use.
 func requests() collection {
 	return collection{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "csr", requestBody}
 }
 
-// newRequests are those that are created to see what that costs.
+// newRequests returns the CSRs that the "create CSR" workload creates.
 func newRequests() collection {
 	c := requests()
 	c.prefix = "new"
 	return c
 }
 
-// manyRequests are those that are created to see how fast that can be done.
+// manyRequests returns the CSRs that the "create CSR, 64 at once" workload creates.
 func manyRequests() collection {
 	c := requests()
 	c.prefix = "many"
 	return c
 }
 
-// watchList asks for all CertificateSigningRequests as events. The bookmark that ends them has the annotation.
+// watchList returns a watch of all CSRs with initial events. It is read up to the bookmark that marks the end of those events.
 func watchList(int) request {
 	return request{method: http.MethodGet, until: `"k8s.io/initial-events-end":"true"`,
 		path: requests().path + "?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true"}
 }
 
-// daemonSets are those of a namespace, one of namespaces.
+// daemonSets returns the DaemonSets in one of the namespaces below.
 func daemonSets(namespace string) collection {
 	return collection{"/apis/apps/v1/namespaces/" + namespace + "/daemonsets", "ds", daemonSetBody}
 }
 
-// The namespaces of DaemonSets: those that are there, and those that workloads create, delete, and watch.
+// Namespaces for the DaemonSets that workloads read or update, create, delete and watch.
 const (
 	present = "present"
 	created = "created"
@@ -74,7 +74,7 @@ const (
 	watched = "watched"
 )
 
-// grants make the namespaces, and let the user do what the workloads do.
+// grants returns the requests that create the namespaces and the benchmark user's RBAC role and binding.
 func grants() []request {
 	var all []request
 	post := func(path, body string) {
@@ -105,7 +105,7 @@ func requestBody(name string, number int, _ string) []byte {
 		name, asked, base64.StdEncoding.EncodeToString([]byte(pemRequest)))
 }
 
-// daemonSetBody is what an agent on each node looks like. The turn is its version.
+// daemonSetBody returns a typical node agent DaemonSet, with turn as its image tag.
 func daemonSetBody(name string, _ int, turn string) []byte {
 	return fmt.Appendf(nil, `{"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": %[1]q, "labels": {"app": %[1]q}},
 		"spec": {"selector": {"matchLabels": {"app": %[1]q}}, "template": {"metadata": {"labels": {"app": %[1]q}}, "spec": {
@@ -119,7 +119,7 @@ func daemonSetBody(name string, _ int, turn string) []byte {
 		name, turn)
 }
 
-// pemRequest asks for a certificate of a client. Its key is thrown away.
+// pemRequest is a CSR for a client certificate. Its private key was discarded.
 const pemRequest = `-----BEGIN CERTIFICATE REQUEST-----
 MIHeMIGFAgEAMCMxDjAMBgNVBAoMBWJlbmNoMREwDwYDVQQDDAhzb21lYm9keTBZ
 MBMGByqGSM49AgEGCCqGSM49AwEHA0IABO+85uUlOBf/BBG18rbmCv1uQdB2mNL+

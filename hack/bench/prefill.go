@@ -33,8 +33,8 @@ const (
 	recordKeys = "/registry/pki.pinnace.dev/issuedcertificates/"
 )
 
-// prefill copies the data directory seed to dir, and adds n objects under each prefix by copying those that are there.
-// It writes to etcd's database file, which takes seconds where issuing would take minutes.
+// prefill copies the data directory seed to dir, and adds n objects under each prefix by copying the existing ones. It writes
+// directly to etcd's database file, which takes seconds; issuing the certificates would take minutes.
 func prefill(ctx context.Context, seed, dir string, n int, prefixes ...string) (err error) {
 	if err := copyPrivate(seed, dir); err != nil {
 		return err

@@ -15,10 +15,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// cpuTime is what processes have used of the CPU, in user mode and in the kernel, all their threads together: the sum of utime and stime in
-// proc_pid_stat(5), but in nanoseconds instead of hundredths of a second.
+// cpuTime returns the total user and system time of the processes. It equals utime plus stime in proc_pid_stat(5), but has
+// nanosecond resolution.
 func cpuTime(processes []int) (sum time.Duration, err error) {
-	// What clock_getcpuclockid(3) makes of the number of a process.
+	// The clock ID is encoded from the PID as in clock_getcpuclockid(3).
 	const schedClock = 2
 	for _, id := range processes {
 		var used unix.Timespec
@@ -30,7 +30,7 @@ func cpuTime(processes []int) (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// machineTime is what everybody has used of all CPUs since the machine started.
+// machineTime returns the CPU time that all processes have used since boot.
 func machineTime() (time.Duration, error) {
 	stat, err := os.ReadFile("/proc/stat")
 	if err != nil {
@@ -39,8 +39,8 @@ func machineTime() (time.Duration, error) {
 	return parseMachineStat(stat)
 }
 
-// parseMachineStat reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal. Time of guests is
-// part of user and nice.
+// parseMachineStat sums the busy time in the first line of /proc/stat, whose fields are user, nice, system, idle, iowait, irq,
+// softirq and steal. Guest time is already included in user and nice.
 func parseMachineStat(stat []byte) (time.Duration, error) {
 	line, _, _ := bytes.Cut(stat, []byte("\n"))
 	f := bytes.Fields(line)
@@ -50,7 +50,7 @@ func parseMachineStat(stat []byte) (time.Duration, error) {
 	return sumTicks(f[1], f[2], f[3], f[6], f[7], f[8])
 }
 
-// tick is the unit of CPU time in /proc, on all architectures that Go knows.
+// tick is the unit of CPU time in /proc on all architectures that Go supports.
 const tick = time.Second / 100
 
 func sumTicks(fields ...[]byte) (sum time.Duration, err error) {
@@ -98,7 +98,7 @@ func parseKilobytes(content, key string) (float64, error) {
 
 func processFile(id int, name string) string { return filepath.Join("/proc", strconv.Itoa(id), name) }
 
-// heap is what a Go process has allocated since it started.
+// heap holds the cumulative allocations of a Go process.
 type heap struct{ bytes, objects float64 }
 
 func (h heap) minus(other heap) heap { return heap{h.bytes - other.bytes, h.objects - other.objects} }
@@ -109,7 +109,7 @@ const (
 	allocatedObjects = "go_memstats_mallocs_total"
 )
 
-// parseHeap finds the two figures among the metrics of a Go process.
+// parseHeap reads the allocation counters from a process's Prometheus metrics.
 func parseHeap(metrics []byte) (h heap, err error) {
 	if h.bytes, err = parseMetric(metrics, allocatedBytes); err != nil {
 		return h, err

@@ -11,12 +11,12 @@ import (
 
 func TestParseMachineStat(t *testing.T) {
 	t.Parallel()
-	// Idle time, waiting for disks, and guests are left out.
+	// Idle, iowait and guest time are not added.
 	if got, err := parseMachineStat([]byte("cpu  100 20 30 9000 800 4 5 6 50 7\ncpu0 1 2 3 4 5 6 7 8 9 10\n")); err != nil || got != 1650*time.Millisecond {
 		t.Errorf("%v, %v, want 1.65 s", got, err)
 	}
 	if got, err := parseMachineStat([]byte("intr 1 2 3 4 5 6 7 8 9\n")); err == nil {
-		t.Errorf("another line has %v", got)
+		t.Errorf("got %v for a line that is not cpu, want an error", got)
 	}
 }
 
@@ -27,7 +27,7 @@ func TestParseKilobytes(t *testing.T) {
 		t.Errorf("%v, %v, want 12 KiB", got, err)
 	}
 	if got, err := parseKilobytes(rollup, "VmHWM"); err == nil {
-		t.Errorf("what isn't there is %v", got)
+		t.Errorf("got %v for a missing field, want an error", got)
 	}
 }
 
@@ -39,14 +39,14 @@ go_memstats_alloc_bytes_total 1.5e+06
 go_memstats_mallocs_total 42
 `
 	if got, err := parseHeap([]byte(metrics)); err != nil || got != (heap{bytes: 1.5e6, objects: 42}) {
-		t.Errorf("%v, %v", got, err)
+		t.Errorf("got %v, %v; want 1.5e6 bytes and 42 objects", got, err)
 	}
 	if got, err := parseHeap([]byte("\ngo_memstats_mallocs_total 42\n")); err == nil {
-		t.Errorf("half of it is %v", got)
+		t.Errorf("got %v with one metric missing, want an error", got)
 	}
 }
 
-// TestOwnProcess reads the real files, whose form is the kernel's matter.
+// TestOwnProcess checks the parsers against the running kernel's files.
 func TestOwnProcess(t *testing.T) {
 	t.Parallel()
 	self := []int{os.Getpid()}
@@ -55,10 +55,10 @@ func TestOwnProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after, err := cpuTime(self); err != nil || after <= before {
-		t.Errorf("this process has used %v, %v, and then %v", before, err, after)
+		t.Errorf("got CPU time %v, %v; want more than %v", after, err, before)
 	}
 	if got, err := cpuTime([]int{os.Getpid(), 1 << 22}); err == nil {
-		t.Errorf("a process that can't exist has used %v", got)
+		t.Errorf("got CPU time %v for a nonexistent process, want an error", got)
 	}
 	held, err := anonymousMemory(self)
 	if err != nil {
@@ -69,9 +69,9 @@ func TestOwnProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	if held < 1<<20 || most < held/2 {
-		t.Errorf("this process has %v bytes, and had %v at most", held, most)
+		t.Errorf("implausible memory: %v anonymous bytes, %v peak resident bytes", held, most)
 	}
 	if all, err := machineTime(); err != nil || all < before {
-		t.Errorf("the machine has used %v, %v, and this process %v", all, err, before)
+		t.Errorf("got machine CPU time %v, %v; want at least this process's %v", all, err, before)
 	}
 }

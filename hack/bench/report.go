@@ -14,7 +14,8 @@ import (
 	"golang.org/x/perf/benchmath"
 )
 
-// table is the report: a row a workload under the heading of each figure. The first contender is what the others are compared with.
+// table returns the full report, with a section for each figure and a row for each workload. Ratios are relative to the first
+// contender.
 func (out *result) table(contenders []contender, workloads []workload) string {
 	header := []string{""}
 	for i, c := range contenders {
@@ -48,14 +49,15 @@ func (out *result) table(contenders []contender, workloads []workload) string {
 	return markdown(rows)
 }
 
-// confidence is the least of an interval. That of five rounds reaches from the lowest to the highest value and has 94 %; fewer have none.
+// confidence is the minimum confidence level of an interval. With five rounds, the range of the samples is a 94% interval; fewer
+// rounds give none.
 const confidence = 0.9
 
 func sample(values []float64) *benchmath.Sample {
 	return benchmath.NewSample(slices.Clone(values), &benchmath.DefaultThresholds)
 }
 
-// center is the median with the bounds of its confidence interval, as benchstat has them.
+// center formats the median and its confidence interval like benchstat.
 func center(values []float64) string {
 	summary := benchmath.AssumeNothing.Summary(sample(values), confidence)
 	if math.IsInf(summary.Lo, 0) {
@@ -64,7 +66,7 @@ func center(values []float64) string {
 	return digits(summary.Center) + " ± " + summary.PctRangeString()
 }
 
-// ratio is that of two medians, in brackets when the difference may be chance: by the Mann-Whitney U test, as in benchstat.
+// ratio formats the ratio of two medians. It adds parentheses if the Mann-Whitney U test finds no significant difference.
 func ratio(base, values []float64) string {
 	a, b := sample(base), sample(values)
 	from, to := benchmath.AssumeNothing.Summary(a, confidence).Center, benchmath.AssumeNothing.Summary(b, confidence).Center
@@ -78,7 +80,7 @@ func ratio(base, values []float64) string {
 	return text
 }
 
-// digits writes a number with three digits, or all of those before the point.
+// digits formats a number with no decimals from 100, one decimal from 10, and otherwise two.
 func digits(value float64) string {
 	for decimals, bound := range []float64{100, 10, 0} {
 		if math.Abs(value) >= bound {
@@ -88,7 +90,7 @@ func digits(value float64) string {
 	return fmt.Sprintf("%.2f", value)
 }
 
-// markdown aligns a table. An empty row is the line below the header.
+// markdown formats an aligned Markdown table. A nil row becomes the separator below the header.
 func markdown(rows [][]string) string {
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
@@ -115,7 +117,7 @@ func markdown(rows [][]string) string {
 	return text.String()
 }
 
-// writeSamples writes all values in the format of Go's benchmarks, for benchstat.
+// writeSamples writes all samples in Go's benchmark format, for benchstat.
 func (out *result) writeSamples(w io.Writer, contenders []contender, workloads []workload) error {
 	var text strings.Builder
 	for _, c := range contenders {

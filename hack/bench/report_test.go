@@ -29,7 +29,7 @@ func TestTable(t *testing.T) {
 | start                          |      5.00 |     0.25 | (0.05) |      0.00 |      ? |
 `
 	if got := "\n" + out.table(contenders, workloads); got != want {
-		t.Errorf("the table is%s", got)
+		t.Errorf("got table:%s\nwant:%s", got, want)
 	}
 
 	out.rounds = 1
@@ -38,6 +38,6 @@ func TestTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := samples.String(), "server: theirs\nBenchmarkstart 1 5 ready-s\nBenchmarkGET 1 1000 cpu-µs/op\n"; got != want {
-		t.Errorf("the samples are\n%s\nwant\n%s", got, want)
+		t.Errorf("got samples\n%s\nwant\n%s", got, want)
 	}
 }

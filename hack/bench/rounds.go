@@ -13,55 +13,55 @@ import (
 	"time"
 )
 
-// run is a comparison: rounds in which each contender is measured once at all workloads, one server at a time.
+// run configures a comparison. Each round measures every contender on all workloads, one server at a time.
 type run struct {
 	contenders []contender
-	// parts are workloads that run on one server after the other.
+	// parts groups the workloads. Those of one part run in order on the same server.
 	parts  [][]workload
 	rounds int
-	// enough rounds make figures that may be quoted.
+	// enough is the number of rounds below which the report is marked as low confidence.
 	enough int
 	share  float64
-	// steady has only the costs of requests measured, with one request at a time.
+	// steady selects the mode for counting allocations; see session.steady.
 	steady bool
 	// skipLatency omits the fixed-rate phase of each load.
 	skipLatency bool
-	// limit is how long all of it may take. A round that won't be done by then isn't begun.
+	// limit is the maximum total duration. A measurement that would exceed it is not started.
 	limit time.Duration
-	// lasts is how much longer than workloadTimeout a workload may take.
+	// lasts is added to workloadTimeout.
 	lasts time.Duration
-	// keep has rounds count in which the disk has changed its pace.
+	// keep accepts measurements during which fsync latency changed, instead of repeating them.
 	keep bool
-	// dir is where the servers' data lie, one after the other, and probe tells how long that disk takes to sync.
+	// dir holds the running server's data, and probe measures the fsync latency of its disk.
 	dir   string
 	probe func(dir string) (time.Duration, error)
 	log   func(format string, args ...any)
 }
 
-// workloadTimeout is ample for one that only has to send its requests.
+// workloadTimeout is the default time limit for one workload.
 const workloadTimeout = 3 * time.Minute
 
-// result is what rounds have measured.
+// result holds the measurements of all rounds.
 type result struct {
 	// samples are the values of each round, by point and contender.
 	samples map[point]map[string][]float64
 	rounds  int
-	// notes tell of rounds that don't count.
+	// notes explain why measurements were discarded or the run ended early.
 	notes []string
-	// syncs are how long the disk took to sync beside each server.
+	// syncs holds the fsync latency during each measurement.
 	syncs []time.Duration
-	// failed is who failed the last time.
+	// failed is the contender whose measurement just failed, or empty after a success.
 	failed string
-	// began is when they did, and longest how long each contender has taken for each part.
+	// began is the start of the run. longest is the longest duration so far, by part and contender.
 	began   time.Time
 	longest []map[string]time.Duration
-	// others is how many CPUs other programs of this machine kept busy, on average.
+	// others is the average number of cores that unrelated processes used.
 	others float64
 	watch  *neighbours
 }
 
-// order is who comes first in a round: A B C, then C B A, then B C A, A C B and so on, so that what changes slowly on the machine
-// meets all alike, and each comes after each.
+// order returns the order of the contenders in a round: A B C, then C B A, then B C A, A C B and so on. Rotating and reversing
+// makes slow drift on the machine affect all contenders equally.
 func order(round, contenders int) []int {
 	places := make([]int, contenders)
 	for i := range places {
@@ -73,7 +73,7 @@ func order(round, contenders int) []int {
 	return places
 }
 
-// play runs the rounds. What fails or is disturbed is thrown away and done again, while there is time.
+// play runs the rounds. It repeats measurements that fail or during which fsync latency changed, until the time limit.
 func (r *run) play(ctx context.Context) (*result, error) {
 	watch, err := newNeighbours()
 	if err != nil {
@@ -123,16 +123,16 @@ func (out *result) add(measured map[string]measurement) {
 	}
 }
 
-// measurement is what a contender has done in a part of a round, and how long the disk took to sync meanwhile.
+// measurement is one contender's result for one part of a round, with the median fsync latency during it.
 type measurement struct {
 	points map[point]float64
 	sync   time.Duration
 }
 
-// errLate says that there's no time left.
 var errLate = errors.New("the next measurement would exceed --limit")
 
-// turn has each contender do a part of a round. When the disk has another pace beside one than beside those before, they do the part again.
+// turn measures every contender on one part. If a contender's fsync latency differs from that of an earlier one, the earlier one
+// is measured again.
 func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measurement, error) {
 	measured, places, first := map[string]measurement{}, order(out.rounds, len(r.contenders)), r.parts[part][0].name
 	for len(measured) < len(places) {
@@ -146,7 +146,7 @@ func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measu
 		case ctx.Err() != nil:
 			return nil, context.Cause(ctx)
 		case err != nil && (out.rounds == 0 || out.failed == c.name):
-			return nil, fmt.Errorf("%s: %w", c.name, err) // it would fail again
+			return nil, fmt.Errorf("%s: %w", c.name, err) // a first-round or repeated failure is not transient
 		case err != nil:
 			out.failed = c.name
 			r.note(out, "Discarded, starting at %q: %s: %v", first, c.name, err)
@@ -165,7 +165,7 @@ func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measu
 	return measured, nil
 }
 
-// missing is how long those will take who haven't been measured yet.
+// missing estimates the time needed for the contenders that are not yet measured.
 func (r *run) missing(longest map[string]time.Duration, measured map[string]measurement) (sum time.Duration) {
 	for _, c := range r.contenders {
 		if measured[c.name].points == nil {
@@ -175,7 +175,8 @@ func (r *run) missing(longest map[string]time.Duration, measured map[string]meas
 	return sum
 }
 
-// measure starts a contender, runs workloads, and removes its data. Before each workload, when the server has nothing to do, the disk is probed.
+// measure starts a contender, runs the workloads and removes the data. It probes the disk before each workload, while the server
+// is idle.
 func (r *run) measure(ctx context.Context, out *result, c contender, part []workload) (_ measurement, err error) {
 	title := fmt.Sprintf("round %d of %d, %s", out.rounds+1, r.rounds, c.name)
 	dir := filepath.Join(r.dir, "data")
@@ -213,11 +214,11 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 	return measurement{s.measured, syncs[len(syncs)/2]}, nil
 }
 
-// neighbours are the programs of the machine that have no part in this.
+// neighbours measures the CPU usage of processes other than the benchmark and its servers.
 type neighbours struct {
 	began         time.Time
 	machine, self time.Duration
-	// server is what servers have used that are gone.
+	// server is the CPU time of the servers that have finished.
 	server time.Duration
 }
 
@@ -230,7 +231,7 @@ func newNeighbours() (n *neighbours, err error) {
 	return n, err
 }
 
-// busy is how many CPUs they have kept busy since newNeighbours.
+// busy returns the average number of cores that other processes used since newNeighbours.
 func (n *neighbours) busy() (float64, error) {
 	now, err := newNeighbours()
 	if err != nil {

@@ -29,7 +29,7 @@ func TestOrder(t *testing.T) {
 			rounds = append(rounds, order(round, contenders))
 		}
 		if got := fmt.Sprint(rounds); got != want {
-			t.Errorf("%d contenders come as %s, want %s", contenders, got, want)
+			t.Errorf("%d contenders: got order %s, want %s", contenders, got, want)
 		}
 	}
 }
@@ -46,12 +46,12 @@ func TestMoved(t *testing.T) {
 		"faster":           {[]time.Duration{126, 110, 100}, true},
 	} {
 		if got := moved(test.syncs); got != test.want {
-			t.Errorf("%s: %t", name, got)
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
 }
 
-// pretender is a server that grants everything, and has this process's CPU time.
+// pretender returns a server that responds 200 to every request and reports the test process's CPU time.
 func pretender(t *testing.T, name string) contender {
 	t.Helper()
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
@@ -69,16 +69,16 @@ func TestPlay(t *testing.T) {
 	t.Parallel()
 	const steady = 100
 	for name, test := range map[string]struct {
-		syncs []time.Duration // of the probes, steady after that
-		fails int             // the call of the workload that fails, from 1
+		syncs []time.Duration // results of the first probes; later probes return steady
+		fails int             // the workload call that fails, counted from 1
 		keep  bool
-		late  bool // there is no time left
-		// rounds of 3 count, and notes tell of the others.
+		late  bool // the time limit has already passed
+		// rounds is how many of the 3 rounds should complete, and notes are the expected notes.
 		rounds int
 		notes  []string
 		err    string
 	}{
-		"all goes well": {rounds: 3},
+		"no failures": {rounds: 3},
 		"the disk is slower once": {syncs: []time.Duration{steady, 150}, rounds: 3, notes: []string{
 			"Discarded, starting at \"work\": a, because fsync took 100ns for it and 150ns for b",
 			"Discarded, starting at \"work\": b, because fsync took 150ns for it and 100ns for a",
@@ -86,10 +86,10 @@ func TestPlay(t *testing.T) {
 		"the disk stays slower": {syncs: []time.Duration{steady, 150, 150, 150, 150, 150, 150}, rounds: 3, notes: []string{
 			"Discarded, starting at \"work\": a, because fsync took 100ns for it and 150ns for b",
 		}},
-		"that is to be kept":        {syncs: []time.Duration{steady, 150}, keep: true, rounds: 3},
-		"a request fails":           {fails: 3, rounds: 3, notes: []string{"Discarded, starting at \"work\": b: work: no luck"}},
-		"the very first fails":      {fails: 1, err: "a: work: no luck"},
-		"there is time for nothing": {late: true, notes: []string{"Ended after"}},
+		"noisy measurements are kept": {syncs: []time.Duration{steady, 150}, keep: true, rounds: 3},
+		"a request fails":             {fails: 3, rounds: 3, notes: []string{"Discarded, starting at \"work\": b: work: injected error"}},
+		"the first measurement fails": {fails: 1, err: "a: work: injected error"},
+		"the time limit has passed":   {late: true, notes: []string{"Ended after"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -106,7 +106,7 @@ func TestPlay(t *testing.T) {
 				},
 				parts: [][]workload{{{name: "work", run: func(_ context.Context, s *session) error {
 					if calls++; calls == test.fails {
-						return errors.New("no luck")
+						return errors.New("injected error")
 					}
 					s.record(requestRate, 1)
 					return nil
@@ -118,7 +118,7 @@ func TestPlay(t *testing.T) {
 			out, err := r.play(t.Context())
 			if test.err != "" {
 				if err == nil || err.Error() != test.err {
-					t.Errorf("the error is %v, want %s", err, test.err)
+					t.Errorf("got error %v, want %s", err, test.err)
 				}
 				return
 			}
@@ -126,7 +126,7 @@ func TestPlay(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !slices.EqualFunc(out.notes, test.notes, strings.Contains) {
-				t.Errorf("the notes are %q, want %q", out.notes, test.notes)
+				t.Errorf("got notes %q, want %q", out.notes, test.notes)
 			}
 			for _, c := range r.contenders {
 				if got := len(out.samples[point{"work", requestRate}][c.name]); got != test.rounds || out.rounds != test.rounds {

@@ -21,33 +21,34 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// contender is a way to serve the API that takes part. All listen on 127.0.0.1 with a certificate of the same kind, know users by
-// x509, authorize by RBAC, store protobuf, sync what they write, and have no audit log. Nothing else is set but for what start says.
+// contender is a server setup to measure. The Kubernetes API servers all listen on 127.0.0.1 with the same kind of certificate,
+// use client certificates and RBAC, store protobuf with fsync, and have no audit log. Other settings are defaults unless start
+// sets them.
 type contender struct {
 	name string
-	// start starts it with its data in a directory that is empty, and returns when it's ready.
+	// start starts the server with an empty data directory, and returns when it is ready.
 	start func(ctx context.Context, dir string) (*server, error)
 }
 
-// server is a contender that runs. close has to be called.
+// server is a running contender. The caller must call close.
 type server struct {
 	processes []int
 	// around are processes that it needs and that aren't measured.
 	around []int
 	// issuer is nil if the server issues no certificates.
 	issuer issuer
-	// user makes a client configuration with a certificate. It is nil if the server has no Kubernetes API.
+	// user returns a client config with a certificate for the given user. It is nil if the server has no Kubernetes API.
 	user func(name string, groups ...string) (*rest.Config, error)
 	// twin is user for another server of the same objects, if there is one.
 	twin func(name string, groups ...string) (*rest.Config, error)
 	// inside is an administrator's way to the server that is measured, if user leads to another one.
 	inside *rest.Config
-	// etcd is the URL of one that runs for it, if there is one.
+	// etcd is the URL of the server's external etcd, if it has one.
 	etcd  string
 	close func(context.Context) error
 }
 
-// kubeAPIServer is kube-apiserver with an etcd beside it. There is no kube-controller-manager.
+// kubeAPIServer runs kube-apiserver and etcd, without kube-controller-manager.
 func kubeAPIServer(assets string) contender {
 	return kubeAPIServerWithEnv("kube-apiserver + etcd", assets)
 }
@@ -63,12 +64,12 @@ func kubeAPIServerWithEnv(name, assets string, env ...string) contender {
 	}}
 }
 
-// pinnace is a built program with etcd inside.
+// pinnace runs a pinnace binary with embedded etcd.
 func pinnace(name, program string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) { return startPinnace(ctx, program, dir) }}
 }
 
-// pinnaceAndEtcd is a built program with an etcd beside it, as kube-apiserver has it.
+// pinnaceAndEtcd runs a pinnace binary with external etcd, as kube-apiserver runs.
 func pinnaceAndEtcd(name, program, assets string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
 		cluster := &kube.Cluster{Assets: assets, Dir: filepath.Join(dir, "beside"), Durable: true, EtcdOnly: true}
@@ -89,14 +90,14 @@ func pinnaceAndEtcd(name, program, assets string) contender {
 	}}
 }
 
-// startPinnace leaves out the controllers: kube-apiserver has none either, and they would sign and clean up what is created here.
-// Profiles can be had, as from kube-apiserver.
+// startPinnace starts a standalone server. Controllers are off, because kube-apiserver has none and they would sign or delete the
+// benchmark's objects. Profiling is on, as in kube-apiserver.
 func startPinnace(ctx context.Context, program, dir string, args ...string) (*server, error) {
 	port, err := kube.HoldPort()
 	if err != nil {
 		return nil, err
 	}
-	// The file is written when the server is ready, so that of an earlier start must go.
+	// The server writes the kubeconfig when it is ready, so remove any left from an earlier run.
 	kubeconfig, log := filepath.Join(dir, "admin.kubeconfig"), filepath.Join(dir, "pinnace.log")
 	if err := os.RemoveAll(kubeconfig); err != nil {
 		return nil, errors.Join(err, port.Close())

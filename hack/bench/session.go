@@ -12,10 +12,10 @@ import (
 	"time"
 )
 
-// figure is something that is measured of a workload.
+// figure is a measured quantity, such as CPU time per request.
 type figure int
 
-// The order is that of the report: what a busy neighbour disturbs least comes first.
+// Figures are reported in this order, starting with those that background load affects least.
 const (
 	cpuPerRequest figure = iota
 	bytesPerRequest
@@ -36,10 +36,10 @@ const (
 	afterBurst
 	memoryGrowth
 	goroutineGrowth
-	figures // how many there are
+	figures // the number of figures
 )
 
-// heading is the title in the report, and unit what benchstat calls it.
+// heading returns the figure's title in the report and its unit for benchstat.
 func (f figure) heading() (title, unit string) {
 	switch f {
 	case cpuPerRequest:
@@ -84,25 +84,25 @@ func (f figure) heading() (title, unit string) {
 	return fmt.Sprint(int(f)), "?"
 }
 
-// point is a figure of a workload.
+// point identifies one figure of one workload.
 type point struct {
 	workload string
 	figure   figure
 }
 
-// session is a server while it's measured.
+// session holds a running server, its clients and its measurements.
 type session struct {
 	server *server
-	// took and cpu are what the start has taken.
+	// took and cpu are the wall-clock time and the CPU time of startup.
 	took, cpu time.Duration
-	// share of the requests is made, for a quick look.
+	// share scales the request counts.
 	share float64
-	// steady leaves out latencies, and has loads send one request at a time: how many meet in the server depends on the machine, and
-	// what they cost depends on that.
+	// steady skips latency measurements and sends one request at a time. Allocations depend on how many requests overlap in the
+	// server, which would vary between machines.
 	steady bool
 	// skipLatency omits the fixed-rate phase of each load.
 	skipLatency bool
-	// user is an ordinary one, whom a role allows what the workloads do. admin does the rest.
+	// user has only the RBAC role that the workloads need. admin is in system:masters, and is used for setup and metrics.
 	user, admin *client
 	// inside reads the metrics of the API server that is measured.
 	inside *client
@@ -111,14 +111,14 @@ type session struct {
 	log      func(format string, args ...any)
 	workload string
 	measured map[point]float64
-	// made has how many objects there are of a collection, and turns how often one was changed.
+	// made counts the objects created in each collection, and turns counts all updates.
 	made  map[string]int
 	turns int
 	// issued is the number of certificates that were requested.
 	issued int
 }
 
-// newSession starts a contender.
+// newSession starts a contender and prepares it for the workloads.
 func newSession(ctx context.Context, c contender, dir string, share float64) (*session, error) {
 	began := time.Now()
 	running, err := c.start(ctx, dir)
@@ -132,7 +132,7 @@ func newSession(ctx context.Context, c contender, dir string, share float64) (*s
 	return s, nil
 }
 
-// connect makes the clients of a server that has just started.
+// connect records the CPU time of startup and creates the clients.
 func (s *session) connect() (err error) {
 	if s.cpu, err = cpuTime(s.server.processes); err != nil {
 		return err
@@ -165,7 +165,7 @@ func (s *session) prepare(ctx context.Context) error {
 	return s.user.awaitGrants(ctx)
 }
 
-// awaitGrants waits until the authorizer has heard of the role, which is a moment later.
+// awaitGrants waits until the authorizer has observed the new role binding.
 func (c *client) awaitGrants(ctx context.Context) error {
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
 		err := c.do(ctx, request{method: http.MethodGet, path: requests().path})
@@ -194,7 +194,7 @@ func (s *session) close(ctx context.Context) error {
 
 func (s *session) record(f figure, value float64) { s.measured[point{s.workload, f}] = value }
 
-// latencies records how long things took.
+// latencies records the median, and the 99th percentile if there are enough samples.
 func (s *session) latencies(took []time.Duration) {
 	median, tail := percentiles(took)
 	s.record(latencyMedian, median)
@@ -209,10 +209,10 @@ func percentiles(took []time.Duration) (median, tail float64) {
 	return took[len(took)/2].Seconds() * 1e3, took[len(took)*99/100].Seconds() * 1e3
 }
 
-// cost records what n requests cost the server, and how fast they were.
+// cost calls send, which makes n requests, and records the server's CPU time, allocations and throughput.
 func (s *session) cost(ctx context.Context, n int, send func() error) error {
-	// Reading metrics allocates as well. How much is the difference of two readings; it varies by some 20,000 allocations in
-	// kube-apiserver, so that a workload should make many more.
+	// Serving /metrics allocates too, so the difference between two consecutive readings is subtracted. That overhead varies by about
+	// 20,000 allocations in kube-apiserver, so a workload must allocate far more.
 	var read [3]heap
 	var err error
 	for i := range 2 {
@@ -253,7 +253,7 @@ func (s *session) cpuCost(n int, send func() error) error {
 	return nil
 }
 
-// heap is what all processes of the server have allocated.
+// heap returns the cumulative allocations of the API server and its external etcd.
 func (s *session) heap(ctx context.Context) (sum heap, err error) {
 	sources := []*client{s.inside}
 	if s.server.etcd != "" {
@@ -274,7 +274,7 @@ func (s *session) heap(ctx context.Context) (sum heap, err error) {
 	return sum, nil
 }
 
-// fill creates the objects of a collection that it lacks to have n.
+// fill creates objects until the collection has n.
 func (s *session) fill(ctx context.Context, c collection, n int) error {
 	var missing []request
 	for i := s.made[c.key()]; i < n; i++ {

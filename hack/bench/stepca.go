@@ -31,7 +31,7 @@ import (
 
 const (
 	stepCAVersion = "v0.30.2"
-	// stepCATags leave out the key managers that need C libraries or that the benchmark can do without.
+	// stepCATags exclude key managers that need C libraries or that the benchmark does not use.
 	stepCATags = "noyubikey,nopkcs11,notpmkms,noazurekms"
 )
 

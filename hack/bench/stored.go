@@ -114,7 +114,7 @@ func (s *session) settle(ctx context.Context) error {
 	}
 }
 
-// footprint is what an idle server holds, in bytes.
+// footprint is the memory and database size of an idle server, in bytes.
 type footprint struct{ anonymous, live, database float64 }
 
 // measureRecords returns a Markdown table of what records cost after their CSRs have been deleted.
@@ -159,7 +159,7 @@ func measureFootprint(ctx context.Context, seed, dir string, records int) (held 
 	if held.anonymous, err = anonymousMemory(s.server.processes); err != nil {
 		return held, err
 	}
-	// The first collection only moves the contents of each sync.Pool aside.
+	// Objects in a sync.Pool survive one garbage collection, so run two.
 	if _, err := s.live(ctx); err != nil {
 		return held, err
 	}

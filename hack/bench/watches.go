@@ -20,11 +20,11 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// watchesEach is how many watches share a connection, as those of one client do.
+// watchesEach is the number of watches that share one connection.
 const watchesEach = 100
 
-// watch opens watches of what happens in a collection from now on. The query is further parameters, each after an "&". release ends
-// them, and has to be called after an error as well.
+// watch opens n watches on a collection, starting at its current resource version. The caller must call release, even after an
+// error.
 func (s *session) watch(ctx context.Context, c collection, query string, n int) (streams []io.ReadCloser, release func(), err error) {
 	var clients []*client
 	release = func() {
@@ -112,7 +112,7 @@ func (s *session) live(ctx context.Context) (sum float64, err error) {
 	return sum, nil
 }
 
-// fanOut changes one DaemonSet again and again, and sees how long it takes until each watcher knows.
+// fanOut updates one DaemonSet repeatedly, and measures the cost and latency of delivering each event to all watchers.
 func fanOut(ctx context.Context, s *session) error {
 	const (
 		watchers = 500
@@ -120,7 +120,7 @@ func fanOut(ctx context.Context, s *session) error {
 	)
 	changes := max(10, int(100*s.share))
 	if s.steady {
-		changes = 200 // an event allocates so little that fewer would be lost in what else goes on
+		changes = 200 // an event allocates so little that background allocations would dominate a smaller sample
 	}
 	sets := daemonSets(watched)
 	if err := s.fill(ctx, sets, 1); err != nil {
@@ -132,13 +132,13 @@ func fanOut(ctx context.Context, s *session) error {
 		return err
 	}
 
-	sent := make([]atomic.Int64, changes) // when, in nanoseconds since began
+	sent := make([]atomic.Int64, changes) // the send time of each update, in nanoseconds since began
 	began := time.Now()
 	took := make([][]time.Duration, watchers)
 	err = s.cost(ctx, watchers*changes, func() error {
 		group, ctx := errgroup.WithContext(ctx)
 		for i, stream := range streams {
-			// A watcher that waits in vain would wait for ever.
+			// Close the stream on cancellation, so that a missing event cannot block the read forever.
 			stop := context.AfterFunc(ctx, func() { _ = stream.Close() })
 			group.Go(func() (err error) {
 				defer stop()
@@ -162,13 +162,12 @@ func fanOut(ctx context.Context, s *session) error {
 	if err != nil {
 		return err
 	}
-	delete(s.measured, point{s.workload, requestRate}) // it's that of the changes, which is fixed
+	delete(s.measured, point{s.workload, requestRate}) // the update rate is fixed, so throughput is meaningless
 	s.latencies(slices.Concat(took...))
 	return nil
 }
 
-// follow reads events until each change was seen, and returns how long that took by since. One that is missing or out of order
-// is an error.
+// follow reads one event per change and returns the latencies that since reports. A missing or out-of-order event is an error.
 func follow(stream io.Reader, changes int, since func(turn int) time.Duration) ([]time.Duration, error) {
 	var took []time.Duration
 	events := bufio.NewReaderSize(stream, 16<<10)

@@ -16,21 +16,22 @@ import (
 	"time"
 )
 
-// workload is something that each server is measured at.
+// workload is one benchmark that runs against each server.
 type workload struct {
 	name string
-	// what is done, in a sentence for the report.
+	// what is a one-sentence description for the report.
 	what string
 	run  func(ctx context.Context, s *session) error
 }
 
-// all are the workloads, in the order in which they are run. All servers do one part before they do the next, each on an empty directory: the
-// longer a part takes, the more often the disk changes its pace meanwhile.
+// all returns the workloads in order, grouped into parts. Every server runs a part, from an empty data directory, before the next
+// part starts. Parts are short so that disk latency is less likely to change between servers.
 //
-// A new workload is a new entry: mostly a load, which says how to make request i. What adds objects comes after what lists them.
+// Most workloads are a load. A workload that creates objects must come after those that list them.
 func all() [][]workload { return [][]workload{idling(), reading(), changing(), creating()} }
 
-// idling has a server of its own, because thousands of watches change the heap that later workloads would start with.
+// idling returns the idle workloads. They get their own server, because thousands of watches would change the heap for later
+// workloads.
 func idling() []workload {
 	return []workload{
 		{"startup", "From an empty data directory until the server is ready.", start},
@@ -103,26 +104,26 @@ func creating() []workload {
 	}
 }
 
-// load is many requests of one kind: first as fast as workers get answers, for what one costs, then so many a second, for how long
-// one takes.
+// load sends many requests of one kind in two phases: at full speed to measure their cost, and then at a fixed rate to measure
+// latency.
 type load struct {
-	count   int     // of the first part, the same for all servers, so that they do the same work
-	workers int     // 16 when 0
-	steady  int     // the fewest of which allocations are counted, when the usual ones aren't enough
-	rate    float64 // of the second part, which is left out when 0
-	// prepare makes what n requests need, if anything.
+	count   int     // requests in the first phase, the same for all servers
+	workers int     // defaults to 16
+	steady  int     // minimum number of requests when counting allocations, if fewestSteady is too low
+	rate    float64 // requests per second in the second phase; 0 skips that phase
+	// prepare, if set, creates the objects that n requests need.
 	prepare func(ctx context.Context, s *session, n int) error
-	// request makes number i. None comes twice.
+	// request returns request i. It is called once for each i.
 	request func(i int) request
 }
 
 // manyWorkers is enough concurrency to saturate a server.
 const manyWorkers = 64
 
-// latencySeconds is how long the second part takes.
+// latencySeconds is the duration of the fixed-rate phase.
 const latencySeconds = 2
 
-// fewestSteady requests are enough for stable counts: to read the metrics allocates a little more or less each time.
+// fewestSteady is the minimum number of requests for a stable allocation count, given the varying overhead of reading metrics.
 const fewestSteady = 80
 
 func (l load) run(ctx context.Context, s *session) error {
@@ -157,7 +158,7 @@ func (l load) run(ctx context.Context, s *session) error {
 	return nil
 }
 
-// having makes objects 0 to atLeast-1, and as many as there are requests.
+// having returns a prepare function that creates atLeast objects or, if that is 0, one object per request.
 func having(c collection, atLeast int) func(context.Context, *session, int) error {
 	return func(ctx context.Context, s *session, n int) error {
 		if atLeast > 0 {
@@ -167,8 +168,8 @@ func having(c collection, atLeast int) func(context.Context, *session, int) erro
 	}
 }
 
-// exactly makes n objects and sees to it that a list has no other ones. It asks for the list that is to be measured: servers may keep
-// what was asked for.
+// exactly returns a prepare function that creates n objects and checks that no others exist. It also sends the measured LIST once,
+// to warm any cache.
 func exactly(c collection, n int, accept string) func(context.Context, *session, int) error {
 	return func(ctx context.Context, s *session, _ int) error {
 		if err := s.fill(ctx, c, n); err != nil {
@@ -182,13 +183,14 @@ func exactly(c collection, n int, accept string) func(context.Context, *session,
 	}
 }
 
-// first measures a list of n new objects, which is one request: too few to tell its allocations from those of reading the metrics.
+// first measures the CPU time of the first LIST of n new objects. It records no allocations, because the overhead of reading
+// metrics would dominate a single request.
 func first(c collection, n int, accept string) func(context.Context, *session) error {
 	return func(ctx context.Context, s *session) error {
 		if err := s.fill(ctx, c, n); err != nil || s.steady {
 			return err
 		}
-		time.Sleep(time.Second / 2) // for what has yet to be done with the new objects
+		time.Sleep(time.Second / 2) // let the server finish processing the creates
 		before, err := cpuTime(s.server.processes)
 		if err != nil {
 			return err
@@ -205,7 +207,7 @@ func first(c collection, n int, accept string) func(context.Context, *session) e
 	}
 }
 
-// count is how many objects a list has.
+// count returns the number of objects in a LIST of the collection.
 func (c *client) count(ctx context.Context, of collection) (int, error) {
 	body, err := c.read(ctx, request{method: http.MethodGet, path: of.path, accept: jsonType})
 	if err != nil {
@@ -216,13 +218,13 @@ func (c *client) count(ctx context.Context, of collection) (int, error) {
 	return len(list.Items), err
 }
 
-// change is a load that changes 1,000 objects in turn, each time to something that they have not been before.
+// change is a load that updates 1,000 DaemonSets in turn, with a new value each time.
 type change struct {
 	of          collection // DaemonSets when empty
-	method      string     // PATCH when empty
+	method      string     // defaults to PATCH
 	contentType string
-	suffix      string // of the object's path
-	// body says what a turn changes.
+	suffix      string // appended to the object's path
+	// body returns the request body that sets the value turn.
 	body func(name, turn string) []byte
 	rate float64
 }
@@ -265,7 +267,7 @@ const (
 	applyQuery = "?fieldManager=applier&force=true"
 )
 
-// apply sends DaemonSet i as it was sent before.
+// apply returns a server-side apply of DaemonSet i that always has the same content.
 func apply(i int) request {
 	sets := daemonSets(present)
 	return request{method: http.MethodPatch, path: sets.object(i) + applyQuery, contentType: applyType, body: whole(sets.name(i), "same")}
