@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 )
@@ -53,4 +54,8 @@ func drawRatios(path, title string, bars []bar) error {
 	p.Title.Text, p.Title.Padding, p.X.Max = title, 8, p.X.Max*1.05
 	p.Title.TextStyle.Font, p.X.Tick.Label.Font, p.Y.Tick.Label.Font = sans(12), sans(9), sans(10)
 	return p.Save(20*vg.Centimeter, vg.Points(float64(50+19*len(bars))), path)
+}
+
+func sans(size float64) font.Font {
+	return font.Font{Typeface: "Liberation", Variant: "Sans", Size: vg.Points(size)}
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -37,19 +38,11 @@ func listBesideWrites(ctx context.Context, s *session) error {
 		return err
 	})
 	group.Go(func() error {
-		took, err := s.user.openLoop(running, lists, repeat(request{method: http.MethodGet, path: quiet.path}, all))
+		took, err := s.user.openLoop(running, lists, slices.Repeat([]request{{method: http.MethodGet, path: quiet.path}}, all))
 		if err == nil {
 			s.latencies(took)
 		}
 		return err
 	})
 	return group.Wait()
-}
-
-func repeat(r request, n int) []request {
-	all := make([]request, n)
-	for i := range all {
-		all[i] = r
-	}
-	return all
 }

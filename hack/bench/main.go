@@ -59,16 +59,10 @@ func main() {
 // commands returns the subcommands by name. Without one, the program runs compare.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
-		"aggregated":  aggregated,
 		"allocs":      guardAllocs,
-		"growth":      measureGrowth,
-		"csrs":        changeRequests,
 		"flowcontrol": measureFlowControl,
 		"issuance":    measureIssuance,
 		"profile":     profileIssuance,
-		"memory":      measureMemory,
-		"replicas":    replicas,
-		"soak":        soak,
 		"summary":     summarize,
 	}
 }

@@ -188,9 +188,9 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 	if err != nil {
 		return measurement{}, err
 	}
-	s.log, s.steady, s.skipLatency = r.log, r.steady, r.skipLatency
+	s.steady, s.skipLatency = r.steady, r.skipLatency
 	defer func() {
-		used, usedErr := cpuTime(slices.Concat(s.server.processes, s.server.around))
+		used, usedErr := cpuTime(s.server.processes)
 		out.watch.server += used
 		err = errors.Join(err, usedErr, s.close(ctx), os.RemoveAll(dir))
 	}()

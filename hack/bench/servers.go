@@ -33,16 +33,10 @@ type contender struct {
 // server is a running contender. The caller must call close.
 type server struct {
 	processes []int
-	// around are processes that it needs and that aren't measured.
-	around []int
 	// issuer is nil if the server issues no certificates.
 	issuer issuer
 	// user returns a client config with a certificate for the given user. It is nil if the server has no Kubernetes API.
 	user func(name string, groups ...string) (*rest.Config, error)
-	// twin is user for another server of the same objects, if there is one.
-	twin func(name string, groups ...string) (*rest.Config, error)
-	// inside is an administrator's way to the server that is measured, if user leads to another one.
-	inside *rest.Config
 	// etcd is the URL of the server's external etcd, if it has one.
 	etcd  string
 	close func(context.Context) error

@@ -31,11 +31,6 @@ const (
 	anonymousMiB
 	memoryPerWatch
 	livePerWatch
-	failures
-	lostObjects
-	afterBurst
-	memoryGrowth
-	goroutineGrowth
 	figures // the number of figures
 )
 
@@ -70,16 +65,6 @@ func (f figure) heading() (title, unit string) {
 		return "Anonymous memory per watch, KiB", "anon-KiB/watch"
 	case livePerWatch:
 		return "Live heap and stack per watch, KiB", "live-KiB/watch"
-	case failures:
-		return "Failed requests", "failed"
-	case lostObjects:
-		return "Lost objects", "lost"
-	case afterBurst:
-		return "99th percentile latency after a burst, relative to before", "after/before"
-	case memoryGrowth:
-		return "Anonymous memory growth, KiB per minute", "KiB/min"
-	case goroutineGrowth:
-		return "Goroutine growth per minute", "goroutines/min"
 	}
 	return fmt.Sprint(int(f)), "?"
 }
@@ -104,11 +89,7 @@ type session struct {
 	skipLatency bool
 	// user has only the RBAC role that the workloads need. admin is in system:masters, and is used for setup and metrics.
 	user, admin *client
-	// inside reads the metrics of the API server that is measured.
-	inside *client
 
-	// log tells whoever waits what the figures don't.
-	log      func(format string, args ...any)
 	workload string
 	measured map[point]float64
 	// made counts the objects created in each collection, and turns counts all updates.
@@ -139,11 +120,6 @@ func (s *session) connect() (err error) {
 	}
 	if s.admin, err = s.newClient("admin", "system:masters"); err != nil {
 		return err
-	}
-	if s.inside = s.admin; s.server.inside != nil {
-		if s.inside, err = newClient(s.server.inside); err != nil {
-			return err
-		}
 	}
 	s.user, err = s.newClient(userName)
 	return err
@@ -184,7 +160,7 @@ func (s *session) newClient(name string, groups ...string) (*client, error) {
 }
 
 func (s *session) close(ctx context.Context) error {
-	for _, c := range []*client{s.user, s.admin, s.inside} {
+	for _, c := range []*client{s.user, s.admin} {
 		if c != nil {
 			c.close()
 		}
@@ -255,7 +231,7 @@ func (s *session) cpuCost(n int, send func() error) error {
 
 // heap returns the cumulative allocations of the API server and its external etcd.
 func (s *session) heap(ctx context.Context) (sum heap, err error) {
-	sources := []*client{s.inside}
+	sources := []*client{s.admin}
 	if s.server.etcd != "" {
 		sources = append(sources, &client{http.DefaultClient, s.server.etcd})
 	}

@@ -25,7 +25,7 @@ const watchesEach = 100
 
 // watch opens n watches on a collection, starting at its current resource version. The caller must call release, even after an
 // error.
-func (s *session) watch(ctx context.Context, c collection, query string, n int) (streams []io.ReadCloser, release func(), err error) {
+func (s *session) watch(ctx context.Context, c collection, n int) (streams []io.ReadCloser, release func(), err error) {
 	var clients []*client
 	release = func() {
 		for _, stream := range streams {
@@ -53,7 +53,7 @@ func (s *session) watch(ctx context.Context, c collection, query string, n int) 
 			}
 			clients = append(clients, one)
 		}
-		from := c.path + "?watch=true&resourceVersion=" + list.Metadata.ResourceVersion + query
+		from := c.path + "?watch=true&resourceVersion=" + list.Metadata.ResourceVersion
 		stream, err := clients[len(clients)-1].open(ctx, request{method: http.MethodGet, path: from})
 		if err != nil {
 			return streams, release, err
@@ -76,7 +76,7 @@ func idleWatches(ctx context.Context, s *session) error {
 	if err != nil {
 		return err
 	}
-	_, release, err := s.watch(ctx, requests(), "", watches)
+	_, release, err := s.watch(ctx, requests(), watches)
 	defer release()
 	if err != nil {
 		return err
@@ -126,7 +126,7 @@ func fanOut(ctx context.Context, s *session) error {
 	if err := s.fill(ctx, sets, 1); err != nil {
 		return err
 	}
-	streams, release, err := s.watch(ctx, sets, "", watchers)
+	streams, release, err := s.watch(ctx, sets, watchers)
 	defer release()
 	if err != nil {
 		return err

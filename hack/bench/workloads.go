@@ -220,8 +220,7 @@ func (c *client) count(ctx context.Context, of collection) (int, error) {
 
 // change is a load that updates 1,000 DaemonSets in turn, with a new value each time.
 type change struct {
-	of          collection // DaemonSets when empty
-	method      string     // defaults to PATCH
+	method      string // defaults to PATCH
 	contentType string
 	suffix      string // appended to the object's path
 	// body returns the request body that sets the value turn.
@@ -230,10 +229,7 @@ type change struct {
 }
 
 func (c change) run(ctx context.Context, s *session) error {
-	objects := c.of
-	if objects.path == "" {
-		objects = daemonSets(present)
-	}
+	objects := daemonSets(present)
 	return load{count: 1000, rate: c.rate, prepare: having(objects, 1000), request: func(i int) request {
 		s.turns++
 		name := objects.name(i % 1000)
