@@ -19,9 +19,9 @@ import (
 
 const (
 	// tolerance is the fraction by which a count may differ from the baseline. Identical runs differ by up to 3%.
-	allowance = 0.05
+	tolerance = 0.05
 	// allocsShare scales the request counts down. The result is still precise enough for tolerance.
-	steadyShare = 0.3
+	allocsShare = 0.3
 )
 
 // allocs holds the number of allocations per request for each workload.
@@ -36,8 +36,8 @@ type allocsRow struct {
 	count    float64
 }
 
-// guardAllocs compares Pinnace's allocations per request with the baseline file, or updates that file.
-func guardAllocs(ctx context.Context, args []string) error {
+// verifyAllocs compares Pinnace's allocations per request with the baseline file, or updates that file.
+func verifyAllocs(ctx context.Context, args []string) error {
 	set := flag.NewFlagSet("bench allocs", flag.ExitOnError)
 	update := set.Bool("update", false, "write the file instead of comparing with it")
 	path := set.String("file", filepath.Join("hack", "bench", "allocs.txt"), "path of the baseline file")
@@ -76,7 +76,7 @@ func countAllocs(ctx context.Context) (*allocs, error) {
 	if err := found.add(ctx, pinnace("Pinnace", program), all()); err != nil {
 		return nil, err
 	}
-	return found, found.add(ctx, issuingPinnace("Pinnace", program), [][]workload{{steadyIssuance()}})
+	return found, found.add(ctx, issuingPinnace("Pinnace", program), [][]workload{{allocsIssuance()}})
 }
 
 // add runs workloads and appends their counts. It skips workloads that record no allocations, such as startup.
@@ -84,7 +84,7 @@ func (a *allocs) add(ctx context.Context, c contender, parts [][]workload) (err 
 	began := time.Now()
 	r := run{
 		contenders: []contender{c}, parts: parts,
-		rounds: 1, share: steadyShare, steady: true, limit: 10 * time.Minute,
+		rounds: 1, share: allocsShare, allocsOnly: true, limit: 10 * time.Minute,
 		// Disk latency does not affect the counts.
 		probe: func(string) (time.Duration, error) { return 0, nil },
 		log: func(format string, args ...any) {
@@ -95,7 +95,7 @@ func (a *allocs) add(ctx context.Context, c contender, parts [][]workload) (err 
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(r.dir)) }()
-	out, err := r.play(ctx)
+	out, err := r.runRounds(ctx)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (a *allocs) compare(found *allocs) (report string, err error) {
 	case kinds["shrunk"]:
 		text += "To record the improvement, run make update-allocs\n"
 	default:
-		text += fmt.Sprintf("All %d counts are within %g %% of the baseline.\n", len(found.rows), 100*allowance)
+		text += fmt.Sprintf("All %d counts are within %g %% of the baseline.\n", len(found.rows), 100*tolerance)
 	}
 	return text, err
 }
@@ -139,7 +139,7 @@ func (a *allocs) compare(found *allocs) (report string, err error) {
 // differences returns one line per difference, and the kinds that occurred: new, gone, grown or shrunk.
 func (a *allocs) differences(found *allocs) (text string, kinds map[string]bool) {
 	kinds = map[string]bool{}
-	tell := func(kind, format string, args ...any) {
+	addLine := func(kind, format string, args ...any) {
 		kinds[kind] = true
 		text += fmt.Sprintf("%-6s  %s\n", kind, fmt.Sprintf(format, args...))
 	}
@@ -148,16 +148,16 @@ func (a *allocs) differences(found *allocs) (text string, kinds map[string]bool)
 		change := row.count/before - 1
 		switch {
 		case before == 0:
-			tell("new", "%s: %s allocations per request", row.workload, digits(row.count))
-		case change > allowance:
-			tell("grown", "%s: from %s to %s allocations per request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
-		case change < -allowance:
-			tell("shrunk", "%s: from %s to %s allocations per request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
+			addLine("new", "%s: %s allocations per request", row.workload, digits(row.count))
+		case change > tolerance:
+			addLine("grown", "%s: from %s to %s allocations per request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
+		case change < -tolerance:
+			addLine("shrunk", "%s: from %s to %s allocations per request, %+.0f %%", row.workload, digits(before), digits(row.count), 100*change)
 		}
 	}
 	for _, row := range a.rows {
 		if found.count(row.workload) == 0 {
-			tell("gone", "%s", row.workload)
+			addLine("gone", "%s", row.workload)
 		}
 	}
 	return text, kinds

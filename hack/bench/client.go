@@ -65,15 +65,15 @@ func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {
 	if r.accept != "" {
 		sent.Header.Set("Accept", r.accept)
 	}
-	answer, err := c.http.Do(sent)
+	response, err := c.http.Do(sent)
 	if err != nil {
 		return nil, err
 	}
-	if answer.StatusCode/100 != 2 {
-		defer func() { _ = answer.Body.Close() }()
-		text, _ := io.ReadAll(io.LimitReader(answer.Body, 500))
-		status := errors.New(answer.Status)
-		switch answer.StatusCode {
+	if response.StatusCode/100 != 2 {
+		defer func() { _ = response.Body.Close() }()
+		text, _ := io.ReadAll(io.LimitReader(response.Body, 500))
+		status := errors.New(response.Status)
+		switch response.StatusCode {
 		case http.StatusTooManyRequests:
 			status = errThrottled
 		case http.StatusConflict:
@@ -81,7 +81,7 @@ func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {
 		}
 		return nil, fmt.Errorf("%s %s: %w: %s", r.method, r.path, status, bytes.TrimSpace(text))
 	}
-	return answer.Body, nil
+	return response.Body, nil
 }
 
 // read sends a request and returns the response body.

@@ -13,15 +13,15 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// listBesideWrites measures the latency of a consistent list while another resource is written. Revisions are global, so the
+// listDuringWrites measures the latency of a consistent list while another resource is written. Revisions are global, so the
 // watch cache has to confirm with etcd that it is up to date.
-func listBesideWrites(ctx context.Context, s *session) error {
+func listDuringWrites(ctx context.Context, s *session) error {
 	const (
 		lists, writes = 40, 50 // per second
 		seconds       = 3
 		objects       = 100
 	)
-	quiet, busy := daemonSets(watched), requests()
+	quiet, busy := daemonSets(watched), existingCSRs()
 	if err := errors.Join(s.fill(ctx, quiet, 1), s.fill(ctx, busy, objects)); err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ func (i csrIssuer) connect(ctx context.Context) (*client, error) {
 	return c, c.do(ctx, request{method: http.MethodGet, path: "/version"})
 }
 
-func (i csrIssuer) encode(a applicant) (request, error) {
+func (i csrIssuer) encode(a nodeRequest) (request, error) {
 	body, err := runtime.Encode(i.codec, &certificatesv1.CertificateSigningRequest{
 		TypeMeta:   metav1.TypeMeta{APIVersion: certificatesv1.SchemeGroupVersion.String(), Kind: "CertificateSigningRequest"},
 		ObjectMeta: metav1.ObjectMeta{Name: a.name},
@@ -101,11 +101,11 @@ func (i csrIssuer) encode(a applicant) (request, error) {
 			Request:    a.request,
 		},
 	})
-	return request{method: http.MethodPost, path: requests().path, contentType: protobufType, accept: protobufType, body: body}, err
+	return request{method: http.MethodPost, path: existingCSRs().path, contentType: protobufType, accept: protobufType, body: body}, err
 }
 
 func (i csrIssuer) obtain(ctx context.Context, c *client, create request) ([]byte, error) {
-	response, err := openPatiently(ctx, c, create)
+	response, err := openWithRetry(ctx, c, create)
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +119,7 @@ func (i csrIssuer) obtain(ctx context.Context, c *client, create request) ([]byt
 	}
 	// A server may end a watch at any time. The next one continues from the last event.
 	for len(csr.Status.Certificate) == 0 {
-		events, err := openPatiently(ctx, c, request{method: http.MethodGet, accept: protobufType,
+		events, err := openWithRetry(ctx, c, request{method: http.MethodGet, accept: protobufType,
 			path: create.path + "?watch=true&fieldSelector=metadata.name%3D" + csr.Name + "&resourceVersion=" + csr.ResourceVersion})
 		if err != nil {
 			return nil, err
@@ -168,8 +168,8 @@ func hasCondition(csr *certificatesv1.CertificateSigningRequest, kind certificat
 	return slices.ContainsFunc(csr.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool { return c.Type == kind })
 }
 
-// openPatiently repeats a request one second after each 429, until ctx is done.
-func openPatiently(ctx context.Context, c *client, r request) (io.ReadCloser, error) {
+// openWithRetry repeats a request one second after each 429, until ctx is done.
+func openWithRetry(ctx context.Context, c *client, r request) (io.ReadCloser, error) {
 	for {
 		body, err := c.open(ctx, r)
 		if !errors.Is(err, errThrottled) {

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// moved reports whether the slowest fsync probe took over 25% longer than the fastest.
-func moved(syncs []time.Duration) bool { return slices.Max(syncs)*4 > slices.Min(syncs)*5 }
+// fsyncVaried reports whether the slowest fsync probe took over 25% longer than the fastest.
+func fsyncVaried(syncs []time.Duration) bool { return slices.Max(syncs)*4 > slices.Min(syncs)*5 }
 
 // probeDisk returns the median time to write and fsync 4 KiB. It first flushes the servers' pending writes.
 //

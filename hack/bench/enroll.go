@@ -17,7 +17,7 @@ type issuer interface {
 	// connect returns a client that has its own open connection.
 	connect(ctx context.Context) (*client, error)
 	// encode builds the request for a certificate. That is the client's work, so it is done before the measurement.
-	encode(a applicant) (request, error)
+	encode(a nodeRequest) (request, error)
 	// obtain sends the request and waits for the certificate chain, in PEM.
 	obtain(ctx context.Context, c *client, r request) ([]byte, error)
 }
@@ -27,7 +27,7 @@ const maxConnections = 64
 
 // enrollment is a load in which clients obtain certificates, each client one at a time.
 type enrollment struct {
-	applicants     *applicants
+	nodeRequests   *nodeRequests
 	clients, count int
 }
 
@@ -70,7 +70,7 @@ func (e enrollment) warmUp(ctx context.Context, s *session) error {
 // send returns how long each certificate took.
 func (e enrollment) run(ctx context.Context, s *session, around func(send func() ([]time.Duration, error)) error) error {
 	issuer := s.server.issuer
-	nodes, err := e.applicants.get(s.issued, e.count)
+	nodes, err := e.nodeRequests.get(s.issued, e.count)
 	if err != nil {
 		return err
 	}

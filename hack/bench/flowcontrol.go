@@ -10,7 +10,7 @@ import (
 
 // measureFlowControl compares Pinnace with and without API Priority and Fairness.
 func measureFlowControl(ctx context.Context, args []string) error {
-	set, f := newFlags("bench flowcontrol", manyRounds())
+	set, f := newFlags("bench flowcontrol", defaultRun())
 	_ = set.Parse(args) // exits on error
 	off := func(ctx context.Context, dir string) (*server, error) {
 		return startPinnace(ctx, program, dir, "--enable-priority-and-fairness=false")

@@ -19,18 +19,18 @@ const (
 	// warmUpCount certificates fill caches and use up Pinnace's initial burst of Events.
 	warmUpCount = 300
 
-	// usualIssuance is the workload that the README quotes.
-	usualIssuance = "16 clients"
+	// headlineIssuance is the workload that the README quotes.
+	headlineIssuance = "16 clients"
 )
 
 // issuanceWorkloads run in this order on one server.
-func issuanceWorkloads(nodes *applicants) []workload {
+func issuanceWorkloads(nodes *nodeRequests) []workload {
 	return []workload{
 		{"warm-up", "Not measured.", func(ctx context.Context, s *session) error {
 			return enrollment{nodes, 16, warmUpCount}.scaled(s.share).warmUp(ctx, s)
 		}},
 		{"1 client", "300 certificates, one at a time.", enrollment{nodes, 1, 300}.measure},
-		{usualIssuance, "2,000 certificates. Each client requests its next one when it has the last.", enrollment{nodes, 16, 2000}.measure},
+		{headlineIssuance, "2,000 certificates. Each client requests its next one when it has the last.", enrollment{nodes, 16, 2000}.measure},
 		{"256 clients", "1,500 certificates, as above.", enrollment{nodes, 256, 1500}.measure},
 		{"burst of 5,000 clients", "All clients start at once, and each waits for one certificate.", enrollment{nodes, 5000, 5000}.measure},
 	}
@@ -39,11 +39,11 @@ func issuanceWorkloads(nodes *applicants) []workload {
 // measureIssuance compares the cost of a certificate with the Kubernetes stack's and step-ca's, and then with
 // Pinnace's own when it stores many certificates.
 func measureIssuance(ctx context.Context, args []string) (err error) {
-	set, f := newFlags("bench issuance", run{rounds: 3, enough: 3, limit: 15 * time.Minute, keep: true, lasts: 2 * time.Minute})
+	set, f := newFlags("bench issuance", run{rounds: 3, minRounds: 3, limit: 15 * time.Minute, allowNoisy: true, extraTimeout: 2 * time.Minute})
 	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	set.StringVar(&f.before, "before", "", "compare bin/pinnace only with this pinnace binary, such as one built before a change")
 	_ = set.Parse(args) // exits on error
-	nodes := new(applicants)
+	nodes := new(nodeRequests)
 	f.parts = [][]workload{issuanceWorkloads(nodes)}
 	if f.before != "" {
 		if f.document != "" || f.readme != "" {
@@ -67,7 +67,7 @@ func measureIssuance(ctx context.Context, args []string) (err error) {
 		stored, err = measureStored(ctx, f.run, nodes)
 		return stored, err
 	}
-	f.condense = func(out *result) (string, error) {
+	f.formatSummary = func(out *result) (string, error) {
 		return out.issuanceTable(f.contenders, f.workloads()) + "\n" + stored, nil
 	}
 	f.headline = func(out *result) string { return out.issuanceRatios(f.contenders) }
@@ -103,7 +103,7 @@ func (out *result) issuanceTable(contenders []contender, workloads []workload) s
 // issuanceRatios compares the last contender with the others, for the README.
 func (out *result) issuanceRatios(contenders []contender) string {
 	peers, ours := contenders[:len(contenders)-1], contenders[len(contenders)-1].name
-	header := []string{"Issuing certificates to " + usualIssuance}
+	header := []string{"Issuing certificates to " + headlineIssuance}
 	for _, c := range peers {
 		header = append(header, "Ratio to "+c.name)
 	}
@@ -112,7 +112,7 @@ func (out *result) issuanceRatios(contenders []contender) string {
 		label string
 		figure
 	}{{"CPU time per certificate", cpuPerRequest}, {"Median time to a certificate", issuanceMedian}, {"Anonymous memory", anonymousMiB}} {
-		row, samples := []string{measure.label}, out.samples[point{usualIssuance, measure.figure}]
+		row, samples := []string{measure.label}, out.samples[point{headlineIssuance, measure.figure}]
 		for _, c := range peers {
 			row = append(row, digits(median(samples[ours])/median(samples[c.name])))
 		}
@@ -132,17 +132,17 @@ func medianAndRange(values []float64, scale float64) string {
 
 // The server rate-limits Events, so the number written per certificate would depend on the machine's speed. These counts stay
 // within the limiter's initial burst, so every certificate gets exactly two Events.
-const steadyWarmUp, steadyCount = 20, 170
+const allocsWarmUp, allocsCount = 20, 170
 
-// steadyIssuance is the issuance workload of "make verify-allocs".
-func steadyIssuance() workload {
+// allocsIssuance is the issuance workload of "make verify-allocs".
+func allocsIssuance() workload {
 	return workload{"issue a certificate", "", func(ctx context.Context, s *session) error {
-		nodes := new(applicants)
-		if err := errors.Join(enrollment{nodes, 1, steadyWarmUp}.warmUp(ctx, s), s.awaitIssuedEvent(ctx, nodes)); err != nil {
+		nodes := new(nodeRequests)
+		if err := errors.Join(enrollment{nodes, 1, allocsWarmUp}.warmUp(ctx, s), s.awaitIssuedEvent(ctx, nodes)); err != nil {
 			return err
 		}
-		return enrollment{nodes, 1, steadyCount}.run(ctx, s, func(send func() ([]time.Duration, error)) error {
-			return s.cost(ctx, steadyCount, func() error {
+		return enrollment{nodes, 1, allocsCount}.run(ctx, s, func(send func() ([]time.Duration, error)) error {
+			return s.cost(ctx, allocsCount, func() error {
 				if _, err := send(); err != nil {
 					return err
 				}
@@ -153,7 +153,7 @@ func steadyIssuance() workload {
 }
 
 // awaitIssuedEvent waits for the Event of the latest certificate. Events are written in order, in the background.
-func (s *session) awaitIssuedEvent(ctx context.Context, nodes *applicants) error {
+func (s *session) awaitIssuedEvent(ctx context.Context, nodes *nodeRequests) error {
 	return s.admin.do(ctx, request{method: http.MethodGet, until: `"reason":"Issued"`,
-		path: "/api/v1/events?watch=true&fieldSelector=involvedObject.name%3D" + nodes.made[s.issued-1].name})
+		path: "/api/v1/events?watch=true&fieldSelector=involvedObject.name%3D" + nodes.created[s.issued-1].name})
 }

@@ -24,11 +24,11 @@ import (
 func TestIssuanceTables(t *testing.T) {
 	t.Parallel()
 	out := &result{samples: map[point]map[string][]float64{
-		{usualIssuance, cpuPerRequest}:  {"peer": {2100, 1900, 2000}, "ours": {5000, 5500, 4500}},
-		{usualIssuance, requestRate}:    {"peer": {900}, "ours": {300}},
-		{usualIssuance, issuanceMedian}: {"peer": {10}, "ours": {40}},
-		{usualIssuance, issuanceTail}:   {"peer": {20}, "ours": {80}},
-		{usualIssuance, anonymousMiB}:   {"peer": {200}, "ours": {100}},
+		{headlineIssuance, cpuPerRequest}:  {"peer": {2100, 1900, 2000}, "ours": {5000, 5500, 4500}},
+		{headlineIssuance, requestRate}:    {"peer": {900}, "ours": {300}},
+		{headlineIssuance, issuanceMedian}: {"peer": {10}, "ours": {40}},
+		{headlineIssuance, issuanceTail}:   {"peer": {20}, "ours": {80}},
+		{headlineIssuance, anonymousMiB}:   {"peer": {200}, "ours": {100}},
 	}}
 	contenders := []contender{{name: "peer"}, {name: "ours"}}
 	const want = `| Load       | Server | CPU per certificate (ms) | Pinnace's CPU ratio | Certificates/s | p50 (ms) | p99 (ms) | Memory (MiB) |

@@ -28,8 +28,8 @@ import (
 type flags struct {
 	run
 	before, document string
-	// condense, if set, returns the text for the document in place of the full report.
-	condense func(*result) (string, error)
+	// formatSummary, if set, returns the text for the document in place of the full report.
+	formatSummary func(*result) (string, error)
 	// headline returns the text for readme, if that is set.
 	readme   string
 	headline func(*result) string
@@ -59,7 +59,7 @@ func main() {
 // commands returns the subcommands by name. Without one, the program runs compare.
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
-		"allocs":      guardAllocs,
+		"allocs":      verifyAllocs,
 		"flowcontrol": measureFlowControl,
 		"issuance":    measureIssuance,
 		"profile":     profileIssuance,
@@ -67,8 +67,8 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 	}
 }
 
-// manyRounds returns the default settings of a comparison.
-func manyRounds() run { return run{rounds: 6, enough: 5, limit: 25 * time.Minute} }
+// defaultRun returns the default settings of a comparison.
+func defaultRun() run { return run{rounds: 6, minRounds: 5, limit: 25 * time.Minute} }
 
 // newFlags defines the flags that all comparisons share.
 func newFlags(name string, defaults run) (*flag.FlagSet, *flags) {
@@ -76,13 +76,13 @@ func newFlags(name string, defaults run) (*flag.FlagSet, *flags) {
 	set.IntVar(&f.rounds, "rounds", f.rounds, "number of times each server is measured; confidence intervals need at least 5")
 	set.Float64Var(&f.share, "share", 1, "scale factor for request counts; smaller is faster and less precise")
 	set.DurationVar(&f.limit, "limit", f.limit, "time limit; a measurement that would exceed it is not started")
-	set.BoolVar(&f.keep, "noisy", f.keep, "keep measurements during which fsync latency changed")
+	set.BoolVar(&f.allowNoisy, "noisy", f.allowNoisy, "keep measurements during which fsync latency changed")
 	set.StringVar(&f.document, "write", "", "replace the generated results in this Markdown file")
 	return set, f
 }
 
 func compare(ctx context.Context, args []string) error {
-	set, f := newFlags("bench", manyRounds())
+	set, f := newFlags("bench", defaultRun())
 	pattern := set.String("only", "", "run the workloads that match this regular expression, such as 'PATCH|apply'")
 	paired := set.Bool("paired", false, "compare bin/pinnace only with the --before binary")
 	set.StringVar(&f.before, "before", "", "path of a second pinnace binary to measure, such as one built before a change")
@@ -148,11 +148,11 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		fmt.Printf("%6s  %s\n", time.Since(began).Round(time.Second), fmt.Sprintf(format, args...))
 	}
 
-	circumstances, err := describe(ctx, assets, program)
+	environment, err := describe(ctx, assets, program)
 	if err != nil {
 		return err
 	}
-	out, err := f.play(ctx)
+	out, err := f.runRounds(ctx)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		}
 		body += "\n" + more
 	}
-	header := circumstances + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
+	header := environment + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
 	if err := errors.Join(saveReport(command, header+body), writeSamples(resultPath(command, ".txt"), out, f.run)); err != nil {
 		return err
 	}
@@ -179,10 +179,10 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	if f.document == "" {
 		return nil
 	}
-	if f.condense == nil {
+	if f.formatSummary == nil {
 		return writeDocument(f.document, command, header+body)
 	}
-	summary, err := f.condense(out)
+	summary, err := f.formatSummary(out)
 	if err != nil {
 		return err
 	}

@@ -36,21 +36,21 @@ func (c collection) create(i int) request {
 	return request{method: http.MethodPost, path: c.path, contentType: jsonType, body: c.body(c.name(i), i, "0")}
 }
 
-// requests returns the CSRs that the read workloads use.
-func requests() collection {
-	return collection{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "csr", requestBody}
+// existingCSRs returns the CSRs that the read workloads use.
+func existingCSRs() collection {
+	return collection{"/apis/certificates.k8s.io/v1/certificatesigningrequests", "csr", csrBody}
 }
 
-// newRequests returns the CSRs that the "create CSR" workload creates.
-func newRequests() collection {
-	c := requests()
+// createdCSRs returns the CSRs that the "create CSR" workload creates.
+func createdCSRs() collection {
+	c := existingCSRs()
 	c.prefix = "new"
 	return c
 }
 
-// manyRequests returns the CSRs that the "create CSR, 64 at once" workload creates.
-func manyRequests() collection {
-	c := requests()
+// concurrentCSRs returns the CSRs that the "create CSR, 64 at once" workload creates.
+func concurrentCSRs() collection {
+	c := existingCSRs()
 	c.prefix = "many"
 	return c
 }
@@ -58,7 +58,7 @@ func manyRequests() collection {
 // watchList returns a watch of all CSRs with initial events. It is read up to the bookmark that marks the end of those events.
 func watchList(int) request {
 	return request{method: http.MethodGet, until: `"k8s.io/initial-events-end":"true"`,
-		path: requests().path + "?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true"}
+		path: existingCSRs().path + "?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true"}
 }
 
 // daemonSets returns the DaemonSets in one of the namespaces below.
@@ -95,14 +95,14 @@ func grants() []request {
 	return all
 }
 
-func requestBody(name string, number int, _ string) []byte {
-	asked := signer
+func csrBody(name string, number int, _ string) []byte {
+	signerName := signer
 	if number%100 == 0 {
-		asked = rareSigner
+		signerName = rareSigner
 	}
 	return fmt.Appendf(nil, `{"apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest", "metadata": {"name": %q, "labels": {"team": "bench"}},
 		"spec": {"signerName": %q, "usages": ["digital signature", "client auth"], "expirationSeconds": 86400, "request": %q}}`,
-		name, asked, base64.StdEncoding.EncodeToString([]byte(pemRequest)))
+		name, signerName, base64.StdEncoding.EncodeToString([]byte(pemRequest)))
 }
 
 // daemonSetBody returns a typical node agent DaemonSet, with turn as its image tag.

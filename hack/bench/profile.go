@@ -33,7 +33,7 @@ func profileIssuance(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, remove()) }()
-	nodes, seed, data := new(applicants), filepath.Join(dir, "seed"), filepath.Join(dir, "data")
+	nodes, seed, data := new(nodeRequests), filepath.Join(dir, "seed"), filepath.Join(dir, "data")
 	if err := issueSeed(ctx, seed, nodes); err != nil {
 		return err
 	}

@@ -19,19 +19,19 @@ type run struct {
 	// parts groups the workloads. Those of one part run in order on the same server.
 	parts  [][]workload
 	rounds int
-	// enough is the number of rounds below which the report is marked as low confidence.
-	enough int
-	share  float64
-	// steady selects the mode for counting allocations; see session.steady.
-	steady bool
+	// minRounds is the number of rounds below which the report is marked as low confidence.
+	minRounds int
+	share     float64
+	// allocsOnly selects the mode for counting allocations; see session.allocsOnly.
+	allocsOnly bool
 	// skipLatency omits the fixed-rate phase of each load.
 	skipLatency bool
 	// limit is the maximum total duration. A measurement that would exceed it is not started.
 	limit time.Duration
-	// lasts is added to workloadTimeout.
-	lasts time.Duration
-	// keep accepts measurements during which fsync latency changed, instead of repeating them.
-	keep bool
+	// extraTimeout is added to workloadTimeout.
+	extraTimeout time.Duration
+	// allowNoisy accepts measurements during which fsync latency changed, instead of repeating them.
+	allowNoisy bool
 	// dir holds the running server's data, and probe measures the fsync latency of its disk.
 	dir   string
 	probe func(dir string) (time.Duration, error)
@@ -55,9 +55,9 @@ type result struct {
 	// began is the start of the run. longest is the longest duration so far, by part and contender.
 	began   time.Time
 	longest []map[string]time.Duration
-	// others is the average number of cores that unrelated processes used.
-	others float64
-	watch  *neighbours
+	// backgroundCores is the average number of cores that unrelated processes used.
+	backgroundCores float64
+	background      *backgroundLoad
 }
 
 // order returns the order of the contenders in a round: A B C, then C B A, then B C A, A C B and so on. Rotating and reversing
@@ -73,19 +73,19 @@ func order(round, contenders int) []int {
 	return places
 }
 
-// play runs the rounds. It repeats measurements that fail or during which fsync latency changed, until the time limit.
-func (r *run) play(ctx context.Context) (*result, error) {
-	watch, err := newNeighbours()
+// runRounds runs the rounds. It repeats measurements that fail or during which fsync latency changed, until the time limit.
+func (r *run) runRounds(ctx context.Context) (*result, error) {
+	background, err := newBackgroundLoad()
 	if err != nil {
 		return nil, err
 	}
-	out := &result{samples: map[point]map[string][]float64{}, watch: watch, began: time.Now(), longest: make([]map[string]time.Duration, len(r.parts))}
+	out := &result{samples: map[point]map[string][]float64{}, background: background, began: time.Now(), longest: make([]map[string]time.Duration, len(r.parts))}
 	for part := range out.longest {
 		out.longest[part] = map[string]time.Duration{}
 	}
 	for turn := 0; out.rounds < r.rounds; out.rounds = turn / len(r.parts) {
-		measured, err := r.turn(ctx, out, turn%len(r.parts))
-		if errors.Is(err, errLate) || err != nil && out.rounds > 0 && ctx.Err() == nil {
+		measured, err := r.measurePart(ctx, out, turn%len(r.parts))
+		if errors.Is(err, errTimeLimit) || err != nil && out.rounds > 0 && ctx.Err() == nil {
 			r.note(out, "Ended after %v: %v", time.Since(out.began).Round(time.Second), err)
 			break
 		}
@@ -101,7 +101,7 @@ func (r *run) play(ctx context.Context) (*result, error) {
 			byServer[name] = values[:min(len(values), out.rounds)]
 		}
 	}
-	out.others, err = out.watch.busy()
+	out.backgroundCores, err = out.background.averageCores()
 	return out, err
 }
 
@@ -129,15 +129,15 @@ type measurement struct {
 	sync   time.Duration
 }
 
-var errLate = errors.New("the next measurement would exceed --limit")
+var errTimeLimit = errors.New("the next measurement would exceed --limit")
 
-// turn measures every contender on one part. If a contender's fsync latency differs from that of an earlier one, the earlier one
+// measurePart measures every contender on one part. If a contender's fsync latency differs from that of an earlier one, the earlier one
 // is measured again.
-func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measurement, error) {
+func (r *run) measurePart(ctx context.Context, out *result, part int) (map[string]measurement, error) {
 	measured, places, first := map[string]measurement{}, order(out.rounds, len(r.contenders)), r.parts[part][0].name
 	for len(measured) < len(places) {
-		if time.Since(out.began)+r.missing(out.longest[part], measured) > r.limit {
-			return nil, errLate
+		if time.Since(out.began)+r.remainingTime(out.longest[part], measured) > r.limit {
+			return nil, errTimeLimit
 		}
 		next := slices.IndexFunc(places, func(i int) bool { return measured[r.contenders[i].name].points == nil })
 		c, began := r.contenders[places[next]], time.Now()
@@ -155,7 +155,7 @@ func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measu
 		out.failed, out.syncs = "", append(out.syncs, one.sync)
 		out.longest[part][c.name] = max(out.longest[part][c.name], time.Since(began))
 		for _, other := range r.contenders {
-			if before, ok := measured[other.name]; ok && !r.keep && moved([]time.Duration{before.sync, one.sync}) {
+			if before, ok := measured[other.name]; ok && !r.allowNoisy && fsyncVaried([]time.Duration{before.sync, one.sync}) {
 				r.note(out, "Discarded, starting at %q: %s, because fsync took %v for it and %v for %s", first, other.name, before.sync, one.sync, c.name)
 				delete(measured, other.name)
 			}
@@ -165,8 +165,8 @@ func (r *run) turn(ctx context.Context, out *result, part int) (map[string]measu
 	return measured, nil
 }
 
-// missing estimates the time needed for the contenders that are not yet measured.
-func (r *run) missing(longest map[string]time.Duration, measured map[string]measurement) (sum time.Duration) {
+// remainingTime estimates the time needed for the contenders that are not yet measured.
+func (r *run) remainingTime(longest map[string]time.Duration, measured map[string]measurement) (sum time.Duration) {
 	for _, c := range r.contenders {
 		if measured[c.name].points == nil {
 			sum += longest[c.name]
@@ -188,10 +188,10 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 	if err != nil {
 		return measurement{}, err
 	}
-	s.steady, s.skipLatency = r.steady, r.skipLatency
+	s.allocsOnly, s.skipLatency = r.allocsOnly, r.skipLatency
 	defer func() {
 		used, usedErr := cpuTime(s.server.processes)
-		out.watch.server += used
+		out.background.server += used
 		err = errors.Join(err, usedErr, s.close(ctx), os.RemoveAll(dir))
 	}()
 	var syncs []time.Duration
@@ -203,7 +203,7 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 		syncs = append(syncs, sync)
 		r.log("%s: %s", title, w.name)
 		s.workload = w.name
-		ctx, cancel := context.WithTimeout(ctx, workloadTimeout+r.lasts)
+		ctx, cancel := context.WithTimeout(ctx, workloadTimeout+r.extraTimeout)
 		err = w.run(ctx, s)
 		cancel()
 		if err != nil {
@@ -214,16 +214,16 @@ func (r *run) measure(ctx context.Context, out *result, c contender, part []work
 	return measurement{s.measured, syncs[len(syncs)/2]}, nil
 }
 
-// neighbours measures the CPU usage of processes other than the benchmark and its servers.
-type neighbours struct {
+// backgroundLoad measures the CPU usage of processes other than the benchmark and its servers.
+type backgroundLoad struct {
 	began         time.Time
 	machine, self time.Duration
 	// server is the CPU time of the servers that have finished.
 	server time.Duration
 }
 
-func newNeighbours() (n *neighbours, err error) {
-	n = &neighbours{began: time.Now()}
+func newBackgroundLoad() (n *backgroundLoad, err error) {
+	n = &backgroundLoad{began: time.Now()}
 	if n.machine, err = machineTime(); err != nil {
 		return nil, err
 	}
@@ -231,9 +231,9 @@ func newNeighbours() (n *neighbours, err error) {
 	return n, err
 }
 
-// busy returns the average number of cores that other processes used since newNeighbours.
-func (n *neighbours) busy() (float64, error) {
-	now, err := newNeighbours()
+// averageCores returns the average number of cores that other processes used since newBackgroundLoad.
+func (n *backgroundLoad) averageCores() (float64, error) {
+	now, err := newBackgroundLoad()
 	if err != nil {
 		return 0, err
 	}

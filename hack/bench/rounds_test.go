@@ -34,7 +34,7 @@ func TestOrder(t *testing.T) {
 	}
 }
 
-func TestMoved(t *testing.T) {
+func TestFsyncVaried(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		syncs []time.Duration
@@ -45,14 +45,14 @@ func TestMoved(t *testing.T) {
 		"slower than that": {[]time.Duration{100, 126}, true},
 		"faster":           {[]time.Duration{126, 110, 100}, true},
 	} {
-		if got := moved(test.syncs); got != test.want {
+		if got := fsyncVaried(test.syncs); got != test.want {
 			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
 }
 
-// pretender returns a server that responds 200 to every request and reports the test process's CPU time.
-func pretender(t *testing.T, name string) contender {
+// fakeServer returns a server that responds 200 to every request and reports the test process's CPU time.
+func fakeServer(t *testing.T, name string) contender {
 	t.Helper()
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
@@ -65,14 +65,14 @@ func pretender(t *testing.T, name string) contender {
 	}}
 }
 
-func TestPlay(t *testing.T) {
+func TestRunRounds(t *testing.T) {
 	t.Parallel()
 	const steady = 100
 	for name, test := range map[string]struct {
-		syncs []time.Duration // results of the first probes; later probes return steady
-		fails int             // the workload call that fails, counted from 1
-		keep  bool
-		late  bool // the time limit has already passed
+		syncs      []time.Duration // results of the first probes; later probes return steady
+		fails      int             // the workload call that fails, counted from 1
+		allowNoisy bool
+		late       bool // the time limit has already passed
 		// rounds is how many of the 3 rounds should complete, and notes are the expected notes.
 		rounds int
 		notes  []string
@@ -86,7 +86,7 @@ func TestPlay(t *testing.T) {
 		"the disk stays slower": {syncs: []time.Duration{steady, 150, 150, 150, 150, 150, 150}, rounds: 3, notes: []string{
 			"Discarded, starting at \"work\": a, because fsync took 100ns for it and 150ns for b",
 		}},
-		"noisy measurements are kept": {syncs: []time.Duration{steady, 150}, keep: true, rounds: 3},
+		"noisy measurements are kept": {syncs: []time.Duration{steady, 150}, allowNoisy: true, rounds: 3},
 		"a request fails":             {fails: 3, rounds: 3, notes: []string{"Discarded, starting at \"work\": b: work: injected error"}},
 		"the first measurement fails": {fails: 1, err: "a: work: injected error"},
 		"the time limit has passed":   {late: true, notes: []string{"Ended after"}},
@@ -95,7 +95,7 @@ func TestPlay(t *testing.T) {
 			t.Parallel()
 			calls := 0
 			r := &run{
-				contenders: []contender{pretender(t, "a"), pretender(t, "b")}, rounds: 3, share: 1, limit: time.Minute, keep: test.keep,
+				contenders: []contender{fakeServer(t, "a"), fakeServer(t, "b")}, rounds: 3, share: 1, limit: time.Minute, allowNoisy: test.allowNoisy,
 				dir: t.TempDir(), log: t.Logf,
 				probe: func(string) (took time.Duration, _ error) {
 					if len(test.syncs) == 0 {
@@ -115,7 +115,7 @@ func TestPlay(t *testing.T) {
 			if test.late {
 				r.limit = -1
 			}
-			out, err := r.play(t.Context())
+			out, err := r.runRounds(t.Context())
 			if test.err != "" {
 				if err == nil || err.Error() != test.err {
 					t.Errorf("got error %v, want %s", err, test.err)

@@ -82,9 +82,9 @@ type session struct {
 	took, cpu time.Duration
 	// share scales the request counts.
 	share float64
-	// steady skips latency measurements and sends one request at a time. Allocations depend on how many requests overlap in the
+	// allocsOnly skips latency measurements and sends one request at a time. Allocations depend on how many requests overlap in the
 	// server, which would vary between machines.
-	steady bool
+	allocsOnly bool
 	// skipLatency omits the fixed-rate phase of each load.
 	skipLatency bool
 	// user has only the RBAC role that the workloads need. admin is in system:masters, and is used for setup and metrics.
@@ -92,9 +92,9 @@ type session struct {
 
 	workload string
 	measured map[point]float64
-	// made counts the objects created in each collection, and turns counts all updates.
-	made  map[string]int
-	turns int
+	// created counts the objects created in each collection, and turns counts all updates.
+	created map[string]int
+	turns   int
 	// issued is the number of certificates that were requested.
 	issued int
 }
@@ -106,7 +106,7 @@ func newSession(ctx context.Context, c contender, dir string, share float64) (*s
 	if err != nil {
 		return nil, err
 	}
-	s := &session{server: running, took: time.Since(began), share: share, measured: map[point]float64{}, made: map[string]int{}}
+	s := &session{server: running, took: time.Since(began), share: share, measured: map[point]float64{}, created: map[string]int{}}
 	if err := s.prepare(ctx); err != nil {
 		return nil, errors.Join(err, s.close(ctx))
 	}
@@ -144,7 +144,7 @@ func (s *session) prepare(ctx context.Context) error {
 // awaitGrants waits until the authorizer has observed the new role binding.
 func (c *client) awaitGrants(ctx context.Context) error {
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		err := c.do(ctx, request{method: http.MethodGet, path: requests().path})
+		err := c.do(ctx, request{method: http.MethodGet, path: existingCSRs().path})
 		if err == nil || time.Now().After(deadline) {
 			return err
 		}
@@ -253,9 +253,9 @@ func (s *session) heap(ctx context.Context) (sum heap, err error) {
 // fill creates objects until the collection has n.
 func (s *session) fill(ctx context.Context, c collection, n int) error {
 	var missing []request
-	for i := s.made[c.key()]; i < n; i++ {
+	for i := s.created[c.key()]; i < n; i++ {
 		missing = append(missing, c.create(i))
 	}
-	s.made[c.key()] = max(n, s.made[c.key()])
+	s.created[c.key()] = max(n, s.created[c.key()])
 	return s.user.closedLoop(ctx, 32, missing)
 }

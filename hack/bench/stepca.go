@@ -154,7 +154,7 @@ func (i stepIssuer) connect(ctx context.Context) (*client, error) {
 	return c, c.do(ctx, request{method: http.MethodGet, path: "/health"})
 }
 
-func (i stepIssuer) encode(a applicant) (request, error) {
+func (i stepIssuer) encode(a nodeRequest) (request, error) {
 	now := time.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodES256, jwt.RegisteredClaims{
 		ID: a.name, Issuer: "bench", Subject: a.commonName, Audience: jwt.ClaimStrings{i.config.Host + stepSignPath},

@@ -29,7 +29,7 @@ func storedSizes(share float64) []storedSize {
 
 // measureStored returns Markdown tables of how the cost of a certificate, the memory and the database grow with the number of
 // stored certificates. It takes the settings of the rounds from r.
-func measureStored(ctx context.Context, r run, nodes *applicants) (string, error) {
+func measureStored(ctx context.Context, r run, nodes *nodeRequests) (string, error) {
 	seed := filepath.Join(r.dir, "seed")
 	r.log("issuing the certificates to copy")
 	if err := issueSeed(ctx, seed, nodes); err != nil {
@@ -44,20 +44,20 @@ func measureStored(ctx context.Context, r run, nodes *applicants) (string, error
 	}
 	r.parts = [][]workload{{
 		{"warm-up", "", func(ctx context.Context, s *session) error { return s.warmUpPrefilled(ctx, nodes) }},
-		{usualIssuance, "", load.measure},
+		{headlineIssuance, "", load.measure},
 	}}
-	out, err := r.play(ctx)
+	out, err := r.runRounds(ctx)
 	if err != nil {
 		return "", err
 	}
 	if out.rounds == 0 {
 		return "", errNoRound
 	}
-	cpu, first := out.samples[point{usualIssuance, cpuPerRequest}], r.contenders[0].name
+	cpu, first := out.samples[point{headlineIssuance, cpuPerRequest}], r.contenders[0].name
 	rows := [][]string{{"Stored CSRs, each with a record", "CPU per certificate (ms)", "Ratio", "Certificates/s", "Memory (MiB)"}, nil}
 	for i, c := range r.contenders {
 		rows = append(rows, []string{sizes[i].name, medianAndRange(cpu[c.name], 1e-3), digits(median(cpu[c.name]) / median(cpu[first])),
-			digits(median(out.samples[point{usualIssuance, requestRate}][c.name])), digits(median(out.samples[point{usualIssuance, anonymousMiB}][c.name]))})
+			digits(median(out.samples[point{headlineIssuance, requestRate}][c.name])), digits(median(out.samples[point{headlineIssuance, anonymousMiB}][c.name]))})
 	}
 	records, err := measureRecords(ctx, r, seed)
 	return markdown(rows) + "\n" + records, err
@@ -67,7 +67,7 @@ func measureStored(ctx context.Context, r run, nodes *applicants) (string, error
 const seedCount = 50
 
 // issueSeed leaves the data of a stopped server that has issued seedCount certificates in dir.
-func issueSeed(ctx context.Context, dir string, nodes *applicants) error {
+func issueSeed(ctx context.Context, dir string, nodes *nodeRequests) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func prefilledPinnace(name, program, seed string, n int) contender {
 }
 
 // warmUpPrefilled warms up a prefilledPinnace, and waits until its controllers have read the stored CSRs.
-func (s *session) warmUpPrefilled(ctx context.Context, nodes *applicants) error {
+func (s *session) warmUpPrefilled(ctx context.Context, nodes *nodeRequests) error {
 	s.issued = seedCount
 	if err := (enrollment{nodes, 16, warmUpCount}).scaled(s.share).warmUp(ctx, s); err != nil {
 		return err

@@ -54,7 +54,7 @@ func summaryRows() (rows []summaryRow) {
 // summarize runs only the workloads of the performance page.
 func summarize(ctx context.Context, args []string) error {
 	// The page has neither latency nor throughput, so a change in fsync latency is no reason to repeat a measurement.
-	set, f := newFlags("bench summary", run{rounds: 5, enough: 5, limit: 18 * time.Minute, keep: true, skipLatency: true})
+	set, f := newFlags("bench summary", run{rounds: 5, minRounds: 5, limit: 18 * time.Minute, allowNoisy: true, skipLatency: true})
 	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	_ = set.Parse(args) // exits on error
 	assets, err := kube.Assets()
@@ -67,7 +67,7 @@ func summarize(ctx context.Context, args []string) error {
 		return slices.ContainsFunc(rows, func(row summaryRow) bool { return row.workload == name })
 	})
 	names := summaryNames{baseline: f.contenders[0].name, tuned: f.contenders[1].name, server: f.contenders[2].name}
-	f.condense = func(out *result) (string, error) { return out.summary(rows, names, filepath.Dir(f.document)) }
+	f.formatSummary = func(out *result) (string, error) { return out.summary(rows, names, filepath.Dir(f.document)) }
 	f.headline = func(out *result) string { return out.summaryRatios(names) }
 	return f.publish(ctx, "make bench")
 }

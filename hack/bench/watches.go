@@ -20,8 +20,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// watchesEach is the number of watches that share one connection.
-const watchesEach = 100
+// watchesPerConnection is the number of watches that share one connection.
+const watchesPerConnection = 100
 
 // watch opens n watches on a collection, starting at its current resource version. The caller must call release, even after an
 // error.
@@ -46,7 +46,7 @@ func (s *session) watch(ctx context.Context, c collection, n int) (streams []io.
 		return nil, release, err
 	}
 	for i := range n {
-		if i%watchesEach == 0 {
+		if i%watchesPerConnection == 0 {
 			one, err := s.newClient(userName)
 			if err != nil {
 				return streams, release, err
@@ -65,7 +65,7 @@ func (s *session) watch(ctx context.Context, c collection, n int) (streams []io.
 
 func idleWatches(ctx context.Context, s *session) error {
 	const watches = 5000
-	if s.steady {
+	if s.allocsOnly {
 		return nil // no allocation count comes from this workload
 	}
 	before, err := s.live(ctx)
@@ -76,7 +76,7 @@ func idleWatches(ctx context.Context, s *session) error {
 	if err != nil {
 		return err
 	}
-	_, release, err := s.watch(ctx, requests(), watches)
+	_, release, err := s.watch(ctx, existingCSRs(), watches)
 	defer release()
 	if err != nil {
 		return err
@@ -119,7 +119,7 @@ func fanOut(ctx context.Context, s *session) error {
 		pause    = time.Second / 20
 	)
 	changes := max(10, int(100*s.share))
-	if s.steady {
+	if s.allocsOnly {
 		changes = 200 // an event allocates so little that background allocations would dominate a smaller sample
 	}
 	sets := daemonSets(watched)

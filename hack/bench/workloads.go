@@ -19,9 +19,9 @@ import (
 // workload is one benchmark that runs against each server.
 type workload struct {
 	name string
-	// what is a one-sentence description for the report.
-	what string
-	run  func(ctx context.Context, s *session) error
+	// description is a one-sentence description for the report.
+	description string
+	run         func(ctx context.Context, s *session) error
 }
 
 // all returns the workloads in order, grouped into parts. Every server runs a part, from an empty data directory, before the next
@@ -41,48 +41,48 @@ func idling() []workload {
 }
 
 func reading() []workload {
-	csrs, sets := requests(), daemonSets(present)
+	csrs, sets := existingCSRs(), daemonSets(present)
 	list := func(c collection, query, accept string) func(int) request {
 		return func(int) request { return request{method: http.MethodGet, path: c.path + query, accept: accept} }
 	}
 	return []workload{
 		{"GET CSR", "A consistent read of one CSR.", load{
-			count: 4000, rate: 200, prepare: having(csrs, 1000), request: func(i int) request {
+			count: 4000, rate: 200, prepare: withObjects(csrs, 1000), request: func(i int) request {
 				return request{method: http.MethodGet, path: csrs.object(i % 1000)}
 			}}.run},
 		{"GET CSR, from the cache", "A read with resourceVersion=0, served by the watch cache.", load{
-			count: 3000, rate: 200, prepare: having(csrs, 1000), request: func(i int) request {
+			count: 3000, rate: 200, prepare: withObjects(csrs, 1000), request: func(i int) request {
 				return request{method: http.MethodGet, path: csrs.object(i%1000) + "?resourceVersion=0"}
 			}}.run},
 		{"LIST 1,000 DaemonSets, JSON", "Repeated lists of one namespace.", load{
-			count: 40, workers: 4, rate: 10, prepare: exactly(sets, 1000, jsonType), request: list(sets, "", jsonType)}.run},
+			count: 40, workers: 4, rate: 10, prepare: withExactly(sets, 1000, jsonType), request: list(sets, "", jsonType)}.run},
 		{"LIST 1,000 DaemonSets, protobuf", "As above, in protobuf.", load{
-			count: 40, workers: 4, rate: 10, prepare: exactly(sets, 1000, protobufType), request: list(sets, "", protobufType)}.run},
-		{"first LIST of 10,000 CSRs, JSON", "The first list of new objects, with a cold list cache.", first(csrs, 10_000, jsonType)},
-		{"first LIST of 10,000 CSRs, protobuf", "As above, in protobuf.", first(csrs, 10_000, protobufType)},
+			count: 40, workers: 4, rate: 10, prepare: withExactly(sets, 1000, protobufType), request: list(sets, "", protobufType)}.run},
+		{"first LIST of 10,000 CSRs, JSON", "The first list of new objects, with a cold list cache.", firstList(csrs, 10_000, jsonType)},
+		{"first LIST of 10,000 CSRs, protobuf", "As above, in protobuf.", firstList(csrs, 10_000, protobufType)},
 		{"LIST 10,000 CSRs, JSON", "Repeated lists of unchanged objects.", load{
-			count: 16, workers: 2, prepare: exactly(csrs, 10_000, jsonType), request: list(csrs, "", jsonType)}.run},
+			count: 16, workers: 2, prepare: withExactly(csrs, 10_000, jsonType), request: list(csrs, "", jsonType)}.run},
 		{"LIST 10,000 CSRs, protobuf", "As above, in protobuf.", load{
-			count: 16, workers: 2, prepare: exactly(csrs, 10_000, protobufType), request: list(csrs, "", protobufType)}.run},
+			count: 16, workers: 2, prepare: withExactly(csrs, 10_000, protobufType), request: list(csrs, "", protobufType)}.run},
 		{"LIST CSRs of a signer", "100 of the 10,000, by the field spec.signerName.", load{
-			count: 400, steady: 2000, workers: 4, rate: 50, prepare: having(csrs, 10_000), request: list(csrs, "?fieldSelector=spec.signerName%3D"+rareSigner, jsonType)}.run},
+			count: 400, minAllocsCount: 2000, workers: 4, rate: 50, prepare: withObjects(csrs, 10_000), request: list(csrs, "?fieldSelector=spec.signerName%3D"+rareSigner, jsonType)}.run},
 
-		{"LIST while others write", "40 consistent lists of one DaemonSet per second, during 50 CSR updates per second.", listBesideWrites},
+		{"LIST while others write", "40 consistent lists of one DaemonSet per second, during 50 CSR updates per second.", listDuringWrites},
 		{"watch list, 10,000 CSRs", "A watch with sendInitialEvents=true, up to the bookmark that ends the initial events.", load{
-			count: 3, workers: 1, prepare: having(csrs, 10_000), request: watchList}.run},
+			count: 3, workers: 1, prepare: withObjects(csrs, 10_000), request: watchList}.run},
 		{"watch list, 10,000 CSRs, 8 at once", "As above, with 8 concurrent clients.", load{
-			count: 8, workers: 8, prepare: having(csrs, 10_000), request: watchList}.run},
+			count: 8, workers: 8, prepare: withObjects(csrs, 10_000), request: watchList}.run},
 		{"after the read workloads", "Directly after the lists, including garbage that has not been collected.", afterReads},
 	}
 }
 
 func changing() []workload {
 	return []workload{
-		{"PUT DaemonSet", "Replaces the object, changing an image.", change{method: http.MethodPut, contentType: jsonType, body: whole, rate: 100}.run},
+		{"PUT DaemonSet", "Replaces the object, changing an image.", change{method: http.MethodPut, contentType: jsonType, body: fullDaemonSet, rate: 100}.run},
 		{"PATCH DaemonSet, merge", "Changes a pod template annotation.", change{contentType: "application/merge-patch+json", body: annotation}.run},
 		{"PATCH DaemonSet, strategic", "Changes the image of one of two containers.", change{contentType: "application/strategic-merge-patch+json", body: image}.run},
-		{"PATCH DaemonSet, JSON", "Changes the same image by list index.", change{contentType: "application/json-patch+json", body: place}.run},
-		{"apply DaemonSet", "Server-side apply of the whole object, with another image.", change{contentType: applyType, suffix: applyQuery, body: whole, rate: 100}.run},
+		{"PATCH DaemonSet, JSON", "Changes the same image by list index.", change{contentType: "application/json-patch+json", body: imageByIndex}.run},
+		{"apply DaemonSet", "Server-side apply of the whole object, with another image.", change{contentType: applyType, suffix: applyQuery, body: fullDaemonSet, rate: 100}.run},
 		{"apply DaemonSet, no change", "Applies an unchanged configuration.", load{
 			count: 1000, prepare: applied, request: func(i int) request { return apply(i % 100) }}.run},
 		{"PUT DaemonSet status", "A status update like the DaemonSet controller's.", change{
@@ -92,12 +92,12 @@ func changing() []workload {
 
 func creating() []workload {
 	return []workload{
-		{"create CSR", "Creates a CSR, which stays pending.", load{count: 1000, rate: 100, request: newRequests().create}.run},
+		{"create CSR", "Creates a CSR, which stays pending.", load{count: 1000, rate: 100, request: createdCSRs().create}.run},
 		{"create CSR, 64 at once", "As above, with 64 concurrent requests.", load{
-			count: 3000, workers: manyWorkers, request: manyRequests().create}.run},
+			count: 3000, workers: manyWorkers, request: concurrentCSRs().create}.run},
 		{"create DaemonSet", "Two containers, 0.9 KB of JSON.", load{count: 1000, rate: 100, request: daemonSets(created).create}.run},
 		{"delete DaemonSet", "Without dependents.", load{
-			count: 1000, rate: 100, prepare: having(daemonSets(deleted), 0), request: func(i int) request {
+			count: 1000, rate: 100, prepare: withObjects(daemonSets(deleted), 0), request: func(i int) request {
 				return request{method: http.MethodDelete, path: daemonSets(deleted).object(i)}
 			}}.run},
 		{"watch DaemonSets", "500 watchers receive 20 updates per second. Each delivered event counts as a request; its latency starts with the update.", fanOut},
@@ -107,10 +107,10 @@ func creating() []workload {
 // load sends many requests of one kind in two phases: at full speed to measure their cost, and then at a fixed rate to measure
 // latency.
 type load struct {
-	count   int     // requests in the first phase, the same for all servers
-	workers int     // defaults to 16
-	steady  int     // minimum number of requests when counting allocations, if fewestSteady is too low
-	rate    float64 // requests per second in the second phase; 0 skips that phase
+	count          int     // requests in the first phase, the same for all servers
+	workers        int     // defaults to 16
+	minAllocsCount int     // minimum number of requests when counting allocations, if minAllocsRequests is too low
+	rate           float64 // requests per second in the second phase; 0 skips that phase
 	// prepare, if set, creates the objects that n requests need.
 	prepare func(ctx context.Context, s *session, n int) error
 	// request returns request i. It is called once for each i.
@@ -123,16 +123,16 @@ const manyWorkers = 64
 // latencySeconds is the duration of the fixed-rate phase.
 const latencySeconds = 2
 
-// fewestSteady is the minimum number of requests for a stable allocation count, given the varying overhead of reading metrics.
-const fewestSteady = 80
+// minAllocsRequests is the minimum number of requests for a stable allocation count, given the varying overhead of reading metrics.
+const minAllocsRequests = 80
 
 func (l load) run(ctx context.Context, s *session) error {
 	if l.workers == 0 {
 		l.workers = 16
 	}
 	fast := max(l.workers, int(float64(l.count)*s.share))
-	if s.steady {
-		l.workers, l.rate, fast = 1, 0, max(fast, fewestSteady, l.steady)
+	if s.allocsOnly {
+		l.workers, l.rate, fast = 1, 0, max(fast, minAllocsRequests, l.minAllocsCount)
 	}
 	if s.skipLatency {
 		l.rate = 0
@@ -158,8 +158,8 @@ func (l load) run(ctx context.Context, s *session) error {
 	return nil
 }
 
-// having returns a prepare function that creates atLeast objects or, if that is 0, one object per request.
-func having(c collection, atLeast int) func(context.Context, *session, int) error {
+// withObjects returns a prepare function that creates atLeast objects or, if that is 0, one object per request.
+func withObjects(c collection, atLeast int) func(context.Context, *session, int) error {
 	return func(ctx context.Context, s *session, n int) error {
 		if atLeast > 0 {
 			n = atLeast
@@ -168,9 +168,9 @@ func having(c collection, atLeast int) func(context.Context, *session, int) erro
 	}
 }
 
-// exactly returns a prepare function that creates n objects and checks that no others exist. It also sends the measured LIST once,
+// withExactly returns a prepare function that creates n objects and checks that no others exist. It also sends the measured LIST once,
 // to warm any cache.
-func exactly(c collection, n int, accept string) func(context.Context, *session, int) error {
+func withExactly(c collection, n int, accept string) func(context.Context, *session, int) error {
 	return func(ctx context.Context, s *session, _ int) error {
 		if err := s.fill(ctx, c, n); err != nil {
 			return err
@@ -183,11 +183,11 @@ func exactly(c collection, n int, accept string) func(context.Context, *session,
 	}
 }
 
-// first measures the CPU time of the first LIST of n new objects. It records no allocations, because the overhead of reading
+// firstList measures the CPU time of the first LIST of n new objects. It records no allocations, because the overhead of reading
 // metrics would dominate a single request.
-func first(c collection, n int, accept string) func(context.Context, *session) error {
+func firstList(c collection, n int, accept string) func(context.Context, *session) error {
 	return func(ctx context.Context, s *session) error {
-		if err := s.fill(ctx, c, n); err != nil || s.steady {
+		if err := s.fill(ctx, c, n); err != nil || s.allocsOnly {
 			return err
 		}
 		time.Sleep(time.Second / 2) // let the server finish processing the creates
@@ -230,7 +230,7 @@ type change struct {
 
 func (c change) run(ctx context.Context, s *session) error {
 	objects := daemonSets(present)
-	return load{count: 1000, rate: c.rate, prepare: having(objects, 1000), request: func(i int) request {
+	return load{count: 1000, rate: c.rate, prepare: withObjects(objects, 1000), request: func(i int) request {
 		s.turns++
 		name := objects.name(i % 1000)
 		return request{method: cmp.Or(c.method, http.MethodPatch), path: objects.object(i%1000) + c.suffix, contentType: c.contentType,
@@ -238,7 +238,7 @@ func (c change) run(ctx context.Context, s *session) error {
 	}}.run(ctx, s)
 }
 
-func whole(name, turn string) []byte { return daemonSetBody(name, 0, turn) }
+func fullDaemonSet(name, turn string) []byte { return daemonSetBody(name, 0, turn) }
 
 func annotation(_, turn string) []byte {
 	return fmt.Appendf(nil, `{"spec": {"template": {"metadata": {"annotations": {"turn": %q}}}}}`, turn)
@@ -248,12 +248,12 @@ func image(_, turn string) []byte {
 	return fmt.Appendf(nil, `{"spec": {"template": {"spec": {"containers": [{"name": "agent", "image": "registry.example/agent:%s"}]}}}}`, turn)
 }
 
-func place(_, turn string) []byte {
+func imageByIndex(_, turn string) []byte {
 	return fmt.Appendf(nil, `[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "registry.example/agent:%s"}]`, turn)
 }
 
 func status(name, turn string) []byte {
-	object := bytes.TrimSuffix(whole(name, "0"), []byte("}"))
+	object := bytes.TrimSuffix(fullDaemonSet(name, "0"), []byte("}"))
 	return fmt.Appendf(object, `, "status": {"observedGeneration": %s,
 		"desiredNumberScheduled": 9, "currentNumberScheduled": 9, "numberMisscheduled": 0, "numberReady": 8}}`, turn)
 }
@@ -266,7 +266,7 @@ const (
 // apply returns a server-side apply of DaemonSet i that always has the same content.
 func apply(i int) request {
 	sets := daemonSets(present)
-	return request{method: http.MethodPatch, path: sets.object(i) + applyQuery, contentType: applyType, body: whole(sets.name(i), "same")}
+	return request{method: http.MethodPatch, path: sets.object(i) + applyQuery, contentType: applyType, body: fullDaemonSet(sets.name(i), "same")}
 }
 
 func applied(ctx context.Context, s *session, _ int) error {

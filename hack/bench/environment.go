@@ -70,7 +70,7 @@ func procValue(file, key string) (string, error) {
 }
 
 // maxBackgroundCores is the CPU usage of other processes above which the report is marked as low confidence.
-const quietShare = 0.1
+const maxBackgroundCores = 0.1
 
 // conditions returns the report's lines about the rounds, disk latency and background load, with any low-confidence warning.
 func (out *result) conditions(r run) string {
@@ -79,22 +79,22 @@ func (out *result) conditions(r run) string {
 		text = fmt.Sprintf("- Rounds: %d, with request counts scaled by %g\n", out.rounds, r.share)
 	}
 	text += fmt.Sprintf("- fsync of 4 KiB: %v to %v\n", slices.Min(out.syncs), slices.Max(out.syncs))
-	text += fmt.Sprintf("- CPU used by other processes: %.2f cores\n", out.others)
+	text += fmt.Sprintf("- CPU used by other processes: %.2f cores\n", out.backgroundCores)
 	for _, note := range out.notes {
 		text += "- " + note + "\n"
 	}
-	var doubts []string
-	if out.others > quietShare {
-		doubts = append(doubts, "the machine was busy")
+	var reasons []string
+	if out.backgroundCores > maxBackgroundCores {
+		reasons = append(reasons, "the machine was busy")
 	}
-	if r.keep && !r.skipLatency && moved(out.syncs) {
-		doubts = append(doubts, "fsync latency varied")
+	if r.allowNoisy && !r.skipLatency && fsyncVaried(out.syncs) {
+		reasons = append(reasons, "fsync latency varied")
 	}
-	if out.rounds < r.enough || r.share < 1 {
-		doubts = append(doubts, "the run was shortened")
+	if out.rounds < r.minRounds || r.share < 1 {
+		reasons = append(reasons, "the run was shortened")
 	}
-	if len(doubts) > 0 {
-		text += "\n**Low confidence: " + strings.Join(doubts, ", ") + ".**\n"
+	if len(reasons) > 0 {
+		text += "\n**Low confidence: " + strings.Join(reasons, ", ") + ".**\n"
 	}
 	return text
 }
@@ -103,7 +103,7 @@ func (out *result) conditions(r run) string {
 func legend(workloads []workload) string {
 	var text strings.Builder
 	for _, w := range workloads {
-		fmt.Fprintf(&text, "- **%s**: %s\n", w.name, w.what)
+		fmt.Fprintf(&text, "- **%s**: %s\n", w.name, w.description)
 	}
 	return text.String()
 }

@@ -14,8 +14,8 @@ import (
 	"fmt"
 )
 
-// applicant is a node that requests a client certificate. kube-controller-manager approves only node CSRs automatically.
-type applicant struct {
+// nodeRequest is a node that requests a client certificate. kube-controller-manager approves only node CSRs automatically.
+type nodeRequest struct {
 	// name has the same length for all nodes.
 	name, commonName string
 	key              *ecdsa.PublicKey
@@ -23,29 +23,29 @@ type applicant struct {
 	request []byte
 }
 
-// applicants caches keys and CSRs, so that all servers get the same requests. The zero value is ready to use.
-type applicants struct{ made []applicant }
+// nodeRequests caches keys and CSRs, so that all servers get the same requests. The zero value is ready to use.
+type nodeRequests struct{ created []nodeRequest }
 
 // get returns n nodes, starting at index first. Each has its own P-256 key.
-func (a *applicants) get(first, n int) ([]applicant, error) {
-	for len(a.made) < first+n {
+func (a *nodeRequests) get(first, n int) ([]nodeRequest, error) {
+	for len(a.created) < first+n {
 		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 		if err != nil {
 			return nil, err
 		}
-		name := fmt.Sprintf("node-%07d", len(a.made))
+		name := fmt.Sprintf("node-%07d", len(a.created))
 		subject := pkix.Name{CommonName: "system:node:" + name, Organization: []string{"system:nodes"}}
 		der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
 		if err != nil {
 			return nil, err
 		}
-		a.made = append(a.made, applicant{name, subject.CommonName, &key.PublicKey, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})})
+		a.created = append(a.created, nodeRequest{name, subject.CommonName, &key.PublicKey, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})})
 	}
-	return a.made[first : first+n], nil
+	return a.created[first : first+n], nil
 }
 
 // check returns an error unless chain starts with a certificate for the node's name and key.
-func (a applicant) check(chain []byte) error {
+func (a nodeRequest) check(chain []byte) error {
 	block, _ := pem.Decode(chain)
 	if block == nil {
 		return errors.New("the certificate is not PEM")
