@@ -83,6 +83,11 @@ func (out *result) conditions(r run) string {
 	for _, note := range out.notes {
 		text += "- " + note + "\n"
 	}
+	return text + out.confidenceWarning(r)
+}
+
+// confidenceWarning returns a Markdown paragraph that says why the results are unreliable, or "".
+func (out *result) confidenceWarning(r run) string {
 	var reasons []string
 	if out.backgroundCores > maxBackgroundCores {
 		reasons = append(reasons, "the machine was busy")
@@ -93,10 +98,10 @@ func (out *result) conditions(r run) string {
 	if out.rounds < r.minRounds || r.share < 1 {
 		reasons = append(reasons, "the run was shortened")
 	}
-	if len(reasons) > 0 {
-		text += "\n**Low confidence: " + strings.Join(reasons, ", ") + ".**\n"
+	if len(reasons) == 0 {
+		return ""
 	}
-	return text
+	return "\n**Low confidence: " + strings.Join(reasons, ", ") + ".**\n"
 }
 
 // legend returns a Markdown list that describes the workloads.

@@ -172,7 +172,7 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		return err
 	}
 	if f.readme != "" {
-		if err := writeDocument(f.readme, command, f.headline(out)); err != nil {
+		if err := writeDocument(f.readme, command, f.headline(out)+out.confidenceWarning(f.run)); err != nil {
 			return err
 		}
 	}

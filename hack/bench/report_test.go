@@ -6,6 +6,7 @@ package main
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestTable(t *testing.T) {
@@ -39,5 +40,18 @@ func TestTable(t *testing.T) {
 	}
 	if got, want := samples.String(), "server: theirs\nBenchmarkstart 1 5 ready-s\nBenchmarkGET 1 1000 cpu-µs/op\n"; got != want {
 		t.Errorf("got samples\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestConfidenceWarning(t *testing.T) {
+	t.Parallel()
+	r := run{minRounds: 3, share: 1, allowNoisy: true}
+	if got := (&result{rounds: 3, syncs: []time.Duration{100, 110}}).confidenceWarning(r); got != "" {
+		t.Errorf("got %q for a clean run, want no warning", got)
+	}
+	noisy := &result{rounds: 2, syncs: []time.Duration{100, 130}, backgroundCores: 0.5}
+	const want = "\n**Low confidence: the machine was busy, fsync latency varied, the run was shortened.**\n"
+	if got := noisy.confidenceWarning(r); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
