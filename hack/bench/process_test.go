@@ -5,6 +5,7 @@ package main
 
 import (
 	"os"
+	"runtime"
 	"testing"
 	"time"
 )
@@ -46,9 +47,17 @@ go_memstats_mallocs_total 42
 	}
 }
 
+func skipUnlessLinux(t *testing.T) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("needs /proc")
+	}
+}
+
 // TestOwnProcess checks the parsers against the running kernel's files.
 func TestOwnProcess(t *testing.T) {
 	t.Parallel()
+	skipUnlessLinux(t)
 	self := []int{os.Getpid()}
 	before, err := cpuTime(self)
 	if err != nil {

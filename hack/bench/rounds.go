@@ -240,3 +240,6 @@ func (n *backgroundLoad) averageCores() (float64, error) {
 	others := (now.machine - n.machine) - (now.self - n.self) - n.server
 	return max(0, others.Seconds()/now.began.Sub(n.began).Seconds()), nil
 }
+
+// fsyncVaried reports whether the slowest fsync probe took over 25% longer than the fastest.
+func fsyncVaried(syncs []time.Duration) bool { return slices.Max(syncs)*4 > slices.Min(syncs)*5 }

@@ -67,6 +67,7 @@ func fakeServer(t *testing.T, name string) contender {
 
 func TestRunRounds(t *testing.T) {
 	t.Parallel()
+	skipUnlessLinux(t)
 	const steady = 100
 	for name, test := range map[string]struct {
 		syncs      []time.Duration // results of the first probes; later probes return steady

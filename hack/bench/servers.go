@@ -134,7 +134,7 @@ func startServer(ctx context.Context, port *kube.Port, logPath string, env []str
 	command := exec.CommandContext(running, program, args...)
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	command.WaitDelay = 20 * time.Second
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = dieWithParent()
 	command.Env, command.Stdout, command.Stderr = append(os.Environ(), env...), log, log
 	if err := command.Start(); err != nil {
 		stop()

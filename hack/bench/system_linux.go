@@ -8,13 +8,14 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
 
-// fsyncVaried reports whether the slowest fsync probe took over 25% longer than the fastest.
-func fsyncVaried(syncs []time.Duration) bool { return slices.Max(syncs)*4 > slices.Min(syncs)*5 }
+// dieWithParent makes the kernel kill a server if the benchmark exits without stopping it.
+func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
 
 // probeDisk returns the median time to write and fsync 4 KiB. It first flushes the servers' pending writes.
 //
