@@ -26,9 +26,9 @@ spec:
     spec:
       serviceAccountName: pinnace
       automountServiceAccountToken: true
-      # While an APIService isn't available, no namespace of the cluster can be deleted.
+      # Pinnace is critical because an unavailable APIService blocks the deletion of every namespace.
       priorityClassName: system-cluster-critical
-      # A server is asked on for ten seconds after it was told to stop, and a request may take a minute.
+      # Covers the 10-second shutdown delay and the 60-second request timeout.
       terminationGracePeriodSeconds: 80
       securityContext:
         runAsNonRoot: true
@@ -45,15 +45,15 @@ spec:
             app.kubernetes.io/name: pinnace
       containers:
       - name: pinnace
-        # "kustomize edit set image pinnace=…" in an overlay names another.
+        # To use another image, run "kustomize edit set image pinnace=<image>" in an overlay.
         image: pinnace:dev
         args:
         - aggregated
         ports:
         - name: https
           containerPort: 7443
-        # etcd doesn't count: while it's away, Pinnace still tells the cluster which kinds there are, and without that no
-        # garbage would be collected anywhere. A restart wouldn't bring etcd back either.
+        # The probes exclude etcd. During an etcd outage Pinnace must keep serving discovery, or garbage collection stops in the
+        # whole cluster. Restarting Pinnace would not fix etcd either.
         startupProbe:
           httpGet:
             scheme: HTTPS
@@ -76,7 +76,8 @@ spec:
           periodSeconds: 2
           timeoutSeconds: 15
         resources:
-          # No limit, because memory follows the number of objects. With one, the server refuses new objects at about half of it.
+          # No limit, because memory use grows with the number of objects. With a limit, the server refuses new objects at about
+          # half of it.
           requests:
             cpu: 100m
             memory: 128Mi

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Pinnace behind the kube-apiserver of a cluster, without its API groups and its etcd: an overlay adds one component for each.
+# The base for aggregated mode. An overlay adds one component for the API groups and one for etcd.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -7,5 +7,5 @@ metadata:
   name: pinnace-system
   labels:
     pod-security.kubernetes.io/enforce: restricted
-    # Workloads that would get no pods are warned of as soon as they are applied.
+    # Warn when applying a workload whose pods would be rejected.
     pod-security.kubernetes.io/warn: restricted

@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/name: pinnace
 spec:
   minAvailable: 1
-  # One that isn't ready serves nobody, and must not keep a node from being drained.
+  # An unready pod serves no requests, so it must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A request for a client certificate. REQUEST stands for the base64 of a PEM request; docs/tutorials/getting-started.md makes one with openssl.
+# A CSR for a client certificate. Replace REQUEST with a base64-encoded PEM request, as in docs/tutorials/getting-started.md.
 apiVersion: certificates.k8s.io/v1
 kind: CertificateSigningRequest
 metadata:

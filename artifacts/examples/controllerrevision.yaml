@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The first revision of the DaemonSet of daemonset.yaml, as the DaemonSet controller would record it. OWNER stands for
-# the uid of that DaemonSet: kubectl rollout history counts only revisions that belong to it.
+# The first revision of the DaemonSet in daemonset.yaml, as the DaemonSet controller would record it. Replace OWNER with that
+# DaemonSet's UID: "kubectl rollout history" lists only the revisions that it owns.
 apiVersion: apps/v1
 kind: ControllerRevision
 metadata:

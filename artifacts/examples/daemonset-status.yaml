@@ -1,8 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A patch of the status of the DaemonSet of daemonset.yaml, as its controller would write it when the second generation
-# runs on the only node.
+# A status patch for the DaemonSet in daemonset.yaml. It reports that generation 2 has rolled out to a cluster with one node.
 status:
   observedGeneration: 2
   desiredNumberScheduled: 1

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Not a valid DaemonSet: the field is called updateStrategy. The server refuses it, with the name of the wrong field.
+# An invalid DaemonSet: updateStrategy is misspelled. The server rejects it and names the unknown field.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

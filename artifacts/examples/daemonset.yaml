@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A DaemonSet that says only what it has to; the server fills in the rest.
+# A DaemonSet with only the required fields. The server sets defaults for the rest.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

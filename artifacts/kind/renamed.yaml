@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A cluster for overlays/renamed: any will do, and with three nodes the replicas are apart.
+# A cluster for overlays/renamed. Any cluster works; three nodes let the replicas run on different nodes.
 apiVersion: kind.x-k8s.io/v1alpha4
 kind: Cluster
 name: pinnace-renamed
 nodes:
-# The default of kind 0.33.0.
+# The default node image of kind 0.33.0.
 - role: control-plane
   image: kindest/node:v1.37.0@sha256:a1ed56cfb0e7b93589bdf97c8cd566405a265939e3620fc4f5de89adff580ae5
 - role: worker

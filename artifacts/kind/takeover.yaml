@@ -19,6 +19,6 @@ kubeadmConfigPatches:
     extraArgs:
       controllers: "*,bootstrapsigner,tokencleaner,-kube-apiserver-serving-clustertrustbundle-publisher-controller"
 nodes:
-# The default of kind 0.33.0.
+# The default node image of kind 0.33.0.
 - role: control-plane
   image: kindest/node:v1.37.0@sha256:a1ed56cfb0e7b93589bdf97c8cd566405a265939e3620fc4f5de89adff580ae5

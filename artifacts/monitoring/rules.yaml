@@ -28,8 +28,8 @@ groups:
         Start the servers or fix the scrape configuration. The job name must start with "pinnace". See
         docs/operations/monitoring.md#scrape.
 
-  # Signing takes milliseconds and leader failover 13 s. The age is based on a timestamp that the approver writes, so "for" allows
-  # for a wrong one.
+  # Signing takes milliseconds, and leader failover 13 s. The age comes from a timestamp that the approver writes, so "for" keeps
+  # an incorrect timestamp from firing the alert at once.
   - alert: PinnaceNotSigning
     expr: max by (job, signer) (pinnace_certificate_requests_oldest_age_seconds{job=~"pinnace.*", state="unissued", signer!="other"}) > 180
     for: 2m

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Pinnace alone: an API server of its own that happens to run in a cluster, of which it asks nothing.
+# Standalone mode: an independent API server that runs in a cluster but does not use the cluster's API.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

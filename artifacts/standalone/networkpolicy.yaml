@@ -12,7 +12,7 @@ spec:
   podSelector:
     matchLabels:
       app.kubernetes.io/name: pinnace
-  # It connects to nobody.
+  # Deny all egress: by default, a standalone server makes no outgoing connections.
   policyTypes:
   - Ingress
   - Egress

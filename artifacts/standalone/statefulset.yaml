@@ -9,7 +9,7 @@ metadata:
   labels:
     app.kubernetes.io/name: pinnace
 spec:
-  # etcd is inside, so there is one.
+  # Embedded etcd allows only one replica.
   replicas: 1
   serviceName: pinnace
   selector:
@@ -21,27 +21,27 @@ spec:
         app.kubernetes.io/name: pinnace
     spec:
       automountServiceAccountToken: false
-      # A request may take a minute.
+      # Covers the 60-second request timeout.
       terminationGracePeriodSeconds: 70
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        # Otherwise each start would open the private keys to the group.
+        # Otherwise the kubelet would make the private keys group-readable at every pod start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
       - name: pinnace
-        # "kustomize edit set image pinnace=…" in an overlay names another.
+        # To use another image, run "kustomize edit set image pinnace=<image>" in an overlay.
         image: pinnace:dev
         args:
         - standalone
-        # The volume itself belongs to root, and Pinnace keeps its data where only its own user has access.
+        # Use a subdirectory, because root owns the volume and Pinnace needs a data directory that only its own user can access.
         - --data-dir=/data/pinnace
-        # The volume has 8 GiB. Beside the database it holds a log, and a copy while the database is made smaller.
-        # A database that is larger already needs a larger volume, and quota.
+        # The 8 GiB volume also holds the write-ahead log, and a second copy of the database during defragmentation. For a larger
+        # database, raise both the volume size and this quota.
         - --etcd-quota-bytes=3221225472
         - --bind-address=0.0.0.0
         - --serving-names=pinnace.pinnace-standalone.svc

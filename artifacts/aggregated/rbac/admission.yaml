@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# What the cluster's rules for its own objects are, so that they hold for those of Pinnace.
+# Lets Pinnace read the cluster's admission and flow control configuration, and apply it to its own resources.
 #
-# A policy with parameters (paramKind) needs one more ClusterRole for the service account, with list and watch of their kind:
-# without it the policy fails, and refuses what it was to judge unless its failurePolicy is Ignore.
+# For a policy with a paramKind, also grant the service account list and watch on that kind. Otherwise the policy fails, and
+# rejects the requests that it matches unless its failurePolicy is Ignore.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -12,7 +12,7 @@ metadata:
   labels:
     app.kubernetes.io/name: pinnace
 rules:
-# Objects need a namespace that isn't being deleted, and webhooks and policies choose by its labels.
+# Admission checks that a namespace exists and is not terminating, and evaluates namespace selectors.
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [get, list, watch]
@@ -25,11 +25,11 @@ rules:
   - validatingadmissionpolicybindings
   - validatingwebhookconfigurations
   verbs: [list, watch]
-# Priority and fairness: whose requests wait when there are too many.
+# API Priority and Fairness configuration.
 - apiGroups: [flowcontrol.apiserver.k8s.io]
   resources: [flowschemas, prioritylevelconfigurations]
   verbs: [list, watch]
-# Every server that uses a flow schema notes in its status whether the priority level exists.
+# Each API server reports in a FlowSchema's status whether its priority level exists.
 - apiGroups: [flowcontrol.apiserver.k8s.io]
   resources: [flowschemas/status]
   verbs: [patch]

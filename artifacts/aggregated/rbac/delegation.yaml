@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Pinnace lets the cluster say who a request comes from and what they may do: it asks by TokenReview and SubjectAccessReview…
+# Lets Pinnace delegate authentication and authorization to the cluster, with TokenReviews and SubjectAccessReviews.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -17,7 +17,7 @@ subjects:
   name: pinnace
   namespace: pinnace-system
 ---
-# …and reads whose word it can take for who a user is, from the ConfigMap extension-apiserver-authentication.
+# Lets Pinnace read the client CA and front-proxy settings from the ConfigMap extension-apiserver-authentication.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

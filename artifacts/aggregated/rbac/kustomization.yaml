@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# All that Pinnace may do, but for the APIServices, which are the business of components/renamed and components/takeover.
+# Pinnace's base permissions. Those on APIServices are in components/renamed and components/takeover.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -8,5 +8,5 @@ metadata:
   namespace: pinnace-system
   labels:
     app.kubernetes.io/name: pinnace
-# Pods that need the token say so.
+# Pods that need the token must opt in.
 automountServiceAccountToken: false

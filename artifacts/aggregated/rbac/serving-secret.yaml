@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The one Secret that Pinnace reads and writes. It makes it by a server-side apply: other ways to create something have no name
-# that a rule could be limited to.
+# Access to the Secret with the serving certificate. Pinnace creates it with server-side apply, because RBAC cannot restrict a
+# plain create request to one name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Has Pinnace show etcd the certificate in the Secret pinnace-etcd-client: ca.crt, tls.crt, tls.key.
+# Makes Pinnace authenticate to etcd with the Secret pinnace-etcd-client, which holds ca.crt, tls.crt and tls.key.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -2,9 +2,9 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Prints two Secrets, for "kubectl apply": by their certificates the members of etcd know each other and Pinnace. They are valid
-# for ten years. The key of the authority that signs them isn't kept, so nobody gets in later; to replace the certificates, apply
-# new ones and restart etcd and Pinnace. Needs openssl. The optional argument is the namespace.
+# Prints two Secrets for "kubectl apply", with the mutual TLS certificates of the etcd members and Pinnace. They are valid for ten
+# years. The CA key is discarded, so no other client can get a certificate. To replace the certificates, apply new ones and
+# restart etcd and Pinnace. Needs openssl. The optional argument is the namespace.
 
 set -euo pipefail
 umask 077
@@ -17,7 +17,7 @@ dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 cd "$dir"
 
-# issue makes NAME.key and NAME.crt; the other arguments are lines of the certificate's extensions.
+# issue writes NAME.key and NAME.crt. The remaining arguments are X.509 extensions in OpenSSL's configuration syntax.
 issue() {
   local name=$1
   shift
@@ -50,7 +50,7 @@ names=DNS:localhost
 for member in 0 1 2; do
   names+=",DNS:pinnace-etcd-$member.pinnace-etcd.$namespace.svc"
 done
-# Members are clients of each other.
+# The members also need client auth, to connect to their peers.
 issue pinnace-etcd-server "subjectAltName=$names" extendedKeyUsage=serverAuth,clientAuth
 issue pinnace-etcd-client extendedKeyUsage=clientAuth
 

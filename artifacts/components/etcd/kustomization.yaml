@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# An etcd of three members for Pinnace alone. certificates.sh prints the Secrets that it needs.
+# A dedicated three-member etcd for Pinnace. certificates.sh prints the Secrets that it needs.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -28,7 +28,7 @@ spec:
           app.kubernetes.io/name: pinnace-etcd
     ports:
     - port: peer
-  # Metrics, for whoever collects them.
+  # Allow metrics scrapes from any source.
   - ports:
     - port: metrics
   egress:
@@ -38,7 +38,7 @@ spec:
           app.kubernetes.io/name: pinnace-etcd
     ports:
     - port: 2380
-  # DNS, which some clusters have on their nodes.
+  # Allow DNS to any destination, because some clusters run a DNS cache on each node.
   - ports:
     - port: 53
       protocol: UDP

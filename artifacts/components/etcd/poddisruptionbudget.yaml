@@ -9,7 +9,7 @@ metadata:
   labels:
     app.kubernetes.io/name: pinnace-etcd
 spec:
-  # Two of three members are a majority.
+  # Quorum needs two of the three members.
   minAvailable: 2
   selector:
     matchLabels:

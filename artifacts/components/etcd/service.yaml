@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Gives each member a name of its own.
+# A headless Service that gives each member a stable DNS name.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/name: pinnace-etcd
 spec:
   clusterIP: None
-  # Members have to find each other before any of them is ready.
+  # Members must resolve each other's names before any of them can become ready.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: pinnace-etcd

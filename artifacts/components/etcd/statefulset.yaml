@@ -9,10 +9,10 @@ metadata:
   labels:
     app.kubernetes.io/name: pinnace-etcd
 spec:
-  # Another number takes more than this line: members are added to a running etcd with etcdctl.
+  # Changing this is not enough to resize etcd: members must also be added with etcdctl.
   replicas: 3
   serviceName: pinnace-etcd
-  # The first member isn't ready without a second one.
+  # Start all members at once, because the first cannot become ready without quorum.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -29,7 +29,7 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        # Otherwise each start would open the data directory to the group.
+        # Otherwise the kubelet would make the data directory group-accessible at every pod start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -42,7 +42,7 @@ spec:
             app.kubernetes.io/name: pinnace-etcd
       containers:
       - name: etcd
-        # The version that is inside Pinnace.
+        # The same version as Pinnace's embedded etcd.
         image: quay.io/coreos/etcd:v3.7.3
         command:
         - /usr/local/bin/etcd
@@ -58,7 +58,7 @@ spec:
           pinnace-etcd-1=https://pinnace-etcd-1.pinnace-etcd.pinnace-system.svc:2380,\
           pinnace-etcd-2=https://pinnace-etcd-2.pinnace-etcd.pinnace-system.svc:2380"
         - --initial-cluster-token=pinnace
-        # Who can write here can approve certificates, so that a password or the network alone won't do.
+        # Require client certificates: write access to this etcd is enough to approve CSRs.
         - --client-cert-auth
         - --trusted-ca-file=/etc/etcd/ca.crt
         - --cert-file=/etc/etcd/tls.crt
@@ -67,7 +67,7 @@ spec:
         - --peer-trusted-ca-file=/etc/etcd/ca.crt
         - --peer-cert-file=/etc/etcd/tls.crt
         - --peer-key-file=/etc/etcd/tls.key
-        # Health and metrics, which the kubelet asks for without a certificate.
+        # Serves health checks and metrics without a client certificate, for the kubelet's probes.
         - --listen-metrics-urls=http://0.0.0.0:2381
         env:
         - name: POD_NAME

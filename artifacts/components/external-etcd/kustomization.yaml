@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Has Pinnace use an etcd that is there already. An overlay says which, in a ConfigMap:
+# Makes Pinnace use an existing etcd. The overlay sets its endpoints and key prefix in a ConfigMap:
 #
 #   configMapGenerator:
 #   - name: pinnace-etcd
@@ -10,7 +10,7 @@
 #     - servers=https://etcd-0.example:2379,https://etcd-1.example:2379
 #     - prefix=/pinnace
 #
-# The prefix must not be the /registry of a kube-apiserver that uses the same etcd, unless that one no longer serves the groups.
+# If a kube-apiserver shares the etcd, do not use its prefix (/registry) unless it no longer serves Pinnace's API groups.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Serves apps.pinnace.dev, certificates.pinnace.dev and pki.pinnace.dev, beside the groups of the cluster.
+# Serves apps.pinnace.dev, certificates.pinnace.dev and pki.pinnace.dev alongside the cluster's own API groups.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Pinnace tells the aggregator which authority has signed its certificate.
+# Lets Pinnace write its serving CA to the caBundle of its APIServices.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# What the cluster's roles view, edit and admin say of apps, for apps.pinnace.dev. Edit includes view, and admin includes edit. As in
-# the cluster's own group, none of them says anything of requests for certificates, which belong to no namespace.
+# Extends the cluster's view, edit and admin roles to apps.pinnace.dev. edit includes view, and admin includes edit. As with the
+# native groups, these roles do not cover CSRs, which are cluster-scoped.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -11,7 +11,7 @@ metadata:
 spec:
   group: certificates.k8s.io
   version: v1
-  # As kube-apiserver has it: "csr" stays the short name of this kind, whatever other kinds are called so.
+  # The same priority as in kube-apiserver, so that "csr" resolves to this kind even if another kind has that short name.
   groupPriorityMinimum: 17300
   versionPriority: 15
   service:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Pinnace tells the aggregator which authority has signed its certificate.
+# Lets Pinnace write its serving CA to the caBundle of its APIServices.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -13,7 +13,7 @@ rules:
   resources: [apiservices]
   resourceNames: [v1.certificates.k8s.io, v1alpha1.pki.pinnace.dev]
   verbs: [get, patch, watch]
-# It also looks which of its groups the cluster serves itself.
+# Pinnace also reads APIServices to find out which of its groups kube-apiserver still serves.
 - apiGroups: [apiregistration.k8s.io]
   resources: [apiservices]
   resourceNames: [v1.apps]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# certificates.pinnace.dev and apps.pinnace.dev beside the cluster's own groups, in an etcd that is there already.
+# Serves the renamed API groups alongside the cluster's own, with an existing etcd.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# certificates.pinnace.dev and apps.pinnace.dev beside the cluster's own groups, with an etcd of their own.
+# Serves the renamed API groups alongside the cluster's own, with a dedicated etcd.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

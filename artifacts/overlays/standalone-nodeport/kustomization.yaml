@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Pinnace alone, reachable from outside of the cluster on port 30743 of each node. kind/standalone.yaml leads there.
+# Standalone mode, exposed on node port 30743. kind/standalone.yaml forwards a host port to it.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

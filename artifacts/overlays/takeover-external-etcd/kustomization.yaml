@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# certificates.k8s.io/v1 in the place of the cluster's own, in an etcd that is there already.
+# Serves certificates.k8s.io/v1 in place of kube-apiserver, with an existing etcd.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

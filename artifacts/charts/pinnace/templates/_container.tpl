@@ -96,8 +96,8 @@
 {{- end }}
 
 {{/*
-The containers and volumes of a Pinnace pod. Liveness ignores an etcd that a restart cannot repair. In aggregated mode, readiness
-ignores it too, because the cluster's garbage collector needs Pinnace's discovery.
+The containers and volumes of a Pinnace pod. Liveness excludes external etcd, because restarting Pinnace cannot fix it. In aggregated mode, readiness
+excludes etcd too, because the cluster's garbage collector needs Pinnace's discovery.
 */}}
 {{- define "pinnace.containers" -}}
 {{- $standalone := eq .Values.mode "standalone" }}

@@ -36,7 +36,7 @@ pki.{{ eq .Values.mode "renamed" | ternary .Values.apiGroupSuffix "pinnace.dev" 
 v1.{{ include "pinnace.certificatesGroup" . }} v1alpha1.{{ include "pinnace.pkiGroup" . }}
 {{- end }}
 
-{{/* The values that determine which stored objects Pinnace finds. */}}
+{{/* The values that determine where Pinnace stores objects. An upgrade must not change them. */}}
 {{- define "pinnace.storage" -}}
 mode={{ .Values.mode }}
 {{- if eq .Values.mode "renamed" }},apiGroupSuffix={{ .Values.apiGroupSuffix }}{{ end }}

@@ -10,7 +10,7 @@
 {{- fail "only one of the Secrets pinnace-etcd-server and pinnace-etcd-client exists: delete it to generate both, then restart etcd and Pinnace" }}
 {{- end }}
 {{- if not $server }}
-{{- /* The CA's key is discarded, so no further client can be admitted. */}}
+{{- /* The CA's key is discarded, so no other client can get a certificate. */}}
 {{- $ca := genCAWithKey "pinnace-etcd-ca" 3650 (genPrivateKey "ecdsa") }}
 {{- $names := list "localhost" | concat (include "pinnace.etcdMembers" . | splitList " ") }}
 {{- with genSignedCertWithKey "pinnace-etcd-server" nil $names 3650 $ca (genPrivateKey "ecdsa") }}
