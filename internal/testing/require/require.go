@@ -24,12 +24,13 @@ func NoError(t testing.TB, err error) {
 // Eventually calls check until it returns nil, and stops the test with the last error after Timeout.
 func Eventually(t testing.TB, check func() error) {
 	t.Helper()
-	for deadline := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
+	// The interval grows so that long waits do not compete with the server for CPU.
+	for start := time.Now(); ; time.Sleep(min(max(time.Since(start)/10, 20*time.Millisecond), 100*time.Millisecond)) {
 		err := check()
 		if err == nil {
 			return
 		}
-		if time.Now().After(deadline) {
+		if time.Since(start) > Timeout {
 			t.Fatal(err)
 			return
 		}

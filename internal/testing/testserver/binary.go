@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	_ "github.com/pinnace-io/pinnace/cmd/pinnace/app" // Invalidates cached test results when the binary's source changes.
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // BinaryEnv is the environment variable that holds the absolute path of a prebuilt pinnace binary.
@@ -31,9 +32,7 @@ func Binary(t *testing.T) string {
 		build = buildOnce(t.Context(), t.TempDir())
 	}
 	path, err := build()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return path
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // Paths of the CertificateSigningRequest collection and of its deprecated watch endpoint.
@@ -51,9 +52,7 @@ func CertificateRequest(t *testing.T) []byte {
 func ECDSAKey(t *testing.T, curve elliptic.Curve) *ecdsa.PrivateKey {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(curve, rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return key
 }
 

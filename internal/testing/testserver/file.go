@@ -6,15 +6,13 @@ package testserver
 import (
 	"os"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // WriteFile replaces a file atomically, so that a server that watches it never reads a partial write.
 func WriteFile(t *testing.T, path, content string) {
 	t.Helper()
-	if err := os.WriteFile(path+".next", []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(path+".next", path); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path+".next", []byte(content), 0o600))
+	require.NoError(t, os.Rename(path+".next", path))
 }

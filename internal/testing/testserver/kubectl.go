@@ -13,6 +13,8 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // Kubectl runs kubectl against the shared server.
@@ -50,9 +52,7 @@ func NewKubectl(t *testing.T, namespace string) Kubectl {
 		Contexts:       map[string]*clientcmdapi.Context{"it": {Cluster: "it", AuthInfo: "it", Namespace: namespace}},
 		CurrentContext: "it",
 	}
-	if err := clientcmd.WriteToFile(config, k.kubeconfig); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, clientcmd.WriteToFile(config, k.kubeconfig))
 	return k
 }
 

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // StartWithMemoryLimit is StartProcess in a cgroup with a memory limit. Where it cannot create one, it sets GOMEMLIMIT to what
@@ -26,9 +28,7 @@ func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...st
 	syscall.ForkLock.RLock()
 	err := os.WriteFile(script, content, 0o700)
 	syscall.ForkLock.RUnlock()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p := StartBinary(t, script, dataDir, args...)
 	peak := make(chan int, 1)
 	go func() {

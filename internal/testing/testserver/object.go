@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // UniqueName returns a name that no other test uses.
@@ -96,13 +98,9 @@ func ValueFromYAML(t *testing.T, text string) any {
 func ToObject(t *testing.T, value any) map[string]any {
 	t.Helper()
 	data, err := json.Marshal(value)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var out map[string]any
-	if err := json.Unmarshal(data, &out); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(data, &out))
 	return out
 }
 

@@ -18,6 +18,8 @@ import (
 
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // Process is a running "pinnace standalone".
@@ -43,12 +45,8 @@ func StartBinary(t *testing.T, program, dataDir string, args ...string) *Process
 	p.Command = exec.Command(program, append([]string{"standalone", "--data-dir=" + dataDir, "--secure-port=0"}, args...)...)
 	p.Command.Stderr = p.Stderr
 	stdout, err := p.Command.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := p.Command.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, p.Command.Start())
 	t.Cleanup(func() { _ = p.Command.Process.Kill() })
 	ready := make(chan string, 1)
 	go func() {
@@ -77,9 +75,7 @@ func StartBinary(t *testing.T, program, dataDir string, args ...string) *Process
 // Stop sends a signal, waits for the process to exit, and returns the result of Wait.
 func (p *Process) Stop(t *testing.T, signal os.Signal) error {
 	t.Helper()
-	if err := p.Command.Process.Signal(signal); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Command.Process.Signal(signal))
 	select {
 	case err := <-p.Exited:
 		return err

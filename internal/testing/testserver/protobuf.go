@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // ContentProtobuf is the media type of the Kubernetes protobuf encoding.
@@ -25,13 +27,9 @@ func FromProtobuf(t *testing.T, resp Response, apiVersion, kind string, into int
 		t.Fatalf("got %d of type %s, want protobuf: %q", resp.Code, contentType, resp.Raw)
 	}
 	var unknown runtime.Unknown
-	if err := unknown.Unmarshal(raw); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unknown.Unmarshal(raw))
 	if diff := cmp.Diff(runtime.TypeMeta{APIVersion: apiVersion, Kind: kind}, unknown.TypeMeta); diff != "" {
 		t.Fatalf("the kind differs (-want +got):\n%s", diff)
 	}
-	if err := into.Unmarshal(unknown.Raw); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, into.Unmarshal(unknown.Raw))
 }

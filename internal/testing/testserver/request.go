@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // Media types of request bodies.
@@ -89,13 +91,9 @@ func Open(t *testing.T, req Request) *http.Response {
 		config = shared.config
 	}
 	client, err := rest.HTTPClientFor(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), req.Method, config.Host+req.Path, req.reader(t))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request.Header.Set("Accept", OrDefault(req.Accept, "application/json"))
 	// Without this the transport asks for gzip and hides that it did.
 	request.Header.Set("Accept-Encoding", "identity")
@@ -153,13 +151,9 @@ func SendConcurrently(t *testing.T, requests ...Request) []TimedResponse {
 func (req Request) build(t *testing.T) (*http.Request, *http.Client) {
 	t.Helper()
 	client, err := rest.HTTPClientFor(shared.config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), req.Method, shared.config.Host+req.Path, req.reader(t))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request.Header.Set("Accept", OrDefault(req.Accept, ContentJSON))
 	if req.Body != nil {
 		request.Header.Set("Content-Type", OrDefault(req.ContentType, ContentJSON))
@@ -178,9 +172,7 @@ func (req Request) reader(t *testing.T) io.Reader {
 		return bytes.NewReader(body)
 	default:
 		data, err := json.Marshal(body)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return bytes.NewReader(data)
 	}
 }

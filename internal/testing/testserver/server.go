@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -84,9 +85,7 @@ func SkipIfExternal(t *testing.T, reason string) {
 func StartEnvironment(t *testing.T, environment *envtest.Environment) *rest.Config {
 	t.Helper()
 	config, err := environment.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 
 		if err := environment.Stop(context.WithoutCancel(t.Context())); err != nil {

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // StatusSummary is the code, reason and message of an error response.
@@ -101,9 +103,7 @@ func Invalid(t *testing.T, kind, name string, causes ...string) Failure {
 	}
 	details["causes"] = list
 	text, err := json.Marshal(details)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	message := strings.Join(distinct, ", ")
 	if len(distinct) > 1 {
 		message = "[" + message + "]"

@@ -4,7 +4,6 @@
 package aggregated
 
 import (
-	"context"
 	"crypto/x509/pkix"
 	"encoding/base64"
 	"encoding/json"
@@ -22,6 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // sendToBoth sends a request for a native group and the same one for the renamed group, and checks that the responses match.
@@ -54,17 +54,11 @@ func install(t *testing.T, path string, objects ...string) {
 		made := post(t, path, object)
 		t.Cleanup(func() {
 			client, err := rest.HTTPClientFor(config)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			request, err := http.NewRequestWithContext(cleanupContext(t), http.MethodDelete, config.Host+path+"/"+made.text("metadata.name"), nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			response, err := client.Do(request)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			_ = response.Body.Close()
 		})
 	}
@@ -84,7 +78,7 @@ func TestNamespaceLifecycle(t *testing.T) {
 	// The namespace stays terminating, because no kube-controller-manager runs.
 	mustSend(t, config, call{method: http.MethodDelete, path: "/api/v1/namespaces/" + in})
 	create.body = nativeDaemonSet("b", "")
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		dry := create
 		dry.path = renamed(dry.path) + "?dryRun=All"
 		dry.body = renamed(dry.body)
@@ -146,7 +140,7 @@ func awaitBoth(t *testing.T, config *rest.Config, c call, text string) {
 	ours := c
 	ours.path, ours.body = renamed(c.path), renamed(c.body)
 	for _, one := range []call{c, ours} {
-		eventually(t, func(context.Context) error {
+		require.Eventually(t, func() error {
 			if a := send(t, config, one); !strings.Contains(string(a.raw), text) {
 				return fmt.Errorf("want %q, got %d: %s", text, a.code, a.raw)
 			}
@@ -266,14 +260,14 @@ func TestPriorityAndFairness(t *testing.T) {
 	location := func(a reply) []string {
 		return []string{a.header.Get("X-Kubernetes-Pf-Flowschema-Uid"), a.header.Get("X-Kubernetes-Pf-Prioritylevel-Uid")}
 	}
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if a := send(t, ours, list); a.code != http.StatusOK || !slices.Equal(location(a), want) {
 			return fmt.Errorf("single request: got %d in %v, want %v: %s", a.code, location(a), want, a.raw)
 		}
 		return nil
 	})
 	var end func()
-	eventually(t, func(context.Context) (err error) {
+	require.Eventually(t, func() (err error) {
 		end, err = startCreate(t, ours, list.header)
 		return err
 	})
@@ -288,16 +282,12 @@ func TestPriorityAndFairness(t *testing.T) {
 func startCreate(t *testing.T, config *rest.Config, header http.Header) (end func(), err error) {
 	t.Helper()
 	client, err := rest.HTTPClientFor(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	read := make(chan struct{})
 	ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{Got100Continue: func() { close(read) }})
 	body, more := io.Pipe()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, config.Host+"/apis/"+renamedApps+"/v1/namespaces/default/daemonsets", body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request.Header = header.Clone()
 	request.Header.Set("Expect", "100-continue")
 	answered := make(chan error, 1)

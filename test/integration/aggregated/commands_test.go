@@ -5,7 +5,6 @@ package aggregated
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,6 +16,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
@@ -29,17 +29,13 @@ func TestCertificateCommands(t *testing.T) {
 	const podSigner = "\npodSigners: [{signerName: example.com/pods, trustDomain: example.com, authority: %s}]"
 	signers := signersFlag(t, "authorities: [{name: web}, {name: old}]\nsigners: [{signerName: example.com/web, authority: web}]"+fmt.Sprintf(podSigner, "old"))
 	cluster, server, err := start(t.Context(), nil, "--api-group-suffix=example.test", signers)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := stop(cleanupContext(t), cluster, server); err != nil {
 			t.Error(err)
 		}
 	})
-	if err := cluster.StartControllerManager(t.Context(), "--controllers=certificatesigningrequest-signing-controller"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.StartControllerManager(t.Context(), "--controllers=certificatesigningrequest-signing-controller"))
 	// try matches standard error followed by standard output, and returns the latter.
 	try := func(code int, line, pattern string) ([]byte, error) {
 		var stdout, stderr bytes.Buffer
@@ -52,21 +48,17 @@ func TestCertificateCommands(t *testing.T) {
 	run := func(code int, line, pattern string) []byte {
 		t.Helper()
 		stdout, err := try(code, line, pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return stdout
 	}
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		_, err := try(0, "ca bundle example.com/web", "BEGIN CERTIFICATE")
 		return err
 	})
 
 	// The host signs the client certificate in this kubeconfig.
 	ada, err := clientcmd.RESTConfigFromKubeConfig(run(0, "kubeconfig create ada --group=dev --approve", "Issued"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	review := mustSend(t, ada, creation("/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}"))
 	if got := review.text("status.userInfo.username"); got != "ada" {
 		t.Errorf("the kubeconfig authenticates as %q", got)
@@ -82,9 +74,7 @@ func TestCertificateCommands(t *testing.T) {
 	run(0, request, "Resuming CSR ada.*Issued.*ada-ca.crt")
 	run(0, "certificate renew --force --approve "+files, "^Renewed")
 	pair, err := userfile.ReadKeyPair(files+".crt", files+".key")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	run(0, "certificate list", fmt.Sprintf("%x +CN=ada.test", pair.Leaf.SerialNumber))
 	run(0, "certificate revoke "+files+".crt", "kube-apiserver reads no CRL.*Revoked certificate")
 	run(0, "ca crl web", "BEGIN X509 CRL")
@@ -103,7 +93,7 @@ func TestCertificateCommands(t *testing.T) {
 	}
 	awaitBundles := func(want ...string) {
 		t.Helper()
-		eventually(t, func(context.Context) error {
+		require.Eventually(t, func() error {
 			return ts.DiffError(want, strings.Fields(shell("kubectl get clustertrustbundles.certificates.k8s.io,clustertrustbundles.certificates.example.test "+
 				"-l app.kubernetes.io/managed-by=pinnace -o jsonpath={.items[*].metadata.name}")))
 		})
@@ -117,9 +107,7 @@ func TestCertificateCommands(t *testing.T) {
 		`.*Replaced CA new.*Replaced CA old.*Recreate the pods`)
 
 	page, err := os.ReadFile("../../../docs/operations/ca-rotation.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	documented := string(regexp.MustCompile(`kubectl delete .*authority=OLD`).Find(page))
 	shell(strings.Replace(documented, "OLD", "old", 1) + " && " + strings.Replace(documented, "OLD", "web", 1))
 	awaitBundles("example.com:pods:new")

@@ -25,6 +25,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -59,9 +60,7 @@ type reply struct {
 func open(t *testing.T, config *rest.Config, c call) *http.Response {
 	t.Helper()
 	client, err := rest.HTTPClientFor(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	body, err := yaml.YAMLToJSON([]byte(c.body))
 	if err != nil {
 		t.Fatalf("%v: %s", err, c.body)
@@ -70,9 +69,7 @@ func open(t *testing.T, config *rest.Config, c call) *http.Response {
 		body = nil
 	}
 	request, err := http.NewRequestWithContext(t.Context(), orDefault(c.method, http.MethodGet), config.Host+c.path, strings.NewReader(string(body)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request.Header.Set("Accept", orDefault(c.accept, jsonType))
 	if c.body != "" {
 		request.Header.Set("Content-Type", orDefault(c.contentType, jsonType))
@@ -161,21 +158,13 @@ func admin(t *testing.T) *rest.Config {
 func direct(t *testing.T) *rest.Config {
 	t.Helper()
 	client, err := dynamic.NewForConfig(admin(t))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	found, err := client.Resource(apiServices()).Get(t.Context(), "v1.apps.pinnace.dev", metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	service, _, err := unstructured.NestedMap(found.Object, "spec", "service")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ca, _, err := unstructured.NestedString(found.Object, "spec", "caBundle")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	port, _ := service["port"].(int64)
 	return &rest.Config{Host: "https://127.0.0.1:" + strconv.FormatInt(port, 10), QPS: -1, TLSClientConfig: rest.TLSClientConfig{
 		CAData: decodeBase64(t, ca), ServerName: service["name"].(string) + "." + service["namespace"].(string) + ".svc"}}
@@ -198,9 +187,7 @@ func namespace(t *testing.T) string {
 func decodeBase64(t *testing.T, text string) []byte {
 	t.Helper()
 	data, err := base64.StdEncoding.DecodeString(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return data
 }
 
@@ -215,25 +202,17 @@ func cleanupContext(t *testing.T) context.Context {
 func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	t.Helper()
 	files, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki"), Names: []string{"pinnace.pinnace-system.svc"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	o, err := options.NewAggregated()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	o.ServerRun.ShutdownDelayDuration = 0 // there are no aggregator connections to drain
 	if err := o.Parse(append([]string{"--bind-address=127.0.0.1", "--secure-port=0", "--data-dir=" + t.TempDir(), "--api-group-suffix=pinnace.dev",
 		"--tls-cert-file=" + files.ServingCertFile, "--tls-private-key-file=" + files.ServingKeyFile}, args...)); err != nil {
 		t.Fatal(err)
 	}
 	completed, err := o.Complete()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := completed.Validate(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, completed.Validate())
 	config, err := server.NewConfig(t.Context(), completed)
 	if err != nil {
 		return nil, err
@@ -251,7 +230,7 @@ func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 			t.Error(err)
 		}
 	})
-	ready, cancel := context.WithTimeout(t.Context(), patience)
+	ready, cancel := context.WithTimeout(t.Context(), require.Timeout)
 	defer cancel()
 	return &rest.Config{Host: s.URL(), QPS: -1, TLSClientConfig: rest.TLSClientConfig{CAData: files.CA.CertPEM}}, s.WaitReady(ready)
 }
@@ -262,13 +241,9 @@ func grant(t *testing.T, rules string, users ...string) {
 	t.Helper()
 	config := admin(t)
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{GenerateName: unique(t) + "-"}}
-	if err := yaml.Unmarshal([]byte("["+rules+"]"), &role.Rules); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, yaml.Unmarshal([]byte("["+rules+"]"), &role.Rules))
 	// Once this marker binding is in effect, the earlier ones are too.
 	marker := randomName(t)
 	role.Rules = append(role.Rules, rbacv1.PolicyRule{NonResourceURLs: []string{"/" + marker}, Verbs: []string{"get"}})
@@ -283,10 +258,10 @@ func grant(t *testing.T, rules string, users ...string) {
 	if _, err := client.RbacV1().ClusterRoleBindings().Create(t.Context(), binding, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	require.Eventually(t, func() error {
 		for _, user := range users {
 			reviewed := authorizationv1.SubjectAccessReviewSpec{User: user, NonResourceAttributes: &authorizationv1.NonResourceAttributes{Path: "/" + marker, Verb: "get"}}
-			review, err := client.AuthorizationV1().SubjectAccessReviews().Create(ctx, &authorizationv1.SubjectAccessReview{Spec: reviewed}, metav1.CreateOptions{})
+			review, err := client.AuthorizationV1().SubjectAccessReviews().Create(t.Context(), &authorizationv1.SubjectAccessReview{Spec: reviewed}, metav1.CreateOptions{})
 			if err != nil {
 				return err
 			}

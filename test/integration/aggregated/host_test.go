@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -97,7 +98,7 @@ func (h *host) awaitDiscovery(ctx context.Context) error {
 		return err
 	}
 	var last error
-	err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, patience, true, func(context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, require.Timeout, true, func(context.Context) (bool, error) {
 		last = h.discover()
 		return last == nil, nil
 	})
@@ -201,7 +202,7 @@ func (h *host) stop(ctx context.Context) error {
 // awaitCode repeats a request until it gets the given status code, and returns the response.
 func (h *host) awaitCode(t *testing.T, code int, c call) (last reply) {
 	t.Helper()
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if last = send(t, h.config, c); last.code != code {
 			return fmt.Errorf("%s %s: %d, want %d: %s", orDefault(c.method, http.MethodGet), c.path, last.code, code, last.raw)
 		}

@@ -19,6 +19,8 @@ import (
 	"k8s.io/client-go/dynamic/dynamicinformer"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // A watch with initial events marks their end in the same way as kube-apiserver.
@@ -55,9 +57,7 @@ func TestInitialEvents(t *testing.T) {
 func TestInformers(t *testing.T) {
 	config, in := admin(t), namespace(t)
 	empty, err := startAggregated(t.Context(), shared.cluster, "--api-group-suffix=empty.example", "--service=empty/pinnace")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := empty.Stop(cleanupContext(t)); err != nil {
 			t.Error(err)
@@ -87,17 +87,15 @@ func TestInformers(t *testing.T) {
 			recorded := rest.CopyConfig(config)
 			recorded.Wrap(reviewed.record)
 			client, err := dynamic.NewForConfig(recorded)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			informers := dynamicinformer.NewFilteredDynamicSharedInformerFactory(client, 0, test.namespace, func(o *metav1.ListOptions) { o.FieldSelector = test.field })
 			informer := informers.ForResource(test.resource).Informer()
-			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
 			defer informers.Shutdown()
 			defer cancel()
 			informers.Start(ctx.Done())
 			if !cache.WaitForCacheSync(ctx.Done(), informer.HasSynced) {
-				t.Fatalf("not synced after %s", patience)
+				t.Fatalf("not synced after %s", require.Timeout)
 			}
 			if got := len(informer.GetStore().List()); got != test.want && test.want >= 0 {
 				t.Errorf("%d objects, want %d", got, test.want)

@@ -16,23 +16,20 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // takeoverFlags returns the flags that kind derives from artifacts/kind/takeover.yaml.
 func takeoverFlags(t *testing.T) (apiServer, controllerManager []string) {
 	t.Helper()
 	data, err := os.ReadFile("../../../artifacts/kind/takeover.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var config struct {
 		RuntimeConfig        map[string]string
 		FeatureGates         map[string]bool
 		KubeadmConfigPatches []string
 	}
-	if err := yaml.Unmarshal(data, &config); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, yaml.Unmarshal(data, &config))
 	for api, value := range config.RuntimeConfig {
 		apiServer = append(apiServer, fmt.Sprintf("--runtime-config=%s=%s", api, value))
 	}
@@ -44,9 +41,7 @@ func takeoverFlags(t *testing.T) (apiServer, controllerManager []string) {
 		var patch struct {
 			ControllerManager struct{ ExtraArgs map[string]string }
 		}
-		if err := yaml.Unmarshal([]byte(text), &patch); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, yaml.Unmarshal([]byte(text), &patch))
 		for name, value := range patch.ControllerManager.ExtraArgs {
 			controllerManager = append(controllerManager, fmt.Sprintf("--%s=%s", name, value))
 		}
@@ -60,44 +55,36 @@ func TestTakeoverHostStartsWithoutPinnace(t *testing.T) {
 	needCluster(t)
 	apiServerFlags, controllerManagerFlags := takeoverFlags(t)
 	cluster := &kube.Cluster{Args: kube.HostArgs(apiServerFlags...)}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	t.Cleanup(func() {
 		if err := cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}
 	})
 	config, err := cluster.User("admin", "system:masters")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	client := kubernetes.NewForConfigOrDie(config)
-	eventually(t, func(ctx context.Context) error {
-		_, err := client.CoreV1().Services("default").Get(ctx, "kubernetes", metav1.GetOptions{})
+	require.Eventually(t, func() error {
+		_, err := client.CoreV1().Services("default").Get(t.Context(), "kubernetes", metav1.GetOptions{})
 		return err
 	})
 
 	manifests, err := os.ReadFile("../../../artifacts/components/takeover/apiservices.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for apiService := range strings.SplitSeq(string(manifests), "\n---\n") {
 		mustSend(t, config, call{method: http.MethodPost, path: "/apis/apiregistration.k8s.io/v1/apiservices", body: apiService})
 	}
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if got := send(t, config, call{path: "/apis/certificates.k8s.io/v1"}); got.code != http.StatusServiceUnavailable {
 			return fmt.Errorf("discovery returned %d, want 503", got.code)
 		}
 		return nil
 	})
 
-	if err := cluster.StartControllerManager(t.Context(), controllerManagerFlags...); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.StartControllerManager(t.Context(), controllerManagerFlags...))
 	// /healthz passes before the controllers are built. The service account shows that they run.
-	eventually(t, func(ctx context.Context) error {
-		_, err := client.CoreV1().ServiceAccounts("default").Get(ctx, "default", metav1.GetOptions{})
+	require.Eventually(t, func() error {
+		_, err := client.CoreV1().ServiceAccounts("default").Get(t.Context(), "default", metav1.GetOptions{})
 		return err
 	})
 }

@@ -10,16 +10,14 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
-
-const patience = 2 * time.Minute
 
 // shared is the cluster for tests that disrupt neither kube-apiserver nor Pinnace. TestMain sets it.
 var shared struct {
@@ -83,7 +81,7 @@ func startAggregated(ctx context.Context, cluster *kube.Cluster, args ...string)
 	if err != nil {
 		return nil, err
 	}
-	server := &envtest.Environment{Cluster: config, Args: args, StartTimeout: patience, StopTimeout: patience}
+	server := &envtest.Environment{Cluster: config, Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 	_, err = server.Start(ctx)
 	return server, err
 }
@@ -122,9 +120,7 @@ func user(t *testing.T, name string, groups ...string) *rest.Config {
 	t.Helper()
 	needCluster(t)
 	config, err := shared.cluster.User(name, groups...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return config
 }
 
@@ -138,22 +134,4 @@ func unique(t *testing.T) string {
 		return r
 	}, t.Name()))
 	return name[:min(len(name), 50)]
-}
-
-// eventually is require.Eventually with a context that also ends a blocked check.
-func eventually(t *testing.T, createClientCSR func(context.Context) error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	for {
-		err := createClientCSR(ctx)
-		if err == nil {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			t.Fatalf("still after %s: %v", patience, err)
-		case <-time.After(100 * time.Millisecond):
-		}
-	}
 }

@@ -20,6 +20,8 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestNeighbour checks that the host's controllers treat renamed groups like native ones, and keep working while Pinnace is
@@ -103,7 +105,7 @@ func (h *host) testQuota(t *testing.T) {
 		return nil
 	}
 	hard := 2
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		err := used("2")
 		if err != nil {
 			// The controller may have counted before its cache had both objects.
@@ -113,7 +115,7 @@ func (h *host) testQuota(t *testing.T) {
 		return err
 	})
 	mustSend(t, h.config, call{method: http.MethodDelete, path: fmt.Sprintf(daemonSetsIn, in) + "/a"})
-	eventually(t, func(context.Context) error { return used("1") })
+	require.Eventually(t, func() error { return used("1") })
 }
 
 // testGarbageCollection deletes an owner and checks what happens to its dependent.
@@ -140,7 +142,7 @@ func (h *host) testGarbageCollection(t *testing.T, policy, owners, dependents st
 		}
 		return
 	}
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if mustSend(t, h.config, call{path: dependents}).field("metadata.deletionTimestamp") == nil {
 			return errors.New("the dependent is not terminating")
 		}
@@ -159,13 +161,9 @@ func (h *host) testGarbageCollection(t *testing.T, policy, owners, dependents st
 func (h *host) directTo(t *testing.T, r *replica) *rest.Config {
 	t.Helper()
 	client, err := dynamic.NewForConfig(h.config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	service, err := client.Resource(apiServices()).Get(t.Context(), "v1."+renamedApps, metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config := rest.CopyConfig(h.config)
 	config.Host, config.ServerName = "https://"+r.address, hostService+"."+hostNamespace+".svc"
 	bundle, _ := service.Object["spec"].(map[string]any)["caBundle"].(string)
@@ -203,9 +201,7 @@ func (h *host) testSharedStorage(t *testing.T) {
 func (h *host) testRollingRestart(t *testing.T) {
 	in := h.newNamespace(t)
 	client, err := rest.HTTPClientFor(h.config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var clients sync.WaitGroup
 	var written atomic.Int64
 	ctx, stop := context.WithCancel(t.Context())
@@ -257,9 +253,7 @@ func (h *host) testRollingRestart(t *testing.T) {
 		})
 	}
 	for range h.replicas {
-		if err := h.addReplica(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, h.addReplica(t.Context()))
 		leaving := h.replicas[0]
 		h.replicas = h.replicas[1:]
 		if err := leaving.stop(); err != nil {
@@ -279,9 +273,7 @@ func (h *host) testRollingRestart(t *testing.T) {
 func (h *host) testEtcdOutage(t *testing.T) {
 	in, emptied := h.newNamespace(t), h.newNamespace(t)
 	h.create(t, fmt.Sprintf(daemonSetsIn, in), "name: a")
-	if err := h.etcd.StopEtcd(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.etcd.StopEtcd(t.Context()))
 	mustSend(t, h.config, call{method: http.MethodDelete, path: namespaces + "/" + emptied})
 	t.Run("meanwhile", func(t *testing.T) {
 		for name, c := range map[string]call{
@@ -304,9 +296,7 @@ func (h *host) testEtcdOutage(t *testing.T) {
 		})
 		t.Run("garbage", func(t *testing.T) { h.testGarbageCollection(t, "Background", configMapsIn, configMapsIn) })
 	})
-	if err := h.etcd.StartEtcd(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.etcd.StartEtcd(t.Context()))
 	h.awaitCode(t, http.StatusOK, call{path: fmt.Sprintf(daemonSetsIn, in) + "/a"})
 	h.awaitNamespaceDeleted(t, emptied)
 }
@@ -325,17 +315,15 @@ func (h *host) testFullOutage(t *testing.T) {
 	}
 	h.replicas = nil
 	h.awaitCode(t, http.StatusServiceUnavailable, call{path: fmt.Sprintf(daemonSetsIn, in)})
-	if err := h.recheckAvailability(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, func(context.Context) error {
+	require.NoError(t, h.recheckAvailability(t.Context()))
+	require.Eventually(t, func() error {
 		if err := h.discover(); err == nil {
 			return errors.New("kube-apiserver hasn't noticed")
 		}
 		return nil
 	})
 	mustSend(t, h.config, call{method: http.MethodDelete, path: namespaces + "/" + in})
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		a := mustSend(t, h.config, call{path: namespaces + "/" + in})
 		if !strings.Contains(string(a.raw), `"type":"NamespaceDeletionDiscoveryFailure","status":"True"`) {
 			return fmt.Errorf("the status does not mention discovery: %s", a.raw)
@@ -343,13 +331,9 @@ func (h *host) testFullOutage(t *testing.T) {
 		return nil
 	})
 	for range 2 {
-		if err := h.addReplica(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, h.addReplica(t.Context()))
 	}
-	if err := h.awaitDiscovery(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.awaitDiscovery(t.Context()))
 	h.awaitNamespaceDeleted(t, in)
 }
 

@@ -4,18 +4,17 @@
 package aggregated
 
 import (
-	"context"
+	"fmt"
 	"net/http"
 	"os"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
@@ -28,18 +27,14 @@ func TestOlderHost(t *testing.T) {
 	if cluster.APIServer == "" {
 		cluster.Args = kube.HostArgs("--emulated-version=1.34")
 	}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	server, err := startAggregated(t.Context(), cluster)
 	t.Cleanup(func() {
 		if err := stop(cleanupContext(t), cluster, server); err != nil {
 			t.Error(err)
 		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config := server.Config
 	if got := send(t, config, call{path: admissionAPI + "mutatingadmissionpolicies"}); got.code != http.StatusNotFound {
 		t.Fatalf("the host is too new for this test: listing MutatingAdmissionPolicies returned %d", got.code)
@@ -52,22 +47,19 @@ func TestOlderHost(t *testing.T) {
 			body: "{metadata: {name: freeze}, spec: {matchConstraints: {resourceRules: " + rules + "}, validations: [{expression: 'false', message: frozen}]}}"})
 		mustSend(t, config, call{method: http.MethodPost, path: admissionAPI + "validatingadmissionpolicybindings",
 			body: "{metadata: {name: freeze}, spec: {policyName: freeze, validationActions: [Deny]}}"})
-		var last string
-		if wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, patience, true, func(context.Context) (bool, error) {
-			last = send(t, config, create).text("message")
-			return strings.HasSuffix(last, "frozen"), nil
-		}) != nil {
-			t.Errorf("got %q, want a denial by the policy", last)
-		}
+		require.Eventually(t, func() error {
+			if message := send(t, config, create).text("message"); !strings.HasSuffix(message, "frozen") {
+				return fmt.Errorf("got %q, want a denial by the policy", message)
+			}
+			return nil
+		})
 	})
 
 	t.Run("doctor finds the out-of-cluster server ready", func(t *testing.T) {
 		clients, err := doctor.NewClients(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		report := doctor.Examine(t.Context(), clients, doctor.Config{
-			Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: patience,
+			Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: require.Timeout,
 		})
 		ready := doctor.Finding{Check: "readiness", Status: doctor.OK, Message: "Pinnace is ready"}
 		if report.Problems > 0 || !slices.Contains(report.Findings, ready) {

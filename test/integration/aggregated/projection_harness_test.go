@@ -4,7 +4,6 @@
 package aggregated
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -19,6 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -42,16 +42,10 @@ type projectionCluster struct {
 func startProjectionCluster(t *testing.T) *projectionCluster {
 	t.Helper()
 	needCluster(t)
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	dir := t.TempDir()
 	c := &projectionCluster{pinnaceKubeconfig: filepath.Join(dir, "kubeconfig"), auditLog: filepath.Join(dir, "audit.log")}
 	policy := filepath.Join(dir, "audit.yaml")
-	check(os.WriteFile(policy, []byte(`
+	require.NoError(t, os.WriteFile(policy, []byte(`
 apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [ResponseComplete]
@@ -62,13 +56,13 @@ rules:
   resources: [{group: apps}]
 `), 0o600))
 	c.Cluster = &kube.Cluster{Args: kube.HostArgs("--shutdown-send-retry-after=true", "--audit-policy-file="+policy, "--audit-log-path="+c.auditLog)}
-	check(c.Start(t.Context()))
-	t.Cleanup(func() { check(c.Stop(cleanupContext(t))) })
+	require.NoError(t, c.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, c.Stop(cleanupContext(t))) })
 	var err error
 	c.admin, err = c.User("admin", "system:masters")
-	check(err)
+	require.NoError(t, err)
 	stopNodes, err := c.SimulateNodes(t.Context(), 2)
-	check(err)
+	require.NoError(t, err)
 	t.Cleanup(stopNodes)
 
 	for _, name := range []string{"pinnace-system", "agents", "unbound", "unlisted", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
@@ -76,7 +70,7 @@ rules:
 			body: "{metadata: {name: " + name + ", labels: {pod-security.kubernetes.io/enforce: baseline}}}"})
 	}
 	page, err := os.ReadFile("../../../docs/operations/daemonsets.md")
-	check(err)
+	require.NoError(t, err)
 	_, rbac, _ := strings.Cut(string(page), "```yaml")
 	rbac, _, _ = strings.Cut(strings.ReplaceAll(rbac, "\n   ", "\n"), "```")
 	binding := strings.Split(rbac, "---")[1]
@@ -90,8 +84,8 @@ rules:
 	}
 	c.kubectl(t, rbac, args...)
 	token, err := c.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")
-	check(err)
-	check(kube.WriteKubeconfig(c.pinnaceKubeconfig, token))
+	require.NoError(t, err)
+	require.NoError(t, kube.WriteKubeconfig(c.pinnaceKubeconfig, token))
 	c.awaitPermission(t, token, "{group: apiregistration.k8s.io, resource: apiservices, verb: get, name: v1.apps.pinnace.dev}")
 	return c
 }
@@ -101,9 +95,7 @@ func (c *projectionCluster) serve(t *testing.T, args ...string) {
 	t.Helper()
 	server, err := startAggregated(t.Context(), c.Cluster, append([]string{
 		"--kubeconfig=" + c.pinnaceKubeconfig, "--etcd-servers=" + c.EtcdEndpoint(), "--etcd-prefix=" + projectionEtcd}, args...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := server.Stop(cleanupContext(t)); err != nil {
 			t.Error(err)
@@ -132,16 +124,14 @@ func (c *projectionCluster) user(t *testing.T, nativeVerbs string) *rest.Config 
 	mustSend(t, c.admin, call{method: http.MethodPost, path: rbac + "rolebindings",
 		body: fmt.Sprintf("{metadata: {name: %s}, roleRef: {kind: Role, name: %[1]s}, subjects: [{kind: User, name: %[1]s}]}", name)})
 	config, err := c.User(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.awaitPermission(t, config, "{group: apps.pinnace.dev, resource: daemonsets, verb: get, namespace: agents}")
 	return config
 }
 
 func (c *projectionCluster) awaitPermission(t *testing.T, config *rest.Config, attributes string) {
 	t.Helper()
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		a := send(t, config, call{method: http.MethodPost, path: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
 			body: "{spec: {resourceAttributes: " + attributes + "}}"})
 		if allowed, _ := a.field("status.allowed").(bool); !allowed {
@@ -154,7 +144,7 @@ func (c *projectionCluster) awaitPermission(t *testing.T, config *rest.Config, a
 // await polls path until done accepts the response.
 func (c *projectionCluster) await(t *testing.T, path, what string, done func(reply) bool) (last reply) {
 	t.Helper()
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if last = send(t, c.admin, call{path: path}); !done(last) {
 			return fmt.Errorf("waiting for %s of %s: %s", what, path, last.raw)
 		}

@@ -4,7 +4,6 @@
 package aggregated
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -14,6 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestProjection follows one installation through several phases. Each phase restarts Pinnace and depends on the earlier ones.
@@ -67,9 +68,7 @@ func TestProjection(t *testing.T) {
 	})
 	phase("strict validation", func(t *testing.T) {
 		log, err := os.ReadFile(c.auditLog)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if writes, strict := strings.Count(string(log), "\n"), strings.Count(string(log), "fieldValidation=Strict"); writes == 0 || strict != writes {
 			t.Errorf("%d of %d writes to copies were strict, want all", strict, writes)
 		}
@@ -203,7 +202,7 @@ func testAdoptingOtherSelector(_ *testing.T, source daemonSetRef) {
 func (d daemonSetRef) awaitPolicy(effect string) {
 	d.t.Helper()
 	manifest := strings.Replace(d.manifest(""), "agent:1", "agent:2", 1)
-	eventually(d.t, func(context.Context) error {
+	require.Eventually(d.t, func() error {
 		a := send(d.t, d.cluster.admin, call{method: http.MethodPost, path: d.collection() + "?dryRun=All", body: manifest})
 		if !strings.Contains(string(a.raw), effect) {
 			return fmt.Errorf("no %q in %s", effect, a.raw)

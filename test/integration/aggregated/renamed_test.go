@@ -4,7 +4,6 @@
 package aggregated
 
 import (
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -202,9 +202,7 @@ func filterItems(list any, field string, keep func(string) bool) []any {
 func encoded(t *testing.T, object any) reply {
 	t.Helper()
 	raw, err := json.Marshal(object)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out := reply{code: http.StatusOK, raw: raw}
 	out.object, _ = object.(map[string]any)
 	return out
@@ -219,7 +217,7 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 	config := admin(t)
 	before := decoded(t, shared.openAPI)
 	var after reply
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		after = mustSend(t, config, call{path: "/openapi/v2"})
 		described := after.object["paths"].(map[string]any)
 		for _, group := range []string{renamedApps + "/v1", renamedCertificates + "/v1", pkiGroup + "/v1alpha1"} {
@@ -301,8 +299,6 @@ func TestRenamedOpenAPIV3(t *testing.T) {
 func decoded(t *testing.T, raw []byte) reply {
 	t.Helper()
 	out := reply{raw: raw}
-	if err := json.Unmarshal(raw, &out.object); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(raw, &out.object))
 	return out
 }

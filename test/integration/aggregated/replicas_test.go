@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -74,8 +75,8 @@ func (r *replica) stop() error {
 	select {
 	case <-r.ended:
 		return r.err
-	case <-time.After(patience):
-		return fmt.Errorf("the replica has not stopped within %s", patience)
+	case <-time.After(require.Timeout):
+		return fmt.Errorf("the replica has not stopped within %s", require.Timeout)
 	}
 }
 
@@ -96,7 +97,7 @@ func newEndpoints(ctx context.Context) (*endpoints, error) {
 		return nil, err
 	}
 	e := &endpoints{listener: listener, probe: &http.Client{
-		Timeout:   patience,
+		Timeout:   require.Timeout,
 		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}, //nolint:gosec // nor does kubelet look who answers
 	}}
 	e.changed = sync.NewCond(&e.lock)
@@ -146,7 +147,7 @@ func (e *endpoints) isReady(r *replica) bool {
 // await waits until the set of ready replicas meets a condition.
 func (e *endpoints) await(enough func(ready []*replica) bool) error {
 	late := false
-	timer := time.AfterFunc(patience, func() {
+	timer := time.AfterFunc(require.Timeout, func() {
 		e.lock.Lock()
 		defer e.lock.Unlock()
 		late = true
@@ -157,7 +158,7 @@ func (e *endpoints) await(enough func(ready []*replica) bool) error {
 	defer e.lock.Unlock()
 	for !enough(e.ready) {
 		if late {
-			return fmt.Errorf("timed out after %s: %d replicas are ready", patience, len(e.ready))
+			return fmt.Errorf("timed out after %s: %d replicas are ready", require.Timeout, len(e.ready))
 		}
 		e.changed.Wait()
 	}

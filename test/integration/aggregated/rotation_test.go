@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const renamedPKI = "/apis/pki.pinnace.dev/v1alpha1"
@@ -28,13 +30,9 @@ func (s signingServer) wantRevocation(t *testing.T) {
 	awaitText(t, s.server, renamedPKI+"/issuedcertificates/"+serial, "status.revocationReason", "unspecified")
 
 	client, err := rest.HTTPClientFor(s.server)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	response, err := client.Get(s.server.Host + renamedPKI + "/certificateauthorities/devices/crl")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	block, _ := pem.Decode(body)

@@ -5,7 +5,6 @@ package aggregated
 
 import (
 	"bytes"
-	"context"
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
@@ -23,6 +22,7 @@ import (
 
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -31,9 +31,7 @@ import (
 func writeSignersFile(t *testing.T, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
 	return path
 }
 
@@ -66,16 +64,14 @@ func signerKubeconfig(t *testing.T, ns string) string {
 	config, path := user(t, ns), filepath.Join(t.TempDir(), "kubeconfig")
 	awaitText(t, config, "/api/v1/namespaces/"+ns+"/secrets/pinnace-ca-pods", "reason", "NotFound")
 	awaitText(t, config, "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication", "kind", "ConfigMap")
-	if err := kube.WriteKubeconfig(path, config); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, kube.WriteKubeconfig(path, config))
 	return path
 }
 
 // awaitText waits until a field of an object is set and contains want.
 func awaitText(t *testing.T, config *rest.Config, path, field, want string) (a reply) {
 	t.Helper()
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if a = send(t, config, call{path: path}); a.text(field) == "" || !strings.Contains(a.text(field), want) {
 			return fmt.Errorf("%s is empty or lacks %q: %s", field, want, a.raw)
 		}
@@ -87,9 +83,7 @@ func awaitText(t *testing.T, config *rest.Config, path, field, want string) (a r
 func verifyClientCertificate(t *testing.T, chain, ca []byte) *x509.Certificate {
 	t.Helper()
 	certificates, err := cert.ParseCertsPEM(chain)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca)
 	if _, err := certificates[0].Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}); err != nil {
@@ -149,9 +143,7 @@ func TestSigners(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	serving, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	proxy := shared.cluster.FrontProxyCA()
 	proxyFiles := fmt.Sprintf("certificateFile: %q, keyFile: %q", writeSignersFile(t, string(proxy.CertPEM)), writeSignersFile(t, string(proxy.KeyPEM)))
 	identity := []string{"--kubeconfig=" + signerKubeconfig(t, ns), "--service=" + ns + "/pinnace"}
@@ -170,17 +162,13 @@ podSigners:
   rules: [{name: web, expression: "pod.serviceAccountName == 'web'", message: only for web}]
 `)}, identity...)
 	service, err := newEndpoints(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = service.listener.Close() })
 	lease := "/apis/coordination.k8s.io/v1/namespaces/" + ns + "/leases/pinnace-certificates"
 	var replicas []*replica
 	for range 2 {
 		r, err := startReplica(t.Context(), service, args...)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(func() {
 			if err := r.stop(); err != nil {
 				t.Error(err)
@@ -234,9 +222,7 @@ podSigners:
 	})
 	t.Run("the next leader signs CSRs and pods with the same CAs", func(t *testing.T) {
 		bundle := mustSend(t, s.host, call{path: "/apis/certificates.k8s.io/v1/clustertrustbundles/example.com:pods:pods"}).text("spec.trustBundle")
-		if err := replicas[0].stop(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, replicas[0].stop())
 		s.wantIssued(t, s.request(t, "example.com/device"))
 		a := awaitText(t, s.host, requestPodCertificate(t, ns, "web"), "status.conditions.0.type", "Issued")
 		leaf := verifyClientCertificate(t, []byte(a.text("status.certificateChain")), []byte(bundle))
@@ -264,7 +250,7 @@ func requestPodCertificate(t *testing.T, ns, account string) string {
 		nodeName: %s, podUID: %q, serviceAccountUID: %q, nodeUID: %q, stubPKCS10Request: %s}}`,
 		account, node, podUID, accountUID, nodeUID, base64.StdEncoding.EncodeToString(stub.Bytes)))
 	kubelet := user(t, "system:node:"+node, "system:nodes")
-	eventually(t, func(context.Context) error { // admission reads from caches
+	require.Eventually(t, func() error { // admission reads from caches
 		if a := send(t, kubelet, c); a.code != http.StatusCreated {
 			return fmt.Errorf("%d: %s", a.code, a.raw)
 		}

@@ -31,6 +31,8 @@ import (
 	"k8s.io/client-go/util/certificate"
 	"k8s.io/client-go/util/keyutil"
 	"k8s.io/kubernetes/pkg/controller/certificates/cleaner"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -69,13 +71,9 @@ func (h *host) certificates(t *testing.T) {
 func pemRequest(t *testing.T, name string, groups ...string) (request, key []byte) {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: pkix.Name{CommonName: name, Organization: groups}}, private)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if key, err = keyutil.MarshalPrivateKeyToPEM(private); err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +112,7 @@ func (h *host) approvedByKubectl(t *testing.T) {
 		t.Errorf("kubectl prints %q", out)
 	}
 	var issued string
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		a := mustSend(t, h.config, call{path: path})
 		if issued = a.text("status.certificate"); issued == "" {
 			return fmt.Errorf("no certificate: %s", a.raw)
@@ -143,17 +141,11 @@ func (h *host) deniedByKubectl(t *testing.T) {
 func (h *host) certificateManager(t *testing.T) {
 	t.Parallel()
 	joining, err := h.cluster.User("joining", bootstrap)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	client, err := kubernetes.NewForConfig(joining)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	store, err := certificate.NewFileStore("node", t.TempDir(), t.TempDir(), "", "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx := t.Context()
 	manager, err := certificate.NewManager(&certificate.Config{
 		ClientsetFn: func(*tls.Certificate) (kubernetes.Interface, error) { return client, nil },
@@ -161,21 +153,17 @@ func (h *host) certificateManager(t *testing.T) {
 		SignerName:  certificatesv1.KubeAPIServerClientKubeletSignerName,
 		GetUsages:   certificate.DefaultKubeletClientGetUsages, CertificateStore: store, Ctx: &ctx,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	manager.Start()
 	defer manager.Stop()
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if manager.Current() == nil {
 			return errors.New("no certificate")
 		}
 		return nil
 	})
 	key, err := keyutil.MarshalPrivateKeyToPEM(manager.Current().PrivateKey)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: manager.Current().Certificate[0]})
 	if name := h.whoami(t, cert, key); name != "system:node:one" {
 		t.Errorf("the certificate authenticates as %s", name)
@@ -189,13 +177,11 @@ func (h *host) testNodeApprovalNeedsPermission(t *testing.T) {
 	sendAs := func(group string) string {
 		t.Helper()
 		config, err := h.cluster.User("somebody", group)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return createClientCSR(t, config, certificatesv1.KubeAPIServerClientKubeletSignerName, request)
 	}
 	refused, approved := sendAs(strangers), sendAs(bootstrap)
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if a := mustSend(t, h.config, call{path: approved}); a.text("status.conditions.0.reason") != "AutoApproved" {
 			return fmt.Errorf("not approved: %s", a.raw)
 		}
@@ -219,18 +205,16 @@ func (h *host) testCleaner(t *testing.T) {
 	status("approval", "{status: {conditions: [{type: Approved, status: 'True', reason: a, message: b}]}}")
 	status("status", "{status: {certificate: "+base64.StdEncoding.EncodeToString(expired(t))+"}}")
 	var config *rest.Config
-	eventually(t, func(ctx context.Context) (err error) {
-		config, err = h.cluster.ServiceAccountToken(ctx, metav1.NamespaceSystem, "certificate-controller") // kube-controller-manager creates the service account
+	require.Eventually(t, func() (err error) {
+		config, err = h.cluster.ServiceAccountToken(t.Context(), metav1.NamespaceSystem, "certificate-controller") // kube-controller-manager creates the service account
 		return err
 	})
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	factory := informers.NewSharedInformerFactory(client, 0)
 	informer := factory.Certificates().V1().CertificateSigningRequests()
 	controller := cleaner.NewCSRCleanerController(client.CertificatesV1().CertificateSigningRequests(), informer)
-	ctx, stop := context.WithTimeout(t.Context(), patience)
+	ctx, stop := context.WithTimeout(t.Context(), require.Timeout)
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()
@@ -247,14 +231,10 @@ func (h *host) testCleaner(t *testing.T) {
 func expired(t *testing.T) []byte {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: time.Unix(0, 0), NotAfter: time.Unix(3600, 0)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
@@ -264,23 +244,17 @@ func (h *host) testHostOutage(t *testing.T) {
 	one := h.replicas[0]
 	master := h.directTo(t, one)
 	outsider, err := h.cluster.User("stranger", strangers)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	outsider.Host, outsider.ServerName, outsider.CAData = master.Host, master.ServerName, master.CAData
 	const path = "/apis/" + renamedCertificates + "/v1/certificatesigningrequests"
-	if err := h.cluster.StopServer(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.cluster.StopServer(t.Context()))
 	if a := send(t, outsider, call{path: path}); a.code != http.StatusInternalServerError {
 		t.Errorf("without delegated authorization: got %d: %s", a.code, a.raw)
 	}
 	// Members of system:masters need no delegated authorization.
 	mustSend(t, master, call{path: path})
-	if err := h.cluster.StartServer(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, func(context.Context) error {
+	require.NoError(t, h.cluster.StartServer(t.Context()))
+	require.Eventually(t, func() error {
 		if a := send(t, outsider, call{path: path}); a.code != http.StatusForbidden {
 			return fmt.Errorf("unauthorized user: got %d: %s", a.code, a.raw)
 		}

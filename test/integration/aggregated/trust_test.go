@@ -4,7 +4,6 @@
 package aggregated
 
 import (
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
@@ -27,6 +26,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -43,9 +43,7 @@ func as(config *rest.Config, certificate pki.KeyPair) *rest.Config {
 func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyPair {
 	t.Helper()
 	out, err := ca.IssueClient(name, groups, time.Hour)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
@@ -53,9 +51,7 @@ func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyP
 func newCA(t *testing.T) pki.KeyPair {
 	t.Helper()
 	ca, err := pki.NewCA(pki.Terms{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return ca
 }
 
@@ -67,9 +63,7 @@ func TestAuthenticatedUser(t *testing.T) {
 	grant(t, create, "alice", "bob", "system:serviceaccount:"+in+":robot")
 	post(t, "/api/v1/namespaces/"+in+"/serviceaccounts", "{metadata: {name: robot}}")
 	token, err := shared.cluster.ServiceAccountToken(t.Context(), in, "robot")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 
 	anonymous, ours, otherUser := rest.AnonymousClientConfig(config), direct(t), pki.KeyPair{}
 	proxy, other := shared.cluster.FrontProxyClient(), issue(t, shared.cluster.FrontProxyCA(), "other")
@@ -156,26 +150,20 @@ const (
 // kube-apiserver recreates the ConfigMap after a deletion, and requests keep succeeding.
 func TestAuthenticationConfigMapDeleted(t *testing.T) {
 	client, err := kubernetes.NewForConfig(admin(t))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	maps := client.CoreV1().ConfigMaps(metav1.NamespaceSystem)
 	before, err := maps.Get(t.Context(), authenticationConfigMap, metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := maps.Delete(t.Context(), authenticationConfigMap, metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, maps.Delete(t.Context(), authenticationConfigMap, metav1.DeleteOptions{}))
 	ours, list := direct(t), call{path: "/apis/" + renamedApps + "/v1/daemonsets"}
-	eventually(t, func(ctx context.Context) error {
+	require.Eventually(t, func() error {
 		mustSend(t, admin(t), list)
 		forged := list
 		forged.header = http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}
 		if a := send(t, as(ours, issue(t, shared.cluster.FrontProxyCA(), "other")), forged); a.code != http.StatusUnauthorized {
 			t.Errorf("a client other than the front proxy got %d: %s", a.code, a.raw)
 		}
-		after, err := maps.Get(ctx, authenticationConfigMap, metav1.GetOptions{})
+		after, err := maps.Get(t.Context(), authenticationConfigMap, metav1.GetOptions{})
 		if err == nil && after.UID == before.UID {
 			err = fmt.Errorf("%s has not been deleted", authenticationConfigMap)
 		}
@@ -186,9 +174,7 @@ func TestAuthenticationConfigMapDeleted(t *testing.T) {
 // If Pinnace may not read the ConfigMap, the error names the missing role.
 func TestAuthenticationConfigMapForbidden(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "kubeconfig")
-	if err := kube.WriteKubeconfig(path, user(t, "nobody")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, kube.WriteKubeconfig(path, user(t, "nobody")))
 	_, err := startServer(t, "--kubeconfig="+path)
 	if err == nil || !strings.Contains(err.Error(), "Role extension-apiserver-authentication-reader") {
 		t.Errorf("got the error %v, want one that names the role", err)
@@ -235,14 +221,10 @@ func TestTrust(t *testing.T) {
 	authorizer := newWebhook(t)
 	webhookConfig := filepath.Join(t.TempDir(), "webhook")
 	webhookClient := &rest.Config{Host: authorizer.URL, TLSClientConfig: rest.TLSClientConfig{CAData: caPEM(authorizer.Server)}}
-	if err := kube.WriteKubeconfig(webhookConfig, webhookClient); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, kube.WriteKubeconfig(webhookConfig, webhookClient))
 	cluster := &kube.Cluster{Args: []string{"--requestheader-allowed-names=",
 		"--authorization-mode=Node,Webhook,RBAC", "--authorization-webhook-version=v1", "--authorization-webhook-config-file=" + webhookConfig}}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	t.Cleanup(func() {
 		if err := cluster.Stop(cleanupContext(t)); err != nil {
 			t.Error(err)
@@ -273,13 +255,9 @@ type trustSteps struct {
 func (c *trustSteps) client(t *testing.T) (*rest.Config, kubernetes.Interface) {
 	t.Helper()
 	config, err := c.cluster.User("admin", "system:masters")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return config, client
 }
 
@@ -288,9 +266,7 @@ func (c *trustSteps) publish(t *testing.T, key, value string) {
 	t.Helper()
 	_, client := c.client(t)
 	patch, err := json.Marshal(map[string]any{"data": map[string]string{key: value}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if _, err := client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Patch(t.Context(), authenticationConfigMap, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -306,7 +282,7 @@ func asAdmin(t *testing.T, ours *rest.Config, proxy pki.KeyPair) reply {
 // awaitCode waits until a front proxy's request gets the given status code.
 func (c *trustSteps) awaitCode(t *testing.T, proxy pki.KeyPair, code int) {
 	t.Helper()
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		if a := asAdmin(t, c.ours, proxy); a.code != code {
 			return fmt.Errorf("got %d, want %d: %s", a.code, code, a.raw)
 		}
@@ -321,9 +297,7 @@ func (c *trustSteps) testNoAllowedNames(t *testing.T) {
 		t.Errorf("got the error %v, want one that names what to change", err)
 	}
 	permissive, err := startServer(t, kubeconfig, "--allow-any-proxy-name")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if a := asAdmin(t, permissive, issue(t, c.cluster.FrontProxyCA(), "anybody")); a.code != http.StatusOK {
 		t.Errorf("got %d: %s", a.code, a.raw)
 	}
@@ -352,7 +326,7 @@ func (c *trustSteps) testFrontProxyCAChange(t *testing.T) {
 	c.publish(t, proxyAuthorities, string(was.CertPEM)+string(next.CertPEM))
 	c.awaitCode(t, proxy, http.StatusOK)
 	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusOK)
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		// kube-apiserver adds its own CA back once a minute.
 		c.publish(t, proxyAuthorities, string(next.CertPEM))
 		if a := asAdmin(t, c.ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
@@ -391,9 +365,7 @@ func (c *trustSteps) selectors(t *testing.T, authorizer *webhook) {
 
 // Requests that depend on the host are rejected while it is unavailable.
 func (c *trustSteps) testHostUnavailable(t *testing.T) {
-	if err := c.cluster.StopServer(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.cluster.StopServer(t.Context()))
 	proxy, sets := as(c.ours, c.cluster.FrontProxyClient()), renamed("/apis/apps/v1/daemonsets")
 	t.Run("requests", func(t *testing.T) {
 		for name, test := range map[string]struct {
@@ -421,16 +393,12 @@ func (c *trustSteps) testHostUnavailable(t *testing.T) {
 // reason.
 func (c *trustSteps) noFrontProxy(t *testing.T) {
 	c.cluster.Args = []string{"--requestheader-client-ca-file=", "--requestheader-allowed-names="}
-	if err := c.cluster.StartServer(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.cluster.StartServer(t.Context()))
 	config, client := c.client(t)
 	maps := client.CoreV1().ConfigMaps(metav1.NamespaceSystem)
-	if err := maps.Delete(t.Context(), authenticationConfigMap, metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, func(ctx context.Context) error {
-		found, err := maps.Get(ctx, authenticationConfigMap, metav1.GetOptions{})
+	require.NoError(t, maps.Delete(t.Context(), authenticationConfigMap, metav1.DeleteOptions{}))
+	require.Eventually(t, func() error {
+		found, err := maps.Get(t.Context(), authenticationConfigMap, metav1.GetOptions{})
 		if err == nil && found.Data[proxyAuthorities] != "" {
 			err = fmt.Errorf("%s still exists", proxyAuthorities)
 		}
@@ -438,25 +406,19 @@ func (c *trustSteps) noFrontProxy(t *testing.T) {
 	})
 	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusUnauthorized)
 	ours, err := startServer(t, "--kubeconfig="+c.cluster.Kubeconfig())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if a := asAdmin(t, ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
 		t.Errorf("got %d: %s", a.code, a.raw)
 	}
 	_, port, _ := strings.Cut(strings.TrimPrefix(ours.Host, "https://"), ":")
 	number, err := strconv.Atoi(port)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.cluster.Route(t.Context(), "pinnace-system", "pinnace", number); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, c.cluster.Route(t.Context(), "pinnace-system", "pinnace", number))
 	const services = "/apis/apiregistration.k8s.io/v1/apiservices"
 	mustSend(t, config, call{method: http.MethodPost, path: services, body: "{metadata: {name: v1." + renamedApps + "}, spec: {group: " + renamedApps +
 		", version: v1, groupPriorityMinimum: 1000, versionPriority: 15, service: {namespace: pinnace-system, name: pinnace, port: " + port + "}, caBundle: " +
 		base64.StdEncoding.EncodeToString(ours.CAData) + "}}"})
-	eventually(t, func(context.Context) error {
+	require.Eventually(t, func() error {
 		service := mustSend(t, config, call{path: services + "/v1." + renamedApps})
 		if message := service.text("status.conditions.0.message"); !strings.HasSuffix(message, ": 401") {
 			return fmt.Errorf("the APIService says %q, want the status 401", message)

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -44,13 +45,9 @@ func decodeProtobuf(t *testing.T, raw []byte) map[string]any {
 func inJSON(t *testing.T, object runtime.Object) map[string]any {
 	t.Helper()
 	data, err := json.Marshal(object)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var out map[string]any
-	if err := json.Unmarshal(data, &out); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(data, &out))
 	return out
 }
 
@@ -58,21 +55,15 @@ func inJSON(t *testing.T, object runtime.Object) map[string]any {
 func inProtobuf(t *testing.T, object map[string]any) []byte {
 	t.Helper()
 	data, err := json.Marshal(object)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	typed, gvk, err := scheme.Codecs.UniversalDeserializer().Decode(data, nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	info, ok := runtime.SerializerInfoForMediaType(scheme.Codecs.SupportedMediaTypes(), protobufType)
 	if !ok {
 		t.Fatal("client-go has no protobuf serializer")
 	}
 	out, err := runtime.Encode(scheme.Codecs.EncoderForVersion(info.Serializer, gvk.GroupVersion()), typed)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
@@ -183,9 +174,7 @@ func TestRequestEncodings(t *testing.T) {
 func asYAML(t *testing.T, object map[string]any) string {
 	t.Helper()
 	data, err := yaml.Marshal(object)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(data)
 }
 
@@ -194,14 +183,10 @@ func protobufDeleteOptions(t *testing.T) []byte {
 	t.Helper()
 	options := metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}}
 	raw, err := options.Marshal()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "DeleteOptions"}, Raw: raw}
 	data, err := unknown.Marshal()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return append([]byte("k8s\x00"), data...)
 }
 
@@ -483,7 +468,7 @@ func TestTable(t *testing.T) {
 					"includeObject=None&includeObject=Object": nil,
 				} {
 					if strings.Contains(path, "resourceVersion=0") {
-						ts.Eventually(t, func() error {
+						require.Eventually(t, func() error {
 							return ts.DiffError(2, len(ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path}, http.StatusOK).Names()))
 						})
 					}
@@ -614,13 +599,9 @@ func TestGzip(t *testing.T) {
 				t.Errorf("%s, %q: Vary = %q", path, encoding, a.Header.Values("Vary"))
 			}
 			reader, err := gzip.NewReader(bytes.NewReader(a.Raw))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			body, err := io.ReadAll(reader)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if !strings.Contains(path, "?") && !bytes.Equal(body, plain.Raw) {
 				t.Errorf("%s: the compressed body differs", path)
 			}

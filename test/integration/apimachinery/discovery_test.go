@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/discovery"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -30,9 +31,7 @@ var allVerbs = []any{"create", "delete", "deletecollection", "get", "list", "pat
 func TestDiscoveryAPIVersions(t *testing.T) {
 	t.Parallel()
 	host, err := url.Parse(ts.Config().Host)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, path := range []string{"/api", "/api/"} {
 		a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: path}, http.StatusOK)
 		address := a.Text("serverAddressByClientCIDRs.0.serverAddress")
@@ -332,9 +331,7 @@ func TestDiscoveryClient(t *testing.T) {
 	t.Parallel()
 	for _, legacy := range []bool{false, true} {
 		client, err := discovery.NewDiscoveryClientForConfig(ts.Config())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		client.UseLegacyDiscovery = legacy
 		_, lists, err := client.ServerGroupsAndResources()
 		if err != nil {

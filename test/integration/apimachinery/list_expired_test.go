@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -40,9 +41,7 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 	run := func(args ...string) (*rest.Config, *envtest.Environment) {
 		environment := &envtest.Environment{DataDir: dir, Args: args}
 		config, err := environment.Start(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return config, environment
 	}
 	config, first := run()
@@ -54,12 +53,8 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 	// After the restart, the watch cache starts after this write, so it cannot serve the earlier version.
 	namespace("newer")
 	version, err := strconv.ParseInt(old.Text("metadata.resourceVersion"), 10, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := first.Stop(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, first.Stop(t.Context()))
 	config, second := run("--etcd-compaction-interval=200ms")
 	t.Cleanup(func() {
 		if err := second.Stop(context.WithoutCancel(t.Context())); err != nil {
@@ -100,7 +95,7 @@ func (s fixture) checkExpired(t *testing.T, names []string, version int64) {
 	}
 	old := token{"meta.k8s.io/v1", version, start}
 	var expired ts.Response
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		expired = list("limit=2", parameter("continue", old.String()))
 		return ts.DiffError(http.StatusGone, expired.Code)
 	})

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -108,9 +109,7 @@ func TestListPaginationToken(t *testing.T) {
 		t.Errorf("remainingItemCount = %v, want 3", got)
 	}
 	version, err := strconv.ParseInt(page.Text("metadata.resourceVersion"), 10, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	next := parseToken(t, page.Text("metadata.continue"))
 	if diff := cmp.Diff(token{"meta.k8s.io/v1", version, "/" + names[1] + "\x00"}, next); diff != "" {
 		t.Errorf("token (-want +got):\n%s", diff)
@@ -243,9 +242,7 @@ func TestListContinueErrors(t *testing.T) {
 		// resourceVersion=0 accepts any version, so it cannot conflict with a token.
 		page := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("limit=1")}, http.StatusOK)
 		version, err := strconv.ParseInt(page.Text("metadata.resourceVersion"), 10, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		rest := token{"meta.k8s.io/v1", version, "zzz"}.String()
 		if got := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("resourceVersion=0", parameter("continue", rest))}, http.StatusOK).Names(); len(got) != 0 {
 			t.Errorf("got %v after the last key", got)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -75,7 +76,7 @@ func TestListResourceVersion(t *testing.T) {
 			"the first":                             {"resourceVersion=1", now},
 			"NotOlderThan the first version":        {"resourceVersion=1&resourceVersionMatch=NotOlderThan", now},
 		} {
-			ts.Eventually(t, func() error {
+			require.Eventually(t, func() error {
 				version, err := check(tc.query, tc.want)
 				if err == nil && !newer(t, version, first) {
 					t.Errorf("%s: got version %s, want one after %s", sentence, version, first)
@@ -219,10 +220,10 @@ func TestListGetResourceVersion(t *testing.T) {
 				}
 			}
 		}
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			return ts.DiffError(after.Object, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.path(name), "resourceVersion=0")}, http.StatusOK).Object)
 		})
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			return ts.DiffError(after.Object, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(s.path(name), "resourceVersion=1")}, http.StatusOK).Object)
 		})
 		for _, value := range []string{"abc", "-1", "1.0"} {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/sharding"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -93,7 +94,7 @@ func TestListShards(t *testing.T) {
 				for _, query := range []string{"", "resourceVersion=0", "limit=100"} {
 					a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(selected, query)}, http.StatusOK)
 					if query == "resourceVersion=0" {
-						ts.Eventually(t, func() error {
+						require.Eventually(t, func() error {
 							return ts.DiffError(want, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(selected, query)}, http.StatusOK).Names())
 						})
 					} else if diff := cmp.Diff(want, a.Names()); diff != "" {

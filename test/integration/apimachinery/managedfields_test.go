@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -155,9 +156,7 @@ func TestFieldsV1AsSent(t *testing.T) {
 				got.Object = decodeProtobuf(t, got.Raw)
 			}
 			var compact any
-			if err := json.Unmarshal([]byte(want), &compact); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, json.Unmarshal([]byte(want), &compact))
 			if diff := cmp.Diff(compact, got.Field("metadata.managedFields.0.fieldsV1")); diff != "" {
 				t.Errorf("%s (-want +got):\n%s", accept, diff)
 			}
@@ -266,9 +265,7 @@ func TestManagedFieldsMalformed(t *testing.T) {
 				created := s.new(t)
 				name := created.Text("metadata.name")
 				data, err := json.Marshal(good(tc.change))
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				a := ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.JSONPatch, Path: ts.WithQuery(s.path(name), "fieldManager=m"),
 					Body: `[{"op":"replace","path":"/metadata/managedFields","value":[` + string(data) + `]}]`}, http.StatusOK)
 				want := entryOwners(t, created)

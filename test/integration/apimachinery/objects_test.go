@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -311,21 +312,15 @@ func TestSizeLimits(t *testing.T) {
 func sendChunked(t *testing.T, path, body string) int {
 	t.Helper()
 	client, err := rest.HTTPClientFor(ts.Config())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, ts.Config().Host+path, io.MultiReader(strings.NewReader(body)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if request.ContentLength > 0 {
 		t.Fatal("the request has a Content-Length")
 	}
 	request.Header.Set("Content-Type", ts.ContentYAML)
 	response, err := client.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_ = response.Body.Close()
 	return response.StatusCode
 }
@@ -338,9 +333,7 @@ func TestInvalidText(t *testing.T) {
 			object := s.object(name)
 			object["metadata"].(map[string]any)["annotations"] = map[string]any{"a": "TEXT"}
 			data, err := jsonOf(object)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			return strings.Replace(data, "TEXT", annotation, 1)
 		}
 		for sent, stored := range map[string]string{"x\xff\xfey": "x\ufffd\ufffdy", `x\u0000y`: "x\x00y", `x\ud800y`: "x\ufffdy", `\ud83d\ude00`: "😀", "\xe2\x82": "\ufffd\ufffd"} {

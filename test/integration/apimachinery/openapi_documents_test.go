@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -42,9 +43,7 @@ func (d document) schemas() map[string]map[string]any {
 func parseDocument(t *testing.T, raw []byte) document {
 	t.Helper()
 	var out document
-	if err := json.Unmarshal(raw, &out); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(raw, &out))
 	return out
 }
 
@@ -52,9 +51,7 @@ func parseDocument(t *testing.T, raw []byte) document {
 func upstreamDocument(t *testing.T, elements ...string) document {
 	t.Helper()
 	raw, err := os.ReadFile(upstreamFile(t, append([]string{"api", "openapi-spec"}, elements...)...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return parseDocument(t, raw)
 }
 

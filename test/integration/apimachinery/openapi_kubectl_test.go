@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -39,9 +40,7 @@ func kubectlFor(t *testing.T) func(arguments ...string) (string, error) {
 	}
 	dir := t.TempDir()
 	kubeconfig := filepath.Join(dir, "kubeconfig")
-	if err := clientcmd.WriteToFile(kubeconfigOf(ts.Config()), kubeconfig); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, clientcmd.WriteToFile(kubeconfigOf(ts.Config()), kubeconfig))
 	return func(arguments ...string) (string, error) {
 		command := exec.CommandContext(t.Context(), program, arguments...)
 		command.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "HOME="+dir)
@@ -166,9 +165,7 @@ func TestOpenAPIClientSide(t *testing.T) {
 		t.Helper()
 		text := fmt.Sprintf("apiVersion: apps/v1\nkind: DaemonSet\nmetadata: {name: %s, namespace: %s}\nspec:\n  selector: {matchLabels: {app: x}}\n"+
 			"  template:\n    metadata: {labels: {app: x}}\n    spec:\n      containers:\n%s", name, s.namespace, containers)
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 	}
 	write("      - {name: c, image: \"img:1\", bogus: 1}\n")
 	out, err := kubectl("apply", "-f", file)

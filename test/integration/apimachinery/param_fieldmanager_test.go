@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -51,9 +52,7 @@ func TestParamFieldManager(t *testing.T) {
 func managerNames(t *testing.T, a ts.Response) []metav1.ManagedFieldsEntry {
 	t.Helper()
 	var object metav1.PartialObjectMetadata
-	if err := json.Unmarshal(a.Raw, &object); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(a.Raw, &object))
 	return object.ManagedFields
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -33,9 +34,7 @@ type nonStrictBody struct {
 func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrictBody {
 	t.Helper()
 	spec, err := json.Marshal(s.spec)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	upperCased := strings.ToUpper(s.number)
 	inJSON := nonStrictBody{
 		contentType: ts.ContentJSON,
@@ -55,9 +54,7 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 	inJSON.strict = ts.StatusSummary{Code: 400, Reason: "BadRequest", Message: s.strictMessage(strings.Join(inJSON.problems, ", "))}
 
 	rest, err := yaml.Marshal(s.spec)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	inYAML := nonStrictBody{
 		contentType: ts.ContentYAML,
 		body: fmt.Sprintf("apiVersion: %s\nkind: %s\nmetadata:\n  name: %s\n  Name: x\n  labels:\n    test: a\n    test: %s\nspec:\n"+
@@ -300,9 +297,7 @@ func TestParamFieldValidationApplyUnknown(t *testing.T) {
 		for sentence, tc := range cases {
 			for _, mode := range []string{"Strict", "Warn", "Ignore"} {
 				body := map[string]any{"apiVersion": s.apiVersion, "kind": s.kind, "metadata": map[string]any{"name": name}}
-				if err := json.Unmarshal([]byte(tc.body), &body); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, json.Unmarshal([]byte(tc.body), &body))
 				a := ts.Send(t, ts.Request{Method: http.MethodPatch, Path: ts.WithQuery(s.path(name), "fieldManager=m", "fieldValidation="+mode), ContentType: ts.ApplyPatch, Body: body})
 				want := ts.StatusSummary{Code: 500, Reason: "", Message: `failed to create typed patch object (/` + name + `; ` + s.apiVersion + `, Kind=` + s.kind + `): ` +
 					tc.path + `: field not declared in schema`}

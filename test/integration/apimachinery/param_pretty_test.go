@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -120,9 +121,7 @@ func indented(t *testing.T, a ts.Response) bool {
 		return false
 	}
 	var pretty bytes.Buffer
-	if err := json.Indent(&pretty, compact.Bytes(), "", "  "); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Indent(&pretty, compact.Bytes(), "", "  "))
 	if strings.TrimSpace(string(a.Raw)) != strings.TrimSpace(pretty.String()) {
 		t.Fatalf("neither compact nor indented by two spaces: %.200q", a.Raw)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -347,9 +348,7 @@ func TestPatchAppliesToWholeObject(t *testing.T) {
 				name := object["metadata"].(map[string]any)["name"].(string)
 				delete(object["metadata"].(map[string]any), "managedFields")
 				text, err := json.Marshal(object)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				body := strings.ReplaceAll(tc.body, itself, string(text))
 				for _, subresource := range append([]string{""}, s.subresources...) {
 					for _, validation := range []string{"Warn", "Strict"} {

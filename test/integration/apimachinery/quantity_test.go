@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -19,9 +20,7 @@ func withRequests(t *testing.T, s fixture, name, resource, quantity string) map[
 	t.Helper()
 	object := s.object(name)
 	data, err := json.Marshal(object)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	text := strings.Replace(string(data), `"image":"img:1"`, `"image":"img:1","resources":{"requests":{"`+resource+`":`+quantity+`}}`, 1)
 	var out map[string]any
 	decoder := json.NewDecoder(strings.NewReader(text))

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
@@ -311,9 +312,7 @@ func TestResourceStorage(t *testing.T) {
 	})
 	// Any other key could confuse a kube-apiserver that uses the same etcd.
 	all, err := etcd.Get(t.Context(), "/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var got []string
 	for _, kv := range all.Kvs {
 		if !strings.HasPrefix(string(kv.Key), "/registry/keyrings.pinnace.dev/") { // replicas share their CAs under this prefix
@@ -324,9 +323,7 @@ func TestResourceStorage(t *testing.T) {
 		keys = append(keys, "/registry/namespaces/"+name)
 	}
 	policy, err := rbac.NewPolicy()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, role := range policy.ClusterRoles {
 		keys = append(keys, "/registry/clusterroles/"+role.Name)
 	}
@@ -345,9 +342,7 @@ func checkStored(t *testing.T, etcd *clientv3.Client, config *rest.Config, s ser
 	t.Helper()
 	key := row.key
 	stored, err := etcd.Get(t.Context(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(stored.Kvs) != 1 {
 		t.Fatalf("nothing is stored under %s", key)
 	}
@@ -488,13 +483,9 @@ func ownedBy(t *testing.T, a ts.Response, manager string) *fieldpath.Set {
 			continue
 		}
 		data, err := json.Marshal(entry["fieldsV1"])
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		set := fieldpath.NewSet()
-		if err := set.FromJSON(bytes.NewReader(data)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, set.FromJSON(bytes.NewReader(data)))
 		owned = owned.Union(set)
 	}
 	return owned

@@ -20,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -291,9 +292,7 @@ func (s fixture) checkProtobufWatch(t *testing.T, c ts.Request) {
 	var got []string
 	for len(got) == 0 || !strings.HasPrefix(got[len(got)-1], "BOOKMARK") {
 		var length uint32
-		if err := binary.Read(response.Body, binary.BigEndian, &length); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, binary.Read(response.Body, binary.BigEndian, &length))
 		frame := make([]byte, length)
 		if _, err := io.ReadFull(response.Body, frame); err != nil {
 			t.Fatal(err)
@@ -319,9 +318,7 @@ func decodeEnvelope(t *testing.T, raw []byte) runtime.Unknown {
 		t.Fatalf("no envelope: %.20q", raw)
 	}
 	var out runtime.Unknown
-	if err := out.Unmarshal([]byte(body)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, out.Unmarshal([]byte(body)))
 	return out
 }
 
@@ -374,9 +371,7 @@ func (s fixture) checkGzipMembers(t *testing.T, names []string) {
 		} else {
 			err = member.Reset(body)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		member.Multistream(false)
 		var events []ts.WatchEvent
 		for decoder := json.NewDecoder(member); ; {
@@ -438,9 +433,7 @@ func TestManyWatchers(t *testing.T) {
 				var first []byte
 				for n, body := range bodies {
 					got, err := io.ReadAll(body)
-					if err != nil {
-						t.Fatal(err)
-					}
+					require.NoError(t, err)
 					if n == 0 {
 						first = got
 					}

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -119,9 +120,7 @@ func (c informerCase) start(t *testing.T) (cache.SharedIndexInformer, *requestLo
 		return log
 	})
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithNamespace(c.namespace),
 		informers.WithTweakListOptions(func(o *metav1.ListOptions) { o.FieldSelector = c.field }))
 	informer := c.informer(factory)
@@ -149,9 +148,9 @@ func (c informerCase) checkChanges(t *testing.T, informer cache.SharedIndexInfor
 			return nil
 		}
 	}
-	ts.Eventually(t, has(1))
+	require.Eventually(t, has(1))
 	ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: c.subject.path(created)}, http.StatusOK)
-	ts.Eventually(t, has(0))
+	require.Eventually(t, has(0))
 }
 
 // cached returns the names in an informer, in the order of like. Other names are appended or omitted.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -83,7 +84,7 @@ func TestWatchInitialEvents(t *testing.T) {
 					names := s.createSeveral(t, count)
 					live := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath()}, http.StatusOK).Text("metadata.resourceVersion")
 					if !want.newest {
-						ts.Eventually(t, func() error {
+						require.Eventually(t, func() error {
 							return ts.DiffError(len(names), len(ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("resourceVersion=0")}, http.StatusOK).Names()))
 						})
 					}
@@ -271,7 +272,7 @@ func TestWatchLegacyPathInitialEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
 		names := s.createSeveral(t, 2)
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			return ts.DiffError(2, len(ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath("resourceVersion=0")}, http.StatusOK).Names()))
 		})
 		selected := "labelSelector=test%3D" + s.label

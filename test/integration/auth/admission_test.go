@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/controllers/systemnamespaces"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -151,7 +152,7 @@ func TestTerminatingNamespace(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodPut, Path: ts.NamespacePath(namespace) + "/finalize", Body: ts.Namespace(t, namespace, ts.SpecFinalizers("[]"))}, http.StatusOK)
 	// As in kube-apiserver, the admission plugin's cache sees the deletion slightly later.
 	var refused ts.Response
-	ts.Poll(t, func() string {
+	require.Poll(t, func() string {
 		refused = ts.Send(t, ts.Request{Method: http.MethodPost, Path: sets, Body: ts.DaemonSet(t, "new")})
 		if refused.Code == http.StatusForbidden {
 			return "the namespace is still being terminated"

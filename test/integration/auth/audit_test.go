@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -36,9 +37,7 @@ import (
 func eventsOf(t *testing.T, log string, a ts.Response) []auditv1.Event {
 	t.Helper()
 	content, err := os.ReadFile(log)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var events []auditv1.Event
 	for line := range strings.Lines(string(content)) {
 		var event auditv1.Event
@@ -183,27 +182,19 @@ func TestDefaultAuditPolicy(t *testing.T) {
 	environment := &envtest.Environment{Args: []string{"--audit-log-path=" + log, "--audit-webhook-config-file=" + kubeconfig, "--audit-webhook-mode=blocking"}}
 	config := ts.StartEnvironment(t, environment)
 	bob, err := environment.AddUser("bob")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 
 	// A private key is appended to both the request and the certificate.
 	key, err := x509.MarshalPKCS8PrivateKey(ts.ECDSAKey(t, elliptic.P256()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	secret := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})
 	body := ts.CSR(t, "robot")
 	spec, _ := body["spec"].(map[string]any)
 	request, err := base64.StdEncoding.DecodeString(fmt.Sprint(spec["request"]))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	spec["request"] = append(request, secret...)
 	applied, err := json.Marshal(body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	body["metadata"] = map[string]any{"name": "robot", "annotations": map[string]string{"kubectl.kubernetes.io/last-applied-configuration": string(applied)}}
 	certificate := gen.RobotCertificate()
 
@@ -261,9 +252,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 	}
 
 	content, err := os.ReadFile(log)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for what, pattern := range map[string]string{"a private key": "PRIVATE KEY-----", "a token": token, "managedFields": "managedFields"} {
 		if strings.Contains(string(content), pattern) {
 			t.Errorf("the log has %s", what)
@@ -284,9 +273,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 func TestAuditPolicyCanBeCopied(t *testing.T) {
 	t.Parallel()
 	policy, err := exec.Command(ts.Binary(t), "audit-policy").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := t.TempDir()
 	ts.WriteFile(t, filepath.Join(dir, "policy.yaml"), string(policy))
 	log := filepath.Join(dir, "audit.log")

@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/issuer"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/pki"
@@ -33,9 +34,7 @@ import (
 func newCA(t *testing.T) *pki.Bundle {
 	t.Helper()
 	bundle, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return bundle
 }
 
@@ -43,9 +42,7 @@ func newCA(t *testing.T) *pki.Bundle {
 func withClientCert(t *testing.T, config *rest.Config, ca *pki.Bundle, name string, groups ...string) *rest.Config {
 	t.Helper()
 	client, err := ca.CA.IssueClient(name, groups, time.Hour)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out := rest.AnonymousClientConfig(config)
 	out.CertData, out.KeyData = client.CertPEM, client.KeyPEM
 	return out
@@ -94,7 +91,7 @@ func TestAuthentication(t *testing.T) {
 
 	claims := map[string]any{"aud": "pinnace", "sub": "ann", "hd": "example.com", "roles": []string{"developers"}}
 	token := provider.Token(t, claims)
-	ts.Poll(t, func() string { // the server fetches the issuer's keys asynchronously
+	require.Poll(t, func() string { // the server fetches the issuer's keys asynchronously
 		if a := ts.Send(t, ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/version"}); a.Code != http.StatusOK {
 			return fmt.Sprintf("the issuer's token got %d", a.Code)
 		}
@@ -230,13 +227,9 @@ func TestFilesAreReloaded(t *testing.T) {
 	}
 
 	// Issue a new serving certificate from the same CA.
-	if err := os.Remove(serving.ServingCertFile); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(serving.ServingCertFile))
 	next, err := pki.Ensure(pki.Config{Dir: filepath.Dir(serving.CAFile), Names: []string{"next.example"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ts.WriteFile(t, path("tls.crt"), string(next.Serving.CertPEM))
 	ts.WriteFile(t, path("tls.key"), string(next.Serving.KeyPEM))
 	ts.WriteFile(t, path("clients.crt"), string(second.CA.CertPEM))
@@ -245,7 +238,7 @@ func TestFilesAreReloaded(t *testing.T) {
 	code := func(config *rest.Config) int {
 		return ts.Send(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/api"}).Code
 	}
-	ts.Poll(t, func() string {
+	require.Poll(t, func() string {
 		certificate, err := servedCertificate(ctx, client(true, false), config.Host+"/api", "stays")
 		if err != nil {
 			return err.Error()
@@ -264,7 +257,7 @@ func TestFilesAreReloaded(t *testing.T) {
 		"an added token":                     {ts.WithToken(config, "comes"), 200},
 		"a removed token":                    {ts.WithToken(config, "leaves"), 401},
 	} {
-		ts.Poll(t, func() string {
+		require.Poll(t, func() string {
 			if got := code(test.config); got != test.want {
 				return fmt.Sprintf("%s got %d, want %d", name, got, test.want)
 			}

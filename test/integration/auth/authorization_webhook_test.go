@@ -17,6 +17,7 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -67,16 +68,12 @@ func TestSelectorsReachTheAuthorizer(t *testing.T) {
 			"contexts": [{"name": "c", "context": {"cluster": "c", "user": "u"}}], "users": [{"name": "u", "user": {}}]}`, webhook.URL),
 		configuration: fmt.Sprintf(webhookConfiguration, kubeconfig),
 	} {
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 	}
 	server := &envtest.Environment{Args: []string{"--controllers=", "--authorization-config=" + configuration}}
 	ts.StartEnvironment(t, server)
 	robot, err := server.AddUser("robot")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, c := range map[string]struct {
 		method, query string
 		want          int

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	rbacclient "k8s.io/client-go/kubernetes/typed/rbac/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -24,18 +25,14 @@ func TestBootstrapRolesReconciledAtStartup(t *testing.T) {
 		t.Helper()
 		environment := &envtest.Environment{DataDir: dir}
 		config, err := environment.Start(ctx)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer func() {
 			if err := environment.Stop(context.WithoutCancel(ctx)); err != nil {
 				t.Error(err)
 			}
 		}()
 		client, err := rbacclient.NewForConfig(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		body(client.ClusterRoles())
 	}
 	patch := func(roles rbacclient.ClusterRoleInterface, name, body string) {
@@ -70,11 +67,9 @@ func TestClusterRoleAggregation(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "kube-apiserver relies on kube-controller-manager for role aggregation")
 	client, err := rbacclient.NewForConfig(ts.StartEnvironment(t, &envtest.Environment{}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, name := range []string{"admin", "edit", "view"} {
-		ts.Poll(t, func() string {
+		require.Poll(t, func() string {
 			role, err := client.ClusterRoles().Get(t.Context(), name, metav1.GetOptions{})
 			switch {
 			case err != nil:

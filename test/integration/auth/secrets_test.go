@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -50,16 +51,14 @@ func TestSecrets(t *testing.T) {
 	}
 	awaitCode := func(t *testing.T, request ts.Request, code int) {
 		t.Helper()
-		ts.Eventually(t, func() error { return ts.DiffError(code, ts.Send(t, request).Code) })
+		require.Eventually(t, func() error { return ts.DiffError(code, ts.Send(t, request).Code) })
 	}
 	created := ts.MustSend(t, post(admin, secretsPath, "{metadata: {name: x}, stringData: {a: "+secretValue+"}}"))
 	encoded := base64.StdEncoding.EncodeToString([]byte(secretValue))
 
 	t.Run("a key pair is stored and selected by type", func(t *testing.T) {
 		certificate, key, err := cert.GenerateSelfSignedCertKey("example.com", nil, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		body := fmt.Sprintf("{metadata: {name: tls}, type: kubernetes.io/tls, stringData: {tls.crt: %q, tls.key: %q}}", certificate, key)
 		if warnings := ts.MustSend(t, post(admin, secretsPath, body)).Warnings(); len(warnings) > 0 {
 			t.Errorf("warnings = %q, want none", warnings)
@@ -112,9 +111,7 @@ func TestSecrets(t *testing.T) {
 	} {
 		t.Run("role "+role, func(t *testing.T) {
 			user, err := environment.AddUser(role + "-user")
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			ts.MustSend(t, post(admin, "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings",
 				fmt.Sprintf("{metadata: {name: %[1]s}, roleRef: {kind: ClusterRole, name: %[1]s}, subjects: [{kind: User, name: %[1]s-user}]}", role)))
 			awaitCode(t, get(user, configMapsPath), http.StatusOK)
@@ -146,8 +143,6 @@ func filesContain(t *testing.T, root, text string) bool {
 		found = bytes.Contains(content, []byte(text))
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return found
 }

@@ -19,6 +19,7 @@ import (
 	cachetesting "k8s.io/client-go/tools/cache/testing"
 	"k8s.io/client-go/tools/record"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -60,7 +61,7 @@ func TestApprovalByRule(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The authorizer sees a new binding after a short delay.
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		review, err := s.client.AuthorizationV1().SubjectAccessReviews().Create(t.Context(), &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
 			Groups:             []string{"system:authenticated"},
 			ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "create", Group: certificatesv1.GroupName, Resource: "certificatesigningrequests"},
@@ -103,9 +104,7 @@ func TestApprovalByRule(t *testing.T) {
 			test.request.GenerateName = "csr-"
 			csr, err := s.as(t, test.user, test.group).CertificatesV1().CertificateSigningRequests().
 				Create(t.Context(), test.request.CertificateSigningRequest, metav1.CreateOptions{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if test.group == "bootstrappers" {
 				if _, err := s.client.RbacV1().ClusterRoleBindings().Create(t.Context(), bootstrapper, metav1.CreateOptions{}); err != nil {
 					t.Fatal(err)
@@ -120,7 +119,7 @@ func TestApprovalByRule(t *testing.T) {
 			if test.event == "" {
 				return
 			}
-			eventually(t, func() string {
+			require.Poll(t, func() string {
 				if events := s.eventsOf(t, csr.Name, 1000); len(events) == 0 || !strings.HasPrefix(events[0], "WaitingForApproval") || !strings.HasSuffix(events[0], test.event) {
 					return fmt.Sprintf("events: %q", events)
 				}
@@ -130,9 +129,7 @@ func TestApprovalByRule(t *testing.T) {
 	}
 	// Later CSRs have been approved, so the controller has also processed these.
 	all, err := s.requests.List(t.Context(), metav1.ListOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	waiting := 0
 	for i := range all.Items {
 		if statusOf(&all.Items[i]) == "" {
@@ -149,9 +146,7 @@ func TestApprovalOfRecreatedCSR(t *testing.T) {
 	t.Parallel()
 	s := start(t, "", "--controllers=")
 	evaluated := s.create(t, newRequest(t, "request", pkix.Name{CommonName: "kubernetes-admin"}))
-	if err := s.requests.Delete(t.Context(), evaluated.Name, metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.requests.Delete(t.Context(), evaluated.Name, metav1.DeleteOptions{}))
 	s.create(t, newRequest(t, "request", pkix.Name{CommonName: "mallory"}))
 
 	// The controller's cache still has the old CSR.
@@ -160,13 +155,9 @@ func TestApprovalOfRecreatedCSR(t *testing.T) {
 	informer := cache.NewSharedInformer(source, evaluated, 0)
 	config, err := signers.Read([]byte(`{"apiVersion": "pinnace.dev/v1alpha1", "kind": "SignersConfiguration", "authorities": [{"name": "a"}], "signers": [
 		{"signerName": "kubernetes.io/kube-apiserver-client", "authority": "a", "approval": [{"name": "own-name", "expression": "csr.subject.commonName == request.username"}]}]}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	made, err := signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	results := &approvalRecorder{CertificateSigningRequestInterface: s.requests, approvals: make(chan error, 10)}
 	controller := certificateapproval.New(certificateapproval.Config{Reviews: s.client.AuthorizationV1().SubjectAccessReviews(), Config: certificaterequests.Config{
 		Requests: results, Informer: informer, Signers: func() *signing.Signers { return made },
@@ -185,13 +176,11 @@ func TestApprovalOfRecreatedCSR(t *testing.T) {
 		if err == nil {
 			t.Error("the approval of a deleted CSR succeeded")
 		}
-	case <-time.After(patience):
+	case <-time.After(require.Timeout):
 		t.Fatal("the CSR was never evaluated")
 	}
 	left, err := s.requests.Get(t.Context(), "request", metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if status := statusOf(left); status != "" {
 		t.Errorf("the recreated CSR is %s", status)
 	}

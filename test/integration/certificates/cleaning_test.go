@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const cleaned = `
@@ -77,7 +78,7 @@ func TestCleaning(t *testing.T) {
 	}
 	slices.Sort(stay)
 	var begin time.Time
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		list, err := s.requests.List(t.Context(), metav1.ListOptions{})
 		if err != nil {
 			return err.Error()

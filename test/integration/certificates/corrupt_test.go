@@ -15,6 +15,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -26,9 +27,7 @@ func storeCorruptCSR(t *testing.T, etcd *clientv3.Client, client kubernetes.Inte
 	var revision int64
 	for _, key := range []string{corruptKey, "/unrelated"} {
 		response, err := etcd.Put(t.Context(), key, "garbage")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		revision = response.Header.Revision
 	}
 	// The watch cache retries its watch for 30 seconds before it relists. A compaction cuts that short.
@@ -36,7 +35,7 @@ func storeCorruptCSR(t *testing.T, etcd *clientv3.Client, client kubernetes.Inte
 		t.Fatal(err)
 	}
 	repeated := regexp.MustCompile(`apiserver_watch_cache_initialization_errors_total\{.*resource="certificatesigningrequests"\} ([2-9]|\d\d)`)
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if metrics, _ := client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context()); !repeated.Match(metrics) {
 			return "no metric matches " + repeated.String()
 		}
@@ -54,9 +53,7 @@ func TestCorruptCSRIsReportedAndRepaired(t *testing.T) {
 
 	err := client.CertificatesV1().RESTClient().Delete().Resource("certificatesigningrequests").Name("corrupt").
 		Param("ignoreStoreReadErrorWithClusterBreakingPotential", "true").Do(t.Context()).Error()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := &server{client: client, requests: client.CertificatesV1().CertificateSigningRequests()}
 	s.decide(t, s.create(t, newRequest(t, "after", pkix.Name{CommonName: "robot"})), certificatesv1.CertificateApproved, time.Time{})
 	s.await(t, "after", "its certificate", hasCertificate)

@@ -26,10 +26,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/keyutil"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
-
-const patience = 2 * time.Minute
 
 // server is a server dedicated to one test.
 type server struct {
@@ -44,16 +43,14 @@ type server struct {
 // start starts a server with a signers configuration, given without apiVersion and kind. If it is empty, the default applies.
 func start(t *testing.T, signers string, args ...string) *server {
 	t.Helper()
-	s := &server{Environment: &envtest.Environment{Args: args, StartTimeout: patience, StopTimeout: patience}}
+	s := &server{Environment: &envtest.Environment{Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}}
 	if signers != "" {
 		s.signers = filepath.Join(t.TempDir(), "signers.yaml")
 		s.configure(t, signers)
 		s.Args = append(s.Args, "--signers-config="+s.signers)
 	}
 	config, err := s.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := s.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
@@ -66,9 +63,7 @@ func start(t *testing.T, signers string, args ...string) *server {
 func (s *server) connect(t *testing.T, config *rest.Config) {
 	t.Helper()
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s.config, s.client, s.requests = config, client, client.CertificatesV1().CertificateSigningRequests()
 }
 
@@ -76,9 +71,7 @@ func (s *server) connect(t *testing.T, config *rest.Config) {
 func (s *server) configure(t *testing.T, signers string) {
 	t.Helper()
 	text := "apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n" + strings.TrimSpace(signers) + "\n"
-	if err := os.WriteFile(s.signers, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(s.signers, []byte(text), 0o600))
 }
 
 // as returns a client for another user.
@@ -87,9 +80,7 @@ func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Inte
 	config := rest.CopyConfig(s.config)
 	config.Impersonate = rest.ImpersonationConfig{UserName: user, Groups: groups}
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return client
 }
 
@@ -103,17 +94,11 @@ type request struct {
 func newRequest(t *testing.T, name string, subject pkix.Name, dnsNames ...string) request {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject, DNSNames: dnsNames}, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	keyPEM, err := keyutil.MarshalPrivateKeyToPEM(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return request{key: keyPEM, CertificateSigningRequest: &certificatesv1.CertificateSigningRequest{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec: certificatesv1.CertificateSigningRequestSpec{
@@ -128,9 +113,7 @@ func newRequest(t *testing.T, name string, subject pkix.Name, dnsNames ...string
 func (s *server) create(t *testing.T, csr request) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	created, err := s.requests.Create(t.Context(), csr.CertificateSigningRequest, metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return created
 }
 
@@ -144,9 +127,7 @@ func (s *server) decide(
 		Type: verdict, Status: corev1.ConditionTrue, Reason: "Checked", LastUpdateTime: metav1.NewTime(at),
 	})
 	decided, err := s.requests.UpdateApproval(t.Context(), decided.Name, decided, metav1.UpdateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return decided
 }
 
@@ -154,7 +135,7 @@ func (s *server) decide(
 func (s *server) await(t *testing.T, name string, what string, is func(*certificatesv1.CertificateSigningRequest) bool) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	var found *certificatesv1.CertificateSigningRequest
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		var err error
 		if found, err = s.requests.Get(t.Context(), name, metav1.GetOptions{}); err != nil {
 			return err.Error()
@@ -185,20 +166,6 @@ func statusOf(csr *certificatesv1.CertificateSigningRequest) string {
 		status = append(status, "Issued")
 	}
 	return strings.Join(status, "; ")
-}
-
-// eventually asks until there is nothing to complain of.
-func eventually(t *testing.T, ask func() string) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		problem := ask()
-		if problem == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("still after %s: %s", patience, problem)
-		}
-	}
 }
 
 // approvalRecorder records the results of UpdateApproval calls.

@@ -22,6 +22,7 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -86,9 +87,7 @@ func TestLeaders(t *testing.T) {
 		t.Skip(missing)
 	}
 	etcd := &kube.Cluster{EtcdOnly: true}
-	if err := etcd.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, etcd.Start(t.Context()))
 	t.Cleanup(func() { _ = etcd.Stop(context.WithoutCancel(t.Context())) })
 	replicas := newReplicas(t, "--etcd-servers="+etcd.EtcdEndpoint())
 
@@ -128,7 +127,7 @@ func TestLeaders(t *testing.T) {
 	for _, signal := range []os.Signal{syscall.SIGKILL, syscall.SIGKILL, syscall.SIGTERM} {
 		leader := awaitLeader(t, replicas)
 		before := seen.issued()
-		eventually(t, func() string {
+		require.Poll(t, func() string {
 			if seen.issued() < before+20 {
 				return "the leader signs nothing"
 			}
@@ -148,7 +147,7 @@ func TestLeaders(t *testing.T) {
 	}
 	close(stopping)
 	asking.Wait()
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if issued := seen.issued(); issued < int(asked.Load()) {
 			return fmt.Sprintf("of %d CSRs, %d have a certificate", asked.Load(), issued)
 		}
@@ -170,22 +169,14 @@ func newReplicas(t *testing.T, args ...string) []*replica {
 	program, signers := testserver.Binary(t), &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
 	signers.configure(t, `signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: pinnace, approval: [{name: all, expression: "true"}]}]`)
 	own, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var replicas []*replica
 	for range 3 {
 		dir := t.TempDir()
-		if err := os.Chmod(dir, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Mkdir(filepath.Join(dir, "pki"), 0o700); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Chmod(dir, 0o700))
+		require.NoError(t, os.Mkdir(filepath.Join(dir, "pki"), 0o700))
 		for name, content := range map[string][]byte{"ca.crt": own.CA.CertPEM, "ca.key": own.CA.KeyPEM} {
-			if err := os.WriteFile(filepath.Join(dir, "pki", name), content, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(filepath.Join(dir, "pki", name), content, 0o600))
 		}
 		r := &replica{program: program, args: append([]string{"standalone", "--data-dir=" + dir, "--secure-port=0", "--signers-config=" + signers.signers}, args...)}
 		r.start(t)

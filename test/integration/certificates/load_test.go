@@ -23,6 +23,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -46,19 +47,13 @@ const (
 //	go test ./test/integration/certificates -run '^$' -bench Cleaning -benchtime 1x -timeout 1h
 func BenchmarkCleaning(b *testing.B) {
 	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\nretention: {pending: 1m}"))
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	made, err := signing.New(b.Context(), config, signing.Options{})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	for b.Loop() {
-		server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: patience, StopTimeout: patience}
+		server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 		config, err := server.Start(b.Context())
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		begin := time.Now()
 		leak(b, config)
 		b.ReportMetric(leaked/time.Since(begin).Seconds(), "created/s")
@@ -175,9 +170,7 @@ func connect(b *testing.B, config *rest.Config) kubernetes.Interface {
 	config = rest.CopyConfig(config)
 	config.ContentType = runtime.ContentTypeProtobuf
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	return client
 }
 

@@ -21,6 +21,7 @@ import (
 	"k8s.io/component-base/metrics/testutil"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -80,12 +81,8 @@ func readDashboard(t *testing.T) []queryUse {
 		}
 	}
 	content, err := os.ReadFile(filepath.Join(monitoring, "dashboard.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(content, &dashboard); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(content, &dashboard))
 	var used []queryUse
 	values := regexp.MustCompile(`^label_values\((\w+)(\{.*\})?, (\w+)\)$`)
 	for _, variable := range dashboard.Templating.List {
@@ -132,12 +129,8 @@ func readRules(t *testing.T) []queryUse {
 		}
 	}
 	content, err := os.ReadFile(filepath.Join(monitoring, "rules.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := yaml.Unmarshal(content, &file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, yaml.Unmarshal(content, &file))
 	var used []queryUse
 	label := regexp.MustCompile(`\$labels\.(\w+)`)
 	for _, group := range file.Groups {
@@ -185,7 +178,7 @@ func scrapeBusyServer(t *testing.T) testutil.Metrics {
 	storeCorruptCSR(t, etcd, r.client)
 
 	var exported testutil.Metrics
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		content, err := r.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
 		if err != nil {
 			return err.Error()

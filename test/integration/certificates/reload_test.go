@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -24,13 +25,9 @@ import (
 func replaceCA(t *testing.T, dir string) *x509.Certificate {
 	t.Helper()
 	made, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, content := range map[string][]byte{"ca.crt": made.CA.CertPEM, "ca.key": made.CA.KeyPEM} {
-		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}
 	return made.CA.Certificate
 }
@@ -51,9 +48,7 @@ func TestReload(t *testing.T) {
 		t.Helper()
 		issued := s.await(t, name, "a certificate", hasCertificate)
 		chain, err := cert.ParseCertsPEM(issued.Status.Certificate)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if err := chain[0].CheckSignatureFrom(authority); err != nil {
 			t.Errorf("%s is signed by another CA: %v", name, err)
 		}
@@ -71,7 +66,7 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 
 	// An invalid configuration is ignored.
 	s.configure(t, with(`{name: b, expression: "true"}, {name: c, expresion: "true"}`))
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		exported, err := s.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())
 		if err != nil || !strings.Contains(string(exported), `pinnace_signers_config_reloads_total{status="failure"} `) {
 			return fmt.Sprintf("the invalid configuration has not been loaded: %v", err)
@@ -83,9 +78,7 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 		t.Errorf("the invalid configuration approved a CSR: %v, %s", err, statusOf(request))
 	}
 	csr, err := s.requests.Get(t.Context(), "c", metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s.decide(t, csr, certificatesv1.CertificateApproved, time.Time{})
 	issuedBy("c", first)
 

@@ -16,6 +16,8 @@ import (
 
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // replica is a server subprocess that the test can kill. Its fields change on each start.
@@ -33,12 +35,8 @@ func (r *replica) start(t *testing.T) {
 	r.command.Stderr = os.Stderr
 	r.command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	stdout, err := r.command.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := r.command.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, r.command.Start())
 	command := r.command
 	t.Cleanup(func() { _ = command.Process.Kill() })
 	ready := make(chan string, 1)
@@ -53,14 +51,12 @@ func (r *replica) start(t *testing.T) {
 	select {
 	case path := <-ready:
 		config, err := clientcmd.BuildConfigFromFlags("", path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		config.QPS, config.Timeout = -1, 10*time.Second
 		if r.client, err = kubernetes.NewForConfig(config); err != nil {
 			t.Fatal(err)
 		}
-	case <-time.After(patience):
+	case <-time.After(require.Timeout):
 		t.Fatal("a replica did not become ready")
 	}
 }
@@ -68,9 +64,7 @@ func (r *replica) start(t *testing.T) {
 // end sends a signal and waits for the process to exit.
 func (r *replica) end(t *testing.T, signal os.Signal) {
 	t.Helper()
-	if err := r.command.Process.Signal(signal); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.command.Process.Signal(signal))
 	_ = r.command.Wait() // it was killed
 }
 
@@ -85,7 +79,7 @@ func (r *replica) isLeader(t *testing.T) bool {
 func awaitLeader(t *testing.T, replicas []*replica) *replica {
 	t.Helper()
 	var leader *replica
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		for _, r := range replicas {
 			if r.isLeader(t) {
 				leader = r

@@ -15,6 +15,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // whoami returns the user that a server authenticates a certificate as.
@@ -23,13 +25,9 @@ func (s *server) whoami(t *testing.T, certificate, key []byte) authenticationv1.
 	config := rest.AnonymousClientConfig(s.config)
 	config.CertData, config.KeyData = certificate, key
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	review, err := client.AuthenticationV1().SelfSubjectReviews().Create(t.Context(), &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return review.Status.UserInfo
 }
 
@@ -64,9 +62,7 @@ func TestApproveAndSign(t *testing.T) {
 	// The controllers processed both CSRs before Alice's.
 	for name, want := range map[string]string{"elsewhere": "Approved True Checked: ", "denied": "Denied True Checked: "} {
 		left, err := s.requests.Get(t.Context(), name, metav1.GetOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := statusOf(left); got != want {
 			t.Errorf("%s has %q, want %q", name, got, want)
 		}
@@ -75,7 +71,7 @@ func TestApproveAndSign(t *testing.T) {
 		"alice": "Issued: CA pinnace issued certificate ", "server": "SignerValidationFailure: Signer kubernetes.io/kube-apiserver-client refused the request: ",
 		"elsewhere": "WaitingForSigner: Signer example.com/elsewhere is not configured; ",
 	} {
-		eventually(t, func() string { return cmp.Diff([]string{want}, s.eventsOf(t, name, len(want))) })
+		require.Poll(t, func() string { return cmp.Diff([]string{want}, s.eventsOf(t, name, len(want))) })
 	}
 }
 
@@ -87,11 +83,9 @@ func TestDroppedNamesAreReported(t *testing.T) {
 	csr.Spec.SignerName = "example.com/people"
 	s.decide(t, s.create(t, csr), certificatesv1.CertificateApproved, time.Time{})
 	s.await(t, "ann", "a certificate", hasCertificate)
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		events, err := s.client.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{FieldSelector: "type=Warning,reason=NamesDropped"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if len(events.Items) == 0 {
 			return "no NamesDropped Event"
 		}
@@ -105,9 +99,7 @@ func (s *server) eventsOf(t *testing.T, name string, most int) []string {
 	events, err := s.client.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{
 		FieldSelector: "involvedObject.kind=CertificateSigningRequest,involvedObject.name=" + name,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var told []string
 	for _, event := range events.Items {
 		text := event.Reason + ": " + event.Message

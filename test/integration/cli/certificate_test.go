@@ -23,9 +23,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -65,9 +66,7 @@ func runWithServer(t *testing.T, tests map[string]func(*testing.T, session)) {
 		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:certificate-requester"},
 		Subjects:   []rbacv1.Subject{{Kind: rbacv1.GroupKind, Name: "requesters"}},
 	}, metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	admin := session{kubeconfig: filepath.Join(dir, "data", "admin.kubeconfig")}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) { test(t, admin.in(t)) })
@@ -89,9 +88,7 @@ func testRequest(t *testing.T, s session) {
 	seen := map[string]bool{certid.Serial(first.SerialNumber): true}
 	for range 2 {
 		var result enrollment.Result
-		if err := json.Unmarshal([]byte(s.ok(request+" -o json", "^Using the existing key")), &result); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal([]byte(s.ok(request+" -o json", "^Using the existing key")), &result))
 		if serial := certid.Serial(s.verify("web").SerialNumber); seen[serial] || serial != result.SerialNumber || s.read("web.key") != key {
 			t.Errorf("want a new certificate for the same key, got %+v", result)
 		}
@@ -102,9 +99,7 @@ func testRequest(t *testing.T, s session) {
 	if got := s.verify("web"); got.KeyUsage&x509.KeyUsageKeyEncipherment == 0 {
 		t.Errorf("the %s certificate has the key usages %b", got.PublicKeyAlgorithm, got.KeyUsage)
 	}
-	if err := os.Rename(s.path("web.key"), s.path("moved.key")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Rename(s.path("web.key"), s.path("moved.key")))
 	s.fails(request, "web.crt already exists and is for a different key")
 	s.ok(request+" --key=@moved.key", "key +\\S+moved.key")
 	s.fails("certificate request @missing/web --dns=a.test", "cannot write to directory")
@@ -113,9 +108,7 @@ func testRequest(t *testing.T, s session) {
 func testExistingRequest(t *testing.T, s session) {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	request, err := cert.MakeCSR(key, &pkix.Name{CommonName: "tomcat"}, []string{"tomcat.test"}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ts.WriteFile(t, s.path("tomcat.csr"), strings.NewReplacer("CERTIFICATE", "NEW CERTIFICATE", "\n", "\r\n").Replace(string(request)))
 	s.ok("certificate request @tomcat --csr=@tomcat.csr --approve", `Z\n  certificate`)
 	s.fails("certificate renew @tomcat", "tomcat.key does not exist: set --key or --csr")
@@ -131,10 +124,8 @@ func testExistingRequest(t *testing.T, s session) {
 	}
 	ts.WriteFile(t, s.path("equal.csr"), string(request))
 	s.ok("certificate renew @tomcat --csr=@equal.csr", "is due for renewal")
-	content, err := certfiles.EncodeKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	content, err := certgen.EncodeKey(key, certgen.PKCS8)
+	require.NoError(t, err)
 	ts.WriteFile(t, s.path("tomcat.key"), string(content))
 	s.verify("tomcat")
 	s.ok("certificate request @other --dns=other.test --approve", "^Issued")
@@ -225,11 +216,9 @@ func testRevoke(t *testing.T, s session) {
 	s.ok("certificate revoke @leaked.crt --reason=superseded", "the reason stays keyCompromise.*is already revoked")
 	s.fails("ca crl pinnace.dev/serving", "is a signer; its CA is serving")
 	s.fails("certificate revoke 0123456789abcdef", "0123456789abcdef")
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		var list pkiv1alpha1.IssuedCertificateList
-		if err := json.Unmarshal([]byte(s.ok("certificate list --name=leaked --state=revoked -o json", "")), &list); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal([]byte(s.ok("certificate list --name=leaked --state=revoked -o json", "")), &list))
 		return ts.DiffError(1, len(list.Items))
 	})
 	block, _ := pem.Decode([]byte(s.ok("ca crl serving", "^-----BEGIN X509 CRL")))
@@ -266,7 +255,7 @@ func testUser(t *testing.T, s session) {
 	ada := session{t: t, kubeconfig: s.path("ada.kubeconfig")}
 	ada.authenticatesAs("Ada:1")
 	s.ok("certificate revoke @ada.kubeconfig", `^Revoked certificate \w+ \(CN=Ada:1,O=(dev|ops).O=(dev|ops)\)`)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		return ts.DiffError(exitFailure, <-ada.start("ca list").code)
 	})
 	ada.fails("ca list", "rejected your credentials, which may be expired or revoked")
@@ -280,9 +269,7 @@ func testRotate(t *testing.T, s session) {
 	requester := s.newUser("rob", "--group=requesters")
 	requester.ok("certificate request @node --dns=node.test --signer=example.com/rotating", "Issued")
 	old := s.verify("node")
-	if err := os.Remove(s.path(".node.state")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(s.path(".node.state")))
 	watch := requester.start("certificate renew @node --watch", "--reload-command=grep -c BEGIN @node-ca.crt")
 	watch.await("is due for renewal")
 	s.ok("ca retire rotating", "has no previous root")

@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -29,20 +30,14 @@ func testKubeconfigRoots(t *testing.T, s session) {
 	requester, admin := s.newUser("rita", "--group=requesters"), s
 	admin.kubeconfig = s.path("copy.kubeconfig")
 	before, err := clientcmd.LoadFromFile(s.kubeconfig)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := clientcmd.WriteToFile(*before, admin.kubeconfig); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, clientcmd.WriteToFile(*before, admin.kubeconfig))
 	s.ok("ca rotate pinnace", "Published")
 	waiting := requester.start("kubeconfig create second")
 	s.ok("certificate approve "+waiting.await(`approve (\S+)\n`), "approved")
 	for _, content := range []string{admin.ok("kubeconfig create first --approve", "^Issued"), waiting.exits(0, "Issued")} {
 		config, err := clientcmd.RESTConfigFromKubeConfig([]byte(content))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if want := s.ok("ca bundle pinnace", "BEGIN.*BEGIN"); string(config.CAData) != want {
 			t.Errorf("the kubeconfig has the roots\n%s\nwant\n%s", config.CAData, want)
 		}
@@ -58,14 +53,10 @@ func testKubeconfigMerging(t *testing.T, s session) {
 	other.kubeconfig = other.path("data/admin.kubeconfig")
 	paths := []string{s.kubeconfig, other.kubeconfig, s.newUser("max", "").kubeconfig, other.newUser("max", "").kubeconfig}
 	merged, err := (&clientcmd.ClientConfigLoadingRules{Precedence: paths}).Load()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, path := range paths {
 		own, err := clientcmd.LoadFromFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		want, got := own.Contexts[own.CurrentContext], merged.Contexts[own.CurrentContext]
 		if merged.Clusters[got.Cluster].Server != own.Clusters[want.Cluster].Server ||
 			string(merged.AuthInfos[got.AuthInfo].ClientKeyData) != string(own.AuthInfos[want.AuthInfo].ClientKeyData) {

@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
@@ -35,9 +36,7 @@ func (s session) csrClient() certificatesclient.CertificateSigningRequestInterfa
 // deleteCSR deletes a CSR as the cleaner would.
 func (s session) deleteCSR(name string) {
 	s.t.Helper()
-	if err := s.csrClient().Delete(s.t.Context(), name, metav1.DeleteOptions{}); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, s.csrClient().Delete(s.t.Context(), name, metav1.DeleteOptions{}))
 }
 
 // failingCRL returns a session whose CRL requests get the status code in status, unless that is zero.
@@ -45,9 +44,7 @@ func (s session) failingCRL(status *atomic.Int32) session {
 	config := s.restConfig()
 	target, err := url.Parse(config.Host)
 	transport, transportErr := rest.TransportFor(config)
-	if err := errors.Join(err, transportErr); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, errors.Join(err, transportErr))
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	proxy.Transport = transport
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -150,9 +147,7 @@ func testCompromisedKey(t *testing.T, s session) {
 			})
 			_, err = s.csrClient().UpdateStatus(t.Context(), csr, metav1.UpdateOptions{})
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	s.ok("certificate request @burned --dns=burned.test --approve", "^Issued")
 	const renew = "certificate renew @burned --force --signer=example.net/external"
@@ -172,9 +167,7 @@ func testFileForms(t *testing.T, s session) {
 	for _, name := range []string{"formed.key", "formed.crt", "formed-ca.crt"} {
 		block, _ := pem.Decode([]byte(s.read(name)))
 		ts.WriteFile(t, s.path(name+".der"), string(block.Bytes))
-		if err := errors.Join(os.Remove(s.path(name)), os.Symlink(name+".der", s.path(name))); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(os.Remove(s.path(name)), os.Symlink(name+".der", s.path(name))))
 	}
 	for _, flag := range []string{"--new-key", ""} {
 		s.ok("certificate renew @formed --force --approve "+flag, "^Renewed")

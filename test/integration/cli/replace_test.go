@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/util/keyutil"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki"
@@ -35,9 +36,7 @@ import (
 
 func noError(t *testing.T, err error) {
 	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 }
 
 // adminOf returns a session whose directory is a server's data directory.
@@ -176,7 +175,7 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 	config := ts.StartProcess(t, s.dir, "--signers-config="+filepath.Join(files, "signers")).Config
 	awaitMessage := func(t *testing.T, want bool) {
 		t.Helper()
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			status := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities"})
 			return ts.DiffError(want, strings.Contains(status.Text("items.0.status.message"), "cannot be revoked"))
 		})

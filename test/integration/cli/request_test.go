@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -23,19 +24,13 @@ func (s session) writeRequest(name string, template x509.CertificateRequest, ext
 	s.t.Helper()
 	for id, text := range extensions {
 		value, err := hex.DecodeString(text)
-		if err != nil {
-			s.t.Fatal(err)
-		}
+		require.NoError(s.t, err)
 		template.ExtraExtensions = append(template.ExtraExtensions, pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, id}, Value: value})
 	}
 	_, key, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	der, err := x509.CreateCertificateRequest(nil, &template, key)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	ts.WriteFile(s.t, s.path(name+".csr"), string(der))
 }
 
@@ -43,9 +38,7 @@ func (s session) writeRequest(name string, template x509.CertificateRequest, ext
 func (s session) issuerAndUsages(name string) string {
 	s.t.Helper()
 	chain, err := certfiles.ReadCertificates(s.path(name + ".crt"))
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	return fmt.Sprint(chain[0].Issuer, chain[0].ExtKeyUsage)
 }
 
@@ -115,9 +108,7 @@ func testSecondRequest(t *testing.T, s session) {
 	}
 
 	// This user cannot read the record, and the roots belong to a whole domain.
-	if err := os.Remove(s.path(".id.state")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(s.path(".id.state")))
 	s.newUser("sid", "--group=requesters").fails(strings.Replace(request, "--approve", "", 1), "set --signer")
 
 	s.ok(request+"--signer=pinnace.dev/serving", "Warning: .*id.crt has the usages.*Issued")

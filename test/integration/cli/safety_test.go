@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -100,9 +101,7 @@ func testEmergencyRotation(t *testing.T, s session) {
 func testForeignRoots(t *testing.T, s session) {
 	shared := s.ok("ca bundle pinnace", "BEGIN") + s.ok("ca bundle", "BEGIN")
 	ts.WriteFile(t, s.path("shared.pem"), shared)
-	if err := os.Symlink("shared.pem", s.path("linked-ca.crt")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink("shared.pem", s.path("linked-ca.crt")))
 	s.fails("certificate request @linked --dns=linked.test --approve", "linked-ca.crt would be overwritten, but holds CN=pinnace")
 	ts.WriteFile(t, s.path("plain-ca.crt"), shared)
 	s.fails("certificate request @plain-ca --dns=plain.test --approve --new-key", "plain-ca.crt would be overwritten, but is a CA certificate")
@@ -129,8 +128,6 @@ func testOtherSigner(t *testing.T, s session) {
 
 func testSlowReload(t *testing.T, s session) {
 	s.ok("certificate request @reloaded --dns=reloaded.test --approve", "^Issued")
-	if err := os.Remove(s.path("reloaded-ca.crt")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(s.path("reloaded-ca.crt")))
 	s.start("certificate renew @reloaded --timeout=5s", "--reload-command=sleep 5.5; echo finished").exits(0, "^finished")
 }

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
@@ -87,7 +88,7 @@ func (r *running) text() string { return ts.WithoutProgress(r.stderr.String()) +
 // await waits for output that matches a pattern, and returns the last group of the match.
 func (r *running) await(pattern string) (found string) {
 	r.t.Helper()
-	ts.Eventually(r.t, func() error {
+	require.Eventually(r.t, func() error {
 		match := regexp.MustCompile(pattern).FindStringSubmatch(r.text())
 		if match == nil {
 			return fmt.Errorf("output %q does not match %q", r.text(), pattern)
@@ -120,9 +121,7 @@ func (s session) fails(line, pattern string) {
 func (s session) read(name string) string {
 	s.t.Helper()
 	content, err := os.ReadFile(s.path(name))
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	return string(content)
 }
 
@@ -130,16 +129,12 @@ func (s session) read(name string) string {
 func (s session) verify(name string) *x509.Certificate {
 	s.t.Helper()
 	pair, err := userfile.ReadKeyPair(s.path(name+".crt"), s.path(name+".key"))
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	roots, err := cert.NewPool(s.path(name + "-ca.crt"))
 	if err == nil {
 		_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
 	}
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	return pair.Leaf
 }
 
@@ -156,9 +151,7 @@ func (s session) newUser(name, flags string) session {
 func (s session) authenticatesAs(name string) {
 	s.t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	review := ts.MustSend(s.t, ts.Request{Config: config, Method: http.MethodPost, Path: "/apis/authentication.k8s.io/v1/selfsubjectreviews", Body: "{}"})
 	if got := review.Text("status.userInfo.username"); got != name {
 		s.t.Errorf("authenticated as %q, want %q", got, name)
@@ -179,11 +172,9 @@ func (s session) abandon(line string) string {
 func (s session) awaitCertificate(name string) string {
 	s.t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	var issued []byte
-	ts.Eventually(s.t, func() error {
+	require.Eventually(s.t, func() error {
 		csr, err := kubernetes.NewForConfigOrDie(config).CertificatesV1().CertificateSigningRequests().Get(s.t.Context(), name, metav1.GetOptions{})
 		if err != nil {
 			return err

@@ -4,17 +4,16 @@
 package controllers
 
 import (
-	"context"
 	"fmt"
 	"strconv"
 	"testing"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -198,17 +197,15 @@ func TestCrossNamespaceOwnerEvent(t *testing.T) {
 		f.want(map[string]string{"a": "present", "dependent": "gone"})
 		events := f.client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "events"}).Namespace(f.elsewhere)
 		var got string
-		err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
-			list, err := events.List(ctx, metav1.ListOptions{FieldSelector: "involvedObject.name=dependent,type=Warning,source=garbage-collector-controller"})
-			if err != nil || len(list.Items) == 0 {
-				return false, err
+		require.Until(t, "an Event", func() bool {
+			list, err := events.List(t.Context(), metav1.ListOptions{FieldSelector: "involvedObject.name=dependent,type=Warning,source=garbage-collector-controller"})
+			require.NoError(t, err)
+			if len(list.Items) == 0 {
+				return false
 			}
 			got = fmt.Sprint(list.Items[0].Object["reason"], ": ", list.Items[0].Object["message"])
-			return true, nil
+			return true
 		})
-		if err != nil {
-			t.Fatalf("there is no Event: %v", err)
-		}
 		want := fmt.Sprintf("OwnerRefInvalidNamespace: ownerRef [apps/v1/ControllerRevision, namespace: %s, name: a, uid: %s] does not exist in namespace %q",
 			f.elsewhere, f.created["a"].GetUID(), f.elsewhere)
 		if got != want {

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // The kinds that a graph can contain. The zero value is a ControllerRevision.
@@ -72,9 +73,7 @@ func newGraph(t *testing.T, config *rest.Config, members ...member) *graph {
 func (f *graph) connect(config *rest.Config) {
 	f.Helper()
 	client, err := dynamic.NewForConfig(config)
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	f.client = client
 }
 
@@ -85,18 +84,14 @@ func namespaces(client dynamic.Interface) dynamic.ResourceInterface {
 func newNamespace(t *testing.T, client dynamic.Interface) string {
 	t.Helper()
 	created, err := namespaces(client).Create(t.Context(), parse(t, "{apiVersion: v1, kind: Namespace, metadata: {generateName: family-}}"), metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return created.GetName()
 }
 
 func parse(t *testing.T, text string) *unstructured.Unstructured {
 	t.Helper()
 	out := &unstructured.Unstructured{}
-	if err := yaml.Unmarshal([]byte(text), &out.Object); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, yaml.Unmarshal([]byte(text), &out.Object))
 	return out
 }
 
@@ -113,9 +108,7 @@ func body(t *testing.T, kind string) *unstructured.Unstructured {
 		if err == nil {
 			err = unstructured.SetNestedField(out.Object, strings.Trim(string(encoded), `"`), "spec", "request")
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return out
 	case event:
 		return parse(t, `{apiVersion: v1, kind: Event, involvedObject: {kind: Node, name: node}}`)
@@ -166,9 +159,7 @@ func (f *graph) add(m member) {
 	object := body(f.T, m.kind)
 	object.SetName(f.serverName(m))
 	if m.kind == event {
-		if err := unstructured.SetNestedField(object.Object, f.here, "involvedObject", "namespace"); err != nil {
-			f.Fatal(err)
-		}
+		require.NoError(f, unstructured.SetNestedField(object.Object, f.here, "involvedObject", "namespace"))
 	}
 	object.SetFinalizers(m.finalizers)
 	var references []metav1.OwnerReference
@@ -177,9 +168,7 @@ func (f *graph) add(m member) {
 	}
 	object.SetOwnerReferences(references)
 	created, err := f.resource(m).Create(f.Context(), object, metav1.CreateOptions{})
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	f.members[m.name], f.created[m.name] = m, created
 }
 
@@ -193,7 +182,7 @@ func (f *graph) settle() {
 		garbage := member{name: "garbage", kind: kind, owners: []owner{missingOwner}}
 		f.add(garbage)
 		delete(f.members, garbage.name)
-		eventually(f.T, func() string {
+		require.Poll(f.T, func() string {
 			if _, err := f.resource(garbage).Get(f.Context(), f.serverName(garbage), metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 				return "the garbage collector has not caught up"
 			}
@@ -234,7 +223,7 @@ func (f *graph) states() map[string]string {
 // want waits until the objects have the expected states, and checks that those states persist.
 func (f *graph) want(states map[string]string) {
 	f.Helper()
-	eventually(f.T, func() string { return cmp.Diff(states, f.states()) })
+	require.Poll(f.T, func() string { return cmp.Diff(states, f.states()) })
 	f.settle()
 	if diff := cmp.Diff(states, f.states()); diff != "" {
 		f.Errorf("states after settling (-want +got):\n%s", diff)
@@ -259,9 +248,7 @@ func remove(name string, policy metav1.DeletionPropagation) action {
 func change(name string, metadata func(*graph) map[string]any) action {
 	return func(f *graph) {
 		patch, err := json.Marshal(map[string]any{"metadata": metadata(f)})
-		if err != nil {
-			f.Fatal(err)
-		}
+		require.NoError(f, err)
 		m := f.members[name]
 		if _, err := f.resource(m).Patch(f.Context(), f.serverName(m), types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 			f.Fatal(err)

@@ -9,15 +9,13 @@ import (
 	"fmt"
 	"os"
 	"testing"
-	"time"
 
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
-
-const patience = 3 * time.Minute
 
 // servers are the servers under test. TestMain sets them.
 var servers = map[string]*rest.Config{}
@@ -39,7 +37,7 @@ func run(m *testing.M) (code int) {
 		}
 	}()
 	start := func(args ...string) (*rest.Config, error) {
-		server := &envtest.Environment{Args: args, StartTimeout: patience, StopTimeout: patience}
+		server := &envtest.Environment{Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 		config, err := server.Start(ctx)
 		stops = append(stops, server.Stop)
 		return config, err
@@ -93,19 +91,5 @@ func onEach(t *testing.T, test func(*testing.T, *rest.Config)) {
 			t.Parallel()
 			test(t, config)
 		})
-	}
-}
-
-// eventually asks until there is nothing to complain of.
-func eventually(t *testing.T, ask func() string) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		complaint := ask()
-		if complaint == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("still after %s: %s", patience, complaint)
-		}
 	}
 }

@@ -12,6 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // report holds the expected conditions of a terminating namespace, by type. Omitted conditions must match emptyNamespaceConditions.
@@ -77,9 +79,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 				if test.prepare != nil {
 					test.prepare(f)
 				}
-				if err := namespaces(f.client).Delete(t.Context(), f.here, metav1.DeleteOptions{}); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, namespaces(f.client).Delete(t.Context(), f.here, metav1.DeleteOptions{}))
 				if test.wantConditions != nil {
 					f.wantReport(test.wantConditions)
 					f.wantClosed()
@@ -104,9 +104,7 @@ func TestNamespacesWithoutFinalizers(t *testing.T) {
 		f, later := newGraph(t, config, member{name: "a"}), newGraph(t, config)
 		finalize()(f)
 		for _, deleted := range []*graph{f, later} {
-			if err := namespaces(f.client).Delete(t.Context(), deleted.here, metav1.DeleteOptions{}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, namespaces(f.client).Delete(t.Context(), deleted.here, metav1.DeleteOptions{}))
 		}
 		later.wantGone()
 		if diff := cmp.Diff(map[string]string{"a": "present"}, f.states()); diff != "" {
@@ -119,18 +117,14 @@ func TestNamespacesWithoutFinalizers(t *testing.T) {
 func finalize(finalizers ...string) action {
 	return func(f *graph) {
 		f.Helper()
-		eventually(f.T, func() string {
+		require.Poll(f.T, func() string {
 			namespace := f.namespace()
-			if err := unstructured.SetNestedStringSlice(namespace.Object, finalizers, "spec", "finalizers"); err != nil {
-				f.Fatal(err)
-			}
+			require.NoError(f, unstructured.SetNestedStringSlice(namespace.Object, finalizers, "spec", "finalizers"))
 			_, err := namespaces(f.client).Update(f.Context(), namespace, metav1.UpdateOptions{}, "finalize")
 			if apierrors.IsConflict(err) {
 				return err.Error()
 			}
-			if err != nil {
-				f.Fatal(err)
-			}
+			require.NoError(f, err)
 			return ""
 		})
 	}
@@ -139,9 +133,7 @@ func finalize(finalizers ...string) action {
 func (f *graph) namespace() *unstructured.Unstructured {
 	f.Helper()
 	namespace, err := namespaces(f.client).Get(f.Context(), f.here, metav1.GetOptions{})
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	return namespace
 }
 
@@ -153,7 +145,7 @@ func (f *graph) wantReport(wantConditions report) {
 	for condition, text := range wantConditions {
 		want[condition] = text
 	}
-	eventually(f.T, func() string {
+	require.Poll(f.T, func() string {
 		namespace, got := f.namespace(), report{}
 		finalizers, _, _ := unstructured.NestedStringSlice(namespace.Object, "spec", "finalizers")
 		got["finalizers"] = strings.Join(finalizers, " ")
@@ -181,14 +173,12 @@ func (f *graph) wantClosed() {
 // wantGone waits until the graph's namespace is gone.
 func (f *graph) wantGone() {
 	f.Helper()
-	eventually(f.T, func() string {
+	require.Poll(f.T, func() string {
 		namespace, err := namespaces(f.client).Get(f.Context(), f.here, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return ""
 		}
-		if err != nil {
-			f.Fatal(err)
-		}
+		require.NoError(f, err)
 		text, _ := namespace.MarshalJSON()
 		return "still exists: " + string(text)
 	})

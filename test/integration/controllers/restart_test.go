@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -19,11 +20,9 @@ func TestRestart(t *testing.T) {
 	dir := t.TempDir()
 	start := func(args ...string) (*rest.Config, func()) {
 		t.Helper()
-		server := &envtest.Environment{DataDir: dir, Args: args, StartTimeout: patience, StopTimeout: patience}
+		server := &envtest.Environment{DataDir: dir, Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 		config, err := server.Start(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return config, func() {
 			if err := server.Stop(context.WithoutCancel(t.Context())); err != nil {
 				t.Error(err)
@@ -41,9 +40,7 @@ func TestRestart(t *testing.T) {
 	remove("b", foreground)(graph)
 	remove("c", orphan)(graph)
 	emptied := newGraph(t, config, member{name: "a"}, member{name: "b", finalizers: blockingFinalizer()})
-	if err := namespaces(emptied.client).Delete(t.Context(), emptied.here, metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, namespaces(emptied.client).Delete(t.Context(), emptied.here, metav1.DeleteOptions{}))
 	stop()
 
 	config, stop = start()

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -23,9 +24,7 @@ func TestCSRCertificate(t *testing.T) {
 	t.Parallel()
 	leaf, authority := gen.RobotCertificate(), gen.RobotAuthority()
 	der, err := x509.MarshalECPrivateKey(ts.ECDSAKey(t, elliptic.P256()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	block, _ := pem.Decode(leaf)
 	issuer, _ := pem.Decode(authority)
 	encode := func(kind string, der []byte) []byte { return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}) }

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -29,9 +30,7 @@ func checkKubectl(t *testing.T, k ts.Kubectl, name string, want ts.Output, stdin
 func csrManifest(t *testing.T, metadata string, options ...gen.CSROption) string {
 	t.Helper()
 	spec, err := json.Marshal(ts.CSR(t, "", options...)["spec"])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return "apiVersion: certificates.k8s.io/v1\nkind: CertificateSigningRequest\nmetadata: " + metadata + "\nspec: " + string(spec) + "\n"
 }
 

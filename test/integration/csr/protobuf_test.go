@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -25,14 +26,10 @@ import (
 func csrProtobuf(t *testing.T, csr *certificatesv1.CertificateSigningRequest) []byte {
 	t.Helper()
 	raw, err := csr.Marshal()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "certificates.k8s.io/v1", Kind: "CertificateSigningRequest"}, Raw: raw}
 	data, err := unknown.Marshal()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return append(bytes.Clone(ts.ProtobufMagic), data...)
 }
 
@@ -169,9 +166,7 @@ func TestCSRProtobufWatch(t *testing.T) {
 		t.Fatal(err)
 	}
 	var event metav1.WatchEvent
-	if err := event.Unmarshal(frame); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, event.Unmarshal(frame))
 	var csr certificatesv1.CertificateSigningRequest
 	object := ts.Response{Code: http.StatusOK, Raw: event.Object.Raw, Header: http.Header{"Content-Type": {ts.ContentProtobuf}}}
 	ts.FromProtobuf(t, object, "certificates.k8s.io/v1", "CertificateSigningRequest", &csr)

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -38,18 +39,14 @@ func serverOverEtcd(t *testing.T) (*rest.Config, *clientv3.Client) {
 			t.Skipf("%s is set, and %s does not name the etcd of that server", ts.KubeconfigEnv, etcdVariable)
 		}
 		client, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(func() { _ = client.Close() })
 		return ts.Config(), client
 	}
 	etcd := ts.StartEtcd(t)
 	environment := &envtest.Environment{Args: []string{"--etcd-servers=" + etcd.Endpoints()[0]}}
 	config, err := environment.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := environment.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)

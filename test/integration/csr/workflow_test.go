@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/util/certificate/csr"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -35,9 +36,7 @@ import (
 func clientset(t *testing.T) *kubernetes.Clientset {
 	t.Helper()
 	client, err := kubernetes.NewForConfig(ts.Config())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return client
 }
 
@@ -53,9 +52,7 @@ func TestCSRLifecycle(t *testing.T) {
 	signer, hour := "example.com/"+ts.UniqueName("signer"), time.Hour
 
 	name, uid, err := csr.RequestCertificate(client, request, ts.UniqueName("csr"), signer, &hour, usages, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	// Repeating the request with the same name reuses the CSR.
 	if again, sameUID, err := csr.RequestCertificate(client, request, name, signer, &hour, usages, key); err != nil || again != name || sameUID != uid {
 		t.Fatalf("repeated request: %s %s, %v; want %s %s", again, sameUID, err, name, uid)
@@ -69,9 +66,7 @@ func TestCSRLifecycle(t *testing.T) {
 	}()
 
 	object, err := client.CertificatesV1().CertificateSigningRequests().Get(ctx, name, metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if *object.Spec.ExpirationSeconds != 3600 || !slices.Equal(object.Spec.Usages, usages) || object.Spec.SignerName != signer {
 		t.Errorf("spec %v", object.Spec)
 	}
@@ -79,9 +74,7 @@ func TestCSRLifecycle(t *testing.T) {
 		Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "Policy", Message: "a test said so",
 	}}
 	object, err = client.CertificatesV1().CertificateSigningRequests().UpdateApproval(ctx, name, object, metav1.UpdateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	object.Status.Certificate = sign(t, object.Spec.Request)
 	if _, err = client.CertificatesV1().CertificateSigningRequests().UpdateStatus(ctx, object, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
@@ -92,9 +85,7 @@ func TestCSRLifecycle(t *testing.T) {
 	}
 	block, _ := pem.Decode(certificate)
 	parsed, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if parsed.Subject.CommonName != "robot-17" || !key.PublicKey.Equal(parsed.PublicKey) {
 		t.Errorf("certificate for %s, another key: %t", parsed.Subject, !key.PublicKey.Equal(parsed.PublicKey))
 	}
@@ -105,17 +96,13 @@ func sign(t *testing.T, request []byte) []byte {
 	t.Helper()
 	block, _ := pem.Decode(request)
 	parsed, err := x509.ParseCertificateRequest(block.Bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(7), Subject: parsed.Subject, NotBefore: time.Now().Add(-time.Minute), NotAfter: time.Now().Add(time.Hour),
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, parsed.PublicKey, ts.ECDSAKey(t, elliptic.P256()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
@@ -193,9 +180,7 @@ func TestCSRInformer(t *testing.T) {
 			expect("added " + name)
 			ts.Approve(t, name)
 			expect("updated " + name)
-			if err := client.CertificatesV1().CertificateSigningRequests().Delete(ctx, name, metav1.DeleteOptions{}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, client.CertificatesV1().CertificateSigningRequests().Delete(ctx, name, metav1.DeleteOptions{}))
 			expect("deleted " + name)
 			if _, err := client.CertificatesV1().CertificateSigningRequests().Get(ctx, name, metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 				t.Errorf("got %v, want not found", err)

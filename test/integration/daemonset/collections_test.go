@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -318,9 +319,7 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 func TestDaemonSetInformer(t *testing.T) {
 	t.Parallel()
 	client, err := kubernetes.NewForConfig(ts.Config())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ns, empty := ts.NewNamespace(t), ts.NewNamespace(t)
 	ts.CreateDaemonSet(t, ns, "d")
 	ts.CreateDaemonSet(t, ns, "e")

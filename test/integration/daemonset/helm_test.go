@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -24,9 +25,7 @@ func TestHelm(t *testing.T) {
 	}
 	home, namespace := t.TempDir(), ts.UniqueName("helm")
 	kubeconfig := filepath.Join(home, "kubeconfig")
-	if err := kube.WriteKubeconfig(kubeconfig, ts.Config()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, kube.WriteKubeconfig(kubeconfig, ts.Config()))
 	helm := func(args ...string) {
 		t.Helper()
 		command := exec.CommandContext(t.Context(), binary, append(args, "--kubeconfig="+kubeconfig, "--namespace="+namespace)...)

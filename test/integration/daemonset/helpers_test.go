@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -62,9 +63,7 @@ func wantPatchRejected(t *testing.T, a ts.Response, value any, cause string) {
 	details, err := json.Marshal(map[string]any{"causes": []any{map[string]any{
 		"reason": "FieldValueInvalid", "message": strings.TrimPrefix(message, beginning), "field": "patch",
 	}}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ts.WantFailure(t, a, ts.Failure{Code: http.StatusUnprocessableEntity, Reason: "Invalid", Message: message, Details: string(details)})
 }
 

@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -22,9 +22,7 @@ import (
 func manifest(t *testing.T, name string, changes ...ts.Mutation) string {
 	t.Helper()
 	out, err := yaml.Marshal(ts.DaemonSet(t, name, changes...))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(out)
 }
 
@@ -115,7 +113,7 @@ func TestKubectlRollout(t *testing.T) {
 func restartUntilSameSecond(t *testing.T, k ts.Kubectl, ns string) {
 	t.Helper()
 	generation := 1
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
+	require.Until(t, "two restarts in the same second", func() bool {
 		out := k.Run(t, "", "rollout", "restart", "ds/x")
 		if out.Code == 0 {
 			generation++
@@ -126,15 +124,14 @@ func restartUntilSameSecond(t *testing.T, k ts.Kubectl, ns string) {
 			t.Errorf("the generations differ (-want +got):\n%s", diff)
 		}
 		if out.Code == 0 {
-			continue
+			return false
 		}
 		const tooSoon = "if restart has already been triggered within the past second, please wait before attempting to trigger another"
 		if generation == 1 || !strings.Contains(out.Stderr, tooSoon) {
 			t.Errorf("restart %d printed %s", generation, out.Stderr)
 		}
-		return
-	}
-	t.Error("no two restarts happened in the same second")
+		return true
+	})
 }
 
 // TestKubectlRolloutHistory lists ControllerRevisions like the DaemonSet controller's, and rolls back to one.

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -126,9 +127,7 @@ func TestDaemonSetYAML(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
 	body, err := yaml.Marshal(ts.DaemonSet(t, "d"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	created := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), ContentType: ts.ContentYAML, Body: body})
 	wantDaemonSet(t, created, http.StatusCreated, ns)
 	read := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.DaemonSetPath(ns, "d"), Accept: ts.ContentYAML}, http.StatusOK)

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -234,22 +235,14 @@ func TestDaemonSetSizes(t *testing.T) {
 func postChunked(t *testing.T, path string, body any) ts.Response {
 	t.Helper()
 	data, err := json.Marshal(body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	client, err := rest.HTTPClientFor(ts.Config())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, ts.Config().Host+path, io.NopCloser(bytes.NewReader(data)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request.Header.Set("Content-Type", ts.ContentJSON)
 	response, err := client.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = response.Body.Close() }()
 	out := ts.Response{Code: response.StatusCode, Header: response.Header}
 	if out.Raw, err = io.ReadAll(response.Body); err != nil {
@@ -331,9 +324,7 @@ func TestDaemonSetBadUTF8(t *testing.T) {
 	post := func(query, name, annotation string) ts.Response {
 		t.Helper()
 		data, err := json.Marshal(ts.DaemonSet(t, name, ts.Metadata("annotations: {a: HERE}")))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns) + query, Body: strings.Replace(string(data), "HERE", annotation, 1)})
 	}
 	tests := map[string]struct{ query, sent, want string }{

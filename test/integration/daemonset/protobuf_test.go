@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -34,14 +35,10 @@ func TestDaemonSetProtobuf(t *testing.T) {
 	ts.WantUnchanged(t, created, put)
 	ds.Name, ds.ResourceVersion, ds.ManagedFields = "e", "", nil
 	raw, err := ds.Marshal()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSet"}, Raw: raw}
 	data, err := unknown.Marshal()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	second := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), ContentType: ts.ContentProtobuf, Body: append(bytes.Clone(ts.ProtobufMagic), data...)})
 	wantDaemonSet(t, second, http.StatusCreated, ns, ts.Metadata("name: e"), ts.Spec("minReadySeconds: 3"))
 

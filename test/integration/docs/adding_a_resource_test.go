@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -36,19 +37,13 @@ func TestAddingAResource(t *testing.T) {
 	requireTools(t, "bash", "kubectl", "make")
 	root := filepath.Join("..", "..", "..")
 	page, err := os.ReadFile(filepath.Join(root, addingAResource))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := copyModule(t, root)
 	lines := 0
 	for _, match := range file.FindAllStringSubmatch(string(page), -1) {
 		path := filepath.Join(dir, match[1])
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(match[2]), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, []byte(match[2]), 0o600))
 		lines += handWritten(match[2])
 	}
 	if lines == 0 || lines >= maxLines {
@@ -56,9 +51,7 @@ func TestAddingAResource(t *testing.T) {
 	}
 
 	steps, err := parseConsole(string(page))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	last := len(steps) - 1
 	if len(steps) < 4 || !strings.HasPrefix(steps[0].command, "make ") || !strings.HasPrefix(steps[last-1].command, "rm ") {
 		t.Fatalf("the page must generate the resource, use it, remove it and generate again: %+v", steps)
@@ -78,9 +71,7 @@ func TestAddingAResource(t *testing.T) {
 	inModule(t, dir, steps[last-1].command)
 	generate(t, dir, steps[last])
 	original, err := filepath.Abs(filepath.Join(root, "pkg"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	inModule(t, dir, "diff -r '"+original+"' pkg") // removal must restore the original tree
 }
 
@@ -118,20 +109,12 @@ func sortedLines(text string) []string {
 func scratchDir(t *testing.T, root string) string {
 	t.Helper()
 	dir, err := filepath.Abs(filepath.Join(root, "bin", "test", "adding-a-resource"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, os.MkdirAll(filepath.Dir(dir), 0o755))
 	lock, err := os.Create(dir + ".lock")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = lock.Close() })
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
 	remove := func() {
 		if err := os.RemoveAll(dir); err != nil {
 			t.Error(err)
@@ -172,9 +155,7 @@ func copyModule(t *testing.T, root string) string {
 		}
 		return os.WriteFile(filepath.Join(dir, relative), data, info.Mode().Perm())
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return dir
 }
 

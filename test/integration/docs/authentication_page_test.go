@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/internal/testing/issuer"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -29,14 +30,12 @@ func TestAuthenticationPage(t *testing.T) {
 			token = provider.Token(t, map[string]any{"aud": "pinnace", "email": "carol@example.com", "email_verified": true, "hd": "example.com", "groups": []string{"developers"}})
 			ts.WriteFile(t, filepath.Join(dir, "carol.token"), token)
 			configuration, err := os.ReadFile(filepath.Join(dir, "authentication.yaml"))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			authority := "\n    certificateAuthority: |\n      " + strings.ReplaceAll(strings.TrimSpace(provider.CA), "\n", "\n      ")
 			ts.WriteFile(t, filepath.Join(dir, "authentication.yaml"), strings.Replace(string(configuration), "https://issuer.example", provider.URL+authority, 1))
 		},
 		after: func(config *rest.Config) {
-			ts.Poll(t, func() string {
+			require.Poll(t, func() string {
 				if a := ts.Send(t, ts.Request{Config: ts.WithToken(config, token), Method: http.MethodGet, Path: "/api"}); a.Code != http.StatusOK {
 					return "the issuer's token is not accepted: " + string(a.Raw)
 				}
@@ -53,13 +52,9 @@ func TestAuthenticationPage(t *testing.T) {
 func checkUserKubeconfig(t *testing.T, dir, user string) {
 	t.Helper()
 	adminKey, err := os.ReadFile(filepath.Join(dir, pageDataDir, "pki", "admin.key"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config, err := clientcmd.LoadFromFile(filepath.Join(dir, user+".kubeconfig"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, credentials := range config.AuthInfos {
 		if !strings.HasPrefix(name+"@", user+"@") || bytes.Equal(credentials.ClientKeyData, adminKey) {
 			t.Errorf("%s.kubeconfig has another user's credentials in the entry %q", user, name)

@@ -10,27 +10,33 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// TestReadme runs the first example as a user who has no kubeconfig.
+// TestReadme runs the quick start. The prebuilt binary and envtest replace "make run".
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the page is about Pinnace")
-	requireTools(t, "bash")
+	requireTools(t, "bash", "kubectl")
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", "README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	steps, err := parseConsole(string(text))
 	if err != nil || len(steps) == 0 {
 		t.Fatalf("the README has no example to run: %v", err)
 	}
-	home := t.TempDir()
-	steps = append([]consoleStep{{command: cliSetup(t) + "; HOME=" + home}}, steps...)
-	ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(home, ".local", "share", "pinnace")})
-	for i, output := range runSession(t, home, steps) {
+	if !strings.Contains(string(text), "\n"+makeRun+" ") {
+		t.Fatalf("the README does not start the server with %q", makeRun)
+	}
+	dir := t.TempDir()
+	examples := filepath.Join("artifacts", "examples")
+	require.NoError(t, os.CopyFS(filepath.Join(dir, examples), os.DirFS(filepath.Join("..", "..", "..", examples))))
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "bin"), 0o700))
+	require.NoError(t, os.Symlink(ts.Binary(t), filepath.Join(dir, "bin", "pinnace")))
+	ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(dir, pageDataDir)})
+	steps = append([]consoleStep{{command: "export no_proxy='*'; unset XDG_CACHE_HOME XDG_DATA_HOME PINNACE_DATA_DIR"}}, steps...)
+	for i, output := range runSession(t, dir, steps) {
 		checkStep(t, "README.md", steps[i], output)
 	}
 }
@@ -61,9 +67,7 @@ func withFreePorts(t *testing.T, text string, ports ...string) string {
 	var pairs []string
 	for _, port := range ports {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer listener.Close()
 		_, free, _ := net.SplitHostPort(listener.Addr().String())
 		pairs = append(pairs, port, free)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -20,13 +21,9 @@ func TestCustomAPITutorial(t *testing.T) {
 	requireTools(t, "bash", "kubectl")
 	const tutorial, serve = "docs/tutorials/custom-api.md", "go run . standalone --data-dir=data"
 	root, err := filepath.Abs(filepath.Join("..", "..", ".."))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	text, err := os.ReadFile(filepath.Join(root, tutorial))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	setup := regexp.MustCompile("```sh\n(.*)\n(.*)\n" + regexp.QuoteMeta(serve) + "\n```").FindStringSubmatch(string(text))
 	steps, err := parseConsole(string(text))
 	if err != nil || setup == nil || len(steps) == 0 || !strings.Contains(steps[0].command, " get ") {

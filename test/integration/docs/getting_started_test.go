@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -32,20 +33,14 @@ func TestGettingStarted(t *testing.T) {
 	requireTools(t, "bash", "kubectl", "make", "openssl")
 	root := filepath.Join("..", "..", "..")
 	text, err := os.ReadFile(filepath.Join(root, gettingStarted))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	steps, err := parseConsole(string(text))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(steps) < 2 || steps[0].command != makeRun {
 		t.Fatalf("the page must begin with %q and have further commands: %+v", makeRun, steps)
 	}
 	dir := t.TempDir()
-	if err := os.CopyFS(filepath.Join(dir, "artifacts", "examples"), os.DirFS(filepath.Join(root, "artifacts", "examples"))); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "artifacts", "examples"), os.DirFS(filepath.Join(root, "artifacts", "examples"))))
 	checkStep(t, gettingStarted, steps[0], makeRunOutput(t, root, dir, steps[0].output))
 	outputs := runSession(t, dir, steps[1:])
 	for i, step := range steps[1:] {
@@ -53,9 +48,7 @@ func TestGettingStarted(t *testing.T) {
 	}
 	var left []string
 	entries, err := os.ReadDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, entry := range entries {
 		left = append(left, entry.Name())
 	}
@@ -78,16 +71,12 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 	}
 
 	stdout, err := os.CreateTemp(t.TempDir(), "stdout")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = stdout.Close() }()
 	var stderr bytes.Buffer
 	command := exec.Command(ts.Binary(t), "standalone", "--data-dir="+pageDataDir, "--secure-port=0")
 	command.Dir, command.Stdout, command.Stderr = dir, stdout, &stderr
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, command.Start())
 	exited := make(chan error, 1)
 	go func() { exited <- command.Wait() }()
 	t.Cleanup(func() {
@@ -104,18 +93,14 @@ func makeRunOutput(t *testing.T, root, dir, want string) string {
 	})
 
 	// The server prints its whole startup message once it is ready.
-	lines := strings.Count(want, "\n")
-	for deadline := time.Now().Add(60 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	var got string
+	require.Poll(t, func() string {
 		printed, err := os.ReadFile(stdout.Name())
-		if err != nil {
-			t.Fatal(err)
+		require.NoError(t, err)
+		if got = string(echo) + string(printed); strings.Count(got, "\n") >= strings.Count(want, "\n") {
+			return ""
 		}
-		got := string(echo) + string(printed)
-		if strings.Count(got, "\n") >= lines {
-			return got
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the server did not print as many lines as the page shows within 60 s (-want +got):\n%s", cmp.Diff(normalize(want), normalize(got)))
-		}
-	}
+		return "the server printed fewer lines than the page shows (-want +got):\n" + cmp.Diff(normalize(want), normalize(got))
+	})
+	return got
 }

@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -40,16 +41,12 @@ func (p page) run(t *testing.T) string {
 	requireTools(t, append([]string{"bash", "kubectl"}, p.tools...)...)
 	const start, dataDir = "pinnace standalone ", "--data-dir=.pinnace"
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", p.path))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if p.edit != nil {
 		text = []byte(p.edit(string(text)))
 	}
 	steps, err := parseConsole(string(text))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	serving := slices.IndexFunc(steps, func(step consoleStep) bool { return strings.HasPrefix(step.command, start+dataDir) })
 	if serving < 0 {
 		t.Fatalf("%s doesn't start a server", p.path)
@@ -89,8 +86,6 @@ func (p page) run(t *testing.T) string {
 func cliSetup(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.Symlink(ts.Binary(t), filepath.Join(dir, "pinnace")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink(ts.Binary(t), filepath.Join(dir, "pinnace")))
 	return "PATH=" + dir + ":$PATH; export no_proxy='*'; unset XDG_CACHE_HOME XDG_DATA_HOME PINNACE_DATA_DIR"
 }

@@ -13,6 +13,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestApproving checks which node CSRs are approved automatically.
@@ -100,8 +102,6 @@ func (s *server) awaitControllers(t *testing.T) {
 func read(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	csr, err := client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), name, metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return csr
 }

@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/pki"
@@ -64,7 +65,7 @@ func TestCleaning(t *testing.T) {
 		check := func(t *testing.T, config *rest.Config) {
 			requests := clientOf(t, config).CertificatesV1().CertificateSigningRequests()
 			var left []string
-			eventually(t, func() string {
+			require.Poll(t, func() string {
 				left = nil
 				for name, test := range tests {
 					_, err := requests.Get(t.Context(), names[name], metav1.GetOptions{})
@@ -87,9 +88,7 @@ func TestCleaning(t *testing.T) {
 		}
 		t.Run("by Pinnace, in a copy", func(t *testing.T) { check(t, s.startCopy(t, "--controllers=csrcleaner")) })
 		t.Run("by kube-controller-manager", func(t *testing.T) {
-			if err := s.clean(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, s.clean(t.Context()))
 			check(t, s.config)
 		})
 	})
@@ -107,16 +106,12 @@ func (s *server) createBackdated(t *testing.T, o backdatedCSR) string {
 		})
 	}
 	csr, err := requests.UpdateApproval(t.Context(), csr.Name, csr, metav1.UpdateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if o.expires != 0 {
 		// Like a signer, backdate the certificate by five minutes.
 		begin := time.Now().Add(-o.age - 5*time.Minute)
 		issued, err := s.serving.IssueServing(pki.Terms{Name: "a", NotBefore: begin, NotAfter: time.Now().Add(o.expires)})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		csr.Status.Certificate = issued.CertPEM
 		if _, err := requests.UpdateStatus(t.Context(), csr, metav1.UpdateOptions{}); err != nil {
 			t.Fatal(err)
@@ -130,27 +125,17 @@ func (s *server) createBackdated(t *testing.T, o backdatedCSR) string {
 func (s *server) startCopy(t *testing.T, args ...string) *rest.Config {
 	t.Helper()
 	snapshot, err := s.etcd.Snapshot(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = snapshot.Close() }()
 	file, err := os.Create(filepath.Join(t.TempDir(), "snapshot"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_, err = io.Copy(file, snapshot)
-	if err := errors.Join(err, file.Close()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, file.Close()))
 	dir := t.TempDir()
-	if err := etcd.Restore(t.Context(), filepath.Join(dir, "etcd"), file.Name()); err != nil {
-		t.Fatal(err)
-	}
-	copied := &envtest.Environment{DataDir: dir, Args: args, StartTimeout: patience, StopTimeout: patience}
+	require.NoError(t, etcd.Restore(t.Context(), filepath.Join(dir, "etcd"), file.Name()))
+	copied := &envtest.Environment{DataDir: dir, Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 	config, err := copied.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := copied.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
@@ -180,9 +165,7 @@ func (s *server) age(t *testing.T, name string, by time.Duration) {
 	}
 	csr.SetGroupVersionKind(certificatesv1.SchemeGroupVersion.WithKind("CertificateSigningRequest"))
 	var aged bytes.Buffer
-	if err := codec.Encode(csr, &aged); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, codec.Encode(csr, &aged))
 	if _, err := s.etcd.Put(t.Context(), key, aged.String()); err != nil {
 		t.Fatal(err)
 	}

@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestKubelet starts a real kubelet. Without a container runtime, it only obtains its certificate and does not modify the
@@ -57,22 +58,16 @@ type kubelet struct{ program, node, dir string }
 func (s *server) newKubelet(t *testing.T, program, node string) *kubelet {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "kubelet-") //nolint:usetesting // the path of a socket has to be short
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := os.RemoveAll(dir); err != nil {
 			t.Error(err)
 		}
 	})
 	config := rest.AnonymousClientConfig(s.config)
-	if err := rest.LoadTLSFiles(config); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, rest.LoadTLSFiles(config))
 	config.BearerToken = bootstrapToken
-	if err := kube.WriteKubeconfig(filepath.Join(dir, "bootstrap.kubeconfig"), config); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, kube.WriteKubeconfig(filepath.Join(dir, "bootstrap.kubeconfig"), config))
 	return &kubelet{program: program, node: node, dir: dir}
 }
 
@@ -96,9 +91,7 @@ func (k *kubelet) awaitNewCertificate(t *testing.T, before *tls.Certificate) *tl
 	// The kubelet requests certificates during startup, and exits if there is no container runtime. This socket delays that by
 	// not responding.
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "unix", filepath.Join(k.dir, "cri.sock"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	runtime := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, call grpc.ServerStream) error {
 		<-call.Context().Done()
 		return call.Context().Err()
@@ -113,25 +106,21 @@ failCgroupV1: false
 authentication: {anonymous: {enabled: false}, webhook: {enabled: false}}
 authorization: {mode: AlwaysAllow}
 `, listener.Addr())
-	if err := os.WriteFile(filepath.Join(k.dir, "config.yaml"), []byte(config), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(k.dir, "config.yaml"), []byte(config), 0o600))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	command := exec.CommandContext(ctx, k.program, "--config=config.yaml", "--bootstrap-kubeconfig=bootstrap.kubeconfig", "--kubeconfig=kubeconfig", //nolint:gosec // a test
 		"--cert-dir="+k.certificates(), "--root-dir="+filepath.Join(k.dir, "root"), "--hostname-override="+k.node)
 	var printed bytes.Buffer
 	command.Dir, command.Stdout, command.Stderr = k.dir, &printed, &printed
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, command.Start())
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
 		_ = command.Wait() // the output is more useful than the exit status
 	}()
 	var after *tls.Certificate
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		over := false
 		select {
 		case <-ended:
@@ -155,9 +144,7 @@ authorization: {mode: AlwaysAllow}
 func (k *kubelet) checkKubeconfig(t *testing.T, s *server) {
 	t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(k.dir, "kubeconfig"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got, want := whoAmI(t, config), "system:node:"+k.node; got != want {
 		t.Errorf("authenticated as %s, want %s", got, want)
 	}

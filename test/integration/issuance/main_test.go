@@ -23,12 +23,12 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const (
-	patience = 3 * time.Minute
 	// bootstrapToken authenticates as bootstrapUser in bootstrapGroup.
 	bootstrapToken = "07401b.f395accd246ae52d"
 	bootstrapUser  = "system:bootstrap:07401b"
@@ -81,13 +81,13 @@ func run(m *testing.M) (code int) {
 		fmt.Fprintln(os.Stderr, "writing files:", err)
 		return 1
 	}
-	alone := &envtest.Environment{StartTimeout: patience, StopTimeout: patience}
+	alone := &envtest.Environment{StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 	stops = append(stops, alone.Stop)
 	servers["Pinnace"], err = f.startStandalone(ctx, alone)
 	if _, missing := kube.Assets(); missing != nil {
 		fmt.Fprintln(os.Stderr, "testing only the standalone server:", missing)
 	} else if err == nil {
-		mixed := &envtest.Environment{StartTimeout: patience, StopTimeout: patience}
+		mixed := &envtest.Environment{StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 		etcd, cluster := &kube.Cluster{EtcdOnly: true}, &kube.Cluster{Args: []string{"--token-auth-file=" + f.tokens}}
 		stops = append(stops, etcd.Stop, cluster.Stop, mixed.Stop)
 		servers["Pinnace with kube-controller-manager"], err = f.startMixed(ctx, mixed, etcd)
@@ -222,7 +222,7 @@ func bindNodeRoles(ctx context.Context, config *rest.Config) error {
 		asked := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{Groups: grant.groups[:1], ResourceAttributes: &authorizationv1.ResourceAttributes{
 			Verb: "create", Group: certificatesv1.GroupName, Resource: "certificatesigningrequests", Subresource: grant.subresource,
 		}}}
-		if err := wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+		if err := wait.PollUntilContextTimeout(ctx, 20*time.Millisecond, require.Timeout, true, func(ctx context.Context) (bool, error) {
 			review, err := client.AuthorizationV1().SubjectAccessReviews().Create(ctx, asked, metav1.CreateOptions{})
 			return err == nil && review.Status.Allowed, err
 		}); err != nil {
@@ -260,24 +260,8 @@ func (s *server) as(t *testing.T, user string, groups ...string) kubernetes.Inte
 func clientOf(t *testing.T, config *rest.Config) kubernetes.Interface {
 	t.Helper()
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return client
-}
-
-// eventually asks until there is nothing to complain of.
-func eventually(t *testing.T, ask func() string) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		complaint := ask()
-		if complaint == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("still after %s: %s", patience, complaint)
-		}
-	}
 }
 
 // issuer returns the CA certificate of a signer.

@@ -26,6 +26,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/certificate"
 	"k8s.io/client-go/util/keyutil"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestCertificateManager checks that client-go's certificate manager gets a node certificate with a bootstrap token, and uses an
@@ -73,9 +75,7 @@ func TestServingCertificateManager(t *testing.T) {
 	onEach(t, func(t *testing.T, s *server) {
 		dir, address := t.TempDir(), atomic.Pointer[net.IP]{}
 		store, err := certificate.NewFileStore("kubelet-server", dir, dir, "", "")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		ctx := t.Context()
 		manager, err := certificate.NewManager(&certificate.Config{
 			Ctx: &ctx,
@@ -87,9 +87,7 @@ func TestServingCertificateManager(t *testing.T) {
 			},
 			SignerName: kubeletServing, GetUsages: certificate.DefaultKubeletServingGetUsages, CertificateStore: store,
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var current *tls.Certificate
 		for i, ip := range []net.IP{{192, 0, 2, 1}, {192, 0, 2, 2}} {
 			address.Store(&ip)
@@ -110,9 +108,7 @@ func TestServingCertificateManager(t *testing.T) {
 func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 	t.Helper()
 	store, err := certificate.NewFileStore("kubelet-client", dir, dir, "", "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	template, life := node(withCommonName("system:node:"+name)), time.Hour
 	ctx := t.Context()
 	manager, err := certificate.NewManager(&certificate.Config{
@@ -129,9 +125,7 @@ func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 		Template: &template, SignerName: kubeletClient, GetUsages: certificate.DefaultKubeletClientGetUsages,
 		RequestedCertificateLifetime: &life, CertificateStore: store,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(manager.Stop)
 	return manager
 }
@@ -140,7 +134,7 @@ func (s *server) manage(t *testing.T, name, dir string) certificate.Manager {
 func awaitNewCertificate(t *testing.T, manager certificate.Manager, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
 	var current *tls.Certificate
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		if current = manager.Current(); current == nil || before != nil && current.Leaf.Equal(before.Leaf) {
 			return "the manager has no new certificate"
 		}
@@ -153,25 +147,17 @@ func awaitNewCertificate(t *testing.T, manager certificate.Manager, before *tls.
 func (s *server) storeOld(t *testing.T, name, dir string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: node(withCommonName("system:node:" + name)).Subject,
 		NotBefore: time.Now().Add(-10 * time.Hour), NotAfter: time.Now().Add(time.Hour / 2),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}, s.clients.Certificate, key.Public(), s.clients.Key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	keyPEM, err := keyutil.MarshalPrivateKeyToPEM(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	store, err := certificate.NewFileStore("kubelet-client", dir, dir, "", "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if _, err := store.Update(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), keyPEM); err != nil {
 		t.Fatal(err)
 	}
@@ -181,9 +167,7 @@ func (s *server) storeOld(t *testing.T, name, dir string) {
 func (s *server) checkRequestor(t *testing.T, issued *tls.Certificate, want string) {
 	t.Helper()
 	list, err := s.as(t, "").CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, csr := range list.Items {
 		if block, _ := pem.Decode(csr.Status.Certificate); block != nil && bytes.Equal(block.Bytes, issued.Certificate[0]) {
 			if csr.Spec.Username != want {
@@ -200,9 +184,7 @@ func (s *server) whoIs(t *testing.T, current *tls.Certificate) string {
 	t.Helper()
 	config := rest.AnonymousClientConfig(s.config)
 	key, err := keyutil.MarshalPrivateKeyToPEM(current.PrivateKey)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config.CertData, config.KeyData = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: current.Certificate[0]}), key
 	return whoAmI(t, config)
 }
@@ -210,9 +192,7 @@ func (s *server) whoIs(t *testing.T, current *tls.Certificate) string {
 func whoAmI(t *testing.T, config *rest.Config) string {
 	t.Helper()
 	review, err := clientOf(t, config).AuthenticationV1().SelfSubjectReviews().Create(t.Context(), &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return review.Status.UserInfo.Username
 }
 
@@ -220,7 +200,7 @@ func whoAmI(t *testing.T, config *rest.Config) string {
 func (s *server) approveNext(t *testing.T, user string) {
 	t.Helper()
 	client := s.as(t, "")
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		list, err := client.CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
 		if err != nil {
 			return err.Error()

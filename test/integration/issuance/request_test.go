@@ -28,6 +28,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -66,13 +68,9 @@ func (r request) create(t *testing.T, client kubernetes.Interface) *certificates
 		r.key = newECDSA
 	}
 	key, err := r.key()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	der, err := x509.CreateCertificateRequest(rand.Reader, &r.template, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	csr := &certificatesv1.CertificateSigningRequest{
 		ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"},
 		Spec: certificatesv1.CertificateSigningRequestSpec{
@@ -104,7 +102,7 @@ func decide(t *testing.T, client kubernetes.Interface, csr *certificatesv1.Certi
 func awaitResult(t *testing.T, client kubernetes.Interface, name string) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	var csr *certificatesv1.CertificateSigningRequest
-	eventually(t, func() string {
+	require.Poll(t, func() string {
 		var err error
 		if csr, err = client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), name, metav1.GetOptions{}); err != nil {
 			return err.Error()
@@ -155,14 +153,10 @@ func (s *server) check(t *testing.T, csr *certificatesv1.CertificateSigningReque
 		t.Fatalf("want one certificate in PEM form, got %s", csr.Status.Certificate)
 	}
 	certificate, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	block, _ = pem.Decode(csr.Spec.Request)
 	asked, err := x509.ParseCertificateRequest(block.Bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	issuer := s.issuer(csr.Spec.SignerName)
 	if !bytes.Equal(certificate.RawSubjectPublicKeyInfo, asked.RawSubjectPublicKeyInfo) {
 		t.Error("the certificate is for another key")
@@ -198,9 +192,7 @@ func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	dir := t.TempDir()
 	args := []string{"verify", "-x509_strict", "-purpose", purpose, "-CAfile"}
 	for name, certificate := range map[string]*x509.Certificate{"ca.crt": issuer, "it.crt": certificate} {
-		if err := os.WriteFile(filepath.Join(dir, name), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}), 0o600))
 	}
 	command := exec.CommandContext(t.Context(), openssl, append(args, "ca.crt", "it.crt")...) //nolint:gosec // a test
 	command.Dir = dir

@@ -20,6 +20,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -72,16 +73,14 @@ func TestBackupUnderLoadAndRestoreOnRestart(t *testing.T) {
 			acknowledged.Add(1)
 		}
 	})
-	ts.Eventually(t, func() error { return ts.DiffError(true, acknowledged.Load() >= 20) })
+	require.Eventually(t, func() error { return ts.DiffError(true, acknowledged.Load() >= 20) })
 	before := int(acknowledged.Load())
 	archive, _ := runOnDataDir(t, dir, nil, "backup", "-")
 	done.Store(true)
 	writer.Wait()
 
 	runOnDataDir(t, dir, archive, "restore", "-", "--overwrite", "--on-restart")
-	if err := p.CreateNamespace(t, "later"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.CreateNamespace(t, "later"))
 	seen, oldConfig := getFrom(t, p.Config, ts.NamespacePath("later")).Text("metadata.resourceVersion"), rest.CopyConfig(p.Config)
 	_ = p.Stop(t, syscall.SIGKILL)
 
@@ -121,9 +120,7 @@ func TestRecoveryOfAnIncompleteDataDirectory(t *testing.T) {
 	ts.SkipIfExternal(t, "the test runs its own server")
 	check := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	dir := t.TempDir()
 	db, segment := dir+"/etcd/member/snap/db", dir+"/etcd/member/wal/0000000000000000-0000000000000000.wal"
@@ -164,7 +161,7 @@ func TestScheduledBackupWithExternalEtcd(t *testing.T) {
 	backups := filepath.Join(t.TempDir(), "backups")
 	p := ts.StartProcess(t, t.TempDir(), "--backup-dir="+backups, "--etcd-servers="+ts.StartEtcd(t).Endpoints()[0])
 	var files []string
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		files, _ = filepath.Glob(filepath.Join(backups, "pinnace-*.tar.gz"))
 		return ts.DiffError(1, len(files))
 	})

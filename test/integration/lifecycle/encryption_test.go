@@ -21,6 +21,7 @@ import (
 	"k8s.io/kms/pkg/service"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -64,12 +65,8 @@ func TestEncryptionAtRest(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "encryption.yaml")
 			configure := func(providers ...string) {
 				t.Helper()
-				if err := os.WriteFile(file+".new", []byte(encryption(providers...)), 0o600); err != nil {
-					t.Fatal(err)
-				}
-				if err := os.Rename(file+".new", file); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, os.WriteFile(file+".new", []byte(encryption(providers...)), 0o600))
+				require.NoError(t, os.Rename(file+".new", file))
 			}
 			configure(c.first, "identity: {}")
 			etcd := ts.StartEtcd(t)
@@ -86,7 +83,7 @@ func TestEncryptionAtRest(t *testing.T) {
 			}
 
 			configure(c.second, c.first)
-			ts.Poll(t, func() string {
+			require.Poll(t, func() string {
 				rewrite(t, config)
 				return stored(t, etcd, c.secondPrefix)
 			})
@@ -126,21 +123,15 @@ func stored(t *testing.T, etcd *clientv3.Client, prefix string) string {
 func startKMS(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "kms-") //nolint:usetesting // a socket's path has to be short
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	key := make([]byte, 32)
 	if _, err := rand.Read(key); err != nil {
 		t.Fatal(err)
 	}
 	block, err := aes.NewCipher(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	seal, err := cipher.NewGCMWithRandomNonce(block)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	socket := filepath.Join(dir, "s")
 	plugin := service.NewGRPCService(socket, time.Minute, fakeKMS{seal})
 	ended := make(chan error, 1)

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/net/http2/hpack"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -82,7 +83,7 @@ func (b *monitoredServer) checkHealthy(t *testing.T) {
 	if b.pid == 0 {
 		return
 	}
-	ts.Poll(t, func() string {
+	require.Poll(t, func() string {
 		grown := b.resident(t) - b.memory
 		if grown <= maxGrowth {
 			t.Logf("the server has grown by %d MiB", grown>>20)
@@ -460,14 +461,10 @@ func idleConnections(t *testing.T, config *rest.Config) {
 func dial(t *testing.T, config *rest.Config, protocol string) *tls.Conn {
 	t.Helper()
 	settings, err := rest.TLSConfigFor(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	settings.NextProtos = []string{protocol}
 	connection, err := (&tls.Dialer{Config: settings}).DialContext(t.Context(), "tcp", strings.TrimPrefix(config.Host, "https://"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return connection.(*tls.Conn)
 }
 
@@ -525,9 +522,7 @@ func slowHeaders(t *testing.T, config *rest.Config) []net.Conn {
 			t.Fatal(err)
 		}
 		silent, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(config.Host, "https://"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		out = append(out, begun, silent)
 	}
 	t.Cleanup(func() {

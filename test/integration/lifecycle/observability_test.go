@@ -34,6 +34,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -161,9 +162,7 @@ func newTCPProxy(t *testing.T, endpoint string) *tcpProxy {
 func (g *tcpProxy) open(t *testing.T) {
 	t.Helper()
 	listener, err := net.Listen("tcp", g.address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	g.mu.Lock()
 	g.listener, g.address = listener, listener.Addr().String()
 	g.mu.Unlock()
@@ -209,7 +208,7 @@ func TestHealthWithoutEtcd(t *testing.T) {
 
 	g.shut()
 	for endpoint, failing := range map[string][]string{"livez": {"etcd"}, "healthz": {"etcd"}, "readyz": {"etcd", "etcd-readiness"}} {
-		ts.Poll(t, func() string {
+		require.Poll(t, func() string {
 			a := get("/" + endpoint)
 			if a.Code != http.StatusInternalServerError {
 				return fmt.Sprintf("/%s answers %d: %s", endpoint, a.Code, a.Raw)
@@ -236,7 +235,7 @@ func TestHealthWithoutEtcd(t *testing.T) {
 	}
 
 	g.open(t)
-	ts.Poll(t, func() string {
+	require.Poll(t, func() string {
 		if a := get("/readyz"); a.Code != http.StatusOK {
 			return fmt.Sprintf("/readyz returned %d after etcd recovered: %s", a.Code, a.Raw)
 		}
@@ -249,10 +248,8 @@ func TestHealthWithoutEtcd(t *testing.T) {
 func TestHealthDuringShutdown(t *testing.T) {
 	t.Parallel()
 	p := ts.StartProcess(t, t.TempDir(), "--shutdown-delay-duration=5s")
-	if err := p.Command.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	ts.Poll(t, func() string {
+	require.NoError(t, p.Command.Process.Signal(syscall.SIGTERM))
+	require.Poll(t, func() string {
 		a := ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/readyz", Accept: "*/*"})
 		if a.Code != http.StatusInternalServerError || !strings.Contains(string(a.Raw), "[-]shutdown failed: reason withheld\n") {
 			return fmt.Sprintf("/readyz returned %d: %s", a.Code, a.Raw)
@@ -310,9 +307,7 @@ func metrics(t *testing.T, config *rest.Config) map[string]float64 {
 		}
 		samples[line[:end]] = value
 	}
-	if err := scanner.Err(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, scanner.Err())
 	return samples
 }
 
@@ -387,9 +382,7 @@ func TestIssuedCertificateMetrics(t *testing.T) {
 	key, now := ts.ECDSAKey(t, elliptic.P256()), time.Now()
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: now, NotAfter: now.Add(time.Hour)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	before := metrics(t, config)
 	for _, seconds := range []int32{3600, 7200} {
@@ -419,7 +412,7 @@ func TestExpiryMetrics(t *testing.T) {
 	config := ts.StartProcess(t, t.TempDir()).Config
 	const metric, day = "pinnace_serving_certificate_expiration_timestamp_seconds", 24 * 60 * 60
 	for kind, days := range map[string]float64{"serving": 365, "admin": 365, "ca": 3650} {
-		ts.Poll(t, func() string {
+		require.Poll(t, func() string {
 			end, found := total(metrics(t, config), metric, `kind="`+kind+`"`)
 			left := (end - float64(time.Now().Unix())) / day
 			if !found || left > days || left < days-1 {
@@ -466,9 +459,7 @@ rules:
 
 	// The log is written before a response is sent.
 	data, err := os.ReadFile(log)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	events := map[string]auditv1.Event{}
 	for line := range strings.Lines(string(data)) {
 		var event auditv1.Event
@@ -523,25 +514,21 @@ func TestTracing(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c := &collector{received: map[string][]byte{}}
 	receiver := grpc.NewServer(grpc.UnknownServiceHandler(c.handle))
 	go func() { _ = receiver.Serve(listener) }()
 	t.Cleanup(receiver.Stop)
 	file := filepath.Join(t.TempDir(), "tracing.yaml")
 	configuration := fmt.Sprintf("apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\nendpoint: %s\nsamplingRatePerMillion: 1000000\n", listener.Addr())
-	if err := os.WriteFile(file, []byte(configuration), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(configuration), 0o600))
 	config := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--tracing-config-file=" + file}})
 	name := ts.UniqueName("traced")
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPost, Path: "/api/v1/namespaces", Body: map[string]any{
 		"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name},
 	}}, http.StatusCreated)
 	// Spans are sent in batches, one every five seconds.
-	ts.Poll(t, func() string {
+	require.Poll(t, func() string {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		spans := c.received["/opentelemetry.proto.collector.trace.v1.TraceService/Export"]
@@ -558,9 +545,7 @@ func TestTracingConfigurationIsValidated(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
 	file := filepath.Join(t.TempDir(), "tracing.yaml")
-	if err := os.WriteFile(file, []byte("apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\nsamplingRatePerMillion: 1000001\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte("apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\nsamplingRatePerMillion: 1000001\n"), 0o600))
 	for name, test := range map[string]struct{ flag, want string }{
 		"a rate out of range": {
 			flag: "--tracing-config-file=" + file,

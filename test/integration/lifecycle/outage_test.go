@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -29,21 +30,17 @@ func TestEtcdQuorumLoss(t *testing.T) {
 		t.Skip(err)
 	}
 	etcd := &kube.Cluster{Assets: assets, Dir: t.TempDir(), EtcdOnly: true, EtcdMembers: 3}
-	if err := etcd.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, etcd.Start(t.Context()))
 	defer func() { _ = etcd.Stop(context.WithoutCancel(t.Context())) }() // reports the killed members
 	p := ts.StartProcess(t, t.TempDir(), "--etcd-servers="+etcd.EtcdEndpoint())
 	wantSigning(t, p.Config) // the server now holds the leader Lease
 	members := etcd.Processes()
 	defer func() { _ = syscall.Kill(members[0], syscall.SIGKILL) }() // a graceful stop would wait for the others
 	for _, pid := range members[1:] {
-		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
 	}
 	client := separateClient(t, p.Config)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		return expectStatus(t.Context(), client, http.StatusInternalServerError, http.MethodGet, p.Config.Host+"/readyz/etcd", "")
 	})
 
@@ -72,13 +69,9 @@ func TestEtcdQuorumLoss(t *testing.T) {
 func namedPipe(t *testing.T) *os.File {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "pipe")
-	if err := syscall.Mkfifo(path, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Mkfifo(path, 0o600))
 	pipe, err := os.OpenFile(path, os.O_RDWR, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = pipe.Close() })
 	return pipe
 }
@@ -99,9 +92,7 @@ func TestShutdownWithBlockedAuditSink(t *testing.T) {
 func TestRequestsWithBlockedAuditSink(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "pipe")
-	if err := syscall.Mkfifo(path, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Mkfifo(path, 0o600))
 	policy := filepath.Join(t.TempDir(), "policy.yaml")
 	ts.WriteFile(t, policy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata, nonResourceURLs: [/version]}]\n")
 	p := ts.StartProcess(t, t.TempDir(), "--audit-log-path="+path, "--audit-policy-file="+policy)
@@ -113,14 +104,12 @@ func TestRequestsWithBlockedAuditSink(t *testing.T) {
 	ts.WantCode(t, get("/livez"), http.StatusOK)
 
 	reader, err := os.OpenFile(path, os.O_RDWR, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer reader.Close()
 	if line, err := bufio.NewReader(reader).ReadString('\n'); !strings.Contains(line, "/version") {
 		t.Errorf("the pending event is lost: read %q, %v", line, err)
 	}
-	ts.Eventually(t, func() error { return ts.DiffError(http.StatusOK, get("/readyz").Code) })
+	require.Eventually(t, func() error { return ts.DiffError(http.StatusOK, get("/readyz").Code) })
 }
 
 func TestLogReaderExits(t *testing.T) {
@@ -128,9 +117,7 @@ func TestLogReaderExits(t *testing.T) {
 	pipe := namedPipe(t)
 	go func() { _, _ = io.Copy(io.Discard, pipe) }()
 	p := startAfter(t, fmt.Sprintf("exec 2>%q", pipe.Name()), "-v=3") // logs every request
-	if err := pipe.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, pipe.Close())
 	wantSigning(t, p.Config)
 	if err := p.Stop(t, syscall.SIGTERM); err != nil {
 		t.Errorf("exited with %v", err)

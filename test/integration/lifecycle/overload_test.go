@@ -23,6 +23,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -32,9 +33,7 @@ func separateClient(t *testing.T, config *rest.Config, protocols ...string) *htt
 	config = rest.CopyConfig(config)
 	config.Dial, config.NextProtos, config.DisableCompression = (&net.Dialer{}).DialContext, protocols, true
 	client, err := rest.HTTPClientFor(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return client
 }
 
@@ -66,7 +65,7 @@ func wantSigning(t *testing.T, config *rest.Config) {
 	approval := ts.Patch(ts.MergePatch, ts.CSRPath(name, "approval"), ts.WithConditions(ts.Condition("Approved")))
 	approval.Config = config
 	ts.MustSend(t, approval)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		if got := ts.MustSend(t, ts.Request{Config: config, Method: http.MethodGet, Path: ts.CSRPath(name)}); got.Field("status.certificate") == nil {
 			return fmt.Errorf("no certificate: %s", got.Raw)
 		}
@@ -83,9 +82,7 @@ func startAfter(t *testing.T, setup string, args ...string) *ts.Process {
 	syscall.ForkLock.RLock()
 	err := os.WriteFile(script, content, 0o700)
 	syscall.ForkLock.RUnlock()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return ts.StartBinary(t, script, t.TempDir(), args...)
 }
 
@@ -103,7 +100,7 @@ func TestListFloodDoesNotStarveOthers(t *testing.T) {
 	list := func(ctx context.Context) error {
 		return expectStatus(ctx, busy, http.StatusOK, http.MethodGet, p.Config.Host+path, "")
 	}
-	ts.Eventually(t, func() error { return list(t.Context()) })
+	require.Eventually(t, func() error { return list(t.Context()) })
 	var creators errgroup.Group
 	creators.SetLimit(50)
 	for i := range 1000 {
@@ -113,9 +110,7 @@ func TestListFloodDoesNotStarveOthers(t *testing.T) {
 				"template": {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i"}]}}}}`, i))
 		})
 	}
-	if err := creators.Wait(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, creators.Wait())
 
 	ctx, cancel := context.WithCancel(t.Context())
 	var flood sync.WaitGroup
@@ -147,9 +142,7 @@ func TestListFloodDoesNotStarveOthers(t *testing.T) {
 				expectStatus(ctx, probeClient, http.StatusOK, http.MethodGet, p.Config.Host+"/livez?exclude=etcd", ""))
 		})
 	}
-	if err := requests.Wait(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, requests.Wait())
 	listed := ts.MustSend(t, ts.Request{Config: alice, Method: http.MethodGet, Path: path + "?resourceVersion=0"})
 	if level := listed.Header.Get("X-Kubernetes-PF-PriorityLevel-UID"); level != "lists" {
 		t.Errorf("the priority level of a LIST is %q", level)
@@ -172,21 +165,17 @@ func TestUnreadListLosesItsSeats(t *testing.T) {
 		config.Impersonate = rest.ImpersonationConfig{UserName: name, Groups: []string{"team"}}
 		return config
 	}
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		return expectStatus(t.Context(), separateClient(t, as("alice")), http.StatusOK, http.MethodGet, p.Config.Host+path, "")
 	})
 	admin := separateClient(t, p.Config)
 	for i := range 16 { // more than the socket buffers and the HTTP/2 window hold
 		body := fmt.Sprintf(`{"metadata": {"name": "r%d"}, "data": {"a": "%s"}}`, i, strings.Repeat("x", 1<<20))
-		if err := expectStatus(t.Context(), admin, http.StatusCreated, http.MethodPost, p.Config.Host+path, body); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, expectStatus(t.Context(), admin, http.StatusCreated, http.MethodPost, p.Config.Host+path, body))
 	}
 	for _, protocols := range [][]string{{"http/1.1"}, {"h2"}} {
 		unread, err := separateClient(t, as("busy"), protocols...).Get(p.Config.Host + path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer unread.Body.Close()
 		for query, want := range map[string]string{"?fieldSelector=metadata.name%3Ddefault": "reads", "": "lists"} {
 			listed := ts.MustSend(t, ts.Request{Config: as("alice"), Method: http.MethodGet, Path: "/api/v1/namespaces" + query})
@@ -219,9 +208,7 @@ func TestOpenFileLimit(t *testing.T) {
 	defer closeAll()
 	for {
 		response, err := client.Get(p.Config.Host + "/api/v1/namespaces?watch=true") //nolint:bodyclose // by closeAll
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		open = append(open, response.Body)
 		if response.StatusCode == http.StatusTooManyRequests && response.Close && len(open) > limit/4 {
 			break
@@ -252,7 +239,7 @@ func TestOpenFileLimit(t *testing.T) {
 	}
 
 	closeAll()
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		return expectStatus(t.Context(), client, http.StatusOK, http.MethodGet, p.Config.Host+"/version", "")
 	})
 	if err := p.Stop(t, syscall.SIGTERM); err != nil || !strings.Contains(p.Stderr.String(), "near the open file limit") {

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver/serverlog"
 )
@@ -28,16 +29,12 @@ func TestProcessLifecycle(t *testing.T) {
 	p := ts.StartProcess(t, dir)
 	for path, want := range map[string]os.FileMode{dir: 0o700, dir + "/admin.kubeconfig": 0o600, dir + "/pki/ca.key": 0o600, dir + "/etcd": 0o700} {
 		info, err := os.Stat(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := info.Mode().Perm(); got != want {
 			t.Errorf("mode of %s is %o, want %o", path, got, want)
 		}
 	}
-	if err := p.CreateNamespace(t, "kept"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.CreateNamespace(t, "kept"))
 	ca := p.Config.CAData
 	if err := p.Stop(t, syscall.SIGTERM); err != nil {
 		t.Errorf("the program exited with %v after SIGTERM: %s", err, p.Stderr)
@@ -84,9 +81,7 @@ func TestProcessKillKeepsAcknowledgedWrites(t *testing.T) {
 	dir := t.TempDir()
 	p := ts.StartProcess(t, dir)
 	// The first write is synchronous, because a busy machine may complete none before the kill.
-	if err := p.CreateNamespace(t, "n0"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.CreateNamespace(t, "n0"))
 	acknowledged := make(chan int, 1)
 	go func() {
 		count := 1
@@ -122,14 +117,14 @@ func TestProcessKillDuringNamespaceDeletion(t *testing.T) {
 		ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodPost, Path: ts.DaemonSetsPath("emptied"), Body: object}, http.StatusCreated)
 	}
 	ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodDelete, Path: path}, http.StatusOK)
-	ts.Eventually(t, func() error { // wait until the deletion has started
+	require.Eventually(t, func() error { // wait until the deletion has started
 		return ts.DiffError(http.StatusNotFound, ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: ts.DaemonSetPath("emptied", "free")}).Code)
 	})
 	_ = p.Stop(t, syscall.SIGKILL)
 
 	p = ts.StartProcess(t, dir)
 	ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodPatch, ContentType: ts.MergePatch, Path: held, Body: `{"metadata":{"finalizers":null}}`}, http.StatusOK)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		return ts.DiffError(http.StatusNotFound, ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: path}).Code)
 	})
 }
@@ -163,19 +158,13 @@ func TestProcessDataDirLocked(t *testing.T) {
 func TestProcessStartupErrors(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	// The parallel subtests run after this function returns.
 	t.Cleanup(func() { _ = listener.Close() })
 	_, port, err := net.SplitHostPort(listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	file := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(file, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
 	tests := map[string]struct {
 		args []string
 		code int
@@ -262,9 +251,7 @@ func TestProcessAllowsPrivileged(t *testing.T) {
 func TestProcessVersion(t *testing.T) {
 	t.Parallel()
 	out, err := exec.Command(ts.Binary(t), "version").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := regexp.MustCompile(`^pinnace +\S+\nkubernetes +v1\.37\.2\netcd +v3\.7\.3\ngo +go1\.\S+ \S+/\S+\n$`)
 	if !want.Match(out) {
 		t.Errorf("got %s", out)

@@ -30,6 +30,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -163,9 +164,7 @@ func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client)
 		t.Skip(err)
 	}
 	cluster := &kube.Cluster{Assets: assets}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	t.Cleanup(func() {
 		if err := cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
@@ -176,14 +175,10 @@ func interchangeServers(t *testing.T) (theirs, ours side, etcd *clientv3.Client)
 	ts.StartEnvironment(t, environment)
 	newSide := func(name string, user func(string, ...string) (*rest.Config, error)) side {
 		config, err := user("interchange", "system:masters")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		config.UserAgent = "interchange"
 		client, err := dynamic.NewForConfig(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return side{name, client}
 	}
 	theirs, ours = newSide("kube-apiserver", cluster.User), newSide("Pinnace", environment.AddUser)
@@ -223,7 +218,7 @@ func TestStorageCompatibility(t *testing.T) {
 func awaitNamespace(t *testing.T, s side) {
 	t.Helper()
 	revisions := interchangeKinds(t)["ControllerRevision"]
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		_, err := revisions.on(s).Create(t.Context(), revisions.named(t, "probe"), metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		return err
 	})
@@ -233,17 +228,13 @@ func awaitNamespace(t *testing.T, s side) {
 func testInterchange(t *testing.T, kind interchangeKind, from, to side) {
 	ctx, name := t.Context(), strings.ToLower("from-"+from.name)
 	created, err := kind.on(from).Create(ctx, kind.named(t, name), metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	sameOnBoth(t, kind, created, from, to)
 	watches := map[string]apiwatch.Interface{}
 	for _, s := range []side{from, to} {
 		options := metav1.ListOptions{ResourceVersion: created.GetResourceVersion(), FieldSelector: "metadata.name=" + name}
 		w, err := kind.on(s).Watch(ctx, options)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(w.Stop)
 		watches[s.name] = w
 	}
@@ -308,13 +299,9 @@ func writeStatus(t *testing.T, kind interchangeKind, by side, object *unstructur
 // deleteWithFinalizer deletes the object, removes its finalizers, and returns the states that a watch should report.
 func deleteWithFinalizer(t *testing.T, kind interchangeKind, by side, name string) []*unstructured.Unstructured {
 	t.Helper()
-	if err := kind.on(by).Delete(t.Context(), name, metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, kind.on(by).Delete(t.Context(), name, metav1.DeleteOptions{}))
 	held, err := kind.on(by).Get(t.Context(), name, metav1.GetOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if held.GetDeletionTimestamp() == nil {
 		t.Error("the object is not terminating")
 	}
@@ -420,9 +407,7 @@ func storedLifecycle(t *testing.T, kind interchangeKind, by side, etcd *clientv3
 func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name string) storedStage {
 	t.Helper()
 	response, err := etcd.Get(t.Context(), "/registry/"+kind.resource.Resource, clientv3.WithPrefix())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var out storedStage
 	for _, kv := range response.Kvs {
 		if !strings.HasSuffix(string(kv.Key), "/"+name) {
@@ -433,9 +418,7 @@ func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name s
 		if !ok {
 			t.Fatalf("%s begins with %q", kv.Key, kv.Value[:min(8, len(kv.Value))])
 		}
-		if err := out.Envelope.Unmarshal(body); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, out.Envelope.Unmarshal(body))
 		encoded, err := out.Envelope.Marshal()
 		if err != nil || !bytes.Equal(encoded, body) {
 			t.Errorf("the envelope does not round-trip: %v", err)
@@ -454,9 +437,7 @@ func storedNow(t *testing.T, kind interchangeKind, etcd *clientv3.Client, name s
 func normalized(t *testing.T, kind interchangeKind, raw []byte) []byte {
 	t.Helper()
 	object := kind.message()
-	if err := object.Unmarshal(raw); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, object.Unmarshal(raw))
 	encoded, err := object.Marshal()
 	if err != nil || !bytes.Equal(encoded, raw) {
 		t.Errorf("the stored bytes do not round-trip: %v", err)

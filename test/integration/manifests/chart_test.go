@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
@@ -47,9 +48,7 @@ func helmTemplate(t *testing.T, args ...string) ([]byte, error) {
 func renderChart(t *testing.T, args ...string) []byte {
 	t.Helper()
 	out, err := helmTemplate(t, args...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
@@ -67,9 +66,7 @@ func normalize(t *testing.T, manifests []byte) map[string]unstructured.Unstructu
 			object.SetAnnotations(nil)
 		}
 		if text, found, _ := unstructured.NestedString(object.Object, "data", "signers.yaml"); found {
-			if err := unstructured.SetNestedMap(object.Object, objects(t, []byte(text))[0].Object, "data", "signers.yaml"); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, unstructured.SetNestedMap(object.Object, objects(t, []byte(text))[0].Object, "data", "signers.yaml"))
 		}
 		out[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()] = object
 	}
@@ -120,9 +117,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 		"signers":                {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
 	}
 	dirs, err := filepath.Glob(artifacts + "/overlays/*")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/crl", "testdata/standalone-crl")
 	if len(dirs) != len(values) {
 		t.Fatalf("got %d kustomizations, but chart values for %d: %v", len(dirs), len(values), dirs)
@@ -132,9 +127,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 			// The overlays get etcd's Secrets from a script.
 			got := normalize(t, renderChart(t, append(values[filepath.Base(dir)], "--set=etcd.generateCertificates=false")...))
 			overlay, err := exec.CommandContext(t.Context(), filepath.Join(assets, "kubectl"), "kustomize", dir).Output()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			want := normalize(t, overlay)
 			inlineEtcdSettings(t, want)
 			if diff := cmp.Diff(want, got); diff != "" {
@@ -199,14 +192,10 @@ func TestChartUsesNamespaceAndSuffix(t *testing.T) {
 func TestChartCustomizesPod(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("testdata/custom-pod.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	got := containerOf(t, renderChart(t, "--values=testdata/custom-values.yaml"), "pinnace").pod
 	var want corev1.Pod
-	if err := yaml.UnmarshalStrict(text, &want); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, yaml.UnmarshalStrict(text, &want))
 	// TestChartMatchesOverlays covers these fields.
 	c := &got.Spec.Containers[0]
 	got.Spec.SecurityContext, c.SecurityContext, c.Ports, c.StartupProbe, c.ReadinessProbe = nil, nil, nil, nil, nil

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -29,9 +30,7 @@ func TestGroupsHaveAPIServices(t *testing.T) {
 
 	read := func(file string) []unstructured.Unstructured {
 		text, err := os.ReadFile(filepath.Join(artifacts, "components", "renamed", file))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return objects(t, text)
 	}
 	var registered []string

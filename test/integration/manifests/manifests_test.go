@@ -27,6 +27,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
@@ -51,18 +52,14 @@ func newTools(t *testing.T) tools {
 		// accounts.
 		"--disable-admission-plugins=",
 	)}}
-	if err := out.cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, out.cluster.Start(t.Context()))
 	t.Cleanup(func() {
 		if err := out.cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}
 	})
 	config, err := out.cluster.User("admin", "system:masters")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if out.admin, err = kubernetes.NewForConfig(config); err != nil {
 		t.Fatal(err)
 	}
@@ -96,9 +93,7 @@ func (k tools) apply(t *testing.T, manifests []byte) {
 func (k tools) render(t *testing.T, dir string) []byte {
 	t.Helper()
 	out, err := k.run(t, nil, "kustomize", dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
@@ -140,9 +135,7 @@ func podOf(t *testing.T, object unstructured.Unstructured) *corev1.Pod {
 	var workload struct {
 		Spec appsv1.StatefulSetSpec `json:"spec"`
 	}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &workload); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &workload))
 	template := workload.Spec.Template
 	if len(template.Spec.Containers) == 0 {
 		return nil
@@ -219,9 +212,7 @@ func TestServiceMonitor(t *testing.T) {
 	}
 	kubectl := filepath.Join(assets, "kubectl")
 	out, err := exec.CommandContext(t.Context(), kubectl, "kustomize", "testdata/monitored").Output() //nolint:gosec // it's the one under test
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	kinds := map[string]int{}
 	for _, object := range objects(t, out) {
 		kinds[object.GetKind()]++
@@ -235,9 +226,7 @@ func TestServiceMonitor(t *testing.T) {
 func TestEtcdImageVersion(t *testing.T) {
 	t.Parallel()
 	content, err := os.ReadFile(filepath.Join(artifacts, "components", "etcd", "statefulset.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	image := containerOf(t, content, "pinnace-etcd").Image
 	if want := version.Get().Etcd; !strings.HasSuffix(image, ":"+want) {
 		t.Errorf("the image is %s, want version %s", image, want)

@@ -19,18 +19,16 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const (
 	// programVariable is the environment variable that makes the test binary run as pinnace.
 	programVariable = "PINNACE_TEST_PROGRAM"
-	// startTimeout is long so that the test passes on a busy machine.
-	startTimeout = 2 * time.Minute
 )
 
 func TestMain(m *testing.M) {
@@ -74,9 +72,7 @@ func (c *container) start(t *testing.T, program string, here *strings.Replacer, 
 	c.process = exec.Command(program, append(args, further...)...) //nolint:gosec,noctx // stop ends it
 	c.process.Env = append(os.Environ(), programVariable+"=yes")
 	c.process.Stdout, c.process.Stderr = &c.log, &c.log
-	if err := c.process.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.process.Start())
 	go func() {
 		defer close(c.ended)
 		c.err = c.process.Wait()
@@ -98,7 +94,7 @@ func (c *container) stop(t *testing.T) {
 	}
 	select {
 	case <-c.ended:
-	case <-time.After(startTimeout):
+	case <-time.After(require.Timeout):
 		t.Fatal("the process did not exit")
 	}
 	if c.err != nil {
@@ -115,28 +111,26 @@ func (c *container) awaitProbe(t *testing.T, name string, probe *corev1.Probe, p
 	}
 	url := fmt.Sprintf("%s://127.0.0.1:%d%s", scheme, port, probe.HTTPGet.Path)
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}} //nolint:gosec // the kubelet doesn't look either
-	var last error
-	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, startTimeout, true, func(ctx context.Context) (bool, error) {
+	require.Eventually(t, func() error {
 		select {
 		case <-c.ended:
-			return false, fmt.Errorf("the process exited: %w", c.err)
+			t.Fatalf("%s probe %s: the process exited: %v", name, url, c.err)
 		default:
 		}
+		ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
+		defer cancel()
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-		if err != nil {
-			return false, err
-		}
+		require.NoError(t, err)
 		response, err := client.Do(request)
 		if err != nil {
-			last = err
-			return false, nil
+			return fmt.Errorf("%s probe: %w", name, err)
 		}
-		last = fmt.Errorf("the response is %s", response.Status)
-		return response.StatusCode == http.StatusOK, response.Body.Close()
+		defer response.Body.Close()
+		if response.StatusCode != http.StatusOK {
+			return fmt.Errorf("%s probe %s: got %s", name, url, response.Status)
+		}
+		return nil
 	})
-	if err != nil {
-		t.Fatalf("%s probe %s: %v; %v", name, url, err, last)
-	}
 }
 
 func (c *container) awaitProbes(t *testing.T, port int) {
@@ -152,9 +146,7 @@ func ports(t *testing.T, n int) []int {
 	var out []int
 	for range n {
 		port, err := kube.HoldPort()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(func() { _ = port.Close() })
 		out = append(out, port.Number)
 	}
@@ -187,13 +179,9 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 		t.Run(overlay, func(t *testing.T) {
 			k.install(t, filepath.Join(artifacts, "overlays", overlay))
 			config, err := k.cluster.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
-			if err := kube.WriteKubeconfig(kubeconfig, config); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, kube.WriteKubeconfig(kubeconfig, config))
 			pinnace, port := startPinnace(t, manifests, strings.NewReplacer(here...), "--kubeconfig="+kubeconfig)
 			k.connectAPIServices(t, port)
 			if pinnace.stop(t); strings.Contains(strings.ToLower(pinnace.log.String()), "forbidden") {
@@ -207,9 +195,7 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 // serving certificate and set the caBundle.
 func (k tools) connectAPIServices(t *testing.T, port int) {
 	t.Helper()
-	if err := k.cluster.Route(t.Context(), "pinnace-system", "pinnace", port); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, k.cluster.Route(t.Context(), "pinnace-system", "pinnace", port))
 	// The Service in the manifests cannot be applied over this one.
 	t.Cleanup(func() {
 		if _, err := k.run(t, nil, "delete", "service", "pinnace", "--namespace=pinnace-system"); err != nil {
@@ -217,14 +203,12 @@ func (k tools) connectAPIServices(t *testing.T, port int) {
 		}
 	})
 	names, err := k.run(t, nil, "get", "apiservices", "--selector=app.kubernetes.io/name=pinnace", "--output=name")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, name := range strings.Fields(string(names)) {
 		if _, err := k.run(t, nil, "patch", name, "--type=merge", fmt.Sprintf(`--patch={"spec": {"service": {"port": %d}}}`, port)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := k.run(t, nil, "wait", name, "--for=condition=Available", "--timeout="+startTimeout.String()); err != nil {
+		if _, err := k.run(t, nil, "wait", name, "--for=condition=Available", "--timeout="+require.Timeout.String()); err != nil {
 			t.Error(err)
 		}
 	}
@@ -234,9 +218,7 @@ func (k tools) connectAPIServices(t *testing.T, port int) {
 func TestStandalone(t *testing.T) {
 	t.Parallel()
 	content, err := os.ReadFile(filepath.Join(artifacts, "standalone", "statefulset.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	pinnace, _ := startPinnace(t, content, strings.NewReplacer("/data/", t.TempDir()+"/"))
 	pinnace.stop(t)
 }
@@ -245,9 +227,7 @@ func TestStandalone(t *testing.T) {
 func startPinnace(t *testing.T, manifests []byte, here *strings.Replacer, further ...string) (*container, int) {
 	t.Helper()
 	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	port := ports(t, 1)[0]
 	pinnace := containerOf(t, manifests, "pinnace")
 	pinnace.start(t, self, here, append(further, "--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port), "--shutdown-delay-duration=0")...)
@@ -262,21 +242,15 @@ func etcdSecrets(t *testing.T, k tools) map[string]string {
 		t.Fatal(err)
 	}
 	script, err := exec.CommandContext(t.Context(), filepath.Join(artifacts, "components", "etcd", "certificates.sh")).Output() //nolint:gosec // it's ours
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	k.apply(t, script)
 	out := map[string]string{}
 	for _, object := range objects(t, script) {
 		var secret corev1.Secret
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &secret); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &secret))
 		dir := t.TempDir()
 		for name, content := range secret.Data {
-			if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 		}
 		out[secret.Name] = dir
 	}

@@ -15,6 +15,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // clusterWideRights lists Pinnace's cluster-wide permissions, except those on APIServices.
@@ -39,9 +41,7 @@ func apiServiceRights() map[string]string {
 func checkPermissions(t *testing.T, k tools, overlay, apiServices string) {
 	k.install(t, filepath.Join(artifacts, "overlays", overlay))
 	pinnace, err := k.cluster.ServiceAccountToken(t.Context(), "pinnace-system", "pinnace")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for namespace, further := range map[string]string{
 		"default":        "",
 		"kube-system":    "\nget,list,watch configmaps extension-apiserver-authentication",
@@ -59,19 +59,13 @@ func checkPermissions(t *testing.T, k tools, overlay, apiServices string) {
 func rights(t *testing.T, k tools, config *rest.Config, namespace string) []string {
 	t.Helper()
 	nobody, err := k.cluster.User("nobody", "system:serviceaccounts")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	review := func(config *rest.Config) (out []string) {
 		client, err := kubernetes.NewForConfig(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		result, err := client.AuthorizationV1().SelfSubjectRulesReviews().Create(t.Context(),
 			&authorizationv1.SelfSubjectRulesReview{Spec: authorizationv1.SelfSubjectRulesReviewSpec{Namespace: namespace}}, metav1.CreateOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if result.Status.Incomplete {
 			t.Fatalf("the response is incomplete: %s", result.Status.EvaluationError)
 		}

@@ -13,6 +13,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
@@ -27,15 +28,11 @@ func TestCertificateRolesMatchStandalone(t *testing.T) {
 	t.Parallel()
 	for component, group := range map[string]string{"renamed": "certificates.pinnace.dev", "takeover": "certificates.k8s.io"} {
 		text, err := os.ReadFile(filepath.Join(artifacts, "components", component, "certificate-roles.yaml"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := map[string]grant{}
 		for _, object := range objects(t, text) {
 			var g grant
-			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &g); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &g))
 			got[object.GetKind()+"/"+object.GetName()] = g
 		}
 		if diff := cmp.Diff(standaloneGrants(t, group), got); diff != "" {
@@ -48,9 +45,7 @@ func TestCertificateRolesMatchStandalone(t *testing.T) {
 func standaloneGrants(t *testing.T, group string) map[string]grant {
 	t.Helper()
 	policy, err := rbac.NewPolicy()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out := map[string]grant{}
 	for _, role := range policy.ClusterRoles {
 		if !strings.HasPrefix(role.Name, "pinnace:") {

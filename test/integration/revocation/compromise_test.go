@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -35,7 +36,7 @@ func TestRevocationTakesFullEffect(t *testing.T) {
 		"audit log": func(t *testing.T) {
 			unrecorded := issueOffline(t, dir, "unrecorded", time.Hour)
 			s.mustRevoke(t, unrecorded)
-			ts.Eventually(t, func() error {
+			require.Eventually(t, func() error {
 				return ts.DiffError(true, strings.Contains(string(readFile(t, auditLog)), unrecorded.serial()))
 			})
 		},
@@ -60,7 +61,7 @@ func (s server) issueForKeyOf(t *testing.T, signer string, c credential) credent
 func (s server) wantRecord(t *testing.T, c credential, want pkiv1alpha1.RevocationReason) {
 	t.Helper()
 	record, err := s.pki.IssuedCertificates().Get(t.Context(), c.serial(), metav1.GetOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	if record.Status.RevocationReason != want {
 		t.Errorf("the record of %s has the reason %q, want %q", c.Subject, record.Status.RevocationReason, want)
 	}
@@ -69,9 +70,9 @@ func (s server) wantRecord(t *testing.T, c credential, want pkiv1alpha1.Revocati
 func (s server) wantKeyRefused(t *testing.T, c credential) {
 	t.Helper()
 	name := s.approvedCSRForKey(t, servingSigner, "again.test", c.keyPEM).Name
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		csr, err := s.kube.CertificatesV1().CertificateSigningRequests().Get(t.Context(), name, metav1.GetOptions{})
-		if check(t, err); len(csr.Status.Certificate) > 0 {
+		if require.NoError(t, err); len(csr.Status.Certificate) > 0 {
 			t.Fatal("the compromised key was certified again")
 		}
 		return ts.DiffError("KeyCompromised", csr.Status.Conditions[len(csr.Status.Conditions)-1].Reason)
@@ -84,8 +85,8 @@ func testCompromisedKey(t *testing.T, s server) {
 
 	// Other reasons do not revoke the key, and do not prevent a later keyCompromise.
 	_, err := s.revoke(t, spec{Certificate: string(later.certPEM), Reason: pkiv1alpha1.ReasonSuperseded})
-	check(t, err)
-	check(t, s.as(earlier).login(t.Context()))
+	require.NoError(t, err)
+	require.NoError(t, s.as(earlier).login(t.Context()))
 	s.mustRevoke(t, later)
 
 	s.as(earlier).wantUnauthorized(t)
@@ -106,7 +107,7 @@ func testKeyOfAnotherSigner(t *testing.T, s server) {
 		t.Errorf("got %v, want Forbidden with the serial number that stays valid", err)
 	}
 	s.wantRecord(t, serving, pkiv1alpha1.ReasonKeyCompromise)
-	check(t, s.as(login).login(t.Context()))
+	require.NoError(t, s.as(login).login(t.Context()))
 
 	if _, err := s.revoke(t, compromise); !apierrors.IsAlreadyExists(err) {
 		t.Errorf("repeating as the administrator: got %v, want AlreadyExists", err)
@@ -143,7 +144,7 @@ func testSerialNumberForms(t *testing.T, s server) {
 		}
 	}
 	_, err := s.revoke(t, spec{SerialNumber: decimalSerial(web.Certificate), Authority: "pinnace-serving"})
-	check(t, err)
+	require.NoError(t, err)
 	s.wantRecord(t, web, pkiv1alpha1.ReasonUnspecified)
 }
 
@@ -152,13 +153,13 @@ func testRepeatRepairsRecord(t *testing.T, s server) {
 	s.mustRevoke(t, web)
 	// This simulates a server that was killed before it updated the record.
 	record, err := s.pki.IssuedCertificates().Get(t.Context(), web.serial(), metav1.GetOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	record.Status = pkiv1alpha1.IssuedCertificateStatus{}
 	_, err = s.pki.IssuedCertificates().UpdateStatus(t.Context(), record, metav1.UpdateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 
 	if _, err := s.revoke(t, spec{SerialNumber: web.serial()}); !apierrors.IsAlreadyExists(err) {
-		check(t, fmt.Errorf("want AlreadyExists, got: %w", err))
+		require.NoError(t, fmt.Errorf("want AlreadyExists, got: %w", err))
 	}
 	s.wantRecord(t, web, pkiv1alpha1.ReasonKeyCompromise)
 }

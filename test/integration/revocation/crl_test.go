@@ -15,6 +15,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -39,10 +40,10 @@ func wantOpenSSL(t *testing.T, c credential, roots []byte, want string, args ...
 func download(t *testing.T, url string) (int, []byte) {
 	t.Helper()
 	response, err := http.Get(url)
-	check(t, err)
+	require.NoError(t, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
-	check(t, err)
+	require.NoError(t, err)
 	return response.StatusCode, body
 }
 
@@ -50,9 +51,9 @@ func TestCRL(t *testing.T) {
 	t.Parallel()
 	// The kernel assigns no ports on this loopback address to other tests, so the port stays free.
 	listener, err := net.Listen("tcp", "127.0.0.25:0")
-	check(t, err)
+	require.NoError(t, err)
 	address := listener.Addr().String()
-	check(t, listener.Close())
+	require.NoError(t, listener.Close())
 	s := start(t, &envtest.Environment{Args: []string{"--crl-address=" + address, signersFlag(t, fmt.Sprintf(`
 authorities: [{name: ecdsa}, {name: rsa, keyAlgorithm: RSA, keySize: 2048}, {name: ed25519, keyAlgorithm: Ed25519}]
 signers:
@@ -67,7 +68,7 @@ signers:
 		fetch := func() *x509.RevocationList {
 			_, der := download(t, bad.CRLDistributionPoints[0])
 			crl, err := x509.ParseRevocationList(der)
-			check(t, err)
+			require.NoError(t, err)
 			return crl
 		}
 		before := fetch()

@@ -28,6 +28,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -41,13 +42,6 @@ const (
 )
 
 func TestMain(m *testing.M) { os.Exit(ts.Main(context.Background(), m)) } //nolint:forbidigo // TestMain has no context
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // server is a connection to a server.
 type server struct {
@@ -73,9 +67,9 @@ func startReplicas(t *testing.T) (replicas []server, dirs []string) {
 	etcd := "--etcd-servers=" + ts.StartEtcd(t).Endpoints()[0]
 	dirs = []string{t.TempDir(), t.TempDir()}
 	first := start(t, &envtest.Environment{DataDir: dirs[0], Args: []string{etcd}})
-	check(t, os.Mkdir(filepath.Join(dirs[1], "pki"), 0o700))
+	require.NoError(t, os.Mkdir(filepath.Join(dirs[1], "pki"), 0o700))
 	for _, name := range []string{"pki/ca.crt", "pki/ca.key"} {
-		check(t, os.WriteFile(filepath.Join(dirs[1], name), readFile(t, dirs[0], name), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(dirs[1], name), readFile(t, dirs[0], name), 0o600))
 	}
 	return []server{first, start(t, &envtest.Environment{DataDir: dirs[1], Args: []string{etcd}})}, dirs
 }
@@ -83,14 +77,14 @@ func startReplicas(t *testing.T) (replicas []server, dirs []string) {
 func readFile(t *testing.T, path ...string) []byte {
 	t.Helper()
 	content, err := os.ReadFile(filepath.Join(path...))
-	check(t, err)
+	require.NoError(t, err)
 	return content
 }
 
 func writeFile(t *testing.T, content []byte) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file")
-	check(t, os.WriteFile(path, content, 0o600))
+	require.NoError(t, os.WriteFile(path, content, 0o600))
 	return path
 }
 
@@ -109,7 +103,7 @@ type credential struct {
 func newCredential(t *testing.T, certPEM, keyPEM []byte) credential {
 	t.Helper()
 	chain, err := cert.ParseCertsPEM(certPEM)
-	check(t, err)
+	require.NoError(t, err)
 	return credential{Certificate: chain[0], certPEM: certPEM, keyPEM: keyPEM}
 }
 
@@ -119,16 +113,16 @@ func (c credential) serial() string { return certid.Serial(c.SerialNumber) }
 func (s server) approvedCSR(t *testing.T, signer, name string) (*certificatesv1.CertificateSigningRequest, []byte) {
 	t.Helper()
 	keyPEM, err := keyutil.MakeEllipticPrivateKeyPEM()
-	check(t, err)
+	require.NoError(t, err)
 	return s.approvedCSRForKey(t, signer, name, keyPEM), keyPEM
 }
 
 func (s server) approvedCSRForKey(t *testing.T, signer, name string, keyPEM []byte) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	key, err := keyutil.ParsePrivateKeyPEM(keyPEM)
-	check(t, err)
+	require.NoError(t, err)
 	request, err := cert.MakeCSR(key, &pkix.Name{CommonName: name}, []string{name}, nil)
-	check(t, err)
+	require.NoError(t, err)
 	usage := certificatesv1.UsageServerAuth
 	if signer == loginSigner {
 		usage = certificatesv1.UsageClientAuth
@@ -140,10 +134,10 @@ func (s server) approvedCSRForKey(t *testing.T, signer, name string, keyPEM []by
 			SignerName: signer, Request: request, ExpirationSeconds: new(int32(600)), Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, usage},
 		},
 	}, metav1.CreateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	created.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: "True"}}
 	approved, err := client.UpdateApproval(t.Context(), created.Name, created, metav1.UpdateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	return approved
 }
 
@@ -158,7 +152,7 @@ func (s server) awaitCertificate(t *testing.T, approved *certificatesv1.Certific
 	ctx, cancel := context.WithTimeout(t.Context(), ts.Timeout)
 	defer cancel()
 	certPEM, err := csr.WaitForCertificate(ctx, s.kube, approved.Name, approved.UID)
-	check(t, err)
+	require.NoError(t, err)
 	issued := newCredential(t, certPEM, keyPEM)
 	issued.csr = approved.Name
 	return issued
@@ -189,7 +183,7 @@ func (s server) login(ctx context.Context) error {
 func (s server) openWatch(t *testing.T) (awaitEnd func()) {
 	t.Helper()
 	watch, err := s.kube.CertificatesV1().ClusterTrustBundles().Watch(t.Context(), metav1.ListOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	t.Cleanup(watch.Stop)
 	return func() {
 		t.Helper()
@@ -212,7 +206,7 @@ func (s server) wantUnauthorized(t *testing.T) {
 
 func (s server) awaitUnauthorized(t *testing.T) {
 	t.Helper()
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		if err := s.login(t.Context()); !apierrors.IsUnauthorized(err) {
 			return fmt.Errorf("want 401, got: %w", err)
 		}
@@ -228,7 +222,7 @@ func (s server) revoke(t *testing.T, spec pkiv1alpha1.CertificateRevocationSpec)
 func (s server) mustRevoke(t *testing.T, c credential) *pkiv1alpha1.CertificateRevocation {
 	t.Helper()
 	revocation, err := s.revoke(t, pkiv1alpha1.CertificateRevocationSpec{Certificate: string(c.certPEM), Reason: pkiv1alpha1.ReasonKeyCompromise})
-	check(t, err)
+	require.NoError(t, err)
 	return revocation
 }
 
@@ -240,12 +234,12 @@ func (s server) revoker(t *testing.T, signers ...string) server {
 		{APIGroups: []string{pkiv1alpha1.GroupName}, Resources: []string{"*"}, Verbs: []string{"*"}},
 		{APIGroups: []string{certificatesv1.GroupName}, Resources: []string{"signers"}, ResourceNames: signers, Verbs: []string{"revoke"}},
 	}}, metav1.CreateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	_, err = s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: meta, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: meta.Name}, Subjects: []rbacv1.Subject{{Kind: "User", Name: meta.Name}},
 	}, metav1.CreateOptions{})
-	check(t, err)
-	ts.Eventually(t, func() error {
+	require.NoError(t, err)
+	require.Eventually(t, func() error {
 		review, err := s.kube.AuthorizationV1().SubjectAccessReviews().Create(t.Context(), &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
 			User: meta.Name, ResourceAttributes: &authorizationv1.ResourceAttributes{Group: pkiv1alpha1.GroupName, Resource: "certificaterevocations", Verb: "create"},
 		}}, metav1.CreateOptions{})
@@ -262,7 +256,7 @@ func (s server) revoker(t *testing.T, signers ...string) server {
 // awaitKeys waits until a CA has acted on its spec and its keys are in the given phases.
 func (s server) awaitKeys(t *testing.T, authority string, phases ...pkiv1alpha1.KeyPhase) (keys []pkiv1alpha1.AuthorityKey) {
 	t.Helper()
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		ca, err := s.pki.CertificateAuthorities().Get(t.Context(), authority, metav1.GetOptions{})
 		if err != nil {
 			return err
@@ -283,13 +277,13 @@ func (s server) awaitKeys(t *testing.T, authority string, phases ...pkiv1alpha1.
 func (s server) patchAuthority(t *testing.T, authority, format string, id string) {
 	t.Helper()
 	_, err := s.pki.CertificateAuthorities().Patch(t.Context(), authority, types.MergePatchType, fmt.Appendf(nil, `{"spec":`+format+`}`, id), metav1.PatchOptions{})
-	check(t, err)
+	require.NoError(t, err)
 }
 
 // trustBundle returns a signer's published roots as PEM.
 func (s server) trustBundle(t *testing.T, signer string) (roots []byte) {
 	t.Helper()
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		list, err := s.kube.CertificatesV1().ClusterTrustBundles().List(t.Context(), metav1.ListOptions{FieldSelector: "spec.signerName=" + signer})
 		if err != nil {
 			return err
@@ -306,6 +300,6 @@ func (s server) trustBundle(t *testing.T, signer string) (roots []byte) {
 func (s server) crls(t *testing.T, authority string) []byte {
 	t.Helper()
 	crls, err := s.pki.RESTClient().Get().Resource("certificateauthorities").Name(authority).SubResource("crl").DoRaw(t.Context())
-	check(t, err)
+	require.NoError(t, err)
 	return crls
 }

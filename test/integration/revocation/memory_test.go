@@ -20,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -36,9 +37,9 @@ func (s server) editor(t *testing.T, login credential) kubernetes.Interface {
 	_, err := s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: name}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: name}},
 	}, metav1.CreateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	client := protobufClient(s.as(login).config)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		_, err := client.CoreV1().Secrets("default").List(t.Context(), metav1.ListOptions{})
 		return err
 	})
@@ -102,17 +103,17 @@ func TestMemoryLimit(t *testing.T) {
 
 	stop := fillWatches(t, busy)
 	w, err := other.CoreV1().Secrets("default").Watch(ctx, metav1.ListOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	w.Stop()
 	stop()
 
 	// The old versions alone would exceed the limit, in the watch cache and in etcd's log.
 	churned, err := secrets.Create(ctx, secret("churned", 1_000_000), metav1.CreateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	for range 130 {
 		churned.Data["data"][0]++
 		churned, err = secrets.Update(ctx, churned, metav1.UpdateOptions{})
-		check(t, err)
+		require.NoError(t, err)
 	}
 
 	stored := 1
@@ -126,7 +127,7 @@ func TestMemoryLimit(t *testing.T) {
 	wantAll := func(client kubernetes.Interface) {
 		t.Helper()
 		list, err := client.CoreV1().Secrets("default").List(ctx, metav1.ListOptions{})
-		check(t, err)
+		require.NoError(t, err)
 		if len(list.Items) != stored {
 			t.Errorf("got %d Secrets, want %d", len(list.Items), stored)
 		}
@@ -147,8 +148,8 @@ func TestMemoryLimit(t *testing.T) {
 	restarted := protobufClient(ts.StartWithMemoryLimit(t, memoryLimitMiB, dir).Config)
 	wantAll(restarted)
 	secrets = restarted.CoreV1().Secrets("default")
-	check(t, secrets.DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{}))
-	ts.Eventually(t, func() error {
+	require.NoError(t, secrets.DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{}))
+	require.Eventually(t, func() error {
 		_, err := secrets.Create(ctx, secret("resumed", 1_000_000), metav1.CreateOptions{})
 		return err
 	})

@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -39,8 +40,8 @@ type link struct {
 func startLink(t *testing.T, address string) *link {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	check(t, err)
-	t.Cleanup(func() { check(t, listener.Close()) })
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, listener.Close()) })
 	l := &link{Listener: listener}
 	l.repair(t)
 	go func() {
@@ -80,7 +81,7 @@ func onCRL(t *testing.T, crlPEM []byte, c credential) bool {
 	t.Helper()
 	block, _ := pem.Decode(crlPEM)
 	crl, err := x509.ParseRevocationList(block.Bytes)
-	check(t, err)
+	require.NoError(t, err)
 	return slices.ContainsFunc(crl.RevokedCertificateEntries, func(e x509.RevocationListEntry) bool { return e.SerialNumber.Cmp(c.SerialNumber) == 0 })
 }
 
@@ -90,9 +91,9 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 	etcd, dirs := ts.StartEtcd(t).Endpoints()[0], []string{t.TempDir(), t.TempDir()}
 	a := connect(ts.StartProcess(t, dirs[0], "--etcd-servers="+etcd).Config)
 	ada, bob := a.issue(t, loginSigner, "ada"), a.issue(t, loginSigner, "bob")
-	check(t, os.Mkdir(filepath.Join(dirs[1], "pki"), 0o700))
+	require.NoError(t, os.Mkdir(filepath.Join(dirs[1], "pki"), 0o700))
 	for _, name := range []string{"pki/ca.crt", "pki/ca.key"} {
-		check(t, os.WriteFile(filepath.Join(dirs[1], name), readFile(t, dirs[0], name), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(dirs[1], name), readFile(t, dirs[0], name), 0o600))
 	}
 	link := startLink(t, strings.TrimPrefix(etcd, "http://"))
 	tokens := "--token-auth-file=" + writeFile(t, []byte("secret,carol,1\n"))
@@ -106,27 +107,27 @@ func TestReplicaWithoutEtcdFailsClosed(t *testing.T) {
 	if _, err := carol.get(t, crlPath); !apierrors.IsServiceUnavailable(err) {
 		t.Errorf("CRL during the outage: got %v, want 503", err)
 	}
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		if _, err := b.as(bob).get(t, "/api"); !apierrors.IsServiceUnavailable(err) {
 			return fmt.Errorf("login during the outage: want 503, got: %w", err)
 		}
 		return nil
 	})
 	watchEnded()
-	check(t, carol.login(t.Context()))
+	require.NoError(t, carol.login(t.Context()))
 	if body, _ := carol.get(t, "/readyz"); !strings.Contains(string(body), "[-]certificate-revocations") {
 		t.Errorf("/readyz does not report the revocations:\n%s", body)
 	}
 
 	link.repair(t)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		_, unready := carol.get(t, "/readyz")
 		if _, err := b.as(ada).get(t, "/api"); err == nil {
 			t.Fatal("the revoked certificate was accepted")
 		}
 		return unready
 	})
-	check(t, b.as(bob).login(t.Context()))
+	require.NoError(t, b.as(bob).login(t.Context()))
 	if !onCRL(t, carol.crls(t, "pinnace"), ada) {
 		t.Error("the CRL lacks the revocation")
 	}
@@ -141,10 +142,10 @@ func TestUnreadableRevocation(t *testing.T) {
 	ada, bob, carol := s.issue(t, loginSigner, "ada"), s.issue(t, loginSigner, "bob"), s.issue(t, loginSigner, "carol")
 	for _, key := range []string{prefix + s.mustRevoke(t, ada).Name, prefix + "junk", "/registry/pki.pinnace.dev/issuedcertificates/" + bob.serial()} {
 		_, err := etcd.Put(t.Context(), key, "garbage")
-		check(t, err)
+		require.NoError(t, err)
 	}
 	_, err := s.revoke(t, spec{Certificate: string(bob.certPEM)})
-	check(t, err)
+	require.NoError(t, err)
 	wantEnforced := func() {
 		t.Helper()
 		for _, c := range []credential{ada, bob} {
@@ -152,10 +153,10 @@ func TestUnreadableRevocation(t *testing.T) {
 				t.Errorf("the CRL lacks %s", c.Subject)
 			}
 		}
-		check(t, s.as(carol).login(t.Context()))
+		require.NoError(t, s.as(carol).login(t.Context()))
 	}
 	wantEnforced()
-	check(t, process.Stop(t, syscall.SIGTERM))
+	require.NoError(t, process.Stop(t, syscall.SIGTERM))
 	s = connect(ts.StartProcess(t, dir, "--etcd-servers="+etcd.Endpoints()[0]).Config)
 	wantEnforced()
 	if metrics, err := s.get(t, "/metrics"); !strings.Contains(string(metrics), "\npinnace_revocations_unreadable 2\n") {
@@ -164,13 +165,13 @@ func TestUnreadableRevocation(t *testing.T) {
 
 	// One is repaired by revoking again, and the other by deleting it.
 	repaired, err := s.revoke(t, spec{Certificate: string(ada.certPEM), Reason: pkiv1alpha1.ReasonSuperseded})
-	check(t, err)
+	require.NoError(t, err)
 	unsafe := metav1.DeleteOptions{IgnoreStoreReadErrorWithClusterBreakingPotential: new(true)}
-	check(t, s.pki.CertificateRevocations().Delete(t.Context(), "junk", unsafe))
+	require.NoError(t, s.pki.CertificateRevocations().Delete(t.Context(), "junk", unsafe))
 	if err := s.pki.CertificateRevocations().Delete(t.Context(), repaired.Name, unsafe); err == nil {
 		t.Error("the unsafe deletion removed a readable revocation")
 	}
 	list, err := s.pki.CertificateRevocations().List(t.Context(), metav1.ListOptions{})
-	check(t, errors.Join(err, ts.DiffError(2, len(list.Items))))
+	require.NoError(t, errors.Join(err, ts.DiffError(2, len(list.Items))))
 	wantEnforced()
 }

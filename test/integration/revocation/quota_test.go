@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -56,19 +57,19 @@ func TestFullDatabase(t *testing.T) {
 			alice := s.issue(t, loginSigner, "alice")
 			namespaces, configMaps, leases := s.kube.CoreV1().Namespaces(), protobufClient(s.config).CoreV1().ConfigMaps("full"), s.kube.CoordinationV1().Leases("full")
 			_, err := namespaces.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "full"}}, metav1.CreateOptions{})
-			check(t, err)
+			require.NoError(t, err)
 			lease, err := leases.Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "leader"}}, metav1.CreateOptions{})
-			check(t, err)
+			require.NoError(t, err)
 			held := configMap("held", 900_000)
 			held.Finalizers = []string{"example.com/a", "example.com/b"}
 			held, err = configMaps.Create(ctx, held, metav1.CreateOptions{})
-			check(t, err)
+			require.NoError(t, err)
 
 			// Old revisions exceed the quota, and are discarded.
 			for range 40 {
 				held.BinaryData["data"][0]++
 				held, err = configMaps.Update(ctx, held, metav1.UpdateOptions{})
-				check(t, err)
+				require.NoError(t, err)
 			}
 
 			for _, size := range []int{900_000, 100_000} {
@@ -82,7 +83,7 @@ func TestFullDatabase(t *testing.T) {
 			s.mustRevoke(t, alice)
 			s.as(alice).wantUnauthorized(t)
 			record, err := s.pki.IssuedCertificates().Get(ctx, alice.serial(), metav1.GetOptions{})
-			check(t, err)
+			require.NoError(t, err)
 			if record.Status.RevocationTime == nil {
 				t.Error("the record is not marked as revoked")
 			}
@@ -91,22 +92,22 @@ func TestFullDatabase(t *testing.T) {
 			s.awaitKeys(t, "pinnace-serving", active, pending)
 			lease.Spec.HolderIdentity = new("new-leader")
 			_, err = leases.Update(ctx, lease, metav1.UpdateOptions{})
-			check(t, err)
+			require.NoError(t, err)
 
-			check(t, configMaps.Delete(ctx, "held", metav1.DeleteOptions{}))
+			require.NoError(t, configMaps.Delete(ctx, "held", metav1.DeleteOptions{}))
 			_, err = configMaps.Patch(ctx, "held", types.MergePatchType, []byte(`{"metadata":{"finalizers":["example.com/b"]}}`), metav1.PatchOptions{})
-			check(t, err)
-			check(t, namespaces.Delete(ctx, "full", metav1.DeleteOptions{}))
+			require.NoError(t, err)
+			require.NoError(t, namespaces.Delete(ctx, "full", metav1.DeleteOptions{}))
 			_, err = configMaps.Patch(ctx, "held", types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`), metav1.PatchOptions{})
-			check(t, err)
-			ts.Eventually(t, func() error {
+			require.NoError(t, err)
+			require.Eventually(t, func() error {
 				if _, err := namespaces.Get(ctx, "full", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 					return fmt.Errorf("want 404 for the namespace, got: %w", err)
 				}
 				return nil
 			})
 			_, err = s.kube.CoreV1().ConfigMaps("default").Create(ctx, configMap("resumed", 1_000_000), metav1.CreateOptions{})
-			check(t, err)
+			require.NoError(t, err)
 		})
 	}
 }

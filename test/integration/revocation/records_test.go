@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -33,9 +34,9 @@ import (
 func foreignCertificate(t *testing.T, template, issuer *x509.Certificate) []byte {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(rand.Reader)
-	check(t, err)
+	require.NoError(t, err)
 	der, err := x509.CreateCertificate(rand.Reader, template, &x509.Certificate{RawSubject: issuer.RawSubject, Subject: issuer.Subject}, public, private)
-	check(t, err)
+	require.NoError(t, err)
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
@@ -48,7 +49,7 @@ func externalCertificate(t *testing.T, serial *big.Int, dnsNames ...string) []by
 func (s server) records(t *testing.T, selector string) []pkiv1alpha1.IssuedCertificate {
 	t.Helper()
 	list, err := s.pki.IssuedCertificates().List(t.Context(), metav1.ListOptions{FieldSelector: selector})
-	check(t, err)
+	require.NoError(t, err)
 	return list.Items
 }
 
@@ -59,10 +60,10 @@ func TestRecords(t *testing.T) {
 	t.Run("outlives its CSR", func(t *testing.T) {
 		web := s.issue(t, servingSigner, "web.example.test")
 		csr, err := s.kube.CertificatesV1().CertificateSigningRequests().Get(t.Context(), web.csr, metav1.GetOptions{})
-		check(t, err)
-		check(t, s.kube.CertificatesV1().CertificateSigningRequests().Delete(t.Context(), web.csr, metav1.DeleteOptions{}))
+		require.NoError(t, err)
+		require.NoError(t, s.kube.CertificatesV1().CertificateSigningRequests().Delete(t.Context(), web.csr, metav1.DeleteOptions{}))
 		record, err := s.pki.IssuedCertificates().Get(t.Context(), web.serial(), metav1.GetOptions{})
-		check(t, err)
+		require.NoError(t, err)
 		want := pkiv1alpha1.IssuedCertificateSpec{
 			SerialNumber: web.serial(), Subject: "CN=web.example.test", SubjectAltNames: []string{"DNS:web.example.test"}, Issuer: "CN=pinnace-serving-ca",
 			NotBefore: metav1.NewTime(web.NotBefore), NotAfter: metav1.NewTime(web.NotAfter), Certificate: web.Raw,
@@ -86,7 +87,7 @@ func TestRecords(t *testing.T) {
 			number, _ := new(big.Int).SetString(serial, 16)
 			first, second := externalCertificate(t, number), externalCertificate(t, number)
 			for _, certificate := range [][]byte{first, second, first, second} {
-				check(t, s.storeExternally(t, certificate, metav1.UpdateOptions{}))
+				require.NoError(t, s.storeExternally(t, certificate, metav1.UpdateOptions{}))
 			}
 			if got := s.records(t, "spec.serialNumber="+serial); len(got) != 2 || got[0].Spec.IssuedBy != "kubernetes-admin" {
 				t.Errorf("serial %s: got %v, want two records of certificates from kubernetes-admin", serial, got)
@@ -99,14 +100,14 @@ func TestRecords(t *testing.T) {
 		for i := range names {
 			names[i] = fmt.Sprintf("%s.%d.test", strings.Repeat("x", 60), i)
 		}
-		check(t, s.storeExternally(t, externalCertificate(t, big.NewInt(2), names...), metav1.UpdateOptions{}))
+		require.NoError(t, s.storeExternally(t, externalCertificate(t, big.NewInt(2), names...), metav1.UpdateOptions{}))
 		if got := s.records(t, "spec.serialNumber=02"); len(got) != 1 || len(got[0].Spec.SubjectAltNames) != 100 || got[0].Spec.Certificate != nil {
 			t.Errorf("got %d records, want one with 100 names and no certificate", len(got))
 		}
 	})
 
 	t.Run("a dry run is not recorded", func(t *testing.T) {
-		check(t, s.storeExternally(t, externalCertificate(t, big.NewInt(3)), metav1.UpdateOptions{DryRun: []string{metav1.DryRunAll}}))
+		require.NoError(t, s.storeExternally(t, externalCertificate(t, big.NewInt(3)), metav1.UpdateOptions{DryRun: []string{metav1.DryRunAll}}))
 		if got := s.records(t, "spec.serialNumber=03"); len(got) > 0 {
 			t.Errorf("got %v, want no record", got)
 		}
@@ -125,7 +126,7 @@ func (denyRecords) Validate(_ context.Context, a admission.Attributes, _ admissi
 func TestNoCertificateWithoutRecord(t *testing.T) {
 	t.Parallel()
 	s := start(t, &envtest.Environment{Options: func(o *options.Options) {
-		check(t, o.Extend(options.Extension{AdmissionPlugins: []options.AdmissionPlugin{{Name: "DenyRecords", New: func(io.Reader) (admission.Interface, error) {
+		require.NoError(t, o.Extend(options.Extension{AdmissionPlugins: []options.AdmissionPlugin{{Name: "DenyRecords", New: func(io.Reader) (admission.Interface, error) {
 			return denyRecords{admission.NewHandler(admission.Create)}, nil
 		}}}}))
 	}})
@@ -134,7 +135,7 @@ func TestNoCertificateWithoutRecord(t *testing.T) {
 		t.Errorf("got %v, want 503 with the cause", err)
 	}
 	list, err := s.kube.CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	if len(list.Items) != 1 || len(list.Items[0].Status.Certificate) > 0 {
 		t.Errorf("got %v, want one CSR without a certificate", list.Items)
 	}
@@ -150,21 +151,21 @@ func TestCleanup(t *testing.T) {
 	record := s.records(t, "")[0]
 	record.Status = pkiv1alpha1.IssuedCertificateStatus{}
 	_, err := s.pki.IssuedCertificates().UpdateStatus(t.Context(), &record, metav1.UpdateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 
 	// On a busy machine, the certificate can expire before it is revoked.
 	for lifetime := 2 * time.Second; ; lifetime *= 2 {
 		brief := issueOffline(t, dir, "brief", lifetime)
-		check(t, s.storeExternally(t, brief.certPEM, metav1.UpdateOptions{}))
+		require.NoError(t, s.storeExternally(t, brief.certPEM, metav1.UpdateOptions{}))
 		if _, err := s.revoke(t, pkiv1alpha1.CertificateRevocationSpec{Certificate: string(brief.certPEM)}); !apierrors.IsInvalid(err) || lifetime > ts.Timeout {
-			check(t, err)
+			require.NoError(t, err)
 			break
 		}
 	}
 
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		revocations, err := s.pki.CertificateRevocations().List(t.Context(), metav1.ListOptions{})
-		check(t, err)
+		require.NoError(t, err)
 		var got []string
 		for _, record := range s.records(t, "") {
 			got = append(got, "record "+record.Spec.Subject+" "+string(record.State(time.Now())))

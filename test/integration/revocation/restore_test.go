@@ -22,6 +22,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -73,7 +74,7 @@ func (s *site) replaceKey(t *testing.T, authority string) {
 	t.Helper()
 	old := s.awaitKeys(t, authority, active)[0].ID
 	s.patchAuthority(t, authority, `{"rotateKeyID":%q,"publishFor":"0s","retireKeyIDs":[%[1]q]}`, old)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		if s.awaitKeys(t, authority, active)[0].ID == old {
 			return errors.New("the old key still signs")
 		}
@@ -125,7 +126,7 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			// With the database file of the backup, all later writes are only in the write-ahead log.
 			db := filepath.Join(s.dir, "etcd/member/snap/db")
 			if variant != "twice" {
-				check(t, os.WriteFile(db, snapshotIn(t, archive), 0o600))
+				require.NoError(t, os.WriteFile(db, snapshotIn(t, archive), 0o600))
 			}
 
 			switch variant {
@@ -150,10 +151,10 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			s.start(t)
 			s.as(ada).wantUnauthorized(t)
 			s.as(admin).wantUnauthorized(t)
-			check(t, s.as(bob).login(t.Context()))
-			ts.Eventually(t, func() error { // the kill may have preceded the replacement of the key
+			require.NoError(t, s.as(bob).login(t.Context()))
+			require.Eventually(t, func() error { // the kill may have preceded the replacement of the key
 				config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(s.dir, "admin.kubeconfig"))
-				check(t, err)
+				require.NoError(t, err)
 				s.server = connect(config)
 				return s.login(t.Context())
 			})
@@ -162,7 +163,7 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			}
 			wantIssuer(t, s.issue(t, servingSigner, "later.test"), "pinnace-serving-ca-2")
 			_, err := s.pki.IssuedCertificates().Get(t.Context(), current.serial(), metav1.GetOptions{})
-			check(t, err)
+			require.NoError(t, err)
 		})
 	}
 }
@@ -174,8 +175,8 @@ func TestRestoreSaysWhatMayComeBack(t *testing.T) {
 	s.kill(t)
 	const revoked, retired = "certificates that were revoked after the backup", "CA keys that were retired"
 
-	check(t, os.WriteFile(filepath.Join(s.dir, "etcd/member/snap/db"), bytes.Repeat([]byte("garbage "), 8192), 0o600))
-	check(t, os.WriteFile(filepath.Join(s.dir, "pki/rotation.json"), []byte("garbage"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(s.dir, "etcd/member/snap/db"), bytes.Repeat([]byte("garbage "), 8192), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(s.dir, "pki/rotation.json"), []byte("garbage"), 0o600))
 	wantMessages(t, s.run(t, "restore", archive, "--overwrite"), "cannot read all of the replaced database", "rotation.json is invalid", revoked, retired)
 
 	s.dir, s.args = t.TempDir(), nil
@@ -188,9 +189,9 @@ func TestRestoreSaysWhatMayComeBack(t *testing.T) {
 func gunzip(t *testing.T, file string) []byte {
 	t.Helper()
 	reader, err := gzip.NewReader(bytes.NewReader(readFile(t, file)))
-	check(t, err)
+	require.NoError(t, err)
 	content, err := io.ReadAll(reader)
-	check(t, err)
+	require.NoError(t, err)
 	return content
 }
 
@@ -199,10 +200,10 @@ func snapshotIn(t *testing.T, archive string) []byte {
 	t.Helper()
 	for reader := tar.NewReader(bytes.NewReader(gunzip(t, archive))); ; {
 		header, err := reader.Next()
-		check(t, err)
+		require.NoError(t, err)
 		if header.Name == "snapshot.db" {
 			content, err := io.ReadAll(io.LimitReader(reader, header.Size-sha256.Size))
-			check(t, err)
+			require.NoError(t, err)
 			return content
 		}
 	}
@@ -217,14 +218,14 @@ func TestBackupHasNoPlaintextOfEncryptedSecrets(t *testing.T) {
 	s := startSite(t)
 	for n := range count {
 		_, err := s.kube.CoreV1().Secrets("default").Create(t.Context(), secret(n), metav1.CreateOptions{})
-		check(t, err)
+		require.NoError(t, err)
 	}
 	s.kill(t)
 	s.args = []string{encryptionFlag(t, "secrets")}
 	s.start(t)
 	for n := range count {
 		_, err := s.kube.CoreV1().Secrets("default").Update(t.Context(), secret(n), metav1.UpdateOptions{})
-		check(t, err)
+		require.NoError(t, err)
 	}
 	online := s.backUp(t)
 	s.kill(t)
@@ -237,7 +238,7 @@ func TestBackupHasNoPlaintextOfEncryptedSecrets(t *testing.T) {
 	s.run(t, "restore", online, "--overwrite")
 	s.start(t)
 	list, err := s.kube.CoreV1().Secrets("default").List(t.Context(), metav1.ListOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	if len(list.Items) != count {
 		t.Errorf("restored %d Secrets, want %d", len(list.Items), count)
 	}

@@ -23,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -35,9 +36,9 @@ type spec = pkiv1alpha1.CertificateRevocationSpec
 func issueOffline(t *testing.T, dataDir, name string, lifetime time.Duration) credential {
 	t.Helper()
 	ca, err := pki.LoadCA(filepath.Join(dataDir, "pki"))
-	check(t, err)
+	require.NoError(t, err)
 	pair, err := ca.IssueClient(name, nil, lifetime)
-	check(t, err)
+	require.NoError(t, err)
 	return newCredential(t, pair.CertPEM, pair.KeyPEM)
 }
 
@@ -51,15 +52,15 @@ func withOtherSignature(t *testing.T, c credential) credential {
 	}
 	var signature struct{ R, S *big.Int }
 	_, err := asn1.Unmarshal(c.Raw, &outer)
-	check(t, err)
+	require.NoError(t, err)
 	_, err = asn1.Unmarshal(c.Signature, &signature)
-	check(t, err)
+	require.NoError(t, err)
 	signature.S.Sub(elliptic.P256().Params().N, signature.S)
 	outer.Signature.Bytes, err = asn1.Marshal(signature)
-	check(t, err)
+	require.NoError(t, err)
 	outer.Signature.BitLength = 8 * len(outer.Signature.Bytes)
 	der, err := asn1.Marshal(outer)
-	check(t, err)
+	require.NoError(t, err)
 	return newCredential(t, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), c.keyPEM)
 }
 
@@ -79,7 +80,7 @@ func TestRevocationReachesEveryReplica(t *testing.T) {
 	}
 
 	_, err := replicas[0].revoke(t, spec{SerialNumber: ada.serial()})
-	check(t, err)
+	require.NoError(t, err)
 	start := time.Now()
 	for i, connection := range connections {
 		connection.awaitUnauthorized(t)
@@ -87,7 +88,7 @@ func TestRevocationReachesEveryReplica(t *testing.T) {
 	}
 	t.Logf("all connections and watches were rejected after %s", time.Since(start))
 	for _, replica := range replicas {
-		check(t, replica.as(bob).login(t.Context()))
+		require.NoError(t, replica.as(bob).login(t.Context()))
 	}
 }
 
@@ -97,7 +98,7 @@ func TestRevocationIsIrreversible(t *testing.T) {
 	process := ts.StartProcess(t, dir)
 	s := connect(process.Config)
 	ada := s.issue(t, loginSigner, "ada")
-	check(t, s.as(ada).login(t.Context()))
+	require.NoError(t, s.as(ada).login(t.Context()))
 	revocation := s.mustRevoke(t, ada)
 	if record := s.records(t, "")[0]; record.State(time.Now()) != pkiv1alpha1.StateRevoked || record.Status.RevocationReason != pkiv1alpha1.ReasonKeyCompromise {
 		t.Errorf("record status = %+v, want it revoked for keyCompromise", record.Status)
@@ -106,7 +107,7 @@ func TestRevocationIsIrreversible(t *testing.T) {
 		t.Errorf("revoking again: got %v, want AlreadyExists", err)
 	}
 
-	check(t, s.pki.IssuedCertificates().Delete(t.Context(), ada.serial(), metav1.DeleteOptions{}))
+	require.NoError(t, s.pki.IssuedCertificates().Delete(t.Context(), ada.serial(), metav1.DeleteOptions{}))
 	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground, metav1.DeletePropagationOrphan} {
 		if err := s.pki.CertificateRevocations().Delete(t.Context(), revocation.Name, metav1.DeleteOptions{PropagationPolicy: &policy}); !apierrors.IsForbidden(err) {
 			t.Errorf("%s deletion: got %v, want Forbidden", policy, err)
@@ -137,9 +138,9 @@ func TestRevocationIsAuthorizedPerSigner(t *testing.T) {
 	loginOnly, servingOnly := s.revoker(t, loginSigner), s.revoker(t, servingSigner, externalSigner, "kubernetes.io/kubelet-serving")
 	ada, web := s.issue(t, loginSigner, "ada"), s.issue(t, servingSigner, "web.test")
 	unrecorded, copied := issueOffline(t, dir, "unrecorded", time.Hour), issueOffline(t, dir, "copied", time.Hour)
-	check(t, s.storeExternally(t, copied.certPEM, metav1.UpdateOptions{}))
+	require.NoError(t, s.storeExternally(t, copied.certPEM, metav1.UpdateOptions{}))
 	forged := foreignCertificate(t, &x509.Certificate{SerialNumber: ada.SerialNumber, NotAfter: ada.NotAfter}, &x509.Certificate{RawSubject: ada.RawIssuer})
-	check(t, s.storeExternally(t, forged, metav1.UpdateOptions{}))
+	require.NoError(t, s.storeExternally(t, forged, metav1.UpdateOptions{}))
 
 	for _, c := range []struct {
 		name string
@@ -172,19 +173,19 @@ func TestRevocationIsAuthorizedPerSigner(t *testing.T) {
 		t.Errorf("server-side apply: got %v, want NotFound", err)
 	}
 	for _, c := range []credential{ada, unrecorded, copied} {
-		check(t, s.as(c).login(t.Context()))
+		require.NoError(t, s.as(c).login(t.Context()))
 	}
 
 	// The file also has the private key, which must not be stored.
 	revocation, err := loginOnly.revoke(t, spec{Certificate: string(ada.certPEM) + string(ada.keyPEM)})
-	check(t, err)
+	require.NoError(t, err)
 	if revocation.Spec.Certificate != string(ada.certPEM) || revocation.Status.RevokedBy != loginOnly.config.Impersonate.UserName {
 		t.Errorf("got %+v, want only the certificate, and the user", revocation)
 	}
 	allKubernetes := s.revoker(t, "kubernetes.io/*")
 	allKubernetes.mustRevoke(t, copied)
 	_, err = allKubernetes.revoke(t, spec{SerialNumber: unrecorded.serial(), Authority: "pinnace"})
-	check(t, err)
+	require.NoError(t, err)
 	for _, c := range []credential{ada, unrecorded, copied} {
 		s.as(c).awaitUnauthorized(t)
 	}
@@ -196,25 +197,25 @@ func TestRevokeAdministrator(t *testing.T) {
 	process := ts.StartProcess(t, dir)
 	earlier := newCredential(t, process.Config.CertData, process.Config.KeyData)
 	// Renewal keeps the key.
-	check(t, process.Stop(t, syscall.SIGTERM))
-	check(t, os.Remove(filepath.Join(dir, "pki/admin.crt")))
+	require.NoError(t, process.Stop(t, syscall.SIGTERM))
+	require.NoError(t, os.Remove(filepath.Join(dir, "pki/admin.crt")))
 	s := connect(ts.StartProcess(t, dir).Config)
-	check(t, s.as(earlier).login(t.Context()))
+	require.NoError(t, s.as(earlier).login(t.Context()))
 
 	// A serial number alone revokes just that certificate.
 	_, err := s.revoke(t, spec{SerialNumber: earlier.serial(), Authority: "pinnace"})
-	check(t, err)
+	require.NoError(t, err)
 	s.as(earlier).awaitUnauthorized(t)
-	check(t, s.login(t.Context()))
+	require.NoError(t, s.login(t.Context()))
 
 	current := newCredential(t, s.config.CertData, s.config.KeyData)
 	if until := s.mustRevoke(t, earlier).Status.NotAfter; !until.After(current.NotAfter) {
 		t.Errorf("the revocation ends at %s, while the key has a certificate until %s", until, current.NotAfter)
 	}
 	s.awaitUnauthorized(t)
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(dir, "admin.kubeconfig"))
-		check(t, err)
+		require.NoError(t, err)
 		if bytes.Equal(config.KeyData, earlier.keyPEM) {
 			return errors.New("the kubeconfig has the old key")
 		}
@@ -226,12 +227,12 @@ func TestRevokeAdministrator(t *testing.T) {
 func TestRevokeCertificateOfClientCA(t *testing.T) {
 	t.Parallel()
 	ca, err := pki.NewCA(pki.Terms{Name: "corporate", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
-	check(t, err)
+	require.NoError(t, err)
 	pair, err := ca.IssueClient("ada", nil, time.Hour)
-	check(t, err)
+	require.NoError(t, err)
 	ada := newCredential(t, pair.CertPEM, pair.KeyPEM)
 	s := start(t, &envtest.Environment{Args: []string{"--client-ca-file=" + writeFile(t, ca.CertPEM)}})
-	check(t, s.as(ada).login(t.Context()))
+	require.NoError(t, s.as(ada).login(t.Context()))
 	if revocation := s.revoker(t, loginSigner).mustRevoke(t, ada); revocation.Status.Authority != "" {
 		t.Errorf("authority = %q, want none", revocation.Status.Authority)
 	}
@@ -242,7 +243,7 @@ func TestRevocationBySerialCoversCAsWithTheSameName(t *testing.T) {
 	t.Parallel()
 	files := func() string {
 		ca, err := pki.NewCA(pki.Terms{Name: "same", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
-		check(t, err)
+		require.NoError(t, err)
 		return "certificateFile: " + writeFile(t, ca.CertPEM) + ", keyFile: " + writeFile(t, ca.KeyPEM)
 	}
 	s := start(t, &envtest.Environment{Args: []string{signersFlag(t, `

@@ -26,6 +26,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -87,7 +88,7 @@ func TestRotationSurvivesKills(t *testing.T) {
 	current := s.issue(t, servingSigner, "new.test")
 	wantIssuer(t, current, "pinnace-serving-ca-2")
 	for _, roots := range [][]byte{published, s.trustBundle(t, servingSigner), readFile(t, dir, "pki/authorities", authority, "ca.crt")} {
-		check(t, errors.Join(verify(old, roots), verify(current, roots)))
+		require.NoError(t, errors.Join(verify(old, roots), verify(current, roots)))
 	}
 	s.mustRevoke(t, revoked)
 	crls := writeFile(t, s.crls(t, authority))
@@ -110,7 +111,7 @@ func TestForgedRecordDoesNotKeepARoot(t *testing.T) {
 	s := start(t, &envtest.Environment{})
 	forged := foreignCertificate(t, &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().AddDate(1, 0, 0)},
 		&x509.Certificate{Subject: pkix.Name{CommonName: "pinnace-serving-ca"}})
-	check(t, s.storeExternally(t, forged, metav1.UpdateOptions{}))
+	require.NoError(t, s.storeExternally(t, forged, metav1.UpdateOptions{}))
 	s.patchAuthority(t, authority, rotateNow, s.awaitKeys(t, authority, active)[0].ID)
 	if retireAt := s.awaitKeys(t, authority, retiring, active)[0].NextPhaseTime; retireAt.After(time.Now().AddDate(0, 0, 91)) {
 		t.Errorf("the old key retires at %s, want the signer's maxDuration of 90 days", retireAt)
@@ -133,9 +134,9 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 			config := replica.as(c).config
 			config.CAData, config.Dial = roots, (&net.Dialer{}).DialContext
 			client, err := rest.HTTPClientFor(config)
-			check(t, err)
+			require.NoError(t, err)
 			response, err := client.Get(config.Host + "/api")
-			check(t, err)
+			require.NoError(t, err)
 			response.Body.Close()
 			utilnet.CloseIdleConnectionsFor(client.Transport)
 			if response.StatusCode != http.StatusOK {
@@ -147,36 +148,29 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 
 	s.patchAuthority(t, authority, rotateNow, oldKey)
 	var bob credential
-	for deadline := time.Now().Add(2 * ts.Timeout); bob.Certificate == nil || bob.Issuer.CommonName == "pinnace-ca"; time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the new key never signed")
-		}
+	require.Until(t, "the new key to sign", func() bool {
 		bob = s.issue(t, loginSigner, "bob")
 		handshakes(bob, s.trustBundle(t, loginSigner))
 		handshakes(ada, oldRoot) // a kubeconfig from before the rotation
-	}
+		return bob.Issuer.CommonName != "pinnace-ca"
+	})
 
 	s = s.as(awaitAdmin(t, dirs[0], "pinnace-ca-2"))
 	s.config.CAData = s.trustBundle(t, loginSigner)
 	s = connect(s.config)
 	watchEnded := replicas[1].as(ada).openWatch(t)
 	s.patchAuthority(t, authority, retireNow, oldKey)
-	for deadline := time.Now().Add(2 * ts.Timeout); ; time.Sleep(200 * time.Millisecond) {
+	require.Until(t, "the old root to be retired", func() bool {
 		roots := s.trustBundle(t, loginSigner)
 		handshakes(bob, roots)
-		if verify(ada, roots) != nil {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("the old root was never retired")
-		}
-	}
+		return verify(ada, roots) != nil
+	})
 	watchEnded()
 	for i, replica := range replicas {
 		replica.config.CAData = s.config.CAData
-		check(t, replica.as(awaitAdmin(t, dirs[i], "pinnace-ca-2")).login(t.Context()))
+		require.NoError(t, replica.as(awaitAdmin(t, dirs[i], "pinnace-ca-2")).login(t.Context()))
 		// TLS clients do not send a certificate from a CA that the server no longer names.
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			if err := replica.as(ada).login(t.Context()); !apierrors.IsUnauthorized(err) && !apierrors.IsForbidden(err) {
 				return errors.Join(errors.New("a certificate of the retired key is still accepted"), err)
 			}
@@ -187,7 +181,7 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 
 func awaitAdmin(t *testing.T, dataDir, issuer string) (admin credential) {
 	t.Helper()
-	ts.Eventually(t, func() error {
+	require.Eventually(t, func() error {
 		admin = newCredential(t, readFile(t, dataDir, "pki/admin.crt"), readFile(t, dataDir, "pki/admin.key"))
 		return ts.DiffError(issuer, admin.Issuer.CommonName)
 	})
@@ -198,10 +192,10 @@ func TestExpiredOwnCAIsReplaced(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	old, err := pki.Ensure(pki.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-11, 0, 0))})
-	check(t, err)
+	require.NoError(t, err)
 	ts.StartProcess(t, dir)
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(dir, "admin.kubeconfig"))
-	check(t, err)
+	require.NoError(t, err)
 	s := connect(config)
 	wantIssuer(t, s.issue(t, loginSigner, "ada"), "pinnace-ca-2")
 	s.awaitKeys(t, "pinnace", active)
@@ -214,7 +208,7 @@ func TestRotationStartsBeforeExpiry(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	old, err := pki.Ensure(pki.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-9, 0, 0))})
-	check(t, err)
+	require.NoError(t, err)
 	keys := start(t, &envtest.Environment{DataDir: dir}).awaitKeys(t, "pinnace", active, pending)
 	if got, want := time.Until(keys[1].NextPhaseTime.Time), time.Until(old.CA.Certificate.NotAfter)/2; (got - want).Abs() > time.Hour {
 		t.Errorf("the new key signs in %s, want %s", got, want)
@@ -224,13 +218,13 @@ func TestRotationStartsBeforeExpiry(t *testing.T) {
 func TestCAFromFilesDoesNotRotate(t *testing.T) {
 	t.Parallel()
 	ca, err := pki.NewCA(pki.Terms{Name: "files-ca", NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().Add(time.Hour)})
-	check(t, err)
+	require.NoError(t, err)
 	s := start(t, &envtest.Environment{Args: []string{signersFlag(t,
 		"authorities: [{name: files, certificateFile: "+writeFile(t, ca.CertPEM)+", keyFile: "+writeFile(t, ca.KeyPEM)+"}]")}})
 	s.patchAuthority(t, "files", rotateNow, s.awaitKeys(t, "files", active)[0].ID)
 	s.awaitKeys(t, "files", active)
 	object, err := s.pki.CertificateAuthorities().Get(t.Context(), "files", metav1.GetOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	if object.Status.Generated || !strings.Contains(object.Status.Message, "cannot rotate") {
 		t.Errorf("status = %+v, want it to explain that the CA cannot be rotated", object.Status)
 	}
@@ -239,13 +233,13 @@ func TestCAFromFilesDoesNotRotate(t *testing.T) {
 func TestRotationIgnoresTheBrokenFilesOfAnotherCA(t *testing.T) {
 	t.Parallel()
 	ca, err := pki.NewCA(pki.Terms{Name: "files-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
-	check(t, err)
+	require.NoError(t, err)
 	keyFile := writeFile(t, ca.KeyPEM)
 	s := start(t, &envtest.Environment{Args: []string{signersFlag(t, `
 authorities: [{name: web}, {name: files, certificateFile: `+writeFile(t, ca.CertPEM)+`, keyFile: `+keyFile+`}]
 signers: [{signerName: example.com/web, authority: web}]`)}})
 	s.issue(t, "example.com/web", "old.test")
-	check(t, os.Remove(keyFile))
+	require.NoError(t, os.Remove(keyFile))
 	s.patchAuthority(t, "web", rotateNow, s.awaitKeys(t, "web", active)[0].ID)
 	s.awaitKeys(t, "web", retiring, active)
 	wantIssuer(t, s.issue(t, "example.com/web", "new.test"), "web-ca-2")
@@ -256,9 +250,9 @@ func TestFormerSignersBundleFollowsTheCA(t *testing.T) {
 	dir := t.TempDir()
 	process := ts.StartProcess(t, dir)
 	before := connect(process.Config).trustBundle(t, servingSigner)
-	check(t, process.Stop(t, syscall.SIGTERM))
+	require.NoError(t, process.Stop(t, syscall.SIGTERM))
 
 	s := connect(ts.StartProcess(t, dir, signersFlag(t, "authorities: [{name: pinnace-serving}]")).Config)
 	s.patchAuthority(t, "pinnace-serving", replaceNow, s.awaitKeys(t, "pinnace-serving", active)[0].ID)
-	ts.Eventually(t, func() error { return ts.DiffError(false, bytes.Contains(s.trustBundle(t, servingSigner), before)) })
+	require.Eventually(t, func() error { return ts.DiffError(false, bytes.Contains(s.trustBundle(t, servingSigner), before)) })
 }

@@ -21,7 +21,6 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
@@ -29,6 +28,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -72,9 +72,9 @@ func testPKIFiles(t *testing.T, release string) {
 	want := [][]byte{readFile(t, dir, serverPKI, "ca.crt"), readFile(t, dir, serverPKI, "admin.crt"), readFile(t, dir, devicesPKI, "ca.crt")}
 	clock := clocktesting.NewFakePassiveClock(parseCertificate(t, want[0]).NotBefore.Add(48 * time.Hour))
 	bundle, err := pki.EnsureContext(t.Context(), pki.Config{Dir: filepath.Join(dir, serverPKI), Clock: clock})
-	check(t, err)
+	require.NoError(t, err)
 	devices, err := pki.EnsureAuthority(t.Context(), pki.AuthorityConfig{Dir: filepath.Join(dir, devicesPKI), Name: "devices", Clock: clock})
-	check(t, err)
+	require.NoError(t, err)
 	if diff := cmp.Diff(want, [][]byte{bundle.CA.CertPEM, bundle.Admin.CertPEM, devices.CertPEM}); diff != "" {
 		t.Errorf("server CA, admin certificate and signer CA (-released +got):\n%s", diff)
 	}
@@ -92,8 +92,8 @@ func startStandalone(t *testing.T, dir, program string, args ...string) *envtest
 		Args: append(args, "--signers-config="+filepath.Join(dir, "signers.yaml"), "--certificate-record-retention=1752000h"),
 	}
 	_, err := env.Start(t.Context())
-	check(t, err)
-	t.Cleanup(func() { check(t, env.Stop(context.WithoutCancel(t.Context()))) })
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, env.Stop(context.WithoutCancel(t.Context()))) })
 	return env
 }
 
@@ -101,13 +101,13 @@ func startStandalone(t *testing.T, dir, program string, args ...string) *envtest
 func listAll(t *testing.T, config *rest.Config) map[string][]unstructured.Unstructured {
 	t.Helper()
 	served, err := discovery.NewDiscoveryClientForConfigOrDie(config).ServerPreferredResources()
-	check(t, err)
+	require.NoError(t, err)
 	resources, err := discovery.GroupVersionResources(discovery.FilteredBy(discovery.SupportsAllVerbs{Verbs: []string{"list"}}, served))
-	check(t, err)
+	require.NoError(t, err)
 	objects := map[string][]unstructured.Unstructured{}
 	for resource := range resources {
 		list, err := dynamic.NewForConfigOrDie(config).Resource(resource).List(t.Context(), metav1.ListOptions{})
-		check(t, err)
+		require.NoError(t, err)
 		objects[resource.GroupResource().String()] = list.Items
 	}
 	return objects
@@ -122,7 +122,7 @@ func isFixture(object unstructured.Unstructured) bool {
 func checkObjects(t *testing.T, config *rest.Config, recorded []byte) {
 	t.Helper()
 	var released map[string][]unstructured.Unstructured
-	check(t, json.Unmarshal(recorded, &released))
+	require.NoError(t, json.Unmarshal(recorded, &released))
 	if len(released) == 0 {
 		t.Fatal("the fixture lists no objects")
 	}
@@ -143,15 +143,15 @@ func checkObjects(t *testing.T, config *rest.Config, recorded []byte) {
 func checkBindings(t *testing.T, env *envtest.Environment) {
 	t.Helper()
 	config, err := env.AddUser("operator", "auditors")
-	check(t, err)
+	require.NoError(t, err)
 	client := kubernetes.NewForConfigOrDie(config)
 	_, err = client.CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	daemonSet, err := client.AppsV1().DaemonSets("fixture").Get(t.Context(), "fixture", metav1.GetOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	daemonSet.Spec.MinReadySeconds++
 	updated, err := client.AppsV1().DaemonSets("fixture").Update(t.Context(), daemonSet, metav1.UpdateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	if updated.Generation != 2 {
 		t.Errorf("DaemonSet generation = %d, want 2", updated.Generation)
 	}
@@ -175,9 +175,9 @@ func checkSigner(t *testing.T, config *rest.Config, ca []byte) {
 func requestCertificate(t *testing.T, config *rest.Config, name, dnsName string) certificatesv1.CertificateSigningRequestStatus {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	check(t, err)
+	require.NoError(t, err)
 	request, err := cert.MakeCSR(key, &pkix.Name{CommonName: dnsName}, []string{dnsName}, nil)
-	check(t, err)
+	require.NoError(t, err)
 	client := kubernetes.NewForConfigOrDie(config).CertificatesV1().CertificateSigningRequests()
 	csr, err := client.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
@@ -186,21 +186,17 @@ func requestCertificate(t *testing.T, config *rest.Config, name, dnsName string)
 			Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth},
 		},
 	}, metav1.CreateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	csr.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: "True"}}
 	_, err = client.UpdateApproval(t.Context(), name, csr, metav1.UpdateOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	failed := func(c certificatesv1.CertificateSigningRequestCondition) bool {
 		return c.Type == certificatesv1.CertificateFailed
 	}
-	err = wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, wait.ForeverTestTimeout, true, func(ctx context.Context) (bool, error) {
-		if csr, err = client.Get(ctx, name, metav1.GetOptions{}); err != nil {
-			return false, err
-		}
-		return len(csr.Status.Certificate) > 0 || slices.ContainsFunc(csr.Status.Conditions, failed), nil
+	require.Until(t, "CSR "+name+" to be issued or to fail", func() bool {
+		csr, err = client.Get(t.Context(), name, metav1.GetOptions{})
+		require.NoError(t, err)
+		return len(csr.Status.Certificate) > 0 || slices.ContainsFunc(csr.Status.Conditions, failed)
 	})
-	if err != nil {
-		t.Fatalf("waiting for CSR %q to be issued or to fail: %v", name, err)
-	}
 	return csr.Status
 }

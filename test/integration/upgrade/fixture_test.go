@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 var (
@@ -36,17 +38,10 @@ func eachRelease(t *testing.T, commits []string, test func(t *testing.T, release
 	}
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func readFile(t *testing.T, elements ...string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(elements...))
-	check(t, err)
+	require.NoError(t, err)
 	return data
 }
 
@@ -55,21 +50,21 @@ func pack(t *testing.T, archive, dir string) {
 	t.Helper()
 	var data bytes.Buffer
 	writer := zip.NewWriter(&data)
-	check(t, writer.AddFS(os.DirFS(dir)))
-	check(t, writer.Close())
-	check(t, os.WriteFile(archive, data.Bytes(), 0o644))
+	require.NoError(t, writer.AddFS(os.DirFS(dir)))
+	require.NoError(t, writer.Close())
+	require.NoError(t, os.WriteFile(archive, data.Bytes(), 0o644))
 }
 
 // unpack extracts an archive to a temporary directory.
 func unpack(t *testing.T, archive string) string {
 	t.Helper()
 	reader, err := zip.OpenReader(archive)
-	check(t, err)
+	require.NoError(t, err)
 	defer reader.Close()
 	dir := t.TempDir()
-	check(t, os.CopyFS(dir, reader))
+	require.NoError(t, os.CopyFS(dir, reader))
 	for _, file := range reader.File {
-		check(t, os.Chmod(filepath.Join(dir, file.Name), file.Mode()&fs.ModePerm))
+		require.NoError(t, os.Chmod(filepath.Join(dir, file.Name), file.Mode()&fs.ModePerm))
 	}
 	return dir
 }
@@ -77,7 +72,7 @@ func unpack(t *testing.T, archive string) string {
 func parseCertificate(t *testing.T, data []byte) *x509.Certificate {
 	t.Helper()
 	chain, err := cert.ParseCertsPEM(data)
-	check(t, err)
+	require.NoError(t, err)
 	return chain[0]
 }
 
@@ -86,12 +81,12 @@ func parseCertificate(t *testing.T, data []byte) *x509.Certificate {
 func setCertificateAge(t *testing.T, dir string, age time.Duration) {
 	t.Helper()
 	ca, err := tls.X509KeyPair(readFile(t, dir, "ca.crt"), readFile(t, dir, "ca.key"))
-	check(t, err)
+	require.NoError(t, err)
 	shift := time.Since(ca.Leaf.NotBefore) - age
 	names, err := fs.Glob(os.DirFS(dir), "*.crt")
-	check(t, err)
+	require.NoError(t, err)
 	for _, name := range names {
-		check(t, os.WriteFile(filepath.Join(dir, name), shifted(t, readFile(t, dir, name), ca, shift), 0o644))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), shifted(t, readFile(t, dir, name), ca, shift), 0o644))
 	}
 }
 
@@ -101,9 +96,9 @@ func shifted(t *testing.T, certificate []byte, ca tls.Certificate, shift time.Du
 	template.NotBefore, template.NotAfter = template.NotBefore.Add(shift), template.NotAfter.Add(shift)
 	template.ExtraExtensions = template.Extensions
 	der, err := x509.CreateCertificate(rand.Reader, template, ca.Leaf, template.PublicKey, ca.PrivateKey)
-	check(t, err)
+	require.NoError(t, err)
 	encoded, err := cert.EncodeCertificates(&x509.Certificate{Raw: der})
-	check(t, err)
+	require.NoError(t, err)
 	return encoded
 }
 
@@ -112,7 +107,7 @@ func shifted(t *testing.T, certificate []byte, ca tls.Certificate, shift time.Du
 func setRingAge(t *testing.T, dir string, age time.Duration) {
 	t.Helper()
 	var ring map[string]any
-	check(t, json.Unmarshal(readFile(t, dir, "rotation.json"), &ring))
+	require.NoError(t, json.Unmarshal(readFile(t, dir, "rotation.json"), &ring))
 	shift := time.Since(parseCertificate(t, readFile(t, dir, "ca.crt")).NotBefore) - age
 	roots := readFile(t, dir, "ca.crt")
 	for _, entry := range ring["keys"].([]any) {
@@ -122,27 +117,27 @@ func setRingAge(t *testing.T, dir string, age time.Duration) {
 			private = []byte(stored)
 		}
 		ca, err := tls.X509KeyPair(certificate, private)
-		check(t, err)
+		require.NoError(t, err)
 		root := shifted(t, certificate, ca, shift)
 		key["certificate"], roots = string(root), bytes.Replace(roots, certificate, root, 1)
 		for _, field := range []string{"publishedAt", "retireAt"} {
 			if text, ok := key[field].(string); ok {
 				at, err := time.Parse(time.RFC3339, text)
-				check(t, err)
+				require.NoError(t, err)
 				key[field] = at.Add(shift)
 			}
 		}
 	}
 	state, err := json.Marshal(ring)
-	check(t, err)
-	check(t, os.WriteFile(filepath.Join(dir, "rotation.json"), state, 0o600))
-	check(t, os.WriteFile(filepath.Join(dir, "ca.crt"), roots, 0o644))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "rotation.json"), state, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "ca.crt"), roots, 0o644))
 }
 
 func verifyCertificate(t *testing.T, certificate, caBundle []byte, dnsName string, now time.Time) {
 	t.Helper()
 	roots, err := cert.NewPoolFromBytes(caBundle)
-	check(t, err)
+	require.NoError(t, err)
 	if _, err := parseCertificate(t, certificate).Verify(x509.VerifyOptions{Roots: roots, DNSName: dnsName, CurrentTime: now}); err != nil {
 		t.Errorf("verifying the certificate with the released CA: %v", err)
 	}

@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
@@ -33,12 +34,12 @@ var managedResources = []string{"certificateauthorities.pki.pinnace.dev", "clust
 // TestFixtures checks that the tests cover every recorded release, after recording one if asked to.
 func TestFixtures(t *testing.T) {
 	if *recordWith != "" {
-		check(t, os.MkdirAll(filepath.Join("testdata", *recordRelease), 0o755))
+		require.NoError(t, os.MkdirAll(filepath.Join("testdata", *recordRelease), 0o755))
 		recordDataDir(t)
 		recordHostObjects(t)
 	}
 	entries, err := os.ReadDir("testdata")
-	check(t, err)
+	require.NoError(t, err)
 	for _, entry := range entries {
 		if entry.IsDir() && !slices.Contains(releases, entry.Name()) {
 			t.Errorf("add %s to releases", entry.Name())
@@ -52,7 +53,7 @@ type recorder struct{ dir, kubeconfig string }
 func newRecorder(t *testing.T) *recorder {
 	t.Helper()
 	r := &recorder{dir: t.TempDir()}
-	check(t, os.WriteFile(filepath.Join(r.dir, "signers.yaml"), readFile(t, "testdata/signers.yaml"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(r.dir, "signers.yaml"), readFile(t, "testdata/signers.yaml"), 0o600))
 	return r
 }
 
@@ -75,19 +76,19 @@ func (r *recorder) run(t *testing.T, args ...string) {
 func (r *recorder) kubectl(t *testing.T, args ...string) []byte {
 	t.Helper()
 	assets, err := kube.Assets()
-	check(t, err)
+	require.NoError(t, err)
 	command := r.command(t, filepath.Join(assets, "kubectl"), args...)
 	command.Stderr = os.Stderr
 	output, err := command.Output()
-	check(t, err)
+	require.NoError(t, err)
 	return output
 }
 
 func (r *recorder) write(t *testing.T, name string, value any) {
 	t.Helper()
 	data, err := json.Marshal(value)
-	check(t, err)
-	check(t, os.WriteFile(filepath.Join(r.dir, name), data, 0o600))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(r.dir, name), data, 0o600))
 }
 
 // rotate leaves the CA "web" with a Retiring, an Active and a Pending key, and a certificate from each of the first two.
@@ -118,10 +119,10 @@ func recordDataDir(t *testing.T) {
 	}
 	csrs := kubernetes.NewForConfigOrDie(env.Config).CertificatesV1().CertificateSigningRequests()
 	list, err := csrs.List(t.Context(), metav1.ListOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	for _, csr := range list.Items {
 		if len(csr.Status.Certificate) > 0 {
-			check(t, csrs.Delete(t.Context(), csr.Name, metav1.DeleteOptions{}))
+			require.NoError(t, csrs.Delete(t.Context(), csr.Name, metav1.DeleteOptions{}))
 		}
 	}
 
@@ -133,13 +134,13 @@ func recordDataDir(t *testing.T) {
 	}
 	r.write(t, "objects.json", objects)
 	r.run(t, "backup", "backup.tar.gz", "--data-dir=data")
-	check(t, env.Stop(t.Context()))
+	require.NoError(t, env.Stop(t.Context()))
 
 	etcd, replica := ts.StartEtcd(t), t.TempDir()
-	check(t, os.CopyFS(replica, os.DirFS(r.dir)))
-	check(t, startStandalone(t, replica, *recordWith, "--etcd-servers="+etcd.Endpoints()[0]).Stop(t.Context()))
+	require.NoError(t, os.CopyFS(replica, os.DirFS(r.dir)))
+	require.NoError(t, startStandalone(t, replica, *recordWith, "--etcd-servers="+etcd.Endpoints()[0]).Stop(t.Context()))
 	response, err := etcd.Get(t.Context(), "/registry/keyrings.pinnace.dev/", clientv3.WithPrefix())
-	check(t, err)
+	require.NoError(t, err)
 	shared := map[string][]byte{}
 	for _, kv := range response.Kvs {
 		shared[string(kv.Key)] = kv.Value
@@ -152,25 +153,25 @@ func recordDataDir(t *testing.T) {
 func recordHostObjects(t *testing.T) {
 	t.Helper()
 	cluster := &kube.Cluster{Dir: t.TempDir()}
-	check(t, cluster.Start(t.Context()))
-	defer func() { check(t, cluster.Stop(context.WithoutCancel(t.Context()))) }()
+	require.NoError(t, cluster.Start(t.Context()))
+	defer func() { require.NoError(t, cluster.Stop(context.WithoutCancel(t.Context()))) }()
 	admin, err := cluster.User("admin", "system:masters")
-	check(t, err)
+	require.NoError(t, err)
 	r := newRecorder(t)
 	signers := filepath.Join(r.dir, "signers.yaml")
-	check(t, os.WriteFile(signers, []byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration,
+	require.NoError(t, os.WriteFile(signers, []byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration,
   authorities: [{name: web}], signers: [{signerName: example.com/web, authority: web}]}`), 0o600))
 	env := &envtest.Environment{Program: *recordWith, Cluster: admin, Args: []string{
 		"--service=fixture/api", "--serving-secret=serving", "--signers-config=" + signers, "--daemonset-namespaces=fixture",
 	}}
 	_, err = env.Start(t.Context())
-	check(t, err)
-	defer func() { check(t, env.Stop(context.WithoutCancel(t.Context()))) }()
+	require.NoError(t, err)
+	defer func() { require.NoError(t, env.Stop(context.WithoutCancel(t.Context()))) }()
 	r.kubeconfig = env.KubeconfigPath
 	r.rotate(t)
 
 	source := filepath.Join(t.TempDir(), "source.yaml")
-	check(t, os.WriteFile(source, []byte(`apiVersion: apps.pinnace.dev/v1
+	require.NoError(t, os.WriteFile(source, []byte(`apiVersion: apps.pinnace.dev/v1
 kind: DaemonSet
 metadata: {name: agent, namespace: fixture, labels: {team: edge}}
 spec:

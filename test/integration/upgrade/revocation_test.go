@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset"
@@ -30,7 +31,7 @@ func TestReleasedCertificates(t *testing.T) {
 	client := clientset.NewForConfigOrDie(config).PKIV1alpha1()
 
 	awaitKeys := func(phase pkiv1alpha1.KeyPhase) (keys []pkiv1alpha1.AuthorityKey) {
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			ca, err := client.CertificateAuthorities().Get(t.Context(), "devices", metav1.GetOptions{})
 			if keys = ca.Status.Keys; err == nil && (len(keys) == 0 || keys[0].Phase != phase) {
 				err = fmt.Errorf("keys = %+v, want the first to be %s", keys, phase)
@@ -42,15 +43,15 @@ func TestReleasedCertificates(t *testing.T) {
 	patch := `{"spec":{"publishFor":"0s","rotateKeyID":"` + awaitKeys(pkiv1alpha1.KeyActive)[0].ID + `"}}`
 	requested := time.Now()
 	_, err := client.CertificateAuthorities().Patch(t.Context(), "devices", types.MergePatchType, []byte(patch), metav1.PatchOptions{})
-	check(t, err)
+	require.NoError(t, err)
 	if trusted := awaitKeys(pkiv1alpha1.KeyRetiring)[0].NextPhaseTime.Sub(requested); trusted < 720*time.Hour {
 		t.Errorf("the old root is trusted for %s, want at least the signer's maxDuration", trusted)
 	}
 
 	revocation := &pkiv1alpha1.CertificateRevocation{Spec: pkiv1alpha1.CertificateRevocationSpec{Certificate: string(released)}}
 	_, err = client.CertificateRevocations().Create(t.Context(), revocation, metav1.CreateOptions{})
-	check(t, err)
-	ts.Eventually(t, func() error {
+	require.NoError(t, err)
+	require.Eventually(t, func() error {
 		_, err := client.CertificateRevocations().List(t.Context(), metav1.ListOptions{})
 		return ts.DiffError(true, apierrors.IsUnauthorized(err))
 	})

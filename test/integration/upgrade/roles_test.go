@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/component-helpers/auth/rbac/validation"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
@@ -20,9 +21,9 @@ func checkBootstrapRoles(t *testing.T, config *rest.Config) {
 	t.Helper()
 	all := []string{"get configmaps", "update configmaps", "get secrets", "update secrets"}
 	for name, want := range map[string][]string{"view": {"get configmaps"}, "edit": all, "admin": all} {
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			role, err := kubernetes.NewForConfigOrDie(config).RbacV1().ClusterRoles().Get(t.Context(), name, metav1.GetOptions{})
-			check(t, err)
+			require.NoError(t, err)
 			var got []string
 			for _, resource := range []string{"configmaps", "secrets"} {
 				for _, verb := range []string{"get", "update"} {

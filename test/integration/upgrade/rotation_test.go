@@ -25,6 +25,7 @@ import (
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -45,8 +46,8 @@ func checkRing(t *testing.T, ring keyring.Ring, dir string) {
 		t.Fatalf("phases (-want +got):\n%s", diff)
 	}
 	retiring, pending := parseCertificate(t, readFile(t, dir, "retiring.crt")), ring.Keys[2]
-	check(t, retiring.CheckSignatureFrom(ring.Keys[0].Certificate()))
-	check(t, parseCertificate(t, readFile(t, dir, "active.crt")).CheckSignatureFrom(ring.Active().Certificate()))
+	require.NoError(t, retiring.CheckSignatureFrom(ring.Keys[0].Certificate()))
+	require.NoError(t, parseCertificate(t, readFile(t, dir, "active.crt")).CheckSignatureFrom(ring.Active().Certificate()))
 	if ring.Keys[0].RetireAt.Before(retiring.NotAfter) || pending.PublishedAt.IsZero() || !cmp.Equal(pending.PublishFor, new(8760*time.Hour)) {
 		t.Errorf("the schedule of the rotation was lost: %+v", ring.Keys)
 	}
@@ -56,18 +57,18 @@ func checkRing(t *testing.T, ring keyring.Ring, dir string) {
 func TestReleasedBackup(t *testing.T) {
 	eachRelease(t, releasesWithRotation, func(t *testing.T, release string) {
 		dir := unpack(t, dataDirFixture(release))
-		check(t, os.RemoveAll(filepath.Join(dir, "data")))
+		require.NoError(t, os.RemoveAll(filepath.Join(dir, "data")))
 		archive, err := os.Open(filepath.Join(dir, "backup.tar.gz"))
-		check(t, err)
+		require.NoError(t, err)
 		defer archive.Close()
 		_, err = backup.Restorer{DataDir: filepath.Join(dir, "data")}.FromArchive(t.Context(), archive)
-		check(t, err)
+		require.NoError(t, err)
 		ring, _, err := keyring.Dir(filepath.Join(dir, webPKI)).Load(t.Context())
-		check(t, err)
+		require.NoError(t, err)
 		checkRing(t, ring, dir)
 
 		revoked := filepath.Join(dir, serverPKI, "revoked.crt")
-		check(t, os.Rename(filepath.Join(dir, "revoked.crt"), revoked))
+		require.NoError(t, os.Rename(filepath.Join(dir, "revoked.crt"), revoked))
 		setCertificateAge(t, filepath.Join(dir, serverPKI), time.Hour)
 		setRingAge(t, filepath.Join(dir, webPKI), time.Hour)
 		env := startStandalone(t, dir, "")
@@ -83,14 +84,14 @@ func TestReleasedBackup(t *testing.T) {
 		config.ContentType = ""
 		authorities := clientset.NewForConfigOrDie(config).PKIV1alpha1().CertificateAuthorities()
 		ca, err := authorities.Get(t.Context(), "web", metav1.GetOptions{})
-		check(t, err)
+		require.NoError(t, err)
 		_, err = authorities.Patch(t.Context(), ca.Name, types.MergePatchType, []byte(`{"spec":{"publishFor":"0s"}}`), metav1.PatchOptions{})
-		check(t, err)
+		require.NoError(t, err)
 		// How long the key in between stays depends on the age of the fixture.
 		want := []string{ring.Keys[0].ID() + " Retiring", ring.Keys[2].ID() + " Active"}
-		ts.Eventually(t, func() error {
+		require.Eventually(t, func() error {
 			ca, err := authorities.Get(t.Context(), "web", metav1.GetOptions{})
-			check(t, err)
+			require.NoError(t, err)
 			var got []string
 			for _, key := range ca.Status.Keys {
 				if key.ID != ring.Keys[1].ID() {
@@ -107,18 +108,18 @@ func TestReleasedSharedRings(t *testing.T) {
 	eachRelease(t, releasesWithRotation, func(t *testing.T, release string) {
 		dir, etcd := unpack(t, dataDirFixture(release)), ts.StartEtcd(t)
 		var shared map[string][]byte
-		check(t, json.Unmarshal(readFile(t, dir, "shared-rings.json"), &shared))
+		require.NoError(t, json.Unmarshal(readFile(t, dir, "shared-rings.json"), &shared))
 		for key, value := range shared {
 			_, err := etcd.Put(t.Context(), key, string(value))
-			check(t, err)
+			require.NoError(t, err)
 		}
-		check(t, os.RemoveAll(filepath.Join(dir, webPKI)))
+		require.NoError(t, os.RemoveAll(filepath.Join(dir, webPKI)))
 		setCertificateAge(t, filepath.Join(dir, serverPKI), time.Hour)
 		manager, err := localca.New(t.Context(), localca.Config{Dir: filepath.Join(dir, serverPKI), BindAddress: net.IPv6loopback, Etcd: etcd, EtcdPrefix: "/registry"})
-		check(t, err)
-		check(t, manager.Authorities().Prepare(t.Context(), "web"))
+		require.NoError(t, err)
+		require.NoError(t, manager.Authorities().Prepare(t.Context(), "web"))
 		ring, err := manager.Authorities().Ring(t.Context(), "web")
-		check(t, err)
+		require.NoError(t, err)
 		checkRing(t, ring, dir)
 	})
 }
@@ -127,12 +128,12 @@ func TestReleasedCASecret(t *testing.T) {
 	eachRelease(t, releasesWithRotation, func(t *testing.T, release string) {
 		dir := unpack(t, secretsFixture(release))
 		var secret corev1.Secret
-		check(t, json.Unmarshal(readFile(t, dir, "ca-secret.json"), &secret))
+		require.NoError(t, json.Unmarshal(readFile(t, dir, "ca-secret.json"), &secret))
 		store := casecrets.New(fake.NewClientset(&secret).CoreV1(), "fixture", "api")
 		generate := func() (signing.StoredCA, error) { return signing.StoredCA{}, os.ErrNotExist }
-		check(t, store.Load(t.Context(), "web", generate, func(signing.StoredCA) error { return nil }))
+		require.NoError(t, store.Load(t.Context(), "web", generate, func(signing.StoredCA) error { return nil }))
 		ring, err := store.Ring(t.Context(), "web")
-		check(t, err)
+		require.NoError(t, err)
 		checkRing(t, ring, dir)
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
 )
 
@@ -24,7 +25,7 @@ func TestReleasedServingSecret(t *testing.T) { eachRelease(t, releases, testServ
 
 func testServingSecret(t *testing.T, release string) {
 	var released corev1.Secret
-	check(t, json.Unmarshal(readFile(t, unpack(t, secretsFixture(release)), "secret.json"), &released))
+	require.NoError(t, json.Unmarshal(readFile(t, unpack(t, secretsFixture(release)), "secret.json"), &released))
 	for name, tc := range map[string]struct {
 		age         time.Duration
 		wantRenewal bool
@@ -41,7 +42,7 @@ func testServingSecret(t *testing.T, release string) {
 				Namespace: released.Namespace, Name: released.Name, Service: "api", ServingNames: []string{dnsName},
 				Clock: clocktesting.NewFakeClock(now),
 			})
-			check(t, err)
+			require.NoError(t, err)
 			certificate, key := controller.CurrentCertKeyContent()
 			verifyCertificate(t, certificate, released.Data["ca.crt"], dnsName, now)
 			if renewed := !bytes.Equal(certificate, released.Data[corev1.TLSCertKey]); renewed != tc.wantRenewal {
@@ -51,7 +52,7 @@ func testServingSecret(t *testing.T, release string) {
 			want := released.DeepCopy().Data
 			want[corev1.TLSCertKey], want[corev1.TLSPrivateKeyKey] = certificate, key
 			stored, err := client.Secrets(released.Namespace).Get(t.Context(), released.Name, metav1.GetOptions{})
-			check(t, err)
+			require.NoError(t, err)
 			if diff := cmp.Diff(want, stored.Data); diff != "" {
 				t.Errorf("Secret data (-want +got):\n%s", diff)
 			}
