@@ -19,6 +19,7 @@ import (
 // the server would derive. Either way, the test fails if the anonymous memory of the process exceeds the limit.
 func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...string) *Process {
 	t.Helper()
+	SkipUnlessLinux(t, "/proc")
 	setup := fmt.Sprintf("export GOMEMLIMIT=%dMiB", limitMiB*85/100)
 	if cgroup := newCgroup(t, limitMiB); cgroup != "" {
 		setup = fmt.Sprintf("unset GOMEMLIMIT\necho $$ >%q", filepath.Join(cgroup, "cgroup.procs"))

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"runtime"
 	"testing"
 	"time"
 
@@ -81,13 +82,20 @@ func SkipIfExternal(t *testing.T, reason string) {
 	}
 }
 
+// SkipUnlessLinux skips the test on other systems. feature names the Linux feature that the test needs.
+func SkipUnlessLinux(t *testing.T, feature string) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skipf("not applicable: only Linux has %s", feature)
+	}
+}
+
 // StartEnvironment starts an in-process server for one test and stops it when the test ends.
 func StartEnvironment(t *testing.T, environment *envtest.Environment) *rest.Config {
 	t.Helper()
 	config, err := environment.Start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() {
-
 		if err := environment.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}

@@ -63,7 +63,8 @@ func defaults() map[string]func(*testing.T, *ts.Process) string {
 			return status(ts.Send(t, ts.Request{Config: p.Config, Method: http.MethodPost, Path: "/apis/apps/v1/namespaces/default/daemonsets", Body: body}), http.StatusUnprocessableEntity)
 		},
 		"Keys and data are readable only by their owner": func(_ *testing.T, p *ts.Process) string { return checkOwnerOnly(p.DataDir) },
-		"etcd has no network listener": func(_ *testing.T, p *ts.Process) string {
+		"etcd has no network listener": func(t *testing.T, p *ts.Process) string {
+			ts.SkipUnlessLinux(t, "/proc")
 			sockets, err := listening(p.Command.Process.Pid)
 			if err != nil {
 				return err.Error()

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -33,7 +32,7 @@ func (r *replica) start(t *testing.T) {
 	t.Helper()
 	r.command = exec.Command(r.program, r.args...)
 	r.command.Stderr = os.Stderr
-	r.command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	r.command.SysProcAttr = dieWithParent()
 	stdout, err := r.command.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, r.command.Start())

@@ -49,6 +49,7 @@ func startMonitored(t *testing.T) *monitoredServer {
 	if ts.External() {
 		return &monitoredServer{config: ts.Config()}
 	}
+	ts.SkipUnlessLinux(t, "/proc")
 	p := ts.StartProcess(t, t.TempDir())
 	b := &monitoredServer{config: p.Config, pid: p.Command.Process.Pid}
 	b.memory = b.resident(t)

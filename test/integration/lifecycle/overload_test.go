@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -191,9 +190,7 @@ func TestUnreadListLosesItsSeats(t *testing.T) {
 
 func TestOpenFileLimit(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS != "linux" {
-		t.Skip("counting open files needs /proc")
-	}
+	ts.SkipUnlessLinux(t, "/proc")
 	const limit, reserve = 256, 32
 	p := startAfter(t, fmt.Sprint("ulimit -n ", limit))
 	established := &rest.Config{Host: p.Config.Host, Transport: separateClient(t, p.Config).Transport}

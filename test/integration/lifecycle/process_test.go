@@ -214,6 +214,9 @@ func TestProcessStartupErrors(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			if strings.Contains(strings.Join(test.args, " "), "/proc/") {
+				ts.SkipUnlessLinux(t, "/proc")
+			}
 			code, stderr := ts.RunFailing(t, test.args...)
 			if code != test.code {
 				t.Errorf("exit code is %d, want %d", code, test.code)

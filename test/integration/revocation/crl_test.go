@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -49,6 +50,7 @@ func download(t *testing.T, url string) (int, []byte) {
 
 func TestCRL(t *testing.T) {
 	t.Parallel()
+	ts.SkipUnlessLinux(t, "loopback addresses other than 127.0.0.1")
 	// The kernel assigns no ports on this loopback address to other tests, so the port stays free.
 	listener, err := net.Listen("tcp", "127.0.0.25:0")
 	require.NoError(t, err)

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -71,6 +72,9 @@ type Server struct {
 }
 
 func newCluster(t *testing.T, config Config) *Cluster {
+	if runtime.GOOS != "linux" {
+		t.Skip("not applicable: only Linux has prlimit and Pdeathsig")
+	}
 	return &Cluster{Config: config, t: t, SignerName: "kubernetes.io/kube-apiserver-client"}
 }
 

@@ -14,8 +14,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"syscall"
-
-	"golang.org/x/sys/unix"
 )
 
 // Process is a program that can be stopped and started again. It is killed when the test ends.
@@ -51,7 +49,7 @@ func (p *Process) Start() {
 	// Log through a pipe, which FailWrites does not affect.
 	output := io.MultiWriter(p.log)
 	command.Stdout, command.Stderr = output, output
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = dieWithParent()
 	p.cluster.check(command.Start())
 	p.command, p.exited, p.mayExit = command, exited, false
 	go func() {
@@ -72,7 +70,7 @@ func (p *Process) Stop(signal syscall.Signal) {
 // FailWrites makes every write to a file fail, and waits for the process to exit. Unlike filling a file system, this needs
 // no privileges, and also affects the preallocated write-ahead log.
 func (p *Process) FailWrites() {
-	p.cluster.check(unix.Prlimit(p.command.Process.Pid, unix.RLIMIT_FSIZE, &unix.Rlimit{}, nil))
+	p.cluster.check(forbidWrites(p.command.Process.Pid))
 	p.awaitExit()
 }
 

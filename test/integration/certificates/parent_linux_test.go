@@ -1,0 +1,9 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certificates
+
+import "syscall"
+
+// dieWithParent makes the kernel kill the child when the test process exits.
+func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

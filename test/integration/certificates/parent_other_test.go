@@ -1,0 +1,11 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build !linux
+
+package certificates
+
+import "syscall"
+
+// dieWithParent does nothing, because only Linux has Pdeathsig.
+func dieWithParent() *syscall.SysProcAttr { return nil }
