@@ -177,15 +177,21 @@ func checkZlint(t *testing.T, leaf *x509.Certificate) {
 	if err != nil {
 		t.Fatalf("zlint: %v", err)
 	}
+	checkLints(t, zlint.LintCertificateEx(parsed, rfcLints), lint.Error, 20)
+}
+
+// checkLints fails for each result at or above failAt, and if too few lints passed to show that zlint ran.
+func checkLints(t *testing.T, results *zlint.ResultSet, failAt lint.LintStatus, minPassed int) {
+	t.Helper()
 	passed := 0
-	for name, result := range zlint.LintCertificateEx(parsed, rfcLints).Results {
-		if result.Status >= lint.Error {
+	for name, result := range results.Results {
+		if result.Status >= failAt {
 			t.Errorf("zlint: %s %s", name, result.Details)
 		} else if result.Status == lint.Pass {
 			passed++
 		}
 	}
-	if passed < 20 {
+	if passed < minPassed {
 		t.Errorf("zlint: only %d lints passed", passed)
 	}
 }

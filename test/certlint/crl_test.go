@@ -20,7 +20,7 @@ import (
 func TestCRLs(t *testing.T) {
 	now := time.Now()
 	ca := must(pki.NewCA(pki.Terms{Name: "crl", NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(1, 0, 0)}))
-	key := keyring.Key{Chain: []*x509.Certificate{ca.Certificate}, Signer: ca.Key}
+	key := must(keyring.New([]*x509.Certificate{ca.Certificate}, ca.Key)).Active()
 	// The age of a revocation is negative if another replica's clock is ahead.
 	for name, ages := range map[string][]time.Duration{"empty": nil, "old": {time.Hour}, "just revoked": {time.Hour, 0}, "clock skew": {-time.Minute}} {
 		t.Run(name, func(t *testing.T) {
@@ -32,17 +32,7 @@ func TestCRLs(t *testing.T) {
 			if crl.ThisUpdate.After(now) {
 				t.Errorf("thisUpdate %s is in the future", crl.ThisUpdate)
 			}
-			passed := 0
-			for name, result := range zlint.LintRevocationListEx(crl, lint.GlobalRegistry()).Results {
-				if result.Status >= lint.Warn {
-					t.Errorf("zlint: %s %s", name, result.Details)
-				} else if result.Status == lint.Pass {
-					passed++
-				}
-			}
-			if passed < 5 {
-				t.Errorf("zlint: only %d lints passed", passed)
-			}
+			checkLints(t, zlint.LintRevocationListEx(crl, lint.GlobalRegistry()), lint.Warn, 5)
 		})
 	}
 }
