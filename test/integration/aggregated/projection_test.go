@@ -20,6 +20,7 @@ import (
 // TestProjection follows one installation through several phases. Each phase restarts Pinnace and depends on the earlier ones.
 // The later phases are in projection_restart_test.go.
 func TestProjection(t *testing.T) {
+	t.Parallel()
 	c := startProjectionCluster(t)
 	backup := map[string]string{}
 	phase := func(name string, test func(*testing.T)) {

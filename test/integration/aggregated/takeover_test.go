@@ -44,6 +44,7 @@ const (
 // TestTakeover checks that CSR clients, approvers and signers work with Pinnace as they do with kube-apiserver, both before and
 // after kube-apiserver restarts.
 func TestTakeover(t *testing.T) {
+	t.Parallel() // the other tests that use ownHost must stay serial, because this one restarts it
 	h := needHost(t)
 	// These bindings enable kubelet TLS bootstrapping.
 	const asks, isApproved = "system:node-bootstrapper", "system:certificates.k8s.io:certificatesigningrequests:nodeclient"

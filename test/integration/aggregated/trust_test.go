@@ -217,6 +217,7 @@ func caPEM(server *httptest.Server) []byte {
 
 // TestTrust changes the front proxy settings of a dedicated cluster. Each step depends on the previous one.
 func TestTrust(t *testing.T) {
+	t.Parallel()
 	needCluster(t)
 	authorizer := newWebhook(t)
 	webhookConfig := filepath.Join(t.TempDir(), "webhook")

@@ -57,7 +57,7 @@ func TestAddingAResource(t *testing.T) {
 		t.Fatalf("the page must generate the resource, use it, remove it and generate again: %+v", steps)
 	}
 	generate(t, dir, steps[0])
-	inModule(t, dir, "go build -o pinnace ./cmd/pinnace")
+	inModule(t, dir, "go build -ldflags=-w -o pinnace ./cmd/pinnace")
 
 	data := t.TempDir()
 	p := ts.StartBinary(t, filepath.Join(dir, "pinnace"), data)
@@ -104,11 +104,11 @@ func sortedLines(text string) []string {
 	return lines
 }
 
-// scratchDir returns a path that is the same in every run, because Go's build cache is keyed by directory.
-// A lock serializes concurrent runs.
-func scratchDir(t *testing.T, root string) string {
+// scratchDir empties dir for the test and removes it afterwards. Go's build cache is keyed by directory, so tests that build
+// modules use the same path in every run. A lock serializes concurrent runs.
+func scratchDir(t *testing.T, dir string) string {
 	t.Helper()
-	dir, err := filepath.Abs(filepath.Join(root, "bin", "test", "adding-a-resource"))
+	dir, err := filepath.Abs(dir)
 	require.NoError(t, err)
 	require.NoError(t, os.MkdirAll(filepath.Dir(dir), 0o755))
 	lock, err := os.Create(dir + ".lock")
@@ -122,13 +122,14 @@ func scratchDir(t *testing.T, root string) string {
 	}
 	remove()
 	t.Cleanup(remove)
+	require.NoError(t, os.Mkdir(dir, 0o700))
 	return dir
 }
 
 // copyModule copies the module's sources to the scratch directory.
 func copyModule(t *testing.T, root string) string {
 	t.Helper()
-	dir := scratchDir(t, root)
+	dir := scratchDir(t, filepath.Join(root, "bin", "test", "adding-a-resource"))
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err

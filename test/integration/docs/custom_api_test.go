@@ -4,6 +4,7 @@
 package docs
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -30,7 +31,7 @@ func TestCustomAPITutorial(t *testing.T) {
 		t.Fatalf("the fourth command of %s is not kubectl get: %v", tutorial, err)
 	}
 
-	dir, bin := t.TempDir(), t.TempDir()
+	dir, bin := scratchDir(t, filepath.Join(os.TempDir(), fmt.Sprintf("pinnace-custom-api-%d", os.Getuid()))), t.TempDir()
 	for _, command := range setup[1:] {
 		inModule(t, dir, "export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+strings.ReplaceAll(command, "~/pinnace", "'"+root+"'"))
 	}

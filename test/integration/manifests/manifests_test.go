@@ -151,6 +151,7 @@ func podOf(t *testing.T, object unstructured.Unstructured) *corev1.Pod {
 
 // TestCluster groups the checks that need a cluster, so that they share one.
 func TestCluster(t *testing.T) {
+	t.Parallel()
 	k := newTools(t)
 	overlays, err := filepath.Glob(filepath.Join(artifacts, "overlays", "*"))
 	if err != nil || len(overlays) == 0 {
@@ -206,6 +207,7 @@ func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
 
 // TestServiceMonitor only renders the manifest, because the cluster lacks the ServiceMonitor CRD.
 func TestServiceMonitor(t *testing.T) {
+	t.Parallel()
 	assets, err := kube.Assets()
 	if err != nil {
 		t.Skip(err)
