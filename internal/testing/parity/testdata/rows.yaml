@@ -1,4 +1,4 @@
-# The rows of the report: what is served, by section.
+# The rows of the parity report, by section.
 - section: CertificateSigningRequest
   rows:
     csr.create: create

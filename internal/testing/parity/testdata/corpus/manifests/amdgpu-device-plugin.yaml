@@ -1,4 +1,4 @@
-# like a GPU plugin of another maker: critical pod annotation, kfd device
+# A GPU device plugin with the critical-pod annotation and the kfd device.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

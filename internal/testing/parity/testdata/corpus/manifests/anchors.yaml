@@ -1,4 +1,4 @@
-# like one with anchors and aliases of YAML
+# A manifest with YAML anchors and aliases.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

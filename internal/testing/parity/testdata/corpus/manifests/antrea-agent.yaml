@@ -1,4 +1,4 @@
-# like an Open vSwitch agent with its switch in a second container, a named liveness port
+# An Open vSwitch agent with its switch in a second container, a named liveness port.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

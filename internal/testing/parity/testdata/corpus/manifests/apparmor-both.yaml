@@ -1,4 +1,4 @@
-# like one with AppArmor by annotation and by field, and they differ (refused)
+# A manifest whose AppArmor annotation and field differ (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a shipper on control planes only, by node affinity with numbers, and a toleration with an operator of the future (refused)
+# A log shipper for control plane nodes, with numeric node affinity and an unsupported toleration operator (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

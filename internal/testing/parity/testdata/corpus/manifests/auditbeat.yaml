@@ -1,4 +1,4 @@
-# like a beat that watches files: pid of the host, mode in decimal
+# A file auditing agent with hostPID and a decimal file mode.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

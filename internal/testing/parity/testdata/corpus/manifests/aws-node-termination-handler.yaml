@@ -1,4 +1,4 @@
-# like a handler of spot interruptions: many settings that are empty
+# A spot interruption handler with many empty settings.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a cloud's own network plugin: gRPC probe by exec, affinity to machine types, metrics port
+# A cloud network plugin with an exec gRPC probe, instance type affinity and a metrics port.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

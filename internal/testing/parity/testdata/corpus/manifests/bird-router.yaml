@@ -1,4 +1,4 @@
-# like a BGP daemon with its configuration in a block of text and an SCTP port
+# A BGP daemon with its configuration in a block of text and an SCTP port.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

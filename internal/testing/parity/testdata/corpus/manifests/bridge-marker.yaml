@@ -1,4 +1,4 @@
-# like a labeller of bridges with a cpu request as a bare fraction
+# A labeller of bridges with a cpu request as a bare fraction.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the container metrics exporter, with a patch of a kustomization in it
+# A container metrics exporter that includes a Kustomize patch.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

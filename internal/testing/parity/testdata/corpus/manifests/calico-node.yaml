@@ -1,4 +1,4 @@
-# like the node agent of a routed network plugin, with its installer as init containers
+# The node agent of a routed network plugin, with its installer as init containers.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like two plugins in one pod, hostPort probes as strings and an old API's fields left over
+# Two network plugins in one pod, with hostPort probes as strings and leftover fields of an old API.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

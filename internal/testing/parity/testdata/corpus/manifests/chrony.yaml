@@ -1,4 +1,4 @@
-# like a clock daemon: capabilities with the prefix, read only file system, half a core
+# A time daemon with prefixed capabilities, a read-only file system and half a CPU.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an eBPF network agent: AppArmor annotations, many capabilities, startup probe
+# An eBPF network agent: AppArmor annotations, many capabilities, startup probe.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a collector with a mount propagation that needs privileges, which is refused
+# A collector whose mount propagation needs a privileged container (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a gossip agent on every node: TCP and UDP on the same port, a long shell command
+# A gossip agent on every node: TCP and UDP on the same port, a long shell command.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a patcher of the runtime's configuration that runs a heredoc through nsenter
+# A patcher of the runtime's configuration that runs a heredoc through nsenter.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

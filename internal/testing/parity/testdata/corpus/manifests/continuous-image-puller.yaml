@@ -1,4 +1,4 @@
-# like a hub's permanent puller: empty resources, tolerations of users
+# A continuous image puller with empty resources and user tolerations.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

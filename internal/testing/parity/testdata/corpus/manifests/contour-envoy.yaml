@@ -1,4 +1,4 @@
-# like a proxy with a bootstrap container and a drain before it stops
+# A proxy with a bootstrap container and a preStop drain.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a vendor's forwarder that mounts much of the host, memory in many units
+# A network forwarder with many host mounts and memory in several units.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

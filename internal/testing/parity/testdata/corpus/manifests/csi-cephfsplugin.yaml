@@ -1,4 +1,4 @@
-# like a shared file system's driver: host pid, a map of secrets, metrics by host IP
+# A shared file system CSI driver with hostPID, a map of secrets and metrics on the host IP.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an NFS driver for any cloud: limits per container, seccomp of the runtime
+# An NFS CSI driver with per-container limits and the RuntimeDefault seccomp profile.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a monitoring vendor's agent: four containers that share a config volume, container annotations
+# A monitoring vendor's agent: four containers that share a config volume, container annotations.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a GPU exporter with a volume mount it has no volume for, which is refused
+# A GPU exporter that mounts an undefined volume (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

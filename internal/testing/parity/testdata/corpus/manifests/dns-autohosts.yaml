@@ -1,4 +1,4 @@
-# like a writer of /etc/hosts in a loop, with a lifecycle hook over HTTP and an empty handler (refused)
+# A loop that writes /etc/hosts, with an HTTP lifecycle hook and an empty handler (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

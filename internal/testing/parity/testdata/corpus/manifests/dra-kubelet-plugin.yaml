@@ -1,4 +1,4 @@
-# like a driver of dynamic resource allocation with a claim of its own
+# A driver of dynamic resource allocation with a claim of its own.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an agent of everything: host network, pid, ipc, long termination, arch affinity
+# A monitoring agent with host network, PID and IPC, a long grace period and architecture affinity.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

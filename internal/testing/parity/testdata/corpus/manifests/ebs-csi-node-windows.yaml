@@ -1,4 +1,4 @@
-# like the same on Windows: named pipes and backslashes
+# A Windows block storage CSI node plugin with named pipes and backslashes.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

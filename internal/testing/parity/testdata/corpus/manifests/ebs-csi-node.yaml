@@ -1,4 +1,4 @@
-# like a block storage driver's node part: registrar, liveness probe, the plugins directory
+# A block storage CSI node plugin with a registrar, a liveness probe and the plugins directory.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a stream processor for the edge: tolerations with seconds, host aliases
+# A stream processor for the edge: tolerations with seconds, host aliases.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

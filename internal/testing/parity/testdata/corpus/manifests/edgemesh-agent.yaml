@@ -1,4 +1,4 @@
-# like an edge mesh: downstream pod anti affinity, config by a map with two paths
+# An edge mesh: downstream pod anti affinity, config by a map with two paths.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

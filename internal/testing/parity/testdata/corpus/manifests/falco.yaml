@@ -1,4 +1,4 @@
-# like a system call watcher: driver loader, a socket volume, probes on a health port
+# A system call watcher: driver loader, a socket volume, probes on a health port.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

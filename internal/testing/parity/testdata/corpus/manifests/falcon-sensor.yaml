@@ -1,4 +1,4 @@
-# like an endpoint sensor: init container that makes files, liveness left out, priority class of its own
+# An endpoint sensor with an init container that creates files, no liveness probe and a custom priority class.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

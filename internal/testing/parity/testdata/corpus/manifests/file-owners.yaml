@@ -1,4 +1,4 @@
-# like one for a user that isn't root, who owns the files that are mounted
+# A manifest for a non-root user who owns the mounted files.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a beat: file mode 0640, root user, optional sockets
+# A log shipper with file mode 0640, the root user and optional sockets.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

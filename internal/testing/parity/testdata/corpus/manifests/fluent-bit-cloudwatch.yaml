@@ -1,4 +1,4 @@
-# like a cloud's shipper: every setting from one config map
+# A cloud log shipper that takes every setting from one ConfigMap.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the small shipper of a chart: checksum annotations, probes with a named port
+# A small log shipper from a Helm chart, with checksum annotations and probes on a named port.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the first log shipper that everyone ran, with the docker directory mounted
+# A classic log shipper that mounts the Docker directory.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the shipper of an old addon folder: seccomp annotation, critical pod, config map volume
+# A log shipper from an old add-on, with a seccomp annotation, the critical-pod annotation and a ConfigMap volume.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

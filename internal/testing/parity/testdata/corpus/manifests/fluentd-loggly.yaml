@@ -1,4 +1,4 @@
-# like a shipper to a hosted service: token from a secret, every variable twice
+# A log shipper for a hosted service, with a token from a Secret and every variable duplicated.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an FPGA plugin: device limits without requests, a mode that differs from its default
+# An FPGA plugin: device limits without requests, a mode that differs from its default.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

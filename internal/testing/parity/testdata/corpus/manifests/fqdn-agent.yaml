@@ -1,4 +1,4 @@
-# like an agent that needs its full name, with a resolver of its own
+# An agent that needs its FQDN, with a custom resolver.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like one in a scheduling group with responders to eviction
+# A manifest with a scheduling group and eviction responders.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

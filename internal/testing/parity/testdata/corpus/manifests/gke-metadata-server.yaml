@@ -1,4 +1,4 @@
-# like a cloud's metadata server: tolerations of everything, cpu quantities with suffix m and none
+# A cloud metadata server that tolerates every taint, with CPU quantities with and without the m suffix.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a storage daemon of an old recipe: dozens of paths, probes by systemctl
+# An old storage daemon with dozens of host paths and systemctl probes.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

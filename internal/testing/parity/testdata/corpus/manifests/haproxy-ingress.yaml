@@ -1,4 +1,4 @@
-# like an ingress with the same host port twice, in two protocols and then in one (refused)
+# An ingress with the same host port twice, in two protocols and then in one (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

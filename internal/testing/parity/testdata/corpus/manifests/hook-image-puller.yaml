@@ -1,4 +1,4 @@
-# like a hub's puller before an upgrade: same names for two init containers, which is refused
+# A pre-upgrade image puller with two init containers of the same name (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

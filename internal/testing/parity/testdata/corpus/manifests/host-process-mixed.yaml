@@ -1,4 +1,4 @@
-# like a Windows daemon that wants a host process without the host's network, which is refused
+# A Windows daemon that wants a host process without the host's network (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

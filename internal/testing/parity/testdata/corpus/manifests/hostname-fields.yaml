@@ -1,4 +1,4 @@
-# like one with names of hosts that exclude each other, which is refused
+# A manifest with mutually exclusive hostname fields (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

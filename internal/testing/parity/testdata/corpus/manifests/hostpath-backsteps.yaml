@@ -1,4 +1,4 @@
-# like one with a path upwards in a host path and a sub path, which is refused
+# A manifest with ".." in a host path and a subPath (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a puller of images: an init container per image, then pause
+# A puller of images: an init container per image, then pause.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an ingress on the host network: a surge with the ports of the host
+# An ingress controller on the host network, with maxSurge and host ports.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

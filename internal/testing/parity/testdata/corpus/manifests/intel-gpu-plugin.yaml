@@ -1,4 +1,4 @@
-# like a plugin with SELinux type and labels by an init container that writes features
+# A plugin with SELinux type and labels by an init container that writes features.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

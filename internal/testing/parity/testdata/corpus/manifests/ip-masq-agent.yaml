@@ -1,4 +1,4 @@
-# like a masquerading agent of a cloud, optional config map
+# A masquerading agent of a cloud, optional ConfigMap.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

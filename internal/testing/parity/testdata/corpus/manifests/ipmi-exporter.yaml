@@ -1,4 +1,4 @@
-# like an exporter with its ports misplaced among the mounts, which strict validation sees
+# An exporter with ports misplaced under volumeMounts, which strict validation detects.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

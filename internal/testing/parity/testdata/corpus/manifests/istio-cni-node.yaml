@@ -1,4 +1,4 @@
-# like a mesh's plugin: metrics annotations, capabilities, optional config map, RollingUpdate by one
+# A mesh's plugin: metrics annotations, capabilities, optional ConfigMap, RollingUpdate by one.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

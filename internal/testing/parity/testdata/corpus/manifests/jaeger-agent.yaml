@@ -1,4 +1,4 @@
-# like a tracing agent of the UDP age: port names of fifteen letters and more (refused)
+# A UDP tracing agent with port names of fifteen characters and more (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

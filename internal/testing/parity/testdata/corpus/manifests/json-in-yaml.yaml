@@ -1,4 +1,4 @@
-# like one that a tool wrote as JSON
+# A manifest that a tool wrote as JSON.
 {"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "json-in-yaml", "labels": {"app": "json-in-yaml"}},
  "spec": {"selector": {"matchLabels": {"app": "json-in-yaml"}},
           "template": {"metadata": {"labels": {"app": "json-in-yaml"}},

@@ -1,4 +1,4 @@
-# like a file system client with block devices of the host and two mounts at one path (refused)
+# A file system client with block devices of the host and two mounts at one path (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

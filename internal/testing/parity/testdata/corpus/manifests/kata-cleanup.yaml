@@ -1,4 +1,4 @@
-# like a daemon in another runtime, with overhead given by hand
+# A daemon with another runtime class and explicit overhead.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like an installer of a runtime: lifecycle that cleans up, runtime handlers in env
+# An installer of a runtime: lifecycle that cleans up, runtime handlers in env.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

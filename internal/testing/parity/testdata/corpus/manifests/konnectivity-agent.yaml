@@ -1,4 +1,4 @@
-# like a tunnel to the control plane with a projected token
+# A tunnel to the control plane with a projected token.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a benchmark run as a DaemonSet: restartPolicy of a job, which is refused
+# A benchmark with a Job's restartPolicy (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an overlay network plugin of the early days, for one architecture by a beta label
+# An early overlay network plugin that selects one architecture by a beta label.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a newer overlay plugin: two init containers and an event queue
+# A newer overlay plugin: two init containers and an event queue.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

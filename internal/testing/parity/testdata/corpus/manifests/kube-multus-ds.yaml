@@ -1,4 +1,4 @@
-# like a meta plugin that only writes a configuration, limits as small numbers
+# A meta plugin that only writes a configuration, limits as small numbers.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the proxy of an early cluster: rescheduler annotation, deprecated service account field, beta label
+# An early kube-proxy with the rescheduler annotation, the deprecated serviceAccount field and a beta label.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the proxy on Windows nodes, in a host process container
+# The proxy on Windows nodes, in a host process container.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

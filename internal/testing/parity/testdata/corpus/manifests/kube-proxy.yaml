@@ -1,4 +1,4 @@
-# like the proxy of a cluster made by a bootstrap tool
+# kube-proxy as a cluster bootstrap tool deploys it.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

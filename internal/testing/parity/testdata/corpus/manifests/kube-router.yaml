@@ -1,4 +1,4 @@
-# like a router and proxy in one, kubeconfig on the host
+# A router and proxy in one, kubeconfig on the host.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a small exporter with everything by shorthand and cpu in exponents
+# A small exporter written with shorthand notation and CPU in exponent form.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a virtual address for control planes: env numbers as strings, control plane only
+# A virtual IP manager for control plane nodes, with numeric env values as strings.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

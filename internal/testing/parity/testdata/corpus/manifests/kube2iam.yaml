@@ -1,4 +1,4 @@
-# like a proxy for cloud roles: args with a dollar, host port that differs on the host network (refused)
+# A proxy for cloud roles: args with a dollar, host port that differs on the host network (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the same with the number in quotes
+# kured.yaml with the number quoted.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

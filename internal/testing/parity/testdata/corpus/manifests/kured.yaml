@@ -1,4 +1,4 @@
-# like a reboot daemon: locks, signals, host pid, one value as a number where text is meant (refused)
+# A reboot daemon with locks, signals, hostPID and a number where a string is required (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like one with its numbers turned round, which is refused
+# A manifest whose limits are below its requests (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a mesh's installer with a sleep before it stops
+# A service mesh CNI installer with a preStop sleep.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a static provisioner for local disks, privileged on purpose
+# A static provisioner for local disks, privileged on purpose.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a tiny syslog forwarder, all tags, the docker socket, arguments on one line
+# A tiny syslog forwarder, all tags, the docker socket, arguments on one line.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

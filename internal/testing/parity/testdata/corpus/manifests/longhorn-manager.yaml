@@ -1,4 +1,4 @@
-# like a storage manager: TLS from an optional secret, bidirectional mounts, an init container that waits
+# A storage manager: TLS from an optional secret, bidirectional mounts, an init container that waits.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

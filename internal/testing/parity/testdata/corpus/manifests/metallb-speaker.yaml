@@ -1,4 +1,4 @@
-# like a load balancer's announcer: secret by env, ports with names, many labels
+# A load balancer speaker with a Secret in env, named ports and many labels.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

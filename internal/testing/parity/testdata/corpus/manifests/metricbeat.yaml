@@ -1,4 +1,4 @@
-# like its sibling for metrics, with /proc and the cgroup tree
+# A metrics shipper that mounts /proc and the cgroup tree.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

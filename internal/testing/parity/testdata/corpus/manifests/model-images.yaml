@@ -1,4 +1,4 @@
-# like a node cache of models that mounts images as volumes
+# A node cache of models that mounts images as volumes.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like one with dnsPolicy None and nothing else, which is refused
+# A manifest with dnsPolicy None and no dnsConfig (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

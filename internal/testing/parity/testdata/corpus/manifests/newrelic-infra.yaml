@@ -1,4 +1,4 @@
-# like another vendor's agent: three containers, secret keys, a pod-level memory limit
+# A monitoring agent with three containers, Secret keys and a pod-level memory limit.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

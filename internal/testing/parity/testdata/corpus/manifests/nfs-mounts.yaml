@@ -1,4 +1,4 @@
-# like a mounter of a file server for all nodes, path and server wrong in no way
+# A daemon that mounts an NFS share on every node, with a valid path and server.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like an ingress of the extensions/v1beta1 days moved to apps/v1: no selector, which is refused
+# An extensions/v1beta1 ingress controller moved to apps/v1 without a selector (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a stub that somebody meant to fill in, which is refused
+# An unfinished manifest without containers (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

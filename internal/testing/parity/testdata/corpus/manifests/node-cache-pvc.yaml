@@ -1,4 +1,4 @@
-# like a cache over a claim and a claim made for each pod
+# A cache with a PersistentVolumeClaim and an ephemeral volume.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the exporter of node metrics everybody has: a single host port, args with regular expressions
+# A node metrics exporter with one host port and regular expressions in its args.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

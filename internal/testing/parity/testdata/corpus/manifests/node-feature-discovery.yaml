@@ -1,4 +1,4 @@
-# like a labeller of nodes: five host directories, metrics, a seccomp profile of a file
+# A labeller of nodes: five host directories, metrics, a seccomp profile of a file.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a DNS cache on each node, named ports and template placeholders
+# A DNS cache on each node, named ports and template placeholders.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

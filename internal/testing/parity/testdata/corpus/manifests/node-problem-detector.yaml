@@ -1,4 +1,4 @@
-# like the watcher of kernel logs: a log device, config by items with paths
+# A kernel log watcher with a log device and ConfigMap items with paths.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

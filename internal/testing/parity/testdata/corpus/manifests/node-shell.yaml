@@ -1,4 +1,4 @@
-# like a debugging shell of an operator: a terminal, nsenter, everything of the host
+# A debugging shell with a TTY, nsenter and all host namespaces.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

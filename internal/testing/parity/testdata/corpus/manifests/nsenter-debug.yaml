@@ -1,4 +1,4 @@
-# like a debugging set with an ephemeral container in the template, which is refused
+# A debugging DaemonSet with an ephemeral container in its template (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

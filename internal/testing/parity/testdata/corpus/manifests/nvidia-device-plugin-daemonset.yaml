@@ -1,4 +1,4 @@
-# like a GPU plugin: a critical toleration by key, dropped capabilities
+# A GPU plugin: a critical toleration by key, dropped capabilities.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

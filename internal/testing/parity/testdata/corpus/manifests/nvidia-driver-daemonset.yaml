@@ -1,4 +1,4 @@
-# like a driver installer with a very long startup and a drain before stop
+# A driver installer with a very long startup and a drain before stop.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

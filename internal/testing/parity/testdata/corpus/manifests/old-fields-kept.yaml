@@ -1,4 +1,4 @@
-# like one exported from a cluster with kubectl get -o yaml: server fields, defaults, a status
+# A manifest exported with kubectl get -o yaml, including server-set fields, defaults and status.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a test of every in-tree volume that was ever removed or deprecated
+# A manifest with every removed or deprecated in-tree volume type.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a disk manager: settings twice, config map at a sub path, probe by pgrep
+# A disk manager: settings twice, ConfigMap at a sub path, probe by pgrep.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

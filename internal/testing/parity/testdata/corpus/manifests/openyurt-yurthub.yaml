@@ -1,4 +1,4 @@
-# like an edge proxy with a certificate of the pod in three files
+# An edge proxy with a certificate of the pod in three files.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like an inventory agent of a security team: user namespace off, huge interval in the config, a quantity that is none (refused)
+# An inventory agent without a user namespace, with a huge interval in its config and an invalid quantity (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

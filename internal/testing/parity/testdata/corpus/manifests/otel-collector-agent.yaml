@@ -1,4 +1,4 @@
-# like an OpenTelemetry agent: gRPC probe, six ports, resources that depend on limits
+# An OpenTelemetry agent: gRPC probe, six ports, resources that depend on limits.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a virtual network's node half: three containers, a script as a command, runAsUser 0
+# A virtual network node agent with three containers, a script as its command and runAsUser 0.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

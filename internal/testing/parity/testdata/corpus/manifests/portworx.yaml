@@ -1,4 +1,4 @@
-# like a storage cluster node: etcd options in args, sixty percent of the host mounted, image volumes of an old driver
+# A storage cluster node with etcd options in its args, many host mounts and volumes of an old driver.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

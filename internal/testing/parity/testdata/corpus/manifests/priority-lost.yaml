@@ -1,4 +1,4 @@
-# like one with a namespace and labels in the template's metadata, and a name there
+# A manifest with a name, namespace and labels in the template's metadata.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: priority-lost}

@@ -1,4 +1,4 @@
-# like one with every sort of probe, one of which has two handlers (refused)
+# A manifest with every kind of probe, one of which has two handlers (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like the shipper of a metrics company's log store: readiness only, no root file system
+# A log shipper with only a readiness probe and a read-only root file system.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a precise clock for radios: host network, a path with a colon
+# A PTP time daemon with the host network and a path that contains a colon.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

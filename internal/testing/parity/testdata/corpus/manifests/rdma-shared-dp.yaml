@@ -1,4 +1,4 @@
-# like an RDMA plugin: host network, a fraction of a device, which is refused
+# An RDMA plugin: host network, a fraction of a device (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a mirror of a registry on each node: host port on loopback, readiness over TLS
+# A mirror of a registry on each node: host port on loopback, readiness over TLS.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a self-made backup by cron in a loop, hostPath of a file, command with quotes in quotes
+# A self-made backup by cron in a loop, hostPath of a file, command with quotes in quotes.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

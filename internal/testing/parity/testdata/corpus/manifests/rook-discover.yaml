@@ -1,4 +1,4 @@
-# like a disk discoverer: label selector with expressions, ROOK settings from fields
+# A disk discoverer: label selector with expressions, ROOK settings from fields.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

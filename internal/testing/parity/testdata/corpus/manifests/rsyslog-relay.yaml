@@ -1,4 +1,4 @@
-# like a self-made relay: UDP and TCP on one host port, configuration by a heredoc
+# A self-made relay: UDP and TCP on one host port, configuration by a heredoc.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like one with fields for scheduling that hardly anybody gives to a DaemonSet
+# A manifest with scheduling fields that DaemonSets rarely use.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like one with seccomp only by annotations, of the pod and of containers
+# A manifest that sets seccomp only through pod and container annotations.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a driver of secrets: one plugin a provider, a token request, fsGroup of its own
+# A secrets CSI driver with one plugin per provider, a token request and a custom fsGroup.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like one whose labels were renamed in one place only, which is refused
+# A manifest whose selector does not match its template labels (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

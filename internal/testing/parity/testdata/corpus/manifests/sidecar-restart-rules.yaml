@@ -1,4 +1,4 @@
-# like a daemon with sidecars, restart rules, resize policies and a file of variables
+# A daemon with sidecars, restart rules, resize policies and a file of variables.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an exporter of disk health for bare metal, one for every rack
+# An exporter of disk health for bare metal, one for every rack.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

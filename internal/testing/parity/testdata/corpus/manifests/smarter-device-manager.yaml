@@ -1,4 +1,4 @@
-# like a device manager for the edge: a text config, default of the host name
+# A device manager for the edge: a text config, default of the host name.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

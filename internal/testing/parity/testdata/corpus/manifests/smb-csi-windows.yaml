@@ -1,4 +1,4 @@
-# like a file share driver on Windows 2022, os left out
+# A file share driver on Windows 2022, os left out.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

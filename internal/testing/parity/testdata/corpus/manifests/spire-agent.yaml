@@ -1,4 +1,4 @@
-# like a workload identity agent: init container that waits, probes on sockets, host pid
+# A workload identity agent: init container that waits, probes on sockets, host pid.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a collector of a paid product: image pull secrets, secret with a mode per key
+# A commercial log collector with image pull secrets and a Secret with per-key modes.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a proxy per node with a second container that only reloads it
+# A proxy per node with a second container that only reloads it.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a bare installer that sleeps, pulled by a bare image name
+# A bare installer that sleeps, pulled by a bare image name.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a NIC plugin: hugepages by downward API, resources with names of their own
+# A NIC device plugin with hugepages from the downward API and custom resource names.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a cloud's startup script runner: a whole script in the environment
+# A cloud's startup script runner: a whole script in the environment.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

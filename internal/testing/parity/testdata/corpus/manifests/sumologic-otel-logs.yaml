@@ -1,4 +1,4 @@
-# like an OpenTelemetry log collector: memory limiter by divisor, group of the file system
+# An OpenTelemetry log collector: memory limiter by divisor, group of the file system.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a load balancer made of pods: sysctls, generated names of ports
+# A load balancer made of pods: sysctls, generated names of ports.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a tuner in a loop: sysctls of the pod with dots and slashes, one that the host network forbids (refused)
+# A tuner in a loop: sysctls of the pod with dots and slashes, one that the host network forbids (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

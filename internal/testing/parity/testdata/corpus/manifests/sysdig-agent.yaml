@@ -1,4 +1,4 @@
-# like a security and metrics agent: kernel headers, dshm, memory volume, secret volume
+# A security and metrics agent: kernel headers, dshm, memory volume, secret volume.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a metrics agent of a time series store: a rack of host mounts, hash of its config, secrets by env
+# A metrics agent with many host mounts, a config checksum and Secrets in env.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an eBPF security observer: export by stdout of a second container, grpc probe over exec
+# An eBPF security observer: export by stdout of a second container, grpc probe over exec.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

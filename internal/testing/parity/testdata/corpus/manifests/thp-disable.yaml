@@ -1,4 +1,4 @@
-# like a tuner that needs only a privileged shell, cpu as a negative number (refused)
+# A tuner that needs only a privileged shell, cpu as a negative number (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

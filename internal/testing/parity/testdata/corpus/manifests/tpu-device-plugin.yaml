@@ -1,4 +1,4 @@
-# like a cloud's plugin on nodes of one kind: hostPath /, equal tolerations, priority given as well
+# A cloud device plugin for one node type, with hostPath /, Equal tolerations and an explicit priority.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an ingress with args in a block and a probe whose port is a number in quotes (refused)
+# An ingress with args in a block and a probe whose port is a number in quotes (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

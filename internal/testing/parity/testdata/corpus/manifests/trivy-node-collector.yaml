@@ -1,4 +1,4 @@
-# like a scanner's collector: hardened, a deadline that a DaemonSet may not have (refused)
+# A scanner's collector: hardened, a deadline that a DaemonSet may not have (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

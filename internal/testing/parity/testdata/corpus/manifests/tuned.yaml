@@ -1,4 +1,4 @@
-# like a profile daemon of a distribution: dbus, long names, a deep tree of mounts
+# A profile daemon of a distribution: dbus, long names, a deep tree of mounts.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

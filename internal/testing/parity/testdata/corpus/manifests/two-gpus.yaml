@@ -1,4 +1,4 @@
-# like an inference server on every GPU node: extended resources, shared memory, long startup
+# An inference server on every GPU node: extended resources, shared memory, long startup.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like one with two kinds of a volume in one, which is refused
+# A manifest with two sources in one volume (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

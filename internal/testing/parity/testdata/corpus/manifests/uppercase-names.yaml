@@ -1,4 +1,4 @@
-# like one with names and labels that break the rules, which is refused
+# A manifest with invalid names and labels (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

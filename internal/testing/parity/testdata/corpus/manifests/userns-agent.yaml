@@ -1,4 +1,4 @@
-# like a hardened agent in a user namespace: unmasked proc, AppArmor by field
+# A hardened agent in a user namespace: unmasked proc, AppArmor by field.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

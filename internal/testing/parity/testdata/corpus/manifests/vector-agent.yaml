@@ -1,4 +1,4 @@
-# like a shipper written in Rust: env beside envFrom, a port without a name
+# A shipper written in Rust: env beside envFrom, a port without a name.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like a backup agent: host pods mounted, scratch in an empty dir, env from a secret file
+# A backup agent: host pods mounted, scratch in an empty dir, env from a secret file.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

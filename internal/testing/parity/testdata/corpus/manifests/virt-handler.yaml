@@ -1,4 +1,4 @@
-# like the node half of virtual machines: device mounts, selinux labels, a topology of tolerations
+# A virtual machine node agent with device mounts, SELinux labels and many tolerations.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like an intrusion detector with a start script in the lifecycle and shared processes
+# An intrusion detector with a start script in the lifecycle and shared processes.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

@@ -1,4 +1,4 @@
-# like a mesh overlay with a network policy controller beside it, security by annotation
+# A mesh overlay with a network policy controller beside it, security by annotation.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

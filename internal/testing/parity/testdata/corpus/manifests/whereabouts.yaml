@@ -1,4 +1,4 @@
-# like an address manager with a cron schedule from a config map
+# An address manager with a cron schedule from a ConfigMap.
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

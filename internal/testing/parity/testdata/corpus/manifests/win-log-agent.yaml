@@ -1,4 +1,4 @@
-# like a Windows log agent with gMSA and a path with a drive
+# A Windows log agent with gMSA and a path with a drive.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

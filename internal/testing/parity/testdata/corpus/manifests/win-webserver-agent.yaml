@@ -1,4 +1,4 @@
-# like a Windows agent whose spec has a Linux field too, which is refused
+# A Windows agent whose spec has a Linux field too (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

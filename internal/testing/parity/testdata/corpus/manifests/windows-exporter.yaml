@@ -1,4 +1,4 @@
-# like its Windows sibling: host process, init container that opens the firewall
+# A Windows metrics exporter with a host process and an init container that opens the firewall.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

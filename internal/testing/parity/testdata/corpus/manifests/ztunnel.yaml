@@ -1,4 +1,4 @@
-# like a node proxy of a mesh without sidecars: projected token, seconds to drain, inheriting env
+# A node proxy of a mesh without sidecars: projected token, seconds to drain, inheriting env.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

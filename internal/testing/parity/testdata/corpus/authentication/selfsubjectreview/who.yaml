@@ -1,4 +1,4 @@
-shows: everybody can ask who the server takes him for
+shows: any user can create a SelfSubjectReview
 rows: [authentication.selfsubjectreview]
 steps:
 - name: "{says}"

@@ -1,4 +1,4 @@
-shows: a token that nobody has given out isn't anybody's
+shows: a TokenReview does not authenticate an unknown token
 rows: [authentication.tokenreview]
 steps:
 - name: "{says}"

@@ -1,4 +1,4 @@
-shows: the same holds for the whole cluster, and who lets a role gather others needs everything
+shows: escalation prevention applies to ClusterRoles, and setting an aggregationRule requires all permissions
 rows: [authorization.escalation]
 steps:
 - name: a role that writes cluster roles

@@ -1,4 +1,4 @@
-shows: nobody gives away what he doesn't have
+shows: users cannot grant permissions that they do not hold
 rows: [authorization.escalation]
 steps:
 - name: a role that writes roles and reads DaemonSets

@@ -1,4 +1,4 @@
-shows: whether somebody may do something in the namespace of the request
+shows: LocalSubjectAccessReview checks a user's permissions in the request's namespace
 rows: [authorization.subjectaccessreview]
 steps:
 - name: "{says}"

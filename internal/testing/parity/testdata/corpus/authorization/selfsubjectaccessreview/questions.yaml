@@ -1,4 +1,4 @@
-shows: whether the one who asks may do something, which everybody with a name may ask
+shows: any authenticated user can check its own permissions with a SelfSubjectAccessReview
 rows: [authorization.subjectaccessreview]
 steps:
 - name: "{who} reads schemas"

@@ -1,4 +1,4 @@
-shows: all that the one who asks may do in a namespace
+shows: SelfSubjectRulesReview lists the user's permissions in a namespace
 rows: [authorization.selfsubjectrulesreview]
 steps:
 - name: somebody without rights

@@ -1,4 +1,4 @@
-shows: who may approve, sign, and ask, by the name of the signer or by its domain
+shows: permissions to approve, sign and request, by signer name or signer domain
 rows: [authorization.signers]
 steps:
 - name: "a role that may {says}"

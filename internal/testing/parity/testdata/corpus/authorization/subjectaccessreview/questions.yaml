@@ -1,4 +1,4 @@
-shows: whether somebody may do something
+shows: SubjectAccessReview checks a user's permissions
 rows: [authorization.subjectaccessreview, definition.fieldselectorrequirement]
 steps:
 - name: "{says}"

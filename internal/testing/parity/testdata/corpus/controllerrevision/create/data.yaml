@@ -1,4 +1,4 @@
-shows: data is an object of any content, and there has to be one
+shows: data is required and may be any object
 rows: [controllerrevision]
 steps:
 - name: data that is {says}

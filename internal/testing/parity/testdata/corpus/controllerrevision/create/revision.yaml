@@ -1,4 +1,4 @@
-shows: revision is a number of 64 bits, not negative; many mistakes are told in order
+shows: revision is a non-negative 64-bit integer, and validation errors are reported in order
 rows: [controllerrevision]
 steps:
 - name: revision {value}

@@ -1,4 +1,4 @@
-shows: options of a deletion, finalizers and preconditions
+shows: delete options, finalizers and preconditions
 rows: [controllerrevision, parameter.delete]
 steps:
 - for:

@@ -1,4 +1,4 @@
-shows: deletes all revisions that fit
+shows: deletecollection deletes all matching ControllerRevisions
 rows: [controllerrevision, parameter.delete]
 steps:
 - name: create {name}

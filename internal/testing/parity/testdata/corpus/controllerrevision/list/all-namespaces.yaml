@@ -1,4 +1,4 @@
-shows: revisions of all namespaces
+shows: ControllerRevisions are listed across namespaces
 rows: [controllerrevision]
 alone: true
 steps:

@@ -1,4 +1,4 @@
-shows: lists of revisions by selectors, in a namespace and in pages
+shows: ControllerRevisions are listed by selector, by namespace and in pages
 rows: [controllerrevision, parameter.selectors]
 steps:
 - name: create {name}

@@ -1,4 +1,4 @@
-shows: patches of every type leave data alone
+shows: no patch type can change data
 rows: [controllerrevision, patch.apply, patch.json, patch.merge, patch.strategic]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: one revision in every form, who may read it, and what isn't there
+shows: reading a ControllerRevision in every representation, without permission, and when it is missing
 rows: [controllerrevision, content.table]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: data never changes, revision and metadata may
+shows: data is immutable, but revision and metadata are not
 rows: [controllerrevision]
 steps:
 - name: create

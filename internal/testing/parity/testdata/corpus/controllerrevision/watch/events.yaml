@@ -1,4 +1,4 @@
-shows: watches of revisions, by parameter and by the old paths
+shows: watching ControllerRevisions with the watch parameter and the legacy paths
 rows: [controllerrevision]
 steps:
 - name: list

@@ -1,4 +1,4 @@
-shows: two who apply the same field of a CSR are told of each other
+shows: two managers that apply the same CSR field get a conflict
 rows: [patch.apply, csr.approval, csr.status, csr.conditions, csr.certificate]
 steps:
 - for:

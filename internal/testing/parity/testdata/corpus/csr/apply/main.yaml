@@ -1,4 +1,4 @@
-shows: apply on the main resource owns metadata alone
+shows: applying to the main resource owns only metadata
 rows: [csr.patch, patch.apply]
 steps:
 - name: apply {says}

@@ -1,4 +1,4 @@
-shows: who owns conditions that were applied
+shows: field ownership of applied conditions
 rows: [csr.approval, csr.status, csr.conditions, patch.apply]
 report: 11
 steps:

@@ -1,4 +1,4 @@
-shows: what a writer owns after each sort of write, through each endpoint
+shows: field ownership after each kind of write to each endpoint
 rows: [csr.patch, csr.replace, csr.approval, csr.status, definition.fieldsv1]
 report: 11
 steps:

@@ -1,4 +1,4 @@
-shows: what is denied stays so, and may have a certificate
+shows: a denied CSR stays denied, and may have a certificate
 rows: [csr.approval, csr.status, csr.conditions, csr.certificate, csr.columns]
 report: 68
 steps:

@@ -1,4 +1,4 @@
-shows: of two approvers that are at it at once, one wins
+shows: only one of two concurrent approvals succeeds
 rows: [csr.approval, csr.conditions]
 report: 89
 steps:

@@ -1,4 +1,4 @@
-shows: the rules of conditions on each endpoint
+shows: validation of conditions on each endpoint
 rows: [csr.approval, csr.status, csr.conditions]
 report: 20
 steps:

@@ -1,4 +1,4 @@
-shows: conditions are a list for a strategic patch and a map for apply
+shows: conditions are an atomic list for a strategic merge patch and a map for apply
 rows: [csr.approval, csr.status, csr.conditions, patch.strategic, patch.apply]
 report: 4
 steps:

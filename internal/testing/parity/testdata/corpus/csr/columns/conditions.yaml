@@ -1,4 +1,4 @@
-shows: the column of the conditions
+shows: the Condition column
 rows: [csr.columns]
 steps:
 - steps:

@@ -1,4 +1,4 @@
-shows: the column of the duration
+shows: the RequestedDuration column
 rows: [csr.columns, csr.expiration]
 steps:
 - name: create {seconds}

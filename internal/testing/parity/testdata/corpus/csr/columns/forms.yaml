@@ -1,4 +1,4 @@
-shows: which endpoints answer with a table, and with which objects
+shows: which endpoints return a Table, and which objects it includes
 rows: [csr.columns, csr.approval, csr.status]
 steps:
 - name: create as a table
@@ -18,7 +18,7 @@ steps:
   do: PATCH {csrs}/{id}/{at}
   type: merge
   accept: "{accept}"
-  # With times of its own the second write changes nothing, whenever it comes.
+  # Explicit timestamps make the second write a no-op regardless of when it runs.
   body: {status: {conditions: [{type: Failed, status: "True", lastUpdateTime: "2024-01-02T03:04:05Z", lastTransitionTime: "2024-01-02T03:04:05Z"}]}}
 - name: replace as a table
   do: PUT {csrs}/{id}

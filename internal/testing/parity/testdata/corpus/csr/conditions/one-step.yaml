@@ -1,4 +1,4 @@
-shows: what each endpoint makes of a change from one list of conditions to another
+shows: how each endpoint handles a change from one list of conditions to another
 rows: [csr.conditions, csr.approval, csr.status]
 steps:
 - for:

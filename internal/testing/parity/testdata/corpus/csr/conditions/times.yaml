@@ -1,4 +1,4 @@
-shows: which times of a condition are kept, and which are filled in
+shows: which condition timestamps are kept and which are defaulted
 rows: [csr.conditions, csr.approval, csr.status]
 steps:
 - for: {at: [approval, status]}

@@ -1,4 +1,4 @@
-shows: annotations are as large as 256 KiB
+shows: annotations are limited to 256 KiB
 rows: [csr.create, definition.meta]
 steps:
 - name: annotations of {says}

@@ -1,4 +1,4 @@
-shows: what is wrong with a whole body
+shows: invalid request bodies
 rows: [csr.create, csr.spec]
 steps:
 - name: create, without {at}

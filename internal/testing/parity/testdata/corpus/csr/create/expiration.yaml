@@ -1,4 +1,4 @@
-shows: expirationSeconds is a whole number of 600 or more
+shows: expirationSeconds is an integer of at least 600
 rows: [csr.create, csr.expiration]
 report: 64
 steps:

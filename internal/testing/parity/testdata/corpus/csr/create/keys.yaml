@@ -1,4 +1,4 @@
-shows: keys and signatures that are taken
+shows: accepted key types and signature algorithms
 rows: [csr.create, csr.request]
 report: 62
 steps:

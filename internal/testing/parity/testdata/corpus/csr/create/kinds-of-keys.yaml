@@ -1,4 +1,4 @@
-shows: sizes of RSA keys, hashes, and what a request asks for, make no difference
+shows: RSA key size, hash algorithm and requested extensions do not affect creation
 rows: [csr.create, csr.request]
 report: 62
 steps:

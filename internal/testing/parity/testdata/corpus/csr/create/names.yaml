@@ -1,4 +1,4 @@
-shows: a name is any segment of a path
+shows: a name can be any valid path segment
 rows: [csr.create]
 report: 7
 steps:

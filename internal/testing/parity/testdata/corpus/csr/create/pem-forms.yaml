@@ -1,4 +1,4 @@
-shows: what else may be around and inside the block of a request
+shows: extra content around and inside the PEM block of spec.request
 rows: [csr.create, csr.request]
 steps:
 - name: create, {says}

@@ -1,4 +1,4 @@
-shows: fields of metadata that are the server's, and rules of those that are the client's
+shows: server-set metadata fields, and validation of client-set ones
 rows: [csr.create, csr.spec, definition.meta]
 steps:
 - name: create with {says}

@@ -1,4 +1,4 @@
-shows: a signer name is a domain and a path, and never a default
+shows: signerName is a domain and a path, and has no default
 rows: [csr.create, csr.signername]
 report: 65
 steps:

@@ -1,4 +1,4 @@
-shows: usages are of a list of 23, and each is there once
+shows: usages must be among the 23 known values, without duplicates
 rows: [csr.create, csr.usages]
 steps:
 - name: create with {usage}

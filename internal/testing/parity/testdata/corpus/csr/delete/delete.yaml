@@ -1,4 +1,4 @@
-shows: an object is deleted, at once or when its finalizers are gone
+shows: a CSR is deleted immediately, or once its finalizers are removed
 rows: [csr.delete]
 steps:
 - steps:

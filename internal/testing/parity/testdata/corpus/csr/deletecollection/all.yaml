@@ -1,4 +1,4 @@
-shows: a collection is deleted, all or what is selected
+shows: deletecollection with and without a selector
 alone: true
 rows: [csr.deletecollection]
 steps:

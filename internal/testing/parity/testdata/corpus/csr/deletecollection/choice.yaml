@@ -1,4 +1,4 @@
-shows: a collection is deleted by label, signer and limit, and a finalizer keeps what has one
+shows: deletecollection by label, signer and limit keeps objects that have finalizers
 rows: [csr.deletecollection, csr.signername]
 steps:
 - name: create {n}

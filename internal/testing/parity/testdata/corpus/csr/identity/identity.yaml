@@ -1,4 +1,4 @@
-shows: the identity in spec is that of the user who asks
+shows: the identity in spec comes from the authenticated user
 rows: [csr.identity, csr.create]
 report: 13
 steps:

@@ -1,4 +1,4 @@
-shows: a list of all requests
+shows: listing all CSRs
 alone: true
 rows: [csr.list]
 steps:

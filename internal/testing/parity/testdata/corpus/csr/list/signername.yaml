@@ -1,4 +1,4 @@
-shows: a list is selected by the signer
+shows: listing CSRs by signerName
 rows: [csr.list, csr.signername]
 steps:
 - name: create for {signer}

@@ -1,4 +1,4 @@
-shows: patches of every type change metadata, or say why not
+shows: every patch type changes metadata or returns an error
 rows: [csr.patch]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: which organizations are refused for clients of the API server
+shows: which subject organizations are rejected for the kube-apiserver-client signer
 rows: [csr.permissions, csr.create]
 steps:
 - name: create, {says}

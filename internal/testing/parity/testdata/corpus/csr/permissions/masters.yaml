@@ -1,4 +1,4 @@
-shows: nobody asks the API server's signer for the group system:masters
+shows: CSRs for system:masters are rejected for the kube-apiserver-client signer
 rows: [csr.permissions, csr.create]
 steps:
 - name: create, {file} for {signer}

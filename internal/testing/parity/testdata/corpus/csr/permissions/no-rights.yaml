@@ -1,4 +1,4 @@
-shows: a user without rights is refused everywhere
+shows: a user without permissions is forbidden on every endpoint
 rows: [csr.permissions]
 report: 10
 steps:

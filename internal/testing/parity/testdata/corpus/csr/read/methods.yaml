@@ -1,4 +1,4 @@
-shows: methods that a path of a CSR does not have, and names that no object can have
+shows: unsupported methods on CSR paths, and invalid names
 rows: [csr.read, csr.create, csr.delete]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: an object is read as it was stored
+shows: a CSR is returned as it was stored
 rows: [csr.read]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: a replacement changes labels and annotations, and has to fit the object
+shows: an update changes labels and annotations, and must match the existing object
 rows: [csr.replace]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: spec stays as it was created, without a word
+shows: changes to spec are silently ignored
 rows: [csr.replace, csr.patch, csr.spec]
 report: 67
 steps:

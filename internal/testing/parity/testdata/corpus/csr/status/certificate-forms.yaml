@@ -1,4 +1,4 @@
-shows: what may be around, between and inside the blocks of a certificate
+shows: extra content around, between and inside the PEM blocks of status.certificate
 rows: [csr.certificate, csr.status]
 report: 22
 steps:

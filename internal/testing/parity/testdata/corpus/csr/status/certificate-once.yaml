@@ -1,4 +1,4 @@
-shows: a certificate is set through status, once
+shows: status.certificate can be set only once, through /status
 rows: [csr.status, csr.approval, csr.replace, csr.certificate]
 report: 70
 steps:

@@ -1,4 +1,4 @@
-shows: what a certificate has to be
+shows: validation of status.certificate
 rows: [csr.status, csr.certificate]
 report: 22
 steps:

@@ -1,4 +1,4 @@
-shows: status and approval leave spec alone, and what belongs to the other
+shows: /status and /approval ignore spec and each other's fields
 rows: [csr.status, csr.approval, csr.spec]
 steps:
 - name: create

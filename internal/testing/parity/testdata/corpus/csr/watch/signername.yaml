@@ -1,4 +1,4 @@
-shows: a watch sees the requests of a signer
+shows: watching CSRs by signerName
 rows: [csr.watch, csr.signername]
 steps:
 - name: the version to begin with

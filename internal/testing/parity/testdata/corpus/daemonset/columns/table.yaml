@@ -1,4 +1,4 @@
-shows: the columns of a table, those of wide output too
+shows: Table columns, including those of wide output
 rows: [daemonset.columns, daemonset.list, content.table]
 steps:
 - name: create a

@@ -1,4 +1,4 @@
-shows: of five creations at once one succeeds
+shows: only one of five concurrent creates succeeds
 rows: [daemonset.create]
 steps:
 - name: the same name five times

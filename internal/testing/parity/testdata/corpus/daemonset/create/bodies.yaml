@@ -1,4 +1,4 @@
-shows: what is no DaemonSet of this version is refused
+shows: bodies that are not a DaemonSet of this version are rejected
 rows: [daemonset.create, content.in]
 steps:
 - name: the text {says}

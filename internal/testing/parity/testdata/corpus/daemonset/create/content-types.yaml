@@ -1,4 +1,4 @@
-shows: content types of a creation, and of what it answers
+shows: request and response content types for create
 rows: [daemonset.create, content.in, content.out]
 steps:
 - name: sent as {says}

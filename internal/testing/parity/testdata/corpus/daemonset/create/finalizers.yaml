@@ -1,4 +1,4 @@
-shows: finalizers are qualified names or known ones
+shows: finalizers must be qualified names or standard ones
 rows: [daemonset.create, definition.meta]
 steps:
 - name: finalizers, {says}

@@ -1,4 +1,4 @@
-shows: generateName is cut so that the name has 63 characters, and is checked like a name
+shows: generateName is truncated to fit a 63-character name, and is validated like a name
 rows: [daemonset.create, definition.meta]
 report: 52
 steps:

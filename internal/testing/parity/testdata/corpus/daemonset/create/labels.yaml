@@ -1,4 +1,4 @@
-shows: keys and values of labels, keys and size of annotations are checked
+shows: validation of label keys and values, and of annotation keys and size
 rows: [daemonset.create, definition.meta]
 steps:
 - name: labels, {says}

@@ -1,4 +1,4 @@
-shows: a namespace has to be there, and not on its way out
+shows: the namespace must exist and must not be terminating
 rows: [daemonset.create, controllerrevision]
 steps:
 - name: a DaemonSet in a namespace that {says}
@@ -46,7 +46,7 @@ steps:
 - name: it goes
   do: DELETE {namespaces}/{id}-going
   only: [/kind, /metadata/name]
-# Behind a kube-apiserver, Pinnace hears of it a moment later.
+# In aggregated mode, Pinnace sees the namespace change after a short delay.
 - pause: 1100ms
 - name: a DaemonSet in a namespace that goes
   do: POST /apis/apps/v1/namespaces/{id}-going/daemonsets

@@ -1,4 +1,4 @@
-shows: owner references are checked one by one and together
+shows: owner references are validated individually and together
 rows: [daemonset.create, definition.meta]
 steps:
 - name: owners, {says}

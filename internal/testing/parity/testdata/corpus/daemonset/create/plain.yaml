@@ -1,4 +1,4 @@
-shows: a creation answers the object as it is stored, and not twice
+shows: create returns the stored object, and fails the second time
 rows: [daemonset.create, daemonset.read]
 steps:
 - name: create

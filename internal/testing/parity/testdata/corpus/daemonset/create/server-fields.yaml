@@ -1,4 +1,4 @@
-shows: what only the server sets is overwritten, dropped or refused on creation
+shows: server-set fields are overwritten, dropped or rejected on create
 rows: [daemonset.create, definition.meta]
 report: 53
 steps:

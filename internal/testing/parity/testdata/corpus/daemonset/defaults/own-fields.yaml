@@ -1,4 +1,4 @@
-shows: defaults of the fields of its own
+shows: defaults of the DaemonSet's own fields
 rows: [daemonset.defaults, daemonset.create, daemonset.template.defaults]
 report: 83
 steps:

@@ -1,4 +1,4 @@
-shows: a body of a deletion is options of a known type, or nothing
+shows: a delete body must be empty or DeleteOptions of a known type
 rows: [daemonset.delete, definition.deleteoptions]
 report: 76
 steps:

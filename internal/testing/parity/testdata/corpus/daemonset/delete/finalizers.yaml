@@ -1,4 +1,4 @@
-shows: finalizers hold back a deletion, and none can be added afterwards
+shows: finalizers delay deletion, and cannot be added once it has started
 rows: [daemonset.delete, daemonset.patch, daemonset.generation]
 report: 77
 steps:

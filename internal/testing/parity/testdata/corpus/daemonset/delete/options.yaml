@@ -1,4 +1,4 @@
-shows: options of a deletion are checked and followed, in the query and in the body
+shows: delete options in the query and the body are validated and applied
 rows: [daemonset.delete, parameter.delete, definition.deleteoptions]
 report: 76
 steps:

@@ -1,4 +1,4 @@
-shows: a deletion with its uid and version, and of an unsafe kind
+shows: delete with UID and resourceVersion preconditions, and unsafe deletion
 rows: [daemonset.delete, parameter.delete]
 steps:
 - name: create

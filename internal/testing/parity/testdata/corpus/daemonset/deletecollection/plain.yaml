@@ -1,4 +1,4 @@
-shows: deletes all that fit, and answers what it has deleted
+shows: deletecollection deletes all matching DaemonSets and returns them
 rows: [daemonset.deletecollection, parameter.delete, parameter.selectors]
 steps:
 - name: none to delete

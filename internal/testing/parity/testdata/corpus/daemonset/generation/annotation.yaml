@@ -1,4 +1,4 @@
-shows: the annotation of the template's generation moves with the template, the generation with the spec
+shows: the template generation annotation changes with the template, and generation changes with the spec
 rows: [daemonset.generation, daemonset.patch]
 report: 5
 steps:

@@ -1,4 +1,4 @@
-shows: lists and watches of all namespaces
+shows: lists and watches across namespaces
 rows: [daemonset.list, daemonset.watch]
 alone: true
 steps:

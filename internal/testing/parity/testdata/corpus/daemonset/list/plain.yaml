@@ -1,4 +1,4 @@
-shows: lists in a namespace, by selectors and in every form
+shows: namespaced lists with selectors and in every representation
 rows: [daemonset.list, parameter.selectors, content.table]
 steps:
 - name: an empty list as {accept}

@@ -1,4 +1,4 @@
-shows: every manifest is applied, and applied again by another manager, who gets conflicts
+shows: every manifest is applied, and a second manager gets conflicts when it applies
 rows: [daemonset.manifests, patch.apply, definition.fieldsv1]
 steps:
 - forFiles: manifests/*.yaml

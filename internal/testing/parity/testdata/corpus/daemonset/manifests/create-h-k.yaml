@@ -1,4 +1,4 @@
-shows: manifests of h to k are created as they are, warnings and all
+shows: manifests h to k are created unmodified, with their warnings
 rows: [daemonset.manifests, daemonset.create, daemonset.template.defaults, daemonset.template.rules, daemonset.template.warnings, daemonset.template.disabled]
 steps:
 - name: create {stem}

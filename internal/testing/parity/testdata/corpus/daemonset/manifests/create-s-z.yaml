@@ -1,4 +1,4 @@
-shows: manifests of s to z are created as they are, warnings and all
+shows: manifests s to z are created unmodified, with their warnings
 rows: [daemonset.manifests, daemonset.create, daemonset.template.defaults, daemonset.template.rules, daemonset.template.warnings, daemonset.template.disabled]
 steps:
 - name: create {stem}

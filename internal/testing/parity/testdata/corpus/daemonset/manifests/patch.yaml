@@ -1,4 +1,4 @@
-shows: a strategic merge patch of every manifest changes a list by its keys
+shows: a strategic merge patch of every manifest merges a list by key
 rows: [daemonset.manifests, patch.strategic]
 steps:
 - forFiles: manifests/*.yaml

@@ -1,4 +1,4 @@
-shows: manifests with mistakes in several places, which apply tells in any order
+shows: manifests with several errors, which apply reports in any order
 rows: [daemonset.manifests, daemonset.create, parameter.fieldvalidation]
 steps:
 - forFiles: manifests/several-mistakes/*.yaml

@@ -1,4 +1,4 @@
-shows: every manifest under strict validation of its fields, without being stored
+shows: a dry-run create of every manifest with strict field validation
 rows: [daemonset.manifests, parameter.fieldvalidation, parameter.dryrun]
 steps:
 - name: create {stem} strictly

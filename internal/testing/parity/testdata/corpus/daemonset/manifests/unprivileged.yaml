@@ -1,4 +1,4 @@
-shows: manifests whose first container isn't privileged any more are accepted by servers that don't allow it
+shows: servers that disallow privileged containers accept manifests whose first container is made unprivileged
 rows: [daemonset.manifests, daemonset.template.defaults]
 steps:
 - name: create {stem} without privileges

@@ -1,4 +1,4 @@
-shows: every manifest is replaced by itself, and by one with another template
+shows: every manifest is updated without changes, and then with a different template
 rows: [daemonset.manifests, daemonset.replace, daemonset.generation, daemonset.template.defaults, daemonset.template.rules, daemonset.template.warnings]
 steps:
 - forFiles: manifests/*.yaml

@@ -1,4 +1,4 @@
-shows: apply creates, changes, and takes away what it doesn't say any more
+shows: apply creates and updates, and removes fields that are no longer in the configuration
 rows: [daemonset.patch, patch.apply]
 steps:
 - name: apply creates

@@ -1,4 +1,4 @@
-shows: a strategic merge patch has something else than a text for the key of a list item
+shows: a strategic merge patch whose merge key is not a string
 rows: [daemonset.patch]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: patches of every type change the object, or say why not
+shows: every patch type changes the object or returns an error
 rows: [daemonset.patch, patch.merge, patch.strategic, patch.json]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: one object in every form, of every age
+shows: reading a DaemonSet in every representation and at every resource version
 rows: [daemonset.read, daemonset.status, content.out]
 steps:
 - name: create

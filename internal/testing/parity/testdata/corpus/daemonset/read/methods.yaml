@@ -1,4 +1,4 @@
-shows: methods and paths that aren't there
+shows: unsupported methods and unknown paths
 rows: [daemonset.read, daemonset.create, daemonset.status, daemonset.watch, daemonset.deletecollection]
 steps:
 - name: create

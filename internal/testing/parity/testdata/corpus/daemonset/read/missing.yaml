@@ -1,4 +1,4 @@
-shows: one that isn't there is not found, whatever is asked of it
+shows: every operation on a missing DaemonSet returns NotFound
 rows: [daemonset.read, daemonset.replace, daemonset.patch, daemonset.delete, daemonset.status]
 steps:
 - name: "GET {path}"

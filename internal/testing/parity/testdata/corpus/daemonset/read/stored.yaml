@@ -1,8 +1,8 @@
-shows: what an older kube-apiserver has stored is shown as if it were written today, and stays so when it is changed
+shows: objects stored by an older kube-apiserver are converted on read, and stay converted after an update
 rows: [daemonset.read, daemonset.list, daemonset.patch, daemonset.watch, definition.fieldsv1]
 alone: true
 steps:
-# from before there was a surge
+# stored before maxSurge existed
 - etcd:
     put: "/registry/daemonsets/{ns}/surge"
     value: '{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"surge","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z","annotations":{"deprecated.daemonset.template.generation":"3"}},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"OnDelete","rollingUpdate":{"maxUnavailable":1}}},"status":{}}'
@@ -10,7 +10,7 @@ steps:
 - etcd:
     put: "/registry/daemonsets/{ns}/empty"
     value: '{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"empty","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z","annotations":{"deprecated.daemonset.template.generation":"3"}},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"OnDelete","rollingUpdate":{}}},"status":{}}'
-# that rolls
+# with a rolling update
 - etcd:
     put: "/registry/daemonsets/{ns}/rolling"
     value: '{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"rolling","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z","annotations":{"deprecated.daemonset.template.generation":"3"}},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"maxUnavailable":"10%"}}},"status":{}}'
@@ -22,15 +22,15 @@ steps:
 - etcd:
     put: "/registry/daemonsets/{ns}/bare"
     value: '{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"bare","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z"},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"OnDelete"}},"status":{}}'
-# with a template generation in another form
+# with a template generation in a different format
 - etcd:
     put: "/registry/daemonsets/{ns}/plus"
     value: '{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"plus","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z","annotations":{"deprecated.daemonset.template.generation":"+07"}},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"OnDelete"}},"status":{}}'
-# of apps/v1beta2
+# stored as apps/v1beta2
 - etcd:
     put: "/registry/daemonsets/{ns}/beta"
     value: '{"apiVersion":"apps/v1beta2","kind":"DaemonSet","metadata":{"name":"beta","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z","annotations":{"a":"b"}},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"OnDelete","rollingUpdate":{"maxUnavailable":1}}},"status":{}}'
-# of extensions/v1beta1
+# stored as extensions/v1beta1
 - etcd:
     put: "/registry/daemonsets/{ns}/extensions"
     value: '{"apiVersion":"extensions/v1beta1","kind":"DaemonSet","metadata":{"name":"extensions","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z","annotations":{"a":"b"}},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"OnDelete","rollingUpdate":{"maxUnavailable":1}}},"status":{}}'
@@ -55,7 +55,7 @@ steps:
   do: PATCH {daemonsets}/surge?fieldManager=m
   type: apply
   body: {apiVersion: apps/v1, kind: DaemonSet, spec: {updateStrategy: {rollingUpdate: {maxSurge: 0}}}}
-# what can't be converted
+# objects that cannot be converted
 - etcd:
     put: "/registry/daemonsets/{ns}/seven"
     value: '{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"seven","namespace":"ns-s9cff7c1e","uid":"0b7f2c1e-0000-4000-8000-000000000001","generation":3,"creationTimestamp":"2019-01-02T03:04:05Z","annotations":{"deprecated.daemonset.template.generation":"seven"}},"spec":{"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}},"updateStrategy":{"type":"OnDelete"}},"status":{}}'

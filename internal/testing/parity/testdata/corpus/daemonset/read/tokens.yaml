@@ -1,4 +1,4 @@
-shows: a bearer token that nobody knows is refused on every path, and not taken for an anonymous request
+shows: an unknown bearer token is rejected on every path, not treated as anonymous
 rows: [daemonset.read, daemonset.create, definition.apiversions]
 steps:
 - name: "{path}, {who}, {says}"

@@ -1,4 +1,4 @@
-shows: who has no rights is refused, with what was asked in the message
+shows: a user without permissions is forbidden, and the message describes the request
 rows: [daemonset.create, daemonset.read, daemonset.replace, daemonset.patch, daemonset.delete, daemonset.list, daemonset.deletecollection, daemonset.watch, daemonset.status]
 steps:
 - name: "{who} asks for {verb}"

@@ -1,4 +1,4 @@
-shows: of five replacements of one version one succeeds
+shows: only one of five concurrent updates from the same resource version succeeds
 rows: [daemonset.replace, daemonset.patch, daemonset.delete]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: what a replacement changes, keeps and can't change
+shows: which fields an update changes, keeps and cannot change
 rows: [daemonset.replace, daemonset.selector]
 steps:
 - name: create

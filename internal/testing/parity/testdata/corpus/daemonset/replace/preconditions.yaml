@@ -1,4 +1,4 @@
-shows: a replacement needs no version, but a version or uid that is sent must fit
+shows: an update needs no resourceVersion, but a resourceVersion or UID that is sent must match
 rows: [daemonset.replace]
 report: 53
 steps:

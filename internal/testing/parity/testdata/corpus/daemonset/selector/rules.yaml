@@ -1,4 +1,4 @@
-shows: a selector is needed, fits the template, and never changes
+shows: the selector is required, must match the template, and is immutable
 rows: [daemonset.selector, daemonset.create, daemonset.patch]
 report: 82
 steps:

@@ -1,4 +1,4 @@
-shows: fields that a DaemonSet doesn't have, wrong types, and many mistakes in order
+shows: unknown fields, wrong types, and the order of validation errors
 rows: [daemonset.spec, daemonset.create, parameter.fieldvalidation]
 steps:
 - name: with {says}

@@ -1,4 +1,4 @@
-shows: minReadySeconds and revisionHistoryLimit are numbers of 32 bits, not negative
+shows: minReadySeconds and revisionHistoryLimit are non-negative 32-bit integers
 rows: [daemonset.spec, daemonset.create]
 steps:
 - name: "{field} {value}"

@@ -1,4 +1,4 @@
-shows: conditions of a status are taken as they are
+shows: status conditions are not validated
 rows: [daemonset.status]
 report: 17
 steps:

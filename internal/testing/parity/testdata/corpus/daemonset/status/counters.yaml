@@ -1,4 +1,4 @@
-shows: the counters of a status are not negative, and need not fit one another
+shows: status counters must be non-negative, but need not be consistent
 rows: [daemonset.status]
 report: 17
 steps:

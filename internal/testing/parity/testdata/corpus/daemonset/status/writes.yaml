@@ -1,4 +1,4 @@
-shows: through status the status and metadata change, never the spec
+shows: /status changes status and metadata, but never the spec
 rows: [daemonset.status, daemonset.generation, patch.apply]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: a host port and a surge get along
+shows: hostPort is allowed together with maxSurge
 rows: [daemonset.strategy, daemonset.template.rules]
 report: 16
 steps:

@@ -1,4 +1,4 @@
-shows: a rolling update deleted by directive leaves zeros, one set to null leaves nothing
+shows: deleting rollingUpdate with a patch directive leaves zero values, while setting it to null removes it
 rows: [daemonset.strategy, daemonset.patch, daemonset.defaults, patch.strategic]
 report: 1
 steps:

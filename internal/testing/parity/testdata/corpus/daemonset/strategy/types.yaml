@@ -1,4 +1,4 @@
-shows: a strategy is RollingUpdate or OnDelete; only the first is checked further
+shows: the strategy type is RollingUpdate or OnDelete, and only RollingUpdate is validated further
 rows: [daemonset.strategy]
 steps:
 - name: the strategy {says}

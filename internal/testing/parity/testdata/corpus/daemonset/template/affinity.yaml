@@ -1,4 +1,4 @@
-shows: rules of nodeSelector and of affinity of each kind
+shows: validation of nodeSelector and of each kind of affinity
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "nodeSelector: {says}"

@@ -1,4 +1,4 @@
-shows: rules of containers, init containers and ephemeral containers
+shows: validation of containers, init containers and ephemeral containers
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "containers: {says}"

@@ -1,4 +1,4 @@
-shows: what is filled in where a field of the pod template is absent, empty or null
+shows: defaults for pod template fields that are absent, empty or null
 rows: [daemonset.template.defaults, daemonset.create]
 steps:
 - name: "imagePullPolicy for the image {image}"

@@ -1,4 +1,4 @@
-shows: fields of the pod template behind feature gates that are off are dropped, without an error about their values
+shows: pod template fields with disabled feature gates are dropped without being validated
 rows: [daemonset.template.disabled, daemonset.create]
 steps:
 - name: "{field} of {value}"

@@ -1,4 +1,4 @@
-shows: which dnsConfig goes with which dnsPolicy, and forms of searches, options and host aliases
+shows: valid combinations of dnsConfig and dnsPolicy, and formats of searches, options and host aliases
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "dnsPolicy {policy}, dnsConfig {config}"

@@ -1,4 +1,4 @@
-shows: fields of features that are on stay in the object
+shows: fields of enabled features are kept
 rows: [daemonset.template.disabled, daemonset.create]
 steps:
 - name: "kept: {says}"

@@ -1,4 +1,4 @@
-shows: rules of env and envFrom
+shows: validation of env and envFrom
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "env: {says}"

@@ -1,4 +1,4 @@
-shows: the order of the mistakes of a pod template that has many
+shows: the order of validation errors in a pod template that has many
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: mistakes in all parts of the pod

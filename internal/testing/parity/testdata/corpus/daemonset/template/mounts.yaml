@@ -1,4 +1,4 @@
-shows: rules of volumeMounts and volumeDevices
+shows: validation of volumeMounts and volumeDevices
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "mounts: {says}"

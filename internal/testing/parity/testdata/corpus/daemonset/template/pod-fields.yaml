@@ -1,4 +1,4 @@
-shows: rules of the fields of the pod that stand alone, and of DNS
+shows: validation of independent pod fields and of DNS settings
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "{field} of {value}"

@@ -1,4 +1,4 @@
-shows: a template that violates the Pod Security level of its namespace is accepted, with a warning where the namespace wants one
+shows: a template that violates its namespace's Pod Security level is accepted, with a warning if the namespace enables warnings
 rows: [daemonset.create, daemonset.replace, daemonset.patch, daemonset.status, daemonset.template.warnings]
 steps:
 - for:

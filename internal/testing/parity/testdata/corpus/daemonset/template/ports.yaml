@@ -1,4 +1,4 @@
-shows: rules of container ports
+shows: validation of container ports
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "{says}"

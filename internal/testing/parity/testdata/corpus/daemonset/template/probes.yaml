@@ -1,4 +1,4 @@
-shows: rules of probes and of lifecycle handlers
+shows: validation of probes and of lifecycle handlers
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "{probe}: {value}"

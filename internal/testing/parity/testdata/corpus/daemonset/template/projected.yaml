@@ -1,4 +1,4 @@
-shows: rules of projected volumes
+shows: validation of projected volumes
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "{says}"

@@ -1,4 +1,4 @@
-shows: rules of resources of containers and of the pod, and of resource claims
+shows: validation of resources of containers and of the pod, and of resource claims
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "container: {value}"

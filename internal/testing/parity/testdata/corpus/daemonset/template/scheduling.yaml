@@ -1,4 +1,4 @@
-shows: rules of tolerations, topologySpreadConstraints and scheduling gates
+shows: validation of tolerations, topologySpreadConstraints and scheduling gates
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "toleration: {value}"

@@ -1,4 +1,4 @@
-shows: rules of securityContext at both levels, of seccomp, AppArmor and sysctls
+shows: validation of securityContext at both levels, of seccomp, AppArmor and sysctls
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "container: {value}"

@@ -1,4 +1,4 @@
-shows: the template of a DaemonSet that is there is changed, with the rules of a new one
+shows: an updated template is validated like a new one
 rows: [daemonset.template.rules, daemonset.replace, daemonset.patch, daemonset.generation]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: rules of the volumes of every type but projected
+shows: validation of every volume type except projected
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "volumes: {says}"

@@ -1,4 +1,4 @@
-shows: warnings of volumes, containers and ports that come together
+shows: combined warnings for volumes, containers and ports
 rows: [daemonset.template.warnings, daemonset.create]
 steps:
 - name: "{says}"

@@ -1,4 +1,4 @@
-shows: warnings about the pod template that is created
+shows: pod template warnings on create
 rows: [daemonset.template.warnings, daemonset.create]
 steps:
 - name: "the key {key} in nodeSelector"

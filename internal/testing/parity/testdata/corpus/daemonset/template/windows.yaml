@@ -1,4 +1,4 @@
-shows: rules of windowsOptions, and what a pod for windows or linux may not have
+shows: validation of windowsOptions, and fields that are forbidden for each pod OS
 rows: [daemonset.template.rules, daemonset.create]
 steps:
 - name: "options of the {level}: {says}"

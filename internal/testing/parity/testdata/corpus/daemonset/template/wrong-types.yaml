@@ -1,4 +1,4 @@
-shows: values of another JSON type, unknown fields and fields in another spelling, at every depth of the pod template
+shows: wrong JSON types, unknown fields and misspelled fields at every depth of the pod template
 rows: [daemonset.template.rules, parameter.fieldvalidation]
 steps:
 - name: "{at} of {value}"

@@ -1,4 +1,4 @@
-shows: a watch tells of what is added, changed and deleted
+shows: a watch reports additions, updates and deletions
 rows: [daemonset.watch]
 steps:
 - name: list

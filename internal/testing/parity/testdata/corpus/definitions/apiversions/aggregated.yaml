@@ -1,4 +1,4 @@
-shows: the aggregated document of discovery, with its tag
+shows: the aggregated discovery document and its ETag
 rows: [definition.apiversions]
 steps:
 - name: "{path} as {as}"

@@ -1,4 +1,4 @@
-shows: a body of the internal version has the fields of kube-apiserver's internal types, whose metadata is at the top
+shows: a body in the internal version uses the fields of kube-apiserver's internal types, with metadata at the top level
 rows: [definition.apiversions, patch.merge, patch.json, csr.patch, csr.approval, csr.status, daemonset.patch, controllerrevision]
 steps:
 - name: a CSR

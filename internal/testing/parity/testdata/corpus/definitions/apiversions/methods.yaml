@@ -1,4 +1,4 @@
-shows: methods that documents and collections don't have
+shows: unsupported methods on discovery documents and collections
 rows: [definition.apiversions]
 report: 101
 steps:

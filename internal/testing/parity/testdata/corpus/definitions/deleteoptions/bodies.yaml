@@ -1,4 +1,4 @@
-shows: DeleteOptions as a body, in every form, for a CSR
+shows: DeleteOptions as the body of a CSR deletion, in every encoding
 rows: [definition.deleteoptions, parameter.delete]
 report: 76
 steps:

@@ -1,4 +1,4 @@
-shows: what of a selector reaches the authorizer
+shows: which selector requirements are passed to the authorizer
 rows: [definition.fieldselectorrequirement]
 steps:
 - name: "{what} by {says}, as bob"

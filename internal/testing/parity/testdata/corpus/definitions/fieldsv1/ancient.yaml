@@ -1,4 +1,4 @@
-shows: the oldest of more than ten updating managers are folded into ancient-changes
+shows: beyond ten updating managers, the oldest are merged into ancient-changes
 rows: [definition.fieldsv1]
 report: 38
 steps:

@@ -1,4 +1,4 @@
-shows: an empty list of managedFields clears them, null doesn't, and what can't be read is as if it weren't sent
+shows: an empty managedFields list clears them, while null and unparsable values are ignored
 rows: [definition.fieldsv1]
 report: 37
 steps:

@@ -1,4 +1,4 @@
-shows: the form of managedFields with keys of lists, values of sets, fields and the dot
+shows: the FieldsV1 format for list keys, set values, fields and the dot entry
 rows: [definition.fieldsv1]
 steps:
 - name: create with all of them

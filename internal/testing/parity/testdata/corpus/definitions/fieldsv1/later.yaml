@@ -1,4 +1,4 @@
-shows: what changes nothing is not written, though a second has passed since the last change
+shows: a no-op write is not stored, even a second after the last change
 rows: [definition.fieldsv1, daemonset.replace, daemonset.patch, daemonset.status, csr.patch, csr.approval, csr.status, namespace.patch]
 steps:
 - name: a DaemonSet
@@ -60,7 +60,7 @@ steps:
   - name: replaced with the same, {says}
     do: PUT {path}
     body: {base: "{object}", remove: [/metadata/resourceVersion]}
-# What is applied isn't as it is stored.
+# The applied configuration differs from its stored form.
 - name: applied, {says}
   for: &forms
   - {says: a quantity in another form, path: "{daemonsets}/a", body: {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: a}, spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i, resources: {limits: {cpu: 1000m}}}]}}}}}

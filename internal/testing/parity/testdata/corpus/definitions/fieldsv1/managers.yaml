@@ -1,4 +1,4 @@
-shows: where the name of a manager comes from, and which ones are refused
+shows: how the field manager name is determined, and which names are rejected
 rows: [definition.fieldsv1, parameter.fieldmanager]
 steps:
 - name: the user agent {agent}

@@ -1,4 +1,4 @@
-shows: which fields of a write through an endpoint belong to nobody, since the endpoint drops them
+shows: fields that an endpoint drops are not owned by any manager
 rows: [definition.fieldsv1]
 report: 11
 steps:

@@ -1,4 +1,4 @@
-shows: the time of an entry moves only when its fields do, and a change of nothing leaves the object alone
+shows: an entry's time changes only when its fields do, and a no-op write leaves the object unchanged
 rows: [definition.fieldsv1]
 steps:
 - name: create

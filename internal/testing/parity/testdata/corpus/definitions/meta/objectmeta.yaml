@@ -1,4 +1,4 @@
-shows: which fields of ObjectMeta are the user's, and how they are checked
+shows: which ObjectMeta fields clients can set, and how they are validated
 rows: [definition.meta]
 steps:
 - name: create a {kind}, {says}

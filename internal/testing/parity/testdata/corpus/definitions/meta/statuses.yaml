@@ -1,4 +1,4 @@
-shows: Status in its reasons, details and codes
+shows: reasons, details and codes in Status responses
 rows: [definition.meta]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: what of ObjectMeta can be changed afterwards
+shows: which ObjectMeta fields can be updated
 rows: [definition.meta]
 steps:
 - name: create a {kind}

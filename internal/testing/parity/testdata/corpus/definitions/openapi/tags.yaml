@@ -1,4 +1,4 @@
-shows: a document isn't sent again to who has it
+shows: a request with a matching ETag gets no body
 rows: [definition.openapi, definition.apiversions]
 report: 98
 steps:

@@ -1,4 +1,4 @@
-shows: texts that are no quantity
+shows: strings that are not valid quantities
 rows: [definition.quantity]
 report: 58
 steps:

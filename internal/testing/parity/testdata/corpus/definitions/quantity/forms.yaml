@@ -1,4 +1,4 @@
-shows: every form of a quantity, and what it is written as
+shows: every quantity format and its canonical form
 rows: [definition.quantity]
 steps:
 - name: without one

@@ -1,4 +1,4 @@
-shows: quantities in the other fields that have one, and how they are kept and compared
+shows: how quantities in other fields are stored and compared
 rows: [definition.quantity]
 steps:
 - name: a size of {value} of an empty directory

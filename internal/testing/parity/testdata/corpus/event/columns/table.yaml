@@ -1,4 +1,4 @@
-shows: one table for Events of old clients and of new ones
+shows: Events from old and new clients have the same Table columns
 rows: [event.columns, content.table]
 steps:
 - name: create {says}

@@ -1,4 +1,4 @@
-shows: bodies of every form, and such as are of the other group or of another version
+shows: bodies in every encoding, and bodies of the other Event group or another version
 rows: [event.create, event.groups, content.in]
 steps:
 - name: "{group} as {type}"

@@ -1,4 +1,4 @@
-shows: Events about what is in no namespace are in the default one, and others where their object is
+shows: Events about cluster-scoped objects belong in the default namespace, and others in their object's namespace
 rows: [event.create, event.rules, event.newrules]
 steps:
 - name: "{of} in {in}, about {says}"
@@ -34,7 +34,7 @@ steps:
 - name: it goes
   do: DELETE {namespaces}/{id}-going
   only: [/kind, /metadata/name]
-# Behind a kube-apiserver, Pinnace hears of it a moment later.
+# In aggregated mode, Pinnace sees the namespace change after a short delay.
 - pause: 1100ms
 - name: "{group}, in a namespace that goes"
   for: [{group: /api/v1, base: event, about: /involvedObject}, {group: /apis/events.k8s.io/v1, base: new-event, about: /regarding}]

@@ -1,4 +1,4 @@
-shows: events.k8s.io asks all that an Event needs, and refuses the fields of old clients
+shows: events.k8s.io requires all mandatory fields and rejects the deprecated ones
 rows: [event.create, event.newrules]
 steps:
 - name: create, {says}

@@ -1,4 +1,4 @@
-shows: the core group asks little of an Event without eventTime, and more of one with it
+shows: the core group validates an Event more strictly if it has an eventTime
 rows: [event.create, event.rules]
 steps:
 - name: of the old kind, {says}

@@ -1,4 +1,4 @@
-shows: deletion of one and of many, by both groups
+shows: delete and deletecollection through both groups
 rows: [event.delete, event.deletecollection, event.groups, parameter.delete]
 steps:
 - for:

@@ -1,4 +1,4 @@
-shows: both groups store the same object at the same key, which goes away by itself
+shows: both groups store the same object under the same key, with a TTL
 rows: [event.groups, event.read]
 steps:
 - name: create by {at}

@@ -1,4 +1,4 @@
-shows: kubectl shows Events, beside their objects and alone
+shows: kubectl shows Events with their objects and on their own
 rows: [event.columns, event.list, client.kubectl]
 steps:
 - name: an object

@@ -1,4 +1,4 @@
-shows: each group has field selectors of its own for the same Events
+shows: each group has its own field selectors for the same Events
 rows: [event.list, event.groups, parameter.selectors, definition.fieldselectorrequirement]
 steps:
 - name: create {name}

@@ -1,4 +1,4 @@
-shows: lists come from etcd, whatever version is asked for, and in pages where a limit is
+shows: lists are served from etcd for any resourceVersion, and are paginated if they have a limit
 rows: [event.list, parameter.limit, parameter.resourceversion, parameter.shardselector]
 steps:
 - name: create {name}

@@ -1,4 +1,4 @@
-shows: who owns what, told in the words of the group in which it was written
+shows: managedFields use the field names of the group through which each write was made
 rows: [event.patch, event.groups, patch.apply, definition.fieldsv1]
 steps:
 - name: apply by {group}

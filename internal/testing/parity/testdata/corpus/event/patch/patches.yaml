@@ -1,4 +1,4 @@
-shows: patches of every type, by both groups
+shows: every patch type through both groups
 rows: [event.patch, event.groups, event.newrules, patch.merge, patch.strategic, patch.json]
 steps:
 - name: create {name}

@@ -1,4 +1,4 @@
-shows: each group has permissions of its own, though the Events are the same
+shows: each group is authorized separately, although the Events are the same
 rows: [event.read, event.list, event.create, event.groups]
 steps:
 - name: a role that reads Events of {group}, and writes those of the other

@@ -1,4 +1,4 @@
-shows: Events and Leases in CBOR, where the gate is on
+shows: Events and Leases in CBOR when the feature gate is on
 rows: [event.read, event.groups, lease.read, content.in, content.out]
 profile: cbor
 steps:

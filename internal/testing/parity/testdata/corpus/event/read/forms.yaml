@@ -1,4 +1,4 @@
-shows: one Event by both groups, in every form, at every version
+shows: reading an Event through both groups, in every representation and at every resource version
 rows: [event.read, event.groups, event.columns, content.out]
 steps:
 - name: create by the core group

@@ -1,4 +1,4 @@
-shows: clients of the core group may change all of an Event, those of events.k8s.io the series alone
+shows: the core group can update any Event field, and events.k8s.io only the series
 rows: [event.replace, event.create, event.rules, event.newrules]
 steps:
 - name: a PUT creates, {at}

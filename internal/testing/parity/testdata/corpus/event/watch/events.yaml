@@ -1,4 +1,4 @@
-shows: watches of both groups see what either writes
+shows: watches of both groups see writes made through either
 rows: [event.watch, event.groups, event.columns]
 steps:
 - name: the version to begin with

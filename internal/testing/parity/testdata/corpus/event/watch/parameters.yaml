@@ -1,4 +1,4 @@
-shows: a watch without a watch cache begins where it is told, and has no bookmarks but the one that ends the initial events
+shows: a watch without a watch cache starts at the requested version, and sends only the bookmark that ends the initial events
 rows: [event.watch, parameter.watch]
 steps:
 - name: create {name}

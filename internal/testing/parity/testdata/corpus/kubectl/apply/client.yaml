@@ -1,4 +1,4 @@
-shows: kubectl apply by the client, and diff
+shows: kubectl client-side apply and diff
 rows: [client.kubectl]
 steps:
 - files:

@@ -1,4 +1,4 @@
-shows: the first apply by the server takes over what the client applied
+shows: the first server-side apply takes ownership of client-side applied fields
 rows: [client.kubectl, patch.apply]
 report: 113
 steps:

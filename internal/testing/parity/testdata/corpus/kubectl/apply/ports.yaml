@@ -1,4 +1,4 @@
-shows: ports collide in client-side apply, whose key is the number alone
+shows: ports collide in client-side apply, which keys them by number only
 rows: [client.kubectl, patch.strategic, patch.apply]
 report: [28, 29, 118]
 steps:

@@ -1,4 +1,4 @@
-shows: kubectl apply by the server
+shows: kubectl server-side apply
 rows: [client.kubectl]
 steps:
 - files:

@@ -1,4 +1,4 @@
-shows: kubectl delete with its ways and dry runs
+shows: kubectl delete with its options and dry runs
 rows: [client.kubectl]
 report: 80
 steps:

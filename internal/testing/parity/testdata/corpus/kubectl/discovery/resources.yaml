@@ -1,4 +1,4 @@
-shows: kubectl api-resources and api-versions for what is served
+shows: kubectl api-resources and api-versions for the served groups
 rows: [client.kubectl, definition.apiversions]
 report: 115
 steps:

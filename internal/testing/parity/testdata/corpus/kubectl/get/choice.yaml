@@ -1,4 +1,4 @@
-shows: kubectl get with selectors, subresources, and of several kinds
+shows: kubectl get with selectors, subresources and multiple kinds
 rows: [client.kubectl, daemonset.columns, csr.columns]
 steps:
 - files:

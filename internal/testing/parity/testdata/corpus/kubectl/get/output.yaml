@@ -1,4 +1,4 @@
-shows: kubectl get in all forms of output
+shows: kubectl get in every output format
 rows: [client.kubectl, daemonset.columns, csr.columns]
 steps:
 - files:

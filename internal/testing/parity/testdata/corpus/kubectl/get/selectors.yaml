@@ -1,4 +1,4 @@
-shows: field selectors of requests, waits for their conditions, and dry runs of their deletion
+shows: kubectl with CSR field selectors, waits for conditions, and dry-run deletion
 rows: [client.kubectl, csr.signername, parameter.selectors]
 report: 116
 steps:

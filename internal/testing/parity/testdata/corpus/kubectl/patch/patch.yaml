@@ -1,4 +1,4 @@
-shows: kubectl patch in all types
+shows: kubectl patch with every patch type
 rows: [client.kubectl, patch.json, patch.merge, patch.strategic]
 steps:
 - files:

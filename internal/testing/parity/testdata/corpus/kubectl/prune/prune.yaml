@@ -1,4 +1,4 @@
-shows: kubectl apply --prune removes what the client applied, not what the server applied
+shows: kubectl apply --prune removes client-side applied objects, but not server-side applied ones
 rows: [client.kubectl]
 report: 112
 steps:

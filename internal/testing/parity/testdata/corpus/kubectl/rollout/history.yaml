@@ -1,4 +1,4 @@
-shows: kubectl rollout with revisions as the controller writes them
+shows: kubectl rollout with ControllerRevisions like those that the controller writes
 rows: [client.kubectl, controllerrevision]
 steps:
 - name: a set

@@ -1,4 +1,4 @@
-shows: kubectl rollout where no controller follows
+shows: kubectl rollout without a running controller
 rows: [client.kubectl]
 report: 110
 steps:

@@ -1,4 +1,4 @@
-shows: what a Lease may say, by POST and by PUT
+shows: Lease validation on create by POST and by PUT
 rows: [lease.create, lease.rules, content.in]
 steps:
 - name: create, {says}

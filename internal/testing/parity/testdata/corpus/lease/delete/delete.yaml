@@ -1,4 +1,4 @@
-shows: deletion of one and of many
+shows: delete and deletecollection
 rows: [lease.delete, lease.deletecollection, parameter.delete]
 steps:
 - name: create {name}

@@ -1,4 +1,4 @@
-shows: kubectl makes and shows Leases
+shows: kubectl creates and prints Leases
 rows: [lease.columns, lease.create, client.kubectl]
 steps:
 - files:

@@ -1,4 +1,4 @@
-shows: patches of every type, and apply with its ownership
+shows: every patch type, and field ownership with apply
 rows: [lease.patch, patch.merge, patch.strategic, patch.json, patch.apply]
 steps:
 - name: create

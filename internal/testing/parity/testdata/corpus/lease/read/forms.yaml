@@ -1,4 +1,4 @@
-shows: a Lease in every form, and what is stored of it
+shows: a Lease in every representation, and as stored
 rows: [lease.read, lease.columns, lease.list, content.out]
 steps:
 - name: create {name}

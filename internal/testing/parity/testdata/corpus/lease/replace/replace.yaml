@@ -1,4 +1,4 @@
-shows: who replaces a Lease has to know its version, so that one alone gets it
+shows: updating a Lease requires its resourceVersion, so only one client acquires it
 rows: [lease.replace, lease.rules]
 steps:
 - name: create
@@ -46,7 +46,7 @@ steps:
   do: PUT {leases}/l
   as: bob
   body: {base: "{now}"}
-# What was stored while kube-apiserver had the gate CoordinatedLeaderElection on.
+# An object stored while kube-apiserver had the CoordinatedLeaderElection feature gate on.
 - etcd:
     put: "/registry/leases/{ns}/coordinated"
     value: '{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"coordinated","namespace":"{ns}","uid":"0b7f2c1e-0000-4000-8000-000000000001","creationTimestamp":"2019-01-02T03:04:05Z"},"spec":{"holderIdentity":"ada","strategy":"OldestEmulationVersion","preferredHolder":"bob"}}'

@@ -1,4 +1,4 @@
-shows: a watch sees how a Lease is taken and renewed
+shows: a watch reports a Lease being acquired and renewed
 rows: [lease.watch, lease.columns]
 steps:
 - name: the version to begin with

@@ -1,4 +1,4 @@
-# like a helper whose image tag is a number and whose arguments are numbers and booleans (refused)
+# A helper whose image tag is a number and whose arguments are numbers and booleans (rejected).
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# like one with a volume twice and a mount path twice, which is refused
+# A manifest with a duplicate volume and a duplicate mount path (rejected).
 kind: DaemonSet
 apiVersion: apps/v1
 metadata:

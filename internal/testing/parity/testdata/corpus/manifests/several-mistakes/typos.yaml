@@ -1,4 +1,4 @@
-# like one with fields misspelled and in the wrong place, which only give warnings
+# A manifest with misspelled and misplaced fields, which cause only warnings.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-shows: a namespace is born active, with a finalizer, and labelled with its name
+shows: a new namespace is Active, has a finalizer, and is labeled with its name
 rows: [namespace.create]
 steps:
 - name: create with {says}

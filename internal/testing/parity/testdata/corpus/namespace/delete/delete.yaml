@@ -1,4 +1,4 @@
-shows: a deletion marks the namespace, and its finalizers decide when it is gone
+shows: deletion marks a namespace as terminating until its finalizers are removed
 rows: [namespace.delete, parameter.delete]
 steps:
 - for:

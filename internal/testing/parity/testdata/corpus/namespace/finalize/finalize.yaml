@@ -1,4 +1,4 @@
-shows: finalizers of spec have an endpoint of their own
+shows: spec.finalizers is changed through the /finalize subresource
 rows: [namespace.finalize]
 steps:
 - name: create

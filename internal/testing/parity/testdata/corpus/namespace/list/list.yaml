@@ -1,4 +1,4 @@
-shows: lists of namespaces, by fields and in every form
+shows: listing namespaces with field selectors and in every representation
 rows: [namespace.list, namespace.columns, parameter.selectors]
 steps:
 - name: create {name}

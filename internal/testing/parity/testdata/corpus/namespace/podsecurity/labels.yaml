@@ -1,4 +1,4 @@
-shows: the labels of Pod Security are levels and versions, or are refused
+shows: Pod Security labels must be valid levels and versions
 rows: [namespace.create, namespace.replace, namespace.patch]
 steps:
 - name: create with {mode} {says}

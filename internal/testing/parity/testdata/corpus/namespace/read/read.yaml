@@ -1,4 +1,4 @@
-shows: a namespace in every form, and methods and paths that aren't there
+shows: a namespace in every representation, and unsupported methods and paths
 rows: [namespace.read, namespace.columns, namespace.status, namespace.finalize]
 steps:
 - name: create

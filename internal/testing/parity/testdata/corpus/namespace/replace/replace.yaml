@@ -1,4 +1,4 @@
-shows: a replacement changes metadata, and neither finalizers nor status
+shows: an update changes metadata, but not spec.finalizers or status
 rows: [namespace.replace]
 steps:
 - name: create

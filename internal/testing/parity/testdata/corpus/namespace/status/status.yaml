@@ -1,4 +1,4 @@
-shows: the phase belongs to the deletion, conditions to whoever writes them
+shows: the phase must match the deletion state, and conditions can be set freely
 rows: [namespace.status]
 steps:
 - name: create

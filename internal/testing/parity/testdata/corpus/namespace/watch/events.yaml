@@ -1,4 +1,4 @@
-shows: a watch sees how a namespace comes, changes and goes
+shows: a watch reports a namespace's creation, update and deletion
 rows: [namespace.watch]
 steps:
 - name: the version to begin with

@@ -1,4 +1,4 @@
-shows: bodies that are no object, in every format that they can be sent in
+shows: bodies that are not objects, in every encoding
 rows: [content.in]
 steps:
 - name: a creation from {says}

@@ -1,4 +1,4 @@
-shows: bad UTF-8, NUL, lone surrogates and a byte-order mark, and that what is stored can be listed in every form
+shows: invalid UTF-8, NUL, lone surrogates and a byte order mark, and listing the stored result in every encoding
 rows: [content.in, content.out]
 report: 56
 steps:

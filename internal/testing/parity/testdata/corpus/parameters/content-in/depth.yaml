@@ -1,4 +1,4 @@
-shows: values that are nested ever deeper, or are out of range for their type
+shows: values that are deeply nested or out of range for their type
 rows: [content.in]
 steps:
 - name: create

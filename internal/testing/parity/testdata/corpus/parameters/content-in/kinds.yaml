@@ -1,4 +1,4 @@
-shows: what a body says about its kind and version has to fit the path, or be left out
+shows: a body's kind and apiVersion must match the path or be omitted
 rows: [content.in]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: quantities that are none, in every place where the decoder meets them first
+shows: invalid quantities in every position where the decoder first encounters them
 rows: [content.in, definition.quantity]
 report: 58
 steps:

@@ -1,4 +1,4 @@
-shows: strict decoding names every field, in the order of the decoder, in JSON and in YAML
+shows: strict decoding reports every field in decoding order, in JSON and YAML
 rows: [content.in, parameter.fieldvalidation]
 report: 44
 steps:

@@ -1,4 +1,4 @@
-shows: content types with parameters, in other cases, and ones that aren't known
+shows: content types with parameters, in different case, and unknown ones
 rows: [content.in]
 steps:
 - name: create

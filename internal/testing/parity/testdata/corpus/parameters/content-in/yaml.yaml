@@ -1,4 +1,4 @@
-shows: YAML bodies are read as sigs.k8s.io/yaml reads them, only the first document of them
+shows: YAML bodies are parsed as by sigs.k8s.io/yaml, which reads only the first document
 rows: [content.in]
 steps:
 - name: "{says}"

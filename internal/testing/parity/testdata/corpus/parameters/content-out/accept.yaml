@@ -1,4 +1,4 @@
-shows: which form is chosen from a list of accepted ones, with q values, and when none of them fits
+shows: Accept header negotiation, with q values and with no acceptable type
 rows: [content.out]
 report: 34
 steps:

@@ -1,4 +1,4 @@
-shows: CBOR is a type nobody knows where the gate is off
+shows: CBOR is unsupported when the feature gate is off
 rows: [content.in, content.out]
 steps:
 - name: create

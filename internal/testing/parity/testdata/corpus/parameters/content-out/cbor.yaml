@@ -1,4 +1,4 @@
-shows: CBOR in and out, where the gate is on
+shows: CBOR requests and responses when the feature gate is on
 rows: [content.in, content.out, patch.apply]
 profile: cbor
 steps:

@@ -1,4 +1,4 @@
-shows: a list in the form of a watch is compressed while it goes on, an ordinary watch isn't
+shows: a streaming list is compressed, but an ordinary watch is not
 rows: [content.out]
 report: 23
 steps:

@@ -1,4 +1,4 @@
-shows: answers above 128 KiB are compressed when the client takes gzip, and a list in the form of a watch too
+shows: responses above 128 KiB and streaming lists are compressed if the client accepts gzip
 rows: [content.out]
 report: [23, 100]
 steps:

@@ -1,4 +1,4 @@
-shows: protobuf in and out, for objects, lists, failures, replacements and watches
+shows: protobuf requests and responses for objects, lists, errors, updates and watches
 rows: [content.out, content.in]
 report: 35
 steps:

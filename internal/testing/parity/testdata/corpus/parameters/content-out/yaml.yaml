@@ -1,4 +1,4 @@
-shows: YAML out, for objects, lists, failures and what has to be quoted
+shows: YAML responses for objects, lists, errors and values that need quoting
 rows: [content.out]
 steps:
 - name: create

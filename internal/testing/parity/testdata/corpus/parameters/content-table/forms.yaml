@@ -1,4 +1,4 @@
-shows: tables and partial metadata of objects, lists, creations, changes and deletions
+shows: Table and PartialObjectMetadata responses for get, list, create, update and delete
 rows: [content.table]
 report: 34
 steps:

@@ -1,4 +1,4 @@
-shows: tables and partial metadata in the events of a watch, columns only in the first
+shows: Table and PartialObjectMetadata watch events, with column definitions only in the first
 rows: [content.table]
 steps:
 - name: create

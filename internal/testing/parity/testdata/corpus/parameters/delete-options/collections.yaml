@@ -1,4 +1,4 @@
-shows: options of the deletion of a collection, in query and body
+shows: deletecollection options in the query and the body
 rows: [parameter.delete, definition.deleteoptions]
 steps:
 - for:

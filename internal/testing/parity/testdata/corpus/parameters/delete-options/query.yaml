@@ -1,4 +1,4 @@
-shows: gracePeriodSeconds, propagationPolicy and orphanDependents in the query, of one and of many
+shows: gracePeriodSeconds, propagationPolicy and orphanDependents in the query of delete and deletecollection
 rows: [parameter.delete]
 report: 76
 steps:

@@ -1,4 +1,4 @@
-shows: what is not really done is checked all the same
+shows: dry-run requests are still validated
 rows: [parameter.dryrun]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: dryRun=All writes nothing, any other value is refused, on every operation
+shows: on every operation, dryRun=All writes nothing and any other value is rejected
 rows: [parameter.dryrun]
 steps:
 - name: create a DaemonSet

@@ -4,7 +4,7 @@ steps:
 - name: something to patch
   do: POST {daemonsets}
   body: {base: daemonset}
-# Owners are sorted by their second: all that follow have another one.
+# managedFields entries are sorted by timestamp, so make sure that all later ones fall in a different second.
 - pause: 1100ms
 - for:
   - {says: a word, manager: me}

@@ -1,4 +1,4 @@
-shows: unknown and double fields are dropped, warned about or refused, as fieldValidation says
+shows: fieldValidation determines whether unknown and duplicate fields are dropped, cause a warning or are rejected
 rows: [parameter.fieldvalidation]
 report: 44
 steps:

@@ -1,4 +1,4 @@
-shows: force is for apply alone
+shows: force is allowed only for apply
 rows: [parameter.force]
 steps:
 - name: create

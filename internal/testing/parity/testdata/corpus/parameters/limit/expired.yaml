@@ -1,7 +1,7 @@
-shows: a token that is too old comes with a new one, that goes on with what is there now
+shows: an expired continue token returns a new one, which continues from the current state
 rows: [parameter.limit, parameter.resourceversion]
 report: 71
-# Servers of this profile have few scenarios: what is forgotten here, no other misses.
+# Few scenarios use this profile's servers, so compacting etcd here affects no other scenario.
 profile: upstream-gates
 steps:
 - name: create {name}
@@ -35,7 +35,7 @@ steps:
 - name: the second CSR, the cache still knows the old state
   do: GET {csrs}?limit=1&labelSelector=id%3D{id}
   query: {continue: "{csr}"}
-# By this key the server learns what is forgotten, which is all that there was. It looks every 15 seconds.
+# This key tells the server that all earlier revisions were compacted. The server checks it every 15 seconds.
 - etcd: {put: compact_rev_key, value: "99999999"}
 - pause: 18s
 - name: "{says}, which is forgotten"

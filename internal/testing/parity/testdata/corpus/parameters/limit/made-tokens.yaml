@@ -1,4 +1,4 @@
-shows: tokens that this server didn't give
+shows: continue tokens that this server did not issue
 rows: [parameter.limit]
 steps:
 - name: create {name}

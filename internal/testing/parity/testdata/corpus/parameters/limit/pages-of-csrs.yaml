@@ -1,4 +1,4 @@
-shows: pages of CSRs, and of all DaemonSets
+shows: paginated lists of CSRs and of all DaemonSets
 rows: [parameter.limit]
 alone: true
 steps:

@@ -1,4 +1,4 @@
-shows: pages are of one state, whatever happens between them
+shows: all pages come from one snapshot, despite writes between them
 rows: [parameter.limit]
 steps:
 - name: create {name}

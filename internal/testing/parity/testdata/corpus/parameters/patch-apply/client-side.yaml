@@ -1,4 +1,4 @@
-shows: the move from client-side to server-side apply, as the server sees it
+shows: migration from client-side to server-side apply, at the API level
 rows: [patch.apply, definition.fieldsv1]
 report: 113
 steps:

@@ -1,4 +1,4 @@
-shows: who owns what after each step of an apply sequence with several managers
+shows: field ownership after each step of an apply sequence with several managers
 rows: [patch.apply, definition.fieldsv1]
 report: 40
 steps:

@@ -1,4 +1,4 @@
-shows: apply makes what isn't there, when it is a whole object
+shows: apply creates a missing object if the configuration is complete
 rows: [patch.apply]
 steps:
 - name: "{says}"

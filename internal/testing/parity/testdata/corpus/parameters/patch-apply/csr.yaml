@@ -1,4 +1,4 @@
-shows: which fields of a CSR its creation, its status and its approval own after an apply
+shows: field ownership after applying to a CSR, its /status and its /approval
 rows: [patch.apply, definition.fieldsv1]
 report: 11
 steps:

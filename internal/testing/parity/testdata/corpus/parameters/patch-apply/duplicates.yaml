@@ -1,4 +1,4 @@
-shows: items with the same key are kept by an update, and refused by an apply
+shows: list items with duplicate keys are kept by an update and rejected by an apply
 rows: [patch.apply, definition.fieldsv1]
 report: 19
 steps:
@@ -29,7 +29,7 @@ steps:
   type: apply
   save: {rv: /metadata/resourceVersion}
   body: *apply
-# An update begins with what is in the cache, and warns of that. This waits for the cache.
+# An update starts from the cached object and bases its warnings on it, so wait for the cache.
 - name: the one without duplicates
   do: GET {daemonsets}/x?resourceVersion={rv}
   only: [/metadata/name]

@@ -1,4 +1,4 @@
-shows: apply merges lists by key, sets by value, replaces other lists, and takes away what a manager alone had
+shows: apply merges lists by key and sets by value, replaces other lists, and removes items that only that manager owned
 rows: [patch.apply, definition.fieldsv1]
 steps:
 - name: create by apply

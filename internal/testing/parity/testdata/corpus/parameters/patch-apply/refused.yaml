@@ -1,4 +1,4 @@
-shows: apply bodies that are refused for what they are, whatever is in them
+shows: apply bodies that are rejected for their form, regardless of their content
 rows: [patch.apply]
 report: 43
 steps:

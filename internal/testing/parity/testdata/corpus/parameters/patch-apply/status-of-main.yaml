@@ -1,4 +1,4 @@
-shows: an apply of the main resource owns no status
+shows: applying to the main resource owns no status fields
 rows: [patch.apply, definition.fieldsv1]
 report: 41
 steps:

@@ -1,4 +1,4 @@
-shows: what an apply through a subresource owns, and what it leaves to others
+shows: field ownership after applying through a subresource
 rows: [patch.apply, definition.fieldsv1]
 report: 11
 steps:

@@ -1,4 +1,4 @@
-shows: paths of a JSON Patch follow RFC 6901, with indexes of lists, escapes and the end of a list
+shows: JSON Patch paths follow RFC 6901, including list indexes, escapes and the end-of-list marker
 rows: [patch.json]
 steps:
 - name: create

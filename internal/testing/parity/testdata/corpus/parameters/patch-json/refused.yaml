@@ -1,4 +1,4 @@
-shows: a JSON Patch with a failing operation is one of the client's mistakes, and its form is looked at before that
+shows: a failing JSON Patch operation is a client error, and the patch's syntax is checked first
 rows: [patch.json]
 report: 47
 steps:

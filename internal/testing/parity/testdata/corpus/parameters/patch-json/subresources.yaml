@@ -1,4 +1,4 @@
-shows: JSON Patches of subresources change what belongs to them, and are refused for the same things
+shows: a JSON Patch of a subresource changes only that subresource's fields, and fails in the same cases
 rows: [patch.json]
 steps:
 - name: create a DaemonSet

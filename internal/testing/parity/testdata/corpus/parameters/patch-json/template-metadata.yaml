@@ -1,4 +1,4 @@
-shows: a member of the template's metadata that isn't written can't be replaced, and an annotation needs a map to be in
+shows: a JSON Patch cannot replace an unset template metadata field, or add an annotation without its map
 rows: [patch.json]
 report: 49
 steps:

@@ -1,4 +1,4 @@
-shows: a merge patch of a CSR and its subresources changes what each of them is for
+shows: a merge patch of a CSR or its subresources changes only that endpoint's fields
 rows: [patch.merge]
 steps:
 - name: create

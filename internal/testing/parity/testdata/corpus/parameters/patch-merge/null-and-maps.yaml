@@ -1,4 +1,4 @@
-shows: null takes away, a map is merged, a list is replaced, and what is null already stays away
+shows: in a merge patch, null removes a field, maps are merged, and lists are replaced
 rows: [patch.merge]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: a merge patch that isn't an object, or makes no DaemonSet, is refused by what is wrong with it
+shows: errors for a merge patch that is not an object or does not produce a DaemonSet
 rows: [patch.merge]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: unknown and repeated fields in a patch are dropped, warned about or refused, as the parameter says
+shows: fieldValidation determines whether unknown and duplicate fields in a patch are dropped, cause a warning or are rejected
 rows: [patch.merge, patch.strategic, patch.json, parameter.fieldvalidation]
 report: 46
 steps:

@@ -1,4 +1,4 @@
-shows: a strategic merge patch is refused in words of its own
+shows: error messages for invalid strategic merge patches
 rows: [patch.strategic]
 steps:
 - name: create

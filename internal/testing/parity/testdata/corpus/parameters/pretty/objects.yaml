@@ -1,4 +1,4 @@
-shows: answers are indented when pretty asks for it, or when a browser, curl or wget asks
+shows: responses are indented if pretty is set, or if the client is a browser, curl or wget
 rows: [parameter.pretty]
 steps:
 - name: create a DaemonSet to look at

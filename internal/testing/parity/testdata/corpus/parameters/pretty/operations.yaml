@@ -1,4 +1,4 @@
-shows: pretty is for every operation, and for errors too
+shows: pretty applies to every operation and to errors
 rows: [parameter.pretty]
 steps:
 - name: create

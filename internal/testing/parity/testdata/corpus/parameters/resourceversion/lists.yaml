@@ -1,4 +1,4 @@
-shows: which version a list is of
+shows: how resourceVersion and resourceVersionMatch select a list's version
 rows: [parameter.resourceversion]
 report: 73
 steps:

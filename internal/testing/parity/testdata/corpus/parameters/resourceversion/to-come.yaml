@@ -1,4 +1,4 @@
-shows: versions that aren't there yet are waited for, and then there is a word about it
+shows: a request for a future resource version waits and then fails
 rows: [parameter.resourceversion, parameter.watch]
 report: 32
 steps:

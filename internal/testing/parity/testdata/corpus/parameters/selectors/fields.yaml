@@ -1,4 +1,4 @@
-shows: field selectors by resource and operation, as one who may and as one who may not
+shows: field selectors by resource and operation, for authorized and unauthorized users
 rows: [parameter.selectors, definition.fieldselectorrequirement]
 steps:
 - name: a DaemonSet

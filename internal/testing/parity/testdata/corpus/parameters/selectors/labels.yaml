@@ -1,4 +1,4 @@
-shows: label selectors, also those that can't be read
+shows: valid and malformed label selectors
 rows: [parameter.selectors]
 steps:
 - name: create {name}

@@ -1,4 +1,4 @@
-shows: where the gate is off, the parameter is not seen
+shows: shardSelector is ignored when the feature gate is off
 rows: [parameter.shardselector]
 report: 74
 profile: upstream-gates

@@ -1,4 +1,4 @@
-shows: shards that are none
+shows: malformed shard selectors
 rows: [parameter.shardselector]
 steps:
 - name: a list, {says}

@@ -1,4 +1,4 @@
-shows: what else is wrong with a request is told before a shard that is none
+shows: other request errors take precedence over a malformed shard selector
 rows: [parameter.shardselector]
 steps:
 - for:

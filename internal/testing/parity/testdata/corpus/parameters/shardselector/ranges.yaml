@@ -1,4 +1,4 @@
-shows: a shard is the objects whose field has its hash in a range
+shows: a shard holds the objects whose field hashes into a range
 rows: [parameter.shardselector]
 steps:
 - name: create {name}

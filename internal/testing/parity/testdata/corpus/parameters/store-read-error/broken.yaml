@@ -1,4 +1,4 @@
-shows: what can't be read from storage can be deleted by who asks for it
+shows: a corrupt object can be deleted on explicit request
 rows: [parameter.ignorestorereaderror]
 report: 79
 alone: true

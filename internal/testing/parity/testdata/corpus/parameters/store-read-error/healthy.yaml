@@ -1,4 +1,4 @@
-shows: what can be read isn't deleted as what can't be read
+shows: a readable object cannot be deleted as corrupt
 rows: [parameter.ignorestorereaderror]
 report: 79
 steps:

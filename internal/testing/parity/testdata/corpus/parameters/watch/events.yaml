@@ -1,4 +1,4 @@
-shows: a stream of initial events goes on with what happens
+shows: a watch continues with live events after its initial events
 rows: [parameter.watch, definition.meta]
 steps:
 - name: create a CSR

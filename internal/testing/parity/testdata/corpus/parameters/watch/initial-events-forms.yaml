@@ -1,4 +1,4 @@
-shows: initial events by every path, in every form
+shows: initial events on every watch path and in every representation
 rows: [parameter.watch]
 report: 2
 steps:

@@ -1,4 +1,4 @@
-shows: a watch that begins with the objects tells when they are all there
+shows: a watch marks the end of its initial events
 rows: [parameter.watch]
 report: 2
 steps:

@@ -1,4 +1,4 @@
-shows: parameters of a watch that don't go together
+shows: incompatible watch parameters
 rows: [parameter.watch]
 report: 31
 steps:

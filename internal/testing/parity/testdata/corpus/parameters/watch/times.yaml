@@ -1,4 +1,4 @@
-shows: how long a watch is open
+shows: watch timeouts
 rows: [parameter.watch]
 steps:
 - name: create

@@ -1,4 +1,4 @@
-shows: a binding is to a role, and keeps it
+shows: a binding must refer to a role, and roleRef is immutable
 rows: [rbac.bindings, rbac.defaults]
 steps:
 - name: "{of}: {says}"

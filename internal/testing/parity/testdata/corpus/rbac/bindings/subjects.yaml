@@ -1,4 +1,4 @@
-shows: which subjects there are, what they are taken for, and what they must say
+shows: kinds, defaults and required fields of subjects
 rows: [rbac.bindings, rbac.defaults]
 steps:
 - name: "{of}: {says}"

@@ -1,4 +1,4 @@
-shows: bodies of every form, and such as are something else
+shows: bodies in every encoding, and bodies of another kind
 rows: [rbac.create, content.in]
 steps:
 - name: "{of} as {type}"

@@ -1,4 +1,4 @@
-shows: a name is all that a URL can hold, in objects and in references
+shows: object and reference names can be any valid path segment
 rows: [rbac.create, rbac.bindings]
 steps:
 - name: "{of}: a name that is {says}"

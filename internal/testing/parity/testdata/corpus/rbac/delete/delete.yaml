@@ -1,4 +1,4 @@
-shows: deletion of one and of many
+shows: delete and deletecollection
 rows: [rbac.delete, rbac.deletecollection, parameter.delete]
 steps:
 - for:

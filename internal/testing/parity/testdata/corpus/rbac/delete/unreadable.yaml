@@ -1,4 +1,4 @@
-shows: what becomes of a role that can't be read from storage
+shows: deleting a role whose stored data is corrupt
 rows: [rbac.delete, parameter.ignorestorereaderror]
 alone: true
 steps:

@@ -1,4 +1,4 @@
-shows: kubectl makes, shows and reconciles roles and bindings
+shows: kubectl creates, prints and reconciles roles and bindings
 rows: [rbac.create, rbac.columns]
 steps:
 - name: kubectl create {what}

@@ -1,4 +1,4 @@
-shows: one and many in every form, by selectors and in pages
+shows: get and list in every representation, with selectors and pagination
 rows: [rbac.read, rbac.list, rbac.columns, content.table]
 steps:
 - name: "{of}: create {name}"

@@ -1,4 +1,4 @@
-shows: what a PUT replaces, and that it creates what isn't there
+shows: PUT updates an object, or creates it if it is missing
 rows: [rbac.replace, rbac.create]
 steps:
 - for:

@@ -1,4 +1,4 @@
-shows: an aggregationRule has selectors, and they are selectors of labels
+shows: an aggregationRule requires valid label selectors
 rows: [rbac.aggregation]
 steps:
 - name: "{says}"

@@ -1,4 +1,4 @@
-shows: a rule has verbs, and is about resources or about other URLs
+shows: a rule requires verbs, and applies to either resources or non-resource URLs
 rows: [rbac.rules]
 steps:
 - name: "{of}: {says}"

@@ -1,4 +1,4 @@
-shows: watches see how roles and bindings come, change and go
+shows: watches report the creation, update and deletion of roles and bindings
 rows: [rbac.watch]
 steps:
 - for:
