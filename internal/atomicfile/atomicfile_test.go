@@ -4,6 +4,7 @@
 package atomicfile
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -27,6 +28,10 @@ func TestWrite(t *testing.T) {
 	require.NoError(t, os.Mkdir(occupied, 0o700))
 	if err := Write(occupied, []byte("new"), 0o600); err == nil {
 		t.Error("Write replaced a directory")
+	}
+	denied := func(*os.File) error { return os.ErrPermission }
+	if err := WriteWith(filepath.Join(dir, "other"), nil, denied); !errors.Is(err, os.ErrPermission) {
+		t.Errorf("WriteWith = %v, want the error of setAccess", err)
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
 		t.Errorf("directory = %v, %v; want no temporary file", entries, err)

@@ -5,9 +5,10 @@ package userfile
 
 import (
 	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"slices"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // KeyPair is a TLS certificate chain and its private key as canonical PEM, with the key's certificate first.
@@ -51,12 +52,9 @@ func ParseKeyPair(certName string, cert []byte, keyName string, key []byte) (Key
 		}
 		certificates = slices.Concat(chain, others)
 	}
-	der, err := x509.MarshalPKCS8PrivateKey(signer)
+	keyPEM, err := certgen.EncodeKey(signer, certgen.PKCS8)
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("%s: %w", keyName, err)
 	}
-	return KeyPair{
-		Cert: EncodeCertificates(certificates...), Key: pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
-		Leaf: certificates[0], Warnings: warnings,
-	}, nil
+	return KeyPair{Cert: EncodeCertificates(certificates...), Key: keyPEM, Leaf: certificates[0], Warnings: warnings}, nil
 }

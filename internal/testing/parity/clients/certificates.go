@@ -5,8 +5,6 @@ package clients
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
@@ -25,6 +23,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/util/certificate"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // signer returns a signer name that is unique to this run.
@@ -36,7 +36,7 @@ func subject() pkix.Name {
 
 // newRequest returns a CSR for a new key.
 func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequest, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	key, err := certgen.GenerateKey()
 	if err != nil {
 		return nil, err
 	}
@@ -56,24 +56,17 @@ func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequ
 
 // testCA is a throwaway CA. signed counts the certificates that it has issued.
 type testCA struct {
-	key         *ecdsa.PrivateKey
-	certificate *x509.Certificate
-	signed      int64
+	certgen.CA
+	signed int64
 }
 
 func newTestCA() (*testCA, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	key, err := certgen.GenerateKey()
 	if err != nil {
 		return nil, err
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1000), Subject: pkix.Name{CommonName: "throwaway"}, IsCA: true, BasicConstraintsValid: true,
-		NotBefore: time.Now().Add(-24 * time.Hour), NotAfter: time.Now().Add(24 * time.Hour), KeyUsage: x509.KeyUsageCertSign}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		return nil, err
-	}
-	parsed, err := x509.ParseCertificate(der)
-	return &testCA{key: key, certificate: parsed}, err
+	ca, err := certgen.NewRoot(certgen.DefaultRoot("throwaway", time.Now(), 0), key)
+	return &testCA{CA: ca}, err
 }
 
 // sign issues a certificate that is backdated by age and valid for remaining. Backdating makes the client rotate it.
@@ -90,11 +83,11 @@ func (a *testCA) sign(request []byte, age, remaining time.Duration) ([]byte, err
 	template := &x509.Certificate{SerialNumber: big.NewInt(a.signed), Subject: parsed.Subject, DNSNames: parsed.DNSNames,
 		NotBefore: time.Now().Add(-age), NotAfter: time.Now().Add(remaining),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, parsed.PublicKey, a.key)
+	issued, err := a.Sign(template, parsed.PublicKey)
 	if err != nil {
 		return nil, err
 	}
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), nil
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issued.Raw}), nil
 }
 
 // certificateManager runs client-go's certificate manager. It issues one certificate that is about to expire, and then
