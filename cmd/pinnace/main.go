@@ -17,7 +17,7 @@ func main() {
 	os.Exit(run())
 }
 
-// run exists so that deferred calls happen before the process ends.
+// run is separate from main so that deferred calls run before os.Exit.
 func run() int {
 	defer logs.FlushLogs()
 	ctx := genericapiserver.SetupSignalContext()

@@ -74,7 +74,7 @@ func runBackup(cmd *cobra.Command, file backup.File) (err error) {
 	return nil
 }
 
-// printArchiveContents says what an archive covers, and what it does not.
+// printArchiveContents prints what an archive includes and omits.
 func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
 	database := "NOT INCLUDED: there was no embedded etcd. Use etcdctl and etcdutl for external etcd"
 	if contents.DatabaseBytes > 0 {

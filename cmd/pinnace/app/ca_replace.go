@@ -64,7 +64,8 @@ be reissued. It fails if something that it cannot change still trusts them.`,
 func authorityNames(ctx context.Context, authorities *caclient.Authorities) (names []string, _ error) {
 	list, err := authorities.List(ctx)
 	if err == nil && len(list.Items) > 0 {
-		// The server creates missing objects in the same pass, and has finished that pass once it begins another.
+		// Wait until every CA has an object. The server creates missing ones in each reconcile pass, and the second Refresh proves
+		// that the first pass has finished.
 		for range 2 {
 			if _, err := authorities.Refresh(ctx, list.Items[0].Name); err != nil {
 				return nil, err
@@ -101,7 +102,7 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 	if err != nil {
 		return err
 	}
-	// The steps are needed even if the result cannot be confirmed.
+	// Print the next steps even if the wait below fails.
 	defer printNextSteps(c, generated, all, authorities.InCluster())
 	var result pkiv1alpha1.CertificateAuthorityList
 	for i := range removals {
@@ -134,7 +135,7 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 	return nil
 }
 
-// irreplaceable says what the user must do about the keys of a CA that the server cannot replace.
+// irreplaceable returns an error with instructions for each key that the server cannot replace itself.
 func irreplaceable(authority *pkiv1alpha1.CertificateAuthority, all bool) (errs []error) {
 	switch {
 	case authority.Status.Generated:

@@ -53,7 +53,7 @@ func validateKeyFlags(key enrollment.KeySource) error {
 	return nil
 }
 
-// completeOptions validates options and connects them to the command.
+// completeOptions validates options, and sets their program name and reporter.
 func (c *clientCommand) completeOptions(options *enrollment.Options) error {
 	options.Program, options.Report = c.Root().Name(), c.report
 	if d := options.Duration; d != 0 && (d < enrollment.MinDuration || d > enrollment.MaxDuration) {
@@ -65,7 +65,7 @@ func (c *clientCommand) completeOptions(options *enrollment.Options) error {
 	return nil
 }
 
-// filesOf returns the files that the argument NAME stands for. It also accepts the name of the certificate file.
+// filesOf returns the file set for the argument NAME. It also accepts NAME.crt.
 func filesOf(name string) (certfiles.Set, error) {
 	name = strings.TrimSuffix(name, ".crt")
 	if base := filepath.Base(name); strings.HasSuffix(name, "/") || base == "." || base == ".." {

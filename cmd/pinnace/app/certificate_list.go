@@ -110,7 +110,8 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 	return f.printRecordsTable(c, each, now)
 }
 
-// printRecordsJSON streams the records. After an error the output is not valid JSON, so it cannot pass for complete.
+// printRecordsJSON streams the records. After an error it leaves the JSON unterminated, so that it cannot be mistaken for a complete
+// list.
 func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time) error {
 	type item struct {
 		*pkiv1alpha1.IssuedCertificate

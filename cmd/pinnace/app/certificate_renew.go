@@ -88,7 +88,7 @@ func (f *renewFlags) run(ctx context.Context, c *clientCommand, args []string) e
 	return err
 }
 
-// runReload ends early on an interrupt, but not at --timeout, which only limits the wait for the server.
+// runReload runs the reload command. An interrupt cancels it, but --timeout does not: that limits only the wait for the server.
 func runReload(c *clientCommand, command string) error {
 	ctx, cancel := context.WithTimeoutCause(c.Context(), reloadTimeout, fmt.Errorf("timed out after %s", formatDuration(reloadTimeout)))
 	defer cancel()
@@ -96,7 +96,7 @@ func runReload(c *clientCommand, command string) error {
 	// Standard output is reserved for results.
 	shell.Stdout, shell.Stderr, shell.WaitDelay = c.ErrOrStderr(), c.ErrOrStderr(), time.Second
 	err := shell.Run()
-	if err == nil || errors.Is(err, exec.ErrWaitDelay) { // the latter succeeded, and left a process running
+	if err == nil || errors.Is(err, exec.ErrWaitDelay) { // ErrWaitDelay: the command succeeded but left a background process
 		return nil
 	}
 	return cmp.Or(context.Cause(ctx), err)

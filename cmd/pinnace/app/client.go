@@ -20,10 +20,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 )
 
-// connectionAnnotation marks the connection flags, which help and the CLI reference list apart.
+// connectionAnnotation marks the connection flags, which help and the CLI reference list separately.
 const connectionAnnotation = "pinnace.dev/connection"
 
-// clientCommand is what the commands that call the certificate APIs have in common.
+// clientCommand holds the state shared by the commands that call the certificate APIs.
 type clientCommand struct {
 	*cobra.Command
 	connection caclient.Connection
@@ -58,7 +58,7 @@ func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run 
 		if dir := defaultLocalDataDir(o); dir != "" {
 			c.connection.Fallback = filepath.Join(dir, "admin.kubeconfig")
 		}
-		// The causes read well at the start of "... while waiting for approval".
+		// Set explicit causes, so that errors read "interrupted while waiting for approval" instead of "context canceled".
 		ctx, cancel := context.WithCancelCause(context.WithoutCancel(cmd.Context()))
 		defer cancel(nil)
 		defer context.AfterFunc(cmd.Context(), func() { cancel(errors.New("interrupted")) })()
@@ -114,7 +114,7 @@ func printJSON[T any](out io.Writer, value T) error {
 	return encoder.Encode(value)
 }
 
-// printable escapes control characters, because names and messages from the server are other users' text.
+// printable escapes control characters, because other users control the names and messages that the server returns.
 func printable(text string) string {
 	var out strings.Builder
 	for _, r := range text {

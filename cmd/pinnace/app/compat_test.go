@@ -14,6 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // hack/update-compat.sh sets this flag in the released source tree.
@@ -56,14 +58,10 @@ func TestReleasedFlags(t *testing.T) {
 	baseline := "testdata/released-flags.txt"
 	if *recordFlags != "" {
 		baseline = *recordFlags
-		if err := os.WriteFile(baseline, []byte(strings.Join(describeCLI("", root), "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(baseline, []byte(strings.Join(describeCLI("", root), "\n")+"\n"), 0o644))
 	}
 	released, err := os.ReadFile(baseline)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, line := range brokenCLI(strings.Split(strings.TrimSpace(string(released)), "\n"), root) {
 		t.Errorf("removed or changed since the last release: %s", line)
 	}

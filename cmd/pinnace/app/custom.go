@@ -28,7 +28,7 @@ type (
 	Controller = options.Controller
 )
 
-// Run is Execute for a custom server, which has its own name, version and default data directory. o.Name is required.
+// Run is like Execute for a custom server, which has its own name, version and default data directory. o.Name is required.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, o Options) int {
 	root, err := newCustomRoot(o)
 	if err != nil {
@@ -48,7 +48,7 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 		return nil, err
 	}
 	root := newCommands(o)
-	// The domain and the default CA, which come first, are not renamed.
+	// The first two pairs keep the domain and the default CA's name from being replaced.
 	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace-serving", "pinnace-serving",
 		"pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
 	visitCommands(root, func(cmd *cobra.Command) {

@@ -12,19 +12,18 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// A command that kept Pinnace's default could overwrite Pinnace's data.
+// A custom server's commands must not default to Pinnace's data directory, or they could overwrite its data.
 func TestCustomServerDataDir(t *testing.T) {
 	t.Setenv("XDG_DATA_HOME", "/data")
 	t.Setenv("PINNACE_DATA_DIR", "/pinnace")
 	for _, env := range []string{"", "/env"} {
 		t.Setenv("MY_API_DATA_DIR", env)
 		root, err := newCustomRoot(Options{Name: "my-api"})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		visitCommands(root, func(cmd *cobra.Command) {
 			want := "/data/my-api"
 			if isServer := cmd.Flags().Lookup(helpAllFlag) != nil; env != "" && !isServer {

@@ -13,13 +13,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// dataDirEnv is set by the image and the manifests, so that "kubectl exec" needs no flags.
+// dataDirEnv is set in the image and the manifests, so that commands run with "kubectl exec" need no --data-dir.
 const dataDirEnv = "PINNACE_DATA_DIR"
 
 // localDataDirFlag adds --data-dir to a command that works on a server's data directory.
 func localDataDirFlag(flags *pflag.FlagSet, dir *string) {
 	var serverDefault string
-	// "pinnace standalone" reports this error.
+	// Ignore the error, which "pinnace standalone" reports.
 	if preset, err := options.NewStandalone(); err == nil {
 		serverDefault = preset.DataDir
 	}
@@ -43,12 +43,12 @@ func defaultLocalDataDir(o Options) string {
 // localDataDirAnnotation marks the flags that localDataDirFlag adds.
 const localDataDirAnnotation = "pinnace.dev/local-data-dir"
 
-// dataDirEnvOf is dataDirEnv for a custom server.
+// dataDirEnvOf returns a custom server's equivalent of dataDirEnv.
 func dataDirEnvOf(name string) string {
 	return strings.ToUpper(strings.ReplaceAll(name, "-", "_")) + "_DATA_DIR"
 }
 
-// setLocalDataDir gives a flag from localDataDirFlag, if there is one, the default of a custom server.
+// setLocalDataDir sets a custom server's default for a --data-dir flag that localDataDirFlag added.
 func setLocalDataDir(flags *pflag.FlagSet, name, serverDefault string) {
 	if flag := flags.Lookup("data-dir"); flag != nil && flag.Annotations[localDataDirAnnotation] != nil {
 		flag.DefValue = cmp.Or(os.Getenv(dataDirEnvOf(name)), serverDefault)

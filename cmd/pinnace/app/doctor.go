@@ -5,7 +5,6 @@ package app
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -25,10 +24,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// narrow is a terminal in which columns of words are harder to read than lines that go on at its edge.
-const narrow = 80
+// minWrapWidth is the narrowest terminal in which findings are wrapped into columns.
+const minWrapWidth = 80
 
-// doctorFlags are what the command line says.
 type doctorFlags struct {
 	kubeconfig, service, secret, suffix, output string
 	timeout                                     time.Duration
@@ -37,7 +35,7 @@ type doctorFlags struct {
 
 func newDoctor(o Options) *cobra.Command {
 	flags := doctorFlags{server: &doctor.Server{Name: o.Name, Groups: o.AllGroups(), HasControllers: len(o.Controllers) > 0}}
-	// The server commands report this error.
+	// Ignore the error, which the server commands report.
 	if defaults, err := extended(options.NewAggregated, o); err == nil {
 		flags.service, flags.secret = defaults.Cluster.Service, defaults.Cluster.ServingSecret
 	}
@@ -114,7 +112,7 @@ func (f doctorFlags) restConfig(ctx context.Context) (*rest.Config, error) {
 	return file.RESTConfig()
 }
 
-// config returns what is looked at, or every mistake in the flags.
+// config validates the flags and returns all errors together.
 func (f doctorFlags) config() (doctor.Config, error) {
 	var errs []error
 	namespace, name, _ := strings.Cut(f.service, "/")
@@ -133,18 +131,15 @@ func (f doctorFlags) config() (doctor.Config, error) {
 	}, errors.Join(errs...)
 }
 
-// show prints a report. Its error says that there are problems.
+// show prints a report, and returns an error if it has any problems.
 func (f doctorFlags) show(out io.Writer, report doctor.Report) error {
 	if f.output == "json" {
-		encoder := json.NewEncoder(out)
-		encoder.SetEscapeHTML(false)
-		encoder.SetIndent("", "  ")
-		if err := encoder.Encode(report); err != nil {
+		if err := printJSON(out, report); err != nil {
 			return err
 		}
 	} else {
 		width, _, err := term.TerminalSize(out)
-		if err != nil || width < narrow {
+		if err != nil || width < minWrapWidth {
 			width = 0
 		}
 		report.Print(out, width)

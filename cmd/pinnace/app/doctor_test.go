@@ -14,20 +14,21 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
-// kubeconfigOf returns a file that leads to a kube-apiserver with some answers. All else is forbidden.
-func kubeconfigOf(t *testing.T, answers map[string]string) string {
+// kubeconfigOf returns a kubeconfig for a fake kube-apiserver with the given response for each path. Other paths return 403.
+func kubeconfigOf(t *testing.T, responses map[string]string) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		answer, found := answers[r.URL.Path]
+		response, found := responses[r.URL.Path]
 		if !found {
 			w.WriteHeader(http.StatusForbidden)
-			answer = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","message":"you cannot","code":403}`
+			response = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Forbidden","message":"you cannot","code":403}`
 		}
-		_, _ = w.Write([]byte(answer))
+		_, _ = w.Write([]byte(response))
 	}))
 	t.Cleanup(server.Close)
 	path := filepath.Join(t.TempDir(), "kubeconfig")
@@ -46,7 +47,7 @@ func TestDoctor(t *testing.T) {
 	const version, apiServices = "/version", "/apis/apiregistration.k8s.io/v1/apiservices"
 	const some = `{"items":[{"metadata":{"name":"v1.apps"},"spec":{"group":"apps","version":"v1"}}]}`
 	quiet := kubeconfigOf(t, map[string]string{version: `{"gitVersion":"v1.37.2"}`})
-	sick := kubeconfigOf(t, map[string]string{version: `{"gitVersion":"v1.37.2"}`, apiServices: some})
+	faulty := kubeconfigOf(t, map[string]string{version: `{"gitVersion":"v1.37.2"}`, apiServices: some})
 	for name, test := range map[string]struct {
 		args           []string
 		code           int
@@ -58,17 +59,17 @@ func TestDoctor(t *testing.T) {
 			stdout: `^ok       cluster       kube-apiserver v1\.37\.2 is reachable\n(skipped  \S+ +you cannot\n){13}\nno problems, 13 checks skipped\n$`,
 		},
 		"a problem": {
-			args: []string{"--kubeconfig=" + sick}, code: 1,
+			args: []string{"--kubeconfig=" + faulty}, code: 1,
 			stdout: `(?s)\nproblem  registration  there is no APIService v1\.certificates\.k8s\.io, .*\n\n$`,
 			stderr: `^error: 1 problem, 3 checks skipped\n$`,
 		},
-		"a problem, for programs": {
-			args: []string{"--kubeconfig=" + sick, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 3 checks skipped\n$`,
+		"a problem, as JSON": {
+			args: []string{"--kubeconfig=" + faulty, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 3 checks skipped\n$`,
 		},
-		"a kubeconfig that isn't there": {
+		"missing kubeconfig": {
 			args: []string{"--kubeconfig=/missing"}, code: 2, stderr: `^error: .*/missing.*\nsee: pinnace doctor --help\n$`,
 		},
-		"mistakes": {
+		"invalid flags": {
 			args: []string{"--service=pinnace", "--output=yaml", "--timeout=0s"}, code: 2,
 			stderr: `^error: --service "pinnace" must be a namespace and a name, such as pinnace-system/pinnace\n` +
 				`error: --output "yaml" is not supported: use json, or omit it for text\n` +
@@ -95,9 +96,7 @@ func TestDoctorJSON(t *testing.T) {
 		t.Errorf("exit code is %d, want 1", code)
 	}
 	var got doctor.Report
-	if err := json.Unmarshal([]byte(stdout.String()), &got); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal([]byte(stdout.String()), &got))
 	if got.Service != "pinnace-system/pinnace" || got.Problems != 1 || len(got.Findings) != 1 || !strings.Contains(got.Findings[0].Message, "you cannot") {
 		t.Errorf("the report is %+v", got)
 	}

@@ -22,15 +22,14 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func newTestCA(t *testing.T, name string) pki.KeyPair {
 	t.Helper()
 	ca, err := pki.NewCA(pki.Terms{Name: name, NotAfter: time.Now().AddDate(10, 0, 0)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return ca
 }
 
@@ -46,15 +45,13 @@ func startStandalone(t *testing.T, args ...string) *rest.Config {
 func withClientOf(t *testing.T, admin *rest.Config, ca pki.KeyPair) *rest.Config {
 	t.Helper()
 	client, err := ca.IssueClient("bob", nil, time.Hour)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	config := rest.AnonymousClientConfig(admin)
 	config.CertData, config.KeyData = client.CertPEM, client.KeyPEM
 	return config
 }
 
-// checkUser checks who config authenticates as. An empty name stands for 401.
+// checkUser checks the user name that config authenticates as. An empty name means 401.
 func checkUser(t *testing.T, config *rest.Config, want string) {
 	t.Helper()
 	review, err := kubernetes.NewForConfigOrDie(config).AuthenticationV1().SelfSubjectReviews().
@@ -71,9 +68,7 @@ func TestFilesFromPipes(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newTestCA(t, "clients")
 	serving, err := ca.IssueServing(pki.Terms{Name: "server", Names: []string{"127.0.0.1"}, NotAfter: ca.Certificate.NotAfter})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const header = "---\n# License\n---\napiVersion: apiserver.config.k8s.io/v1\n"
 	auditLog := filepath.Join(dir, "audit.log")
 	args := []string{
@@ -93,10 +88,8 @@ func TestFilesFromPipes(t *testing.T) {
 		"token-auth-file":              "sesame, ann, 1\r\n",
 	} {
 		path := filepath.Join(dir, flag)
-		if err := syscall.Mkfifo(path, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		go func() { _ = os.WriteFile(path, []byte("\ufeff"+content), 0o600) }() // the server fails if this does
+		require.NoError(t, syscall.Mkfifo(path, 0o600))
+		go func() { _ = os.WriteFile(path, []byte("\ufeff"+content), 0o600) }() // a failed write makes the server fail to start
 		args = append(args, "--"+flag+"="+path)
 	}
 	admin := startStandalone(t, args...)
@@ -121,9 +114,7 @@ func TestRootOfOwnCADoesNotAuthenticateClients(t *testing.T) {
 	var chain []byte
 	for _, ca := range []pki.KeyPair{root, own} {
 		der, err := x509.CreateCertificate(rand.Reader, ca.Certificate, root.Certificate, ca.Key.Public(), root.Key)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		chain = append(chain, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)
 	}
 	if err := errors.Join(

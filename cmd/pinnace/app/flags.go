@@ -13,8 +13,7 @@ import (
 	cliflag "k8s.io/component-base/cli/flag"
 )
 
-// parse sets the flags that args hold and returns every mistake, not only the first one. help tells that the user
-// asked for the help text.
+// parse sets the flags from args and returns all errors, not only the first. help is true if --help was given.
 func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false
@@ -27,14 +26,14 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 	for {
 		values, err := setAll(flags, unknown, args)
 		if err == nil {
-			// Behind a flag that can't be read a word may be its value, so it is no mistake of its own.
+			// After an invalid flag, a positional argument may be that flag's value, so do not report it separately.
 			if len(errs) == 0 && flags.NArg() > 0 {
 				values = append(values, fmt.Errorf("unexpected arguments: %q", flags.Args()))
 			}
 			errs = append(errs, values...)
 			break
 		}
-		// pflag stops at what it can't read: that is reported and left out, and the line is read again.
+		// pflag stops at the first argument that it cannot parse. Report it, skip it, and parse again.
 		var missing *pflag.NotExistError
 		var syntax *pflag.InvalidSyntaxError
 		switch {
@@ -59,21 +58,21 @@ func parse(sets cliflag.NamedFlagSets, args []string) (help bool, err error) {
 			flags.Lookup(name).Hidden = true // never suggested
 			continue
 		}
-		// What is left is a last flag without its value.
+		// The only remaining case is a final flag without a value.
 		errs = append(append(errs, err), values...)
 		break
 	}
 	return help, errors.Join(errs...)
 }
 
-// setAll sets the flags of args but the unknown ones. It returns the errors of their values, and the one of the first
-// argument that can't be read.
+// setAll sets every flag in args that is not in unknown. It returns the errors for invalid values, and the error for the first
+// argument that cannot be parsed.
 func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (values []error, err error) {
 	err = flags.ParseAll(args, func(flag *pflag.Flag, value string) error {
 		if unknown[flag.Name] {
 			return nil
 		}
-		// Set reports a bad value with the name of the flag; parsing goes on behind it.
+		// Collect the error, which names the flag, and keep parsing.
 		previous := flag.Value.String()
 		if err := flags.Set(flag.Name, value); err != nil {
 			values = append(values, err)
@@ -87,16 +86,16 @@ func setAll(flags *pflag.FlagSet, unknown map[string]bool, args []string) (value
 	return values, err
 }
 
-// without returns args without the first one that is unwanted.
+// without returns a copy of args without the first match.
 func without(args []string, unwanted func(string) bool) []string {
 	i := slices.IndexFunc(args, unwanted)
 	if i < 0 {
-		return nil // cannot be: the parser has just read it
+		return nil // unreachable: pflag has just reported this argument
 	}
 	return slices.Delete(slices.Clone(args), i, i+1)
 }
 
-// isShorthands tells whether arg is a group of one-letter flags.
+// isShorthands reports whether arg is a group of one-letter flags.
 func isShorthands(arg string) bool {
 	return strings.HasPrefix(arg, "-") && !strings.HasPrefix(arg, "--")
 }

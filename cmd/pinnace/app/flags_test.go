@@ -12,7 +12,7 @@ import (
 	cliflag "k8s.io/component-base/cli/flag"
 )
 
-// parsed are the values of the flags of the tests below.
+// parsed holds the values of the test flags.
 type parsed struct {
 	Name   string
 	Number int
@@ -21,8 +21,8 @@ type parsed struct {
 	Level  int
 }
 
-// toySets are two sections of flags.
-func toySets(values *parsed) cliflag.NamedFlagSets {
+// testFlagSets returns two sections of flags.
+func testFlagSets(values *parsed) cliflag.NamedFlagSets {
 	var sets cliflag.NamedFlagSets
 	first := sets.FlagSet("first")
 	first.StringVar(&values.Name, "name", "", "a name")
@@ -41,46 +41,46 @@ func TestParse(t *testing.T) {
 		args []string
 		want parsed
 		help bool
-		// mistakes are the lines of the error.
-		mistakes []string
+		// errs are the expected lines of the error.
+		errs []string
 	}{
 		"nothing": {},
 		"flags of both sections": {
 			args: []string{"--name=a", "--number", "7", "--names=a,b", "--names=c", "--on", "-v", "4"},
 			want: parsed{Name: "a", Number: 7, Names: []string{"a", "b", "c"}, On: true, Level: 4},
 		},
-		"help":                               {args: []string{"--help"}, help: true},
-		"help by its letter":                 {args: []string{"-h"}, help: true},
-		"help beside mistakes":               {args: []string{"--odd", "-h", "--number=x"}, help: true, mistakes: []string{"unknown flag --odd", badNumber}},
-		"help as the value of a flag":        {args: []string{"--name", "--help"}, want: parsed{Name: "--help"}},
-		"help behind the end of the flags":   {args: []string{"--", "--help"}, mistakes: []string{`unexpected arguments: ["--help"]`}},
-		"an argument":                        {args: []string{"now"}, mistakes: []string{`unexpected arguments: ["now"]`}},
-		"arguments between flags":            {args: []string{"now", "--on", "then"}, want: parsed{On: true}, mistakes: []string{`unexpected arguments: ["now" "then"]`}},
-		"an argument and a bad value":        {args: []string{"now", "--number=x"}, mistakes: []string{badNumber, `unexpected arguments: ["now"]`}},
-		"an unknown flag":                    {args: []string{"--odd"}, mistakes: []string{"unknown flag --odd"}},
-		"an unknown flag with a value":       {args: []string{"--odd=1", "--name=a"}, want: parsed{Name: "a"}, mistakes: []string{"unknown flag --odd"}},
-		"an unknown flag with a value apart": {args: []string{"--odd", "1", "--name=a"}, want: parsed{Name: "a"}, mistakes: []string{"unknown flag --odd"}},
-		"an unknown flag twice":              {args: []string{"--odd", "--odd=2"}, mistakes: []string{"unknown flag --odd"}},
-		"several unknown flags":              {args: []string{"--odd", "--on", "--even"}, want: parsed{On: true}, mistakes: []string{"unknown flag --odd", "unknown flag --even"}},
-		"an unknown letter":                  {args: []string{"-x", "--name=a"}, want: parsed{Name: "a"}, mistakes: []string{"unknown flag -x"}},
-		"an unknown letter twice":            {args: []string{"-x", "-x"}, mistakes: []string{"unknown flag -x", "unknown flag -x"}},
-		"an unknown letter with a value":     {args: []string{"-x=1", "1"}, mistakes: []string{"unknown flag -x=1"}},
-		"an unknown letter behind a known one": {
-			args: []string{"-hx"}, help: true, mistakes: []string{"unknown flag -x"},
+		"help":                                  {args: []string{"--help"}, help: true},
+		"help shorthand":                        {args: []string{"-h"}, help: true},
+		"help with invalid flags":               {args: []string{"--odd", "-h", "--number=x"}, help: true, errs: []string{"unknown flag --odd", badNumber}},
+		"help as the value of a flag":           {args: []string{"--name", "--help"}, want: parsed{Name: "--help"}},
+		"help after --":                         {args: []string{"--", "--help"}, errs: []string{`unexpected arguments: ["--help"]`}},
+		"an argument":                           {args: []string{"now"}, errs: []string{`unexpected arguments: ["now"]`}},
+		"arguments between flags":               {args: []string{"now", "--on", "then"}, want: parsed{On: true}, errs: []string{`unexpected arguments: ["now" "then"]`}},
+		"an argument and a bad value":           {args: []string{"now", "--number=x"}, errs: []string{badNumber, `unexpected arguments: ["now"]`}},
+		"an unknown flag":                       {args: []string{"--odd"}, errs: []string{"unknown flag --odd"}},
+		"an unknown flag with a value":          {args: []string{"--odd=1", "--name=a"}, want: parsed{Name: "a"}, errs: []string{"unknown flag --odd"}},
+		"an unknown flag with a separate value": {args: []string{"--odd", "1", "--name=a"}, want: parsed{Name: "a"}, errs: []string{"unknown flag --odd"}},
+		"an unknown flag twice":                 {args: []string{"--odd", "--odd=2"}, errs: []string{"unknown flag --odd"}},
+		"several unknown flags":                 {args: []string{"--odd", "--on", "--even"}, want: parsed{On: true}, errs: []string{"unknown flag --odd", "unknown flag --even"}},
+		"an unknown shorthand":                  {args: []string{"-x", "--name=a"}, want: parsed{Name: "a"}, errs: []string{"unknown flag -x"}},
+		"an unknown shorthand twice":            {args: []string{"-x", "-x"}, errs: []string{"unknown flag -x", "unknown flag -x"}},
+		"an unknown shorthand with a value":     {args: []string{"-x=1", "1"}, errs: []string{"unknown flag -x=1"}},
+		"an unknown shorthand after a known one": {
+			args: []string{"-hx"}, help: true, errs: []string{"unknown flag -x"},
 		},
-		"an unknown letter that is none of ASCII": {args: []string{"-é"}, mistakes: []string{"unknown flag -é"}},
-		"a letter of a flag that has no letter":   {args: []string{"-name=a"}, mistakes: []string{"unknown flag -name=a; did you mean --name?"}},
-		"a flag without a name":                   {args: []string{"--=1", "---on", "--name=a"}, want: parsed{Name: "a"}, mistakes: []string{"bad flag syntax: --=1", "bad flag syntax: ---on"}},
-		"a bad value":                             {args: []string{"--number=x", "--name=a"}, want: parsed{Name: "a"}, mistakes: []string{badNumber}},
+		"a non-ASCII shorthand":     {args: []string{"-é"}, errs: []string{"unknown flag -é"}},
+		"a long flag with one dash": {args: []string{"-name=a"}, errs: []string{"unknown flag -name=a; did you mean --name?"}},
+		"a flag without a name":     {args: []string{"--=1", "---on", "--name=a"}, want: parsed{Name: "a"}, errs: []string{"bad flag syntax: --=1", "bad flag syntax: ---on"}},
+		"a bad value":               {args: []string{"--number=x", "--name=a"}, want: parsed{Name: "a"}, errs: []string{badNumber}},
 		"several bad values": {
-			args:     []string{"--number=x", "--on=perhaps"},
-			mistakes: []string{badNumber, `invalid argument "perhaps" for "--on" flag: strconv.ParseBool: parsing "perhaps": invalid syntax`},
+			args: []string{"--number=x", "--on=perhaps"},
+			errs: []string{badNumber, `invalid argument "perhaps" for "--on" flag: strconv.ParseBool: parsing "perhaps": invalid syntax`},
 		},
-		"a flag without its value":   {args: []string{"--on", "--name"}, want: parsed{On: true}, mistakes: []string{"flag needs an argument: --name"}},
-		"a letter without its value": {args: []string{"-v"}, mistakes: []string{"flag needs an argument: 'v' in -v"}},
+		"a flag without its value":      {args: []string{"--on", "--name"}, want: parsed{On: true}, errs: []string{"flag needs an argument: --name"}},
+		"a shorthand without its value": {args: []string{"-v"}, errs: []string{"flag needs an argument: 'v' in -v"}},
 		"everything at once": {
-			args:     []string{"-x", "--=1", "--odd", "1", "--number=x", "--even=2", "--name"},
-			mistakes: []string{"unknown flag -x", "bad flag syntax: --=1", "unknown flag --odd", "unknown flag --even", "flag needs an argument: --name", badNumber},
+			args: []string{"-x", "--=1", "--odd", "1", "--number=x", "--even=2", "--name"},
+			errs: []string{"unknown flag -x", "bad flag syntax: --=1", "unknown flag --odd", "unknown flag --even", "flag needs an argument: --name", badNumber},
 		},
 	}
 	for name, test := range tests {
@@ -88,16 +88,16 @@ func TestParse(t *testing.T) {
 			t.Parallel()
 			before := strings.Join(test.args, " ")
 			var got parsed
-			help, err := parse(toySets(&got), test.args)
+			help, err := parse(testFlagSets(&got), test.args)
 			if help != test.help {
 				t.Errorf("help is %t, want %t", help, test.help)
 			}
-			var mistakes []string
+			var errs []string
 			if err != nil {
-				mistakes = strings.Split(err.Error(), "\n")
+				errs = strings.Split(err.Error(), "\n")
 			}
-			if diff := cmp.Diff(test.mistakes, mistakes); diff != "" {
-				t.Errorf("mistakes (-want +got):\n%s", diff)
+			if diff := cmp.Diff(test.errs, errs); diff != "" {
+				t.Errorf("errors (-want +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("values (-want +got):\n%s", diff)
@@ -109,27 +109,27 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// Whatever is on the command line, parsing comes to an end and leaves nothing unsaid.
+// parse must terminate on any input, and fail exactly when pflag does.
 func FuzzParse(f *testing.F) {
 	for _, seed := range []string{"", "--on", "-x -x", "--=", "--- --odd 1", "-é", "-vx --name", "--number=x now", "-h=", "- --", "-x -xx -vxx"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, line string) {
 		if len(line) > 200 {
-			t.Skip("nobody types that")
+			t.Skip("longer than a realistic command line")
 		}
 		args := strings.Split(line, " ")
-		_, err := parse(toySets(&parsed{}), args)
-		// The library finds the first mistake, if there is one.
+		_, err := parse(testFlagSets(&parsed{}), args)
+		// pflag stops at the first error.
 		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 		flags.BoolP("help", "h", false, "")
-		sets := toySets(&parsed{})
+		sets := testFlagSets(&parsed{})
 		for _, name := range sets.Order {
 			flags.AddFlagSet(sets.FlagSets[name])
 		}
-		library := flags.Parse(args)
-		if wrong := library != nil || flags.NArg() > 0; wrong != (err != nil) {
-			t.Errorf("error is %v; the library says %v, and has arguments %q", err, library, flags.Args())
+		pflagErr := flags.Parse(args)
+		if wrong := pflagErr != nil || flags.NArg() > 0; wrong != (err != nil) {
+			t.Errorf("error is %v; pflag returns %v and the arguments %q", err, pflagErr, flags.Args())
 		}
 	})
 }

@@ -18,8 +18,8 @@ import (
 // pathFlag matches the names of the flags that take a path.
 var pathFlag = regexp.MustCompile(`(file|kubeconfig|-dir|-path|-config)$|^(csr|key|certificate-authority|client-certificate|client-key)$`)
 
-// expandHomeDirs makes all commands expand a leading ~ in their path flags and arguments. Shells leave it alone in
-// --flag=~/x, and systemd and container runtimes everywhere.
+// expandHomeDirs makes all commands expand a leading ~ in their path flags and arguments. Shells do not expand it in --flag=~/x, and
+// systemd and container runtimes never do.
 func expandHomeDirs(root *cobra.Command) {
 	visitCommands(root, func(cmd *cobra.Command) {
 		for _, flags := range []*pflag.FlagSet{cmd.Flags(), cmd.PersistentFlags()} {

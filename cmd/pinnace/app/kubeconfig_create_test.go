@@ -7,20 +7,16 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestRestrictOutput(t *testing.T) {
 	file, err := os.Create(filepath.Join(t.TempDir(), "ada.kubeconfig"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer file.Close()
-	if err := file.Chmod(0o644); err != nil {
-		t.Fatal(err)
-	}
-	if err := restrictOutput(file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, file.Chmod(0o644))
+	require.NoError(t, restrictOutput(file))
 	if info, err := file.Stat(); err != nil || info.Mode() != 0o600 {
 		t.Errorf("stat = %v, %v; want mode 0600", info, err)
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestKubeconfigAdmin(t *testing.T) {
@@ -25,9 +27,7 @@ func TestKubeconfigAdmin(t *testing.T) {
 			t.Fatalf("exit code %d: %s", code, &stderr)
 		}
 		config, err := clientcmd.RESTConfigFromKubeConfig(stdout.Bytes())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if config.Host != want {
 			t.Errorf("server = %q, want %q", config.Host, want)
 		}
@@ -35,9 +35,7 @@ func TestKubeconfigAdmin(t *testing.T) {
 	}
 
 	truncated := t.TempDir()
-	if err := os.WriteFile(filepath.Join(truncated, "admin.kubeconfig"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(truncated, "admin.kubeconfig"), nil, 0o600))
 	for flag, want := range map[string]string{
 		"--data-dir=" + t.TempDir(): "admin.kubeconfig does not exist: set --data-dir",
 		"--data-dir=" + truncated:   "admin.kubeconfig: ",

@@ -28,8 +28,8 @@ func applyLogs(config *logsapi.LoggingConfiguration, stderr io.Writer) error {
 	return logsapi.ValidateAndApplyWithOptions(config, &logsapi.LoggingOptions{ErrorStream: stream, InfoStream: stream}, utilfeature.DefaultFeatureGate)
 }
 
-// ignoreCancellation passes an error to handlers unless it only reports that its caller was told to stop. An informer reports
-// that as a failure if shutdown begins just before it sends a request.
+// ignoreCancellation drops "context canceled" errors from callers whose context is canceled, and passes others to handlers. An
+// informer reports such an error if shutdown begins just before it sends a request.
 func ignoreCancellation(handlers []utilruntime.ErrorHandler) utilruntime.ErrorHandler {
 	return func(ctx context.Context, err error, msg string, keysAndValues ...any) {
 		if ctx.Err() != nil && errors.Is(err, context.Canceled) {

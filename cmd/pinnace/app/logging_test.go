@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// The ways in which failWatch fails.
+// The failure modes of failWatch.
 const (
 	canceledByShutdown   = "canceled by shutdown"
 	failedDuringShutdown = "failed during shutdown"

@@ -18,19 +18,20 @@ import (
 	logsapi "k8s.io/component-base/logs/api/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// A process sets up logging once, and goroutines of a server may log until the process ends. Tests of that run this test
-// binary again, with a mode in this variable.
+// Logging can be configured only once per process, and server goroutines may log until the process exits. Tests that configure logging
+// therefore run this test binary as a child process, with a mode in this environment variable.
 const childMode = "PINNACE_APP_TEST_CHILD"
 
 const (
-	// modeExecute executes the command line of the child.
+	// modeExecute passes the child's arguments to Execute.
 	modeExecute = "execute"
-	// modeLogs sets up logging with the verbosity that is the child's argument, and logs something of each kind.
+	// modeLogs configures logging with the verbosity in the child's argument, and logs one entry of each severity.
 	modeLogs = "logs"
-	// modeWatchError sets up logging and runs a reflector into the failure that the child's argument names.
+	// modeWatchError configures logging and calls failWatch with the child's argument.
 	modeWatchError = "watch-error"
 )
 
@@ -56,7 +57,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// logEverything logs an entry of each kind.
+// logEverything logs one entry of each severity.
 func logEverything(verbosity string) error {
 	level, err := strconv.ParseUint(verbosity, 10, 31)
 	if err != nil {
@@ -84,19 +85,17 @@ type child struct {
 	*exec.Cmd
 }
 
-// startChild starts a child, which ends with ctx at the latest.
+// startChild starts a child process, which is killed when ctx is canceled.
 func startChild(ctx context.Context, t *testing.T, mode string, args []string, stdout, stderr io.Writer) child {
 	t.Helper()
 	c := child{Cmd: exec.CommandContext(ctx, os.Args[0], args...)}
 	c.Env = append(os.Environ(), childMode+"="+mode)
 	c.Stdout, c.Stderr = stdout, stderr
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Start())
 	return c
 }
 
-// wait waits for the end of the child and returns its exit code.
+// wait waits for the child to exit and returns its exit code.
 func (c child) wait(t *testing.T) int {
 	t.Helper()
 	var exit *exec.ExitError

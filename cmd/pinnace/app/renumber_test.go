@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -27,20 +28,12 @@ func TestRenumber(t *testing.T) {
 	renumber(1, "", `^error: there is no database in `+name+`: restore the backup first \(for an external etcd, use etcdutl .*\n$`)
 
 	database, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: filepath.Join(dir, "etcd")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := database.Close(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, database.Close(t.Context()))
 	renumber(0, `^The next resourceVersion in `+name+` is greater than \d{16}\. Start the server; its clients will relist\.\n$`, "")
 
 	lock, err := etcd.LockDir(t.Context(), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	renumber(1, "", `^error: data directory `+name+` is in use by process \d+ \(.*\) since .*: stop that process, or choose another data directory\n$`)
-	if err := lock.Release(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, lock.Release())
 }

@@ -20,11 +20,11 @@ const resourceAnnotation = "pinnace.dev/resource"
 const (
 	csrPrefix         = `(?:csrs?|certificatesigningrequests?)(?:(?:\.v1)?\.(certificates\.[^/]+))?`
 	certificatePrefix = `issuedcertificates?(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?`
-	// "ca" takes no group, because ca.pki.example.com/name is a signer.
+	// The short name "ca" takes no group, because ca.pki.example.com/name is a valid signer name.
 	caPrefix = `(?:ca|certificateauthorit(?:y|ies)(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?)`
 )
 
-// withResourcePrefix lets the arguments of a client command have a prefix.
+// withResourcePrefix lets a command's arguments have a resource prefix, such as "csr/".
 func withResourcePrefix(prefix string, command *cobra.Command) *cobra.Command {
 	if command.Annotations == nil {
 		command.Annotations = map[string]string{}

@@ -1,7 +1,15 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package app implements the pinnace command line.
+// Package app implements the pinnace command line: the standalone and aggregated servers, and the certificate, CA, backup and
+// diagnostic commands.
+//
+// Import it to build your own API server binary. Call [Run] from main with [Options] that name the server and list its API groups,
+// admission plugins and controllers. The binary gets the same commands and flags as pinnace, under its own name. [Execute] runs
+// pinnace itself.
+//
+// The server commands configure process-wide state, such as logging and feature gates, so run at most one per process. To start
+// servers in tests, use package envtest.
 package app
 
 import (
@@ -101,7 +109,7 @@ DaemonSet as kube-apiserver does, from a single process with embedded etcd.`,
 
 // flagError turns an error from cobra's flag parsing into a usageError with a suggestion.
 func flagError(cmd *cobra.Command, err error) error {
-	// After a misspelled command, the flags are not at fault.
+	// If the command is misspelled, report that instead of its flags.
 	if argsErr := noArgs(cmd, cmd.Flags().Args()); argsErr != nil && cmd.HasSubCommands() {
 		return argsErr
 	}

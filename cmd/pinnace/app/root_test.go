@@ -26,25 +26,24 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver/serverlog"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// output is what a command writes while a test reads it.
+// output is a buffer that a test can read while a command writes to it.
 type output struct {
 	mu     sync.Mutex
 	buffer bytes.Buffer
 }
 
-// Write appends.
 func (o *output) Write(p []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.buffer.Write(p)
 }
 
-// String is all that was written.
 func (o *output) String() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -54,24 +53,18 @@ func (o *output) String() string {
 func TestExecute(t *testing.T) {
 	t.Parallel()
 	taken, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = taken.Close() }) // the cases run when this function has returned
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = taken.Close() }) // not deferred, because the parallel subtests run after this function returns
 	_, port, err := net.SplitHostPort(taken.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	file := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(file, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
 	tests := map[string]struct {
 		args []string
 		code int
-		// stdout and stderr are patterns; nothing is to be written where there is none.
+		// stdout and stderr are regular expressions. An empty one means no output.
 		stdout, stderr string
-		// process runs the command in a process of its own: it sets up logging, which a process does once.
+		// process runs the command in a child process, because it configures logging.
 		process bool
 	}{
 		"no command: help": {stdout: `(?s)^Pinnace serves .*\n\nUsage:\n  pinnace.*\n  standalone +Run a standalone.*\n  version +Print the versions`},
@@ -81,9 +74,9 @@ func TestExecute(t *testing.T) {
 			stdout: `(?s)^Run a standalone .*\n\nUsage:\n  pinnace standalone \[flags\]\n\nExamples:\n.*\nStorage flags:\n.*--data-dir string .*\nServing flags:\n.*--secure-port int .*` +
 				`\(default 7443\).*\nAudit flags:\n.*\nObservability flags:\n.*--profiling .*\nLogs flags:\n.*-v, --v Level `,
 		},
-		"help by the help command": {args: []string{"help", "standalone"}, stdout: `(?s)^Run a standalone .*\nCommon flags:\n.*--help-all`},
-		"help beside a mistake":    {args: []string{"standalone", "--odd", "-h"}, stdout: `^Run a standalone `},
-		"help of another command":  {args: []string{"version", "--help"}, stdout: `(?s)^Print the versions .*-o, --output string`},
+		"help by the help command":  {args: []string{"help", "standalone"}, stdout: `(?s)^Run a standalone .*\nCommon flags:\n.*--help-all`},
+		"help with an invalid flag": {args: []string{"standalone", "--odd", "-h"}, stdout: `^Run a standalone `},
+		"help of another command":   {args: []string{"version", "--help"}, stdout: `(?s)^Print the versions .*-o, --output string`},
 		"version": {
 			args:   []string{"version"},
 			stdout: `^pinnace     \S+\nkubernetes  \S+\netcd        \S+\ngo          go1\.\S+ \S+/\S+\n$`,
@@ -93,10 +86,10 @@ func TestExecute(t *testing.T) {
 		"an unknown flag":              {args: []string{"--odd"}, code: 2, stderr: `^error: unknown flag: --odd\nsee: pinnace --help\n$`},
 		"an unknown flag of a command": {args: []string{"version", "--odd"}, code: 2, stderr: `^error: unknown flag: --odd\nsee: pinnace version --help\n$`},
 		"an unknown format":            {args: []string{"version", "-o", "yaml"}, code: 2, stderr: `^error: --output "yaml" is not supported: use json, or omit it for text\nsee: pinnace version --help\n$`},
-		"an argument of a command without any": {
+		"an unexpected argument": {
 			args: []string{"version", "now"}, code: 2, stderr: `^error: unknown command "now" for "pinnace version"\nsee: pinnace version --help\n$`,
 		},
-		"every mistake of the standalone command": {
+		"all invalid flags are reported together": {
 			args: []string{"standalone", "--odd", "--secure-port=x", "--data-dir=", "--etcd-keyfile=k", "--logging-format=xml"}, code: 2,
 			stderr: `^error: unknown flag --odd\n` +
 				`error: invalid argument "x" for "--secure-port" flag: .*\n` +
@@ -153,9 +146,7 @@ func TestVersionJSON(t *testing.T) {
 		t.Errorf("exit code is %d: %s", code, &stderr)
 	}
 	var got version.Info
-	if err := json.Unmarshal([]byte(stdout.String()), &got); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal([]byte(stdout.String()), &got))
 	if diff := cmp.Diff(version.Get(), got); diff != "" {
 		t.Errorf("versions (-want +got):\n%s", diff)
 	}
@@ -177,9 +168,7 @@ func TestPrintVersion(t *testing.T) {
 			var out bytes.Buffer
 			cmd := &cobra.Command{}
 			cmd.SetOut(&out)
-			if err := printVersion(cmd, versions{Info: info}, test.output); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, printVersion(cmd, versions{Info: info}, test.output))
 			if out.String() != test.want {
 				t.Errorf("got %s, want %s", out.String(), test.want)
 			}
@@ -191,42 +180,37 @@ func TestUsageError(t *testing.T) {
 	t.Parallel()
 	cause := errors.New("odd")
 	if err := fmt.Errorf("wrapped: %w", usageError{cause}); !isUsage(err) || !errors.Is(err, cause) {
-		t.Errorf("%v is not known for an error of the command line, or has lost its cause", err)
+		t.Errorf("%v is not recognized as a usage error, or has lost its cause", err)
 	}
 	if isUsage(cause) {
-		t.Error("any error is one of the command line")
+		t.Error("a plain error is recognized as a usage error")
 	}
 }
 
-// awaitKubeconfig waits until stdout names the kubeconfig of a ready server, and returns a client for it.
+// awaitKubeconfig waits until the server prints the path of its kubeconfig, and loads it.
 func awaitKubeconfig(t *testing.T, stdout, stderr *output) *rest.Config {
 	t.Helper()
 	named := regexp.MustCompile(`export KUBECONFIG=(.*)\n`)
-	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
-		if match := named.FindStringSubmatch(stdout.String()); match != nil {
-			config, err := clientcmd.BuildConfigFromFlags("", match[1])
-			if err != nil {
-				t.Fatal(err)
-			}
-			return config
+	var match []string
+	require.Poll(t, func() string {
+		if match = named.FindStringSubmatch(stdout.String()); match == nil {
+			return "the command did not become ready: " + stderr.String()
 		}
-	}
-	t.Fatalf("the command did not become ready: %s", stderr)
-	return nil
+		return ""
+	})
+	config, err := clientcmd.BuildConfigFromFlags("", match[1])
+	require.NoError(t, err)
+	return config
 }
 
-// newOptions are the options of a server on a free port.
+// newOptions returns the options of a standalone server on a free port.
 func newOptions(t *testing.T, dir string) options.CompletedOptions {
 	t.Helper()
 	o, err := options.NewStandalone()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	o.DataDir, o.SecureServing.BindPort = dir, 0
 	completed, err := o.Complete()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return completed
 }
 
@@ -241,14 +225,10 @@ func TestRunStandalone(t *testing.T) {
 	go func() { done <- mode{}.serve(ctx, o, &stdout) }()
 	config := awaitKubeconfig(t, &stdout, &output{})
 	client, err := rest.HTTPClientFor(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer utilnet.CloseIdleConnectionsFor(client.Transport)
 	response, err := client.Get(config.Host + "/api/v1/namespaces")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_ = response.Body.Close()
 	if response.StatusCode != http.StatusOK {
 		t.Errorf("the administrator gets %s", response.Status)
@@ -276,8 +256,8 @@ Try it, in another terminal:
 $`)
 }
 
-// A stop is no error, however early it comes.
-func TestRunStandaloneThatIsGivenUp(t *testing.T) {
+// Shutdown is not an error, even at any point during startup.
+func TestRunStandaloneCanceledDuringStartup(t *testing.T) {
 	t.Parallel()
 	for after := range 12 {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -287,7 +267,7 @@ func TestRunStandaloneThatIsGivenUp(t *testing.T) {
 		time.AfterFunc(time.Duration(after)*30*time.Millisecond, cancel)
 		var stdout output
 		if err := (mode{}).serve(ctx, newOptions(t, t.TempDir()), &stdout); err != nil {
-			t.Errorf("told to stop after %d ms: %v", after*30, err)
+			t.Errorf("canceled after %d ms: %v", after*30, err)
 		}
 		if after == 0 {
 			checkOutput(t, "stdout", stdout.String(), "")
@@ -295,17 +275,15 @@ func TestRunStandaloneThatIsGivenUp(t *testing.T) {
 	}
 }
 
-// A kubeconfig that can't be written ends the command, and releases what it has opened.
+// If the kubeconfig cannot be written, the command fails and releases the data directory.
 func TestRunStandaloneWithoutAKubeconfig(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "admin.kubeconfig")
-	if err := os.MkdirAll(filepath.Join(path, "in-the-way"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Join(path, "in-the-way"), 0o700))
 	o := newOptions(t, dir)
 	var stdout output
-	for range 2 { // the second finds the directory free
+	for range 2 { // the second run proves that the lock was released
 		if err := (mode{}).serve(t.Context(), o, &stdout); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
 			t.Errorf("error is %v, want one that the kubeconfig could not be written", err)
 		}
@@ -313,8 +291,7 @@ func TestRunStandaloneWithoutAKubeconfig(t *testing.T) {
 	checkOutput(t, "stdout", stdout.String(), "")
 }
 
-// The whole command, in a process of its own: what is logged by default is what went wrong, with a verbosity it is
-// everything.
+// By default the server logs only warnings and errors. With -v it also logs Info entries.
 func TestStandalone(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -330,9 +307,7 @@ func TestStandalone(t *testing.T) {
 			var stdout, stderr output
 			child := startChild(t.Context(), t, modeExecute, args, &stdout, &stderr)
 			awaitKubeconfig(t, &stdout, &stderr)
-			if err := child.Process.Signal(syscall.SIGTERM); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, child.Process.Signal(syscall.SIGTERM))
 			if code := child.wait(t); code != 0 {
 				t.Errorf("exit code is %d", code)
 			}
@@ -350,7 +325,7 @@ func TestQuietWriter(t *testing.T) {
 		"an informational entry of two lines": {entry: "I1130 22:00:00.000000       1 file.go:1] one\nW two\n"},
 		"a warning":                           {entry: "W1130 22:00:00.000000       1 file.go:1] odd\n", want: "W1130 22:00:00.000000       1 file.go:1] odd\n"},
 		"an error":                            {entry: "E1130 22:00:00.000000       1 file.go:1] bad\n", want: "E1130 22:00:00.000000       1 file.go:1] bad\n"},
-		"the end of the process":              {entry: "F1130 22:00:00.000000       1 file.go:1] end\n", want: "F1130 22:00:00.000000       1 file.go:1] end\n"},
+		"a fatal error":                       {entry: "F1130 22:00:00.000000       1 file.go:1] end\n", want: "F1130 22:00:00.000000       1 file.go:1] end\n"},
 		"nothing":                             {},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -373,7 +348,7 @@ func TestApplyLogs(t *testing.T) {
 		verbosity, want string
 	}{
 		"quiet by default": {verbosity: "0", want: `^W.* some warning\nE.* "some error" err="cause"\n$`},
-		"all of it":        {verbosity: "2", want: `^I.* "some news"\nI.* "some detail"\nW.* some warning\nE.* "some error" err="cause"\n$`},
+		"verbose":          {verbosity: "2", want: `^I.* "some news"\nI.* "some detail"\nW.* some warning\nE.* "some error" err="cause"\n$`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

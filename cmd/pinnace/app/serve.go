@@ -153,18 +153,18 @@ func (m mode) build(ctx context.Context, o options.CompletedOptions) (*server.Se
 	return server.New(ctx, config.Complete())
 }
 
-// serve serves until ctx ends and tells, on out, how to use what it serves as soon as it is ready.
+// serve runs the server until ctx is canceled. Once it is ready, it prints connection instructions to out.
 func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writer) error {
 	started := time.Now()
 	configureProcess(ctx)
 	utilfeature.DefaultMutableFeatureGate.AddMetrics()
 	metricsfeatures.ApplyFeatureGates(utilfeature.DefaultFeatureGate)
-	// The server is its own client; warnings that it would send itself help nobody.
+	// Do not log the API warnings that the server's own loopback clients receive.
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 
 	s, err := m.build(ctx, o)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
-		return nil // it was told to stop as it began
+		return nil // shutdown was requested during startup
 	}
 	if err != nil {
 		return err
@@ -176,10 +176,10 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 		}
 	}
 
-	asked := ctx
+	parent := ctx
 	ctx, stop := context.WithCancelCause(ctx)
 	var waiting sync.WaitGroup
-	defer waiting.Wait() // out is the caller's again when this function returns
+	defer waiting.Wait() // nothing may write to out after this function returns
 	defer stop(nil)
 	waiting.Go(func() {
 		err := awaitReady(ctx, s)
@@ -191,7 +191,7 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 			gctuner.Start()
 			m.printReady(out, s, kubeconfig, time.Since(started))
 			gctuner.ReleaseWhenIdle(ctx)
-			if left := s.Generic.ShutdownDelayDuration; left > 0 && asked.Err() != nil {
+			if left := s.Generic.ShutdownDelayDuration; left > 0 && parent.Err() != nil {
 				_, _ = fmt.Fprintf(out, "\nShutting down. Serving for another %v so that clients can switch to other replicas.\n", left)
 			}
 		}
@@ -199,14 +199,14 @@ func (m mode) serve(ctx context.Context, o options.CompletedOptions, out io.Writ
 	return s.Run(ctx)
 }
 
-// starting is a server that may not be ready yet.
-type starting interface {
+// startingServer is a server that may not be ready yet.
+type startingServer interface {
 	WaitReady(ctx context.Context) error
 }
 
-// awaitReady waits as long as ctx lasts, and tells meanwhile what for: how long a server may take depends on the size of its
-// etcd. One that fails ends by itself.
-func awaitReady(ctx context.Context, s starting) error {
+// awaitReady waits until the server is ready, and periodically logs what it is waiting for. There is no timeout, because startup time
+// grows with the size of etcd, and a server that fails to start exits by itself.
+func awaitReady(ctx context.Context, s startingServer) error {
 	for {
 		period, cancel := context.WithTimeout(ctx, waitPeriod)
 		err := s.WaitReady(period)

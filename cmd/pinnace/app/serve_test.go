@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server"
 )
 
-// slow is a server that is ready some time after it is asked for the first time, and meanwhile says what it waits for.
+// slow is a fake server that becomes ready when the channel fires. Until then, WaitReady times out with the error in waiting.
 type slow struct {
 	ready   <-chan time.Time
 	waiting error
@@ -33,7 +33,7 @@ func (s slow) WaitReady(ctx context.Context) error {
 	}
 }
 
-// broken is a server that can't be asked.
+// broken is a fake server whose readiness check always fails.
 type broken struct{ err error }
 
 func (b broken) WaitReady(context.Context) error { return b.err }
@@ -51,18 +51,18 @@ func TestAwaitReady(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				var told []string
-				logger := funcr.New(func(_, args string) { told = append(told, args) }, funcr.Options{})
-				// Longer than any limit that there might be.
+				var logged []string
+				logger := funcr.New(func(_, args string) { logged = append(logged, args) }, funcr.Options{})
+				// Long enough to show that awaitReady has no timeout of its own.
 				s := slow{ready: time.After(10*time.Minute + time.Second), waiting: test.waiting}
 				if err := awaitReady(klog.NewContext(t.Context(), logger), s); err != nil {
 					t.Errorf("error is %v", err)
 				}
-				if len(told) != 60 {
-					t.Fatalf("it was told %d times in ten minutes what is waited for, want 60", len(told))
+				if len(logged) != 60 {
+					t.Fatalf("logged %d progress messages in ten minutes, want 60", len(logged))
 				}
-				if diff := cmp.Diff(test.want, told[0]); diff != "" {
-					t.Errorf("told (-want +got):\n%s", diff)
+				if diff := cmp.Diff(test.want, logged[0]); diff != "" {
+					t.Errorf("log entry (-want +got):\n%s", diff)
 				}
 			})
 		})
@@ -75,7 +75,7 @@ func TestAwaitReadyEnds(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		begun := time.Now()
-		if err := awaitReady(ctx, slow{waiting: errors.New("high water")}); !errors.Is(err, context.DeadlineExceeded) {
+		if err := awaitReady(ctx, slow{waiting: errors.New("still starting")}); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("error is %v, want the context's", err)
 		}
 		if took := time.Since(begun); took != time.Second {

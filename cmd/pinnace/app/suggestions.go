@@ -45,7 +45,7 @@ func configFileHint(flags *pflag.FlagSet, typed string) string {
 	default:
 		return ""
 	}
-	// parse defines unknown flags as hidden ones.
+	// Skip hidden flags, because parse registers unknown flags as hidden.
 	has := func(name string) bool { return flags.Lookup(name) != nil && !flags.Lookup(name).Hidden }
 	switch {
 	case has(replacement):

@@ -13,7 +13,7 @@ import (
 func addStandardCommands(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
-	// Without the flag, cobra takes the word after --help for its value.
+	// Register --help early, or cobra treats the next argument as its value.
 	visitCommands(root, func(cmd *cobra.Command) {
 		if cmd.HasSubCommands() {
 			cmd.InitDefaultHelpFlag()
@@ -36,7 +36,8 @@ func addStandardCommands(root *cobra.Command) {
 	}
 }
 
-// findCommand fails for an unknown subcommand. cobra does not if --help or --version is set, or the parent is not runnable.
+// findCommand returns the command that args select, or an error for an unknown subcommand. cobra skips that check if --help or
+// --version is set, or if the parent is not runnable.
 func findCommand(root *cobra.Command, args []string) (*cobra.Command, error) {
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		return root, nil // cobra adds this command when it executes

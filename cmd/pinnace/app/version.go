@@ -4,7 +4,6 @@
 package app
 
 import (
-	"encoding/json"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -47,9 +46,7 @@ func printVersion(cmd *cobra.Command, info versions, output string) error {
 		cmd.Printf("go          %s %s\n", info.Go, info.Platform)
 		return nil
 	case "json":
-		encoder := json.NewEncoder(cmd.OutOrStdout())
-		encoder.SetIndent("", "  ")
-		return encoder.Encode(info)
+		return printJSON(cmd.OutOrStdout(), info)
 	default:
 		return usageError{fmt.Errorf("--output %q is not supported: use json, or omit it for text", output)}
 	}

@@ -18,9 +18,10 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// Authorities works on the CAs of one Pinnace installation.
+// Authorities is a client for the CAs of one Pinnace installation.
 type Authorities struct {
-	// Reconnect, if set, loads the kubeconfig again. Waiting needs it if the login is from a key that is being removed.
+	// Reconnect, if set, reloads the kubeconfig. It lets a wait continue after the CA key that issued the user's credentials is
+	// removed.
 	Reconnect func(context.Context) (Authorities, error)
 
 	client *Client
@@ -85,7 +86,7 @@ func (a Authorities) Get(ctx context.Context, name string) (*pkiv1alpha1.Certifi
 }
 
 func (a Authorities) explainNotFound(ctx context.Context, name string, err error) error {
-	// The client rejects a name with a slash, which is usually a signer's.
+	// client-go rejects a name with a slash. Such a name is usually a signer name.
 	if err == nil || !apierrors.IsNotFound(err) && !strings.Contains(name, "/") {
 		return err
 	}
@@ -106,7 +107,7 @@ func (a Authorities) explainNotFound(ctx context.Context, name string, err error
 // CRL returns the PEM CRLs of a CA's keys.
 func (a Authorities) CRL(ctx context.Context, name string) ([]byte, error) {
 	result := a.pki.RESTClient().Get().Resource("certificateauthorities").Name(name).SubResource("crl").Do(ctx)
-	// Error decodes the server's message, which Raw does not.
+	// Call Error first, because Raw does not decode the server's error message.
 	if err := result.Error(); err != nil {
 		return nil, a.explainNotFound(ctx, name, err)
 	}

@@ -26,11 +26,11 @@ const (
 	noKeyID = "0000000000000000"
 )
 
-// Refresh returns a CA with a status that the server wrote after the call began. The stored status can be outdated, for
-// example after a restore of etcd, and a request that names its keys would then seem to be done already.
+// Refresh forces the server to reconcile a CA, and returns the new status. The stored status can be outdated, for example after an
+// etcd restore. A rotation request that names outdated keys would wrongly appear to be complete.
 func (a *Authorities) Refresh(ctx context.Context, name string) (*pkiv1alpha1.CertificateAuthority, error) {
 	authority, err := a.update(ctx, name, func(authority *pkiv1alpha1.CertificateAuthority) error {
-		// This changes the generation and nothing else.
+		// Toggle a key ID that matches no key. That increments metadata.generation and has no other effect.
 		if ids := &authority.Spec.RetireKeyIDs; slices.Contains(*ids, noKeyID) {
 			*ids = slices.DeleteFunc(*ids, func(id string) bool { return id == noKeyID })
 		} else {
@@ -62,7 +62,7 @@ func (a *Authorities) update(ctx context.Context, name string, change func(*pkiv
 	return authority, err
 }
 
-// await is poll for a request in the spec.
+// await is like poll, but its error tells the user that the change to the spec stays in effect.
 func (a *Authorities) await(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority, goal string, done func(*pkiv1alpha1.CertificateAuthority) bool) (*pkiv1alpha1.CertificateAuthority, error) {
 	authority, err := a.poll(ctx, authority, goal, done)
 	if err != nil {
@@ -112,8 +112,8 @@ func (a *Authorities) poll(ctx context.Context, authority *pkiv1alpha1.Certifica
 	}
 }
 
-// isRejected reports whether the client and the server do not trust each other. TLS clients send no certificate from a
-// CA that the server does not name, which makes them anonymous.
+// isRejected reports whether the client and the server no longer trust each other. Forbidden counts too: a TLS client sends no
+// certificate if the server does not accept its CA, so the request is anonymous.
 func isRejected(err error) bool {
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	return untrusted || apierrors.IsUnauthorized(err) || apierrors.IsForbidden(err)

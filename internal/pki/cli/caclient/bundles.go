@@ -24,10 +24,10 @@ const publishingDelay = 2 * time.Second
 
 // Bundles are the published roots of a group's signers.
 type Bundles struct {
-	// roots has the key "example.com/*" for a domain.
+	// roots maps a signer name, or a domain wildcard such as "example.com/*", to its roots.
 	roots           map[string][]*x509.Certificate
 	resourceVersion string
-	// forbidden is why the bundles could not be read. By default, a cluster shows its own only to service accounts.
+	// forbidden is the error if the user may not list bundles. By default, a cluster lets only service accounts read its own.
 	forbidden error
 }
 
@@ -47,12 +47,12 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 	for _, bundle := range list.Items {
 		signer := bundle.Spec.SignerName
 		if signer == "" {
-			continue // writing such a bundle needs no "attest"
+			continue // anyone who may create bundles can write one without a signer
 		}
 		if domain, ok := strings.CutSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath); ok {
 			signer = domain + "/*"
 		}
-		// This accepts whatever the server does, so that one odd bundle does not stop the commands for all signers.
+		// Parse as leniently as the server validates, so that one unusual bundle does not break the commands for all signers.
 		roots, err := cert.ParseCertsPEM([]byte(bundle.Spec.TrustBundle))
 		if err != nil {
 			return Bundles{}, fmt.Errorf("ClusterTrustBundle %s: %w", bundle.Name, err)
@@ -66,7 +66,7 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 	return bundles, nil
 }
 
-// AwaitBundle is Bundles, but allows a server that has just started a moment to publish the roots of a signer.
+// AwaitBundle is like Bundles, but waits briefly for the signer's roots, which a newly started server may not have published yet.
 func (g *Group) AwaitBundle(ctx context.Context, signer string) (Bundles, error) {
 	for deadline := time.Now().Add(publishingDelay); ; time.Sleep(publishingDelay / 10) {
 		bundles, err := g.Bundles(ctx)
@@ -76,7 +76,7 @@ func (g *Group) AwaitBundle(ctx context.Context, signer string) (Bundles, error)
 	}
 }
 
-// WatchBundles returns the changes after bundles was read, or nil if the server has nothing to watch.
+// WatchBundles watches for changes since bundles was read. It returns nil if the bundles could not be listed.
 func (g *Group) WatchBundles(ctx context.Context, bundles Bundles) (watch.Interface, error) {
 	if bundles.resourceVersion == "" {
 		return nil, nil

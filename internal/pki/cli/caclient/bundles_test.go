@@ -13,6 +13,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -20,9 +21,7 @@ func TestBundlesRoots(t *testing.T) {
 	t.Parallel()
 	bundle := func(name, signer, root, trailer string) certificatesv1.ClusterTrustBundle {
 		ca, err := pki.NewCA(pki.Terms{Name: root, NotAfter: time.Now().Add(time.Hour)})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return certificatesv1.ClusterTrustBundle{
 			ObjectMeta: metav1.ObjectMeta{Name: name},
 			Spec:       certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(ca.CertPEM) + trailer},
@@ -36,13 +35,9 @@ func TestBundlesRoots(t *testing.T) {
 	}}
 	config := fakeServer(t, "certificates.k8s.io pki.pinnace.dev", func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(list) })
 	client, err := New(t.Context(), config, "", t.Logf)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	bundles, err := client.groups[0].Bundles(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for signer, want := range map[string][]string{
 		"example.com/any": {"wildcard"}, "example.com/web": {"exact"}, "example.net/odd": {"odd"}, "example.org/any": nil,
 	} {

@@ -27,7 +27,7 @@ const (
 	pkiPrefix = "pki."
 )
 
-// Reporter tells the user about progress or a warning, in one line.
+// Reporter prints one line of progress or a warning for the user.
 type Reporter func(format string, args ...any)
 
 // Client is a connection to a standalone server or to a cluster.
@@ -52,8 +52,8 @@ func New(ctx context.Context, config *rest.Config, only string, report Reporter)
 	if err != nil {
 		return nil, err
 	}
-	// Unlike aggregated discovery, this list also has the groups of an extension server that is down. Missing one
-	// would send its requests to the cluster's own group.
+	// Unlike aggregated discovery, this list includes the groups of an unavailable extension server. If such a group were missed, its
+	// requests would go to certificates.k8s.io instead.
 	var list metav1.APIGroupList
 	if err := api.RESTClient().Get().AbsPath("/apis").Do(ctx).Into(&list); err != nil {
 		if apierrors.IsUnauthorized(err) {
@@ -89,7 +89,7 @@ func New(ctx context.Context, config *rest.Config, only string, report Reporter)
 	return client, nil
 }
 
-// mayServeCSRs is false only for a group that is known to be unrelated.
+// mayServeCSRs returns false only if discovery confirms that the group has no CSRs.
 func mayServeCSRs(ctx context.Context, api rest.Interface, group string) bool {
 	if group == certificatesv1.GroupName {
 		return true
@@ -106,7 +106,7 @@ func pkiGroupOf(csrGroup string, served []string) string {
 	name := pkiPrefix + strings.TrimPrefix(csrGroup, csrPrefix)
 	if csrGroup == certificatesv1.GroupName {
 		name = pkiv1alpha1.GroupName
-		// The suffix pinnace.dev leaves this name unchanged. It then belongs to the renamed CSRs.
+		// With the suffix pinnace.dev, the PKI group keeps its name but belongs to the renamed CSR group.
 		if slices.Contains(served, csrPrefix+strings.TrimPrefix(name, pkiPrefix)) {
 			return ""
 		}
@@ -117,8 +117,8 @@ func pkiGroupOf(csrGroup string, served []string) string {
 	return name
 }
 
-// GroupFor returns the group in which to request a certificate from a signer. The kubernetes.io signers are those of
-// certificates.k8s.io, because only their certificates log in to a cluster. Any other is expected in Pinnace's group.
+// GroupFor returns the API group in which to create a CSR for a signer. kubernetes.io signers use certificates.k8s.io, because only
+// certificates from that group authenticate to a cluster. Other signers use the group that Pinnace serves.
 func (c *Client) GroupFor(signer string) (*Group, error) {
 	if strings.HasPrefix(signer, "kubernetes.io/") {
 		if i := slices.IndexFunc(c.groups, (*Group).isNative); i >= 0 {
@@ -146,7 +146,7 @@ func (c *Client) PKI() (pkiclient.Interface, error) {
 	return group.pki, nil
 }
 
-// Restrict makes the client use only the installation that serves an API group of CSRs or of CAs.
+// Restrict limits the client to the installation that serves the named CSR group or PKI group.
 func (c *Client) Restrict(name string) error {
 	i := slices.IndexFunc(c.groups, func(g *Group) bool { return g.Name == name || g.pkiName == name })
 	if i < 0 {

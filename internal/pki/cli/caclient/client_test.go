@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -92,9 +93,7 @@ func TestFindCSRDoesNotGuessWhileAGroupIsDown(t *testing.T) {
 		fmt.Fprint(w, `{"metadata": {"name": "web"}}`)
 	})
 	client, err := New(t.Context(), config, "", t.Logf)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if _, _, err := client.FindCSR(t.Context(), "web"); err == nil || !strings.Contains(err.Error(), "in certificates.down.test") {
 		t.Errorf("error is %v", err)
 	}
@@ -117,9 +116,7 @@ func TestEachRecordSurvivesCompaction(t *testing.T) {
 		}
 	})
 	client, err := New(t.Context(), config, "", t.Logf)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var names string
 	err = EachRecord(t.Context(), client.groups[0].pki, Filter{}, time.Now(), func(record *pkiv1alpha1.IssuedCertificate) error {
 		names += record.Name
@@ -158,9 +155,7 @@ func TestForbiddenBundlesAreMissing(t *testing.T) {
 	t.Parallel()
 	config := fakeServer(t, "certificates.k8s.io", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
 	client, err := New(t.Context(), config, "", t.Logf)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	bundles, err := client.groups[0].Bundles(t.Context())
 	if err != nil || !strings.Contains(bundles.Missing("example.com/a").Error(), "cannot be read") {
 		t.Errorf("got %+v, %v", bundles, err)

@@ -45,7 +45,7 @@ func (c *Connection) AddFlags(flags *pflag.FlagSet) {
 	clientcmd.BindOverrideFlags(&c.overrides, flags, names)
 }
 
-// ErrNoConfig means that there is no usable kubeconfig, which retrying does not change.
+// ErrNoConfig means that there is no usable kubeconfig.
 var ErrNoConfig = errors.New("cannot load a kubeconfig")
 
 // Connect loads the kubeconfig and discovers the server's groups.
@@ -64,7 +64,7 @@ func (c *Connection) Connect(ctx context.Context, report Reporter) (*Client, err
 
 // load reads the files that kubectl would use, or else the fallback. It also returns the name of the cluster.
 func (c *Connection) load(report Reporter) (*rest.Config, string, error) {
-	// A command that keeps running connects many times.
+	// Report warnings only once, because "certificate renew --watch" reconnects many times.
 	if c.loaded {
 		report = func(string, ...any) {}
 	}
@@ -101,8 +101,8 @@ func (c *Connection) load(report Reporter) (*rest.Config, string, error) {
 	return nil, "", errors.New("none found: set --kubeconfig or $KUBECONFIG, or start a standalone server")
 }
 
-// mayFallBack is false if the user has named a kubeconfig, a server or an identity. A typing error must not turn into
-// a request as the administrator, nor send those credentials to another server.
+// mayFallBack reports whether the local admin.kubeconfig may be used. It may not if the user has named a kubeconfig, a server or an
+// identity: a typo must not cause a request as the administrator, or send those credentials to another server.
 func (c *Connection) mayFallBack() bool {
 	user := c.overrides.AuthInfo
 	named := os.Getenv(clientcmd.RecommendedConfigPathEnvVar) + c.overrides.ClusterInfo.Server + user.Token + user.ClientCertificate

@@ -24,11 +24,11 @@ type KeyCRL struct {
 	// KeyID is the key's ID in the CA's status. For a user who may not read that, it is a digest of the CRL's issuer.
 	KeyID string
 	DER   []byte
-	// Root is the subject of the root, if the key is known to be an intermediate's.
+	// Root is the subject of the root CA if the key belongs to an intermediate CA, and otherwise empty.
 	Root string
 }
 
-// KeyCRLs returns the CRLs of all keys of a CA, or none of them.
+// KeyCRLs returns a CRL for each key of a CA. It never returns a partial result.
 func (a Authorities) KeyCRLs(ctx context.Context, name string) ([]KeyCRL, error) {
 	content, err := a.CRL(ctx, name)
 	if apierrors.IsServiceUnavailable(err) {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -28,9 +29,7 @@ func TestKeyCRLsFailAsAWhole(t *testing.T) {
 		}))
 		t.Cleanup(server.Close)
 		pki, err := pkiclient.New(&rest.Config{Host: server.URL}, pkiv1alpha1.GroupName)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if crls, err := (Authorities{pki: pki}).KeyCRLs(t.Context(), "web"); crls != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("status %d: got %v, %v; want an error with %q", code, crls, err, want)
 		}

@@ -21,9 +21,9 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// PublishedBundle is a ClusterTrustBundle in the installation's group, or in the cluster's own, which has those of pod signers.
+// PublishedBundle is a ClusterTrustBundle in Pinnace's CSR group or in certificates.k8s.io, where pod signers publish theirs.
 type PublishedBundle struct {
-	// Ref is the bundle as an argument of kubectl.
+	// Ref is the bundle's RESOURCE/NAME, for use with kubectl.
 	Ref    string
 	Signer string
 	// Authority is empty unless Pinnace has published the bundle.
@@ -65,8 +65,8 @@ func (a Authorities) PublishedBundles(ctx context.Context) (bundles []PublishedB
 	return bundles, nil
 }
 
-// CheckBundles returns an error that names the bundles which still have a key that the CA has removed, now or earlier.
-// The server cannot change a user's bundle, or that of a pod signer that has moved to another CA.
+// CheckBundles returns an error that names each bundle that still trusts a key the CA has removed, now or earlier. The server cannot
+// update a user's own bundle, or the bundle of a pod signer that has moved to another CA.
 func (r Removal) CheckBundles(bundles []PublishedBundle) error {
 	removed := r.RemovedIDs()
 	var errs []error

@@ -29,7 +29,8 @@ func (c *Client) ServerRoots(ctx context.Context) ([]*x509.Certificate, error) {
 	}
 	roots, err := c.Roots(ctx, signers.OwnAuthority)
 	if err != nil {
-		// Every user can read bundles. Those of other signers will not do: less trusted users may write them.
+		// Fall back to the client signer's trust bundle, which every user can read. Other signers' bundles are not safe to use,
+		// because less trusted users may be able to write them.
 		bundles, err := c.groups[0].Bundles(ctx)
 		if err != nil {
 			return nil, err
@@ -70,7 +71,8 @@ func (c *Client) servingChain(ctx context.Context) ([]*x509.Certificate, error) 
 // ErrLoginRejected means that a client certificate does not authenticate its user.
 var ErrLoginRejected = errors.New("the server does not accept it")
 
-// CheckLogin checks that a PEM certificate and key authenticate as user. It allows a replica a moment to load a new CA key.
+// CheckLogin checks that a PEM certificate and key authenticate as user. It retries briefly, in case a replica has not loaded a new CA
+// key yet.
 func (c *Client) CheckLogin(ctx context.Context, user string, certificate, key []byte) error {
 	config := rest.AnonymousClientConfig(c.Config)
 	config.CertData, config.KeyData = certificate, key

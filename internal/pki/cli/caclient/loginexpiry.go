@@ -13,8 +13,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// LoginExpiry returns when the client's certificate or JWT expires. It is zero if that is unknown, or if the credentials
-// are refreshed, as those of a plugin or a token file are.
+// LoginExpiry returns when the client's certificate or JWT expires. It returns zero if that is unknown, or if the credentials are
+// refreshed automatically, as with an exec plugin or a token file.
 func (c *Client) LoginExpiry() time.Time {
 	config := c.Config
 	if config.BearerTokenFile != "" || config.ExecProvider != nil || config.AuthProvider != nil {

@@ -30,7 +30,7 @@ type Filter struct {
 	// Signer may be "example.com/*".
 	Signer    string
 	Requester string
-	// Name is a part of the subject or of a SAN, in any case. A domain name may be in Unicode or in Punycode.
+	// Name matches a substring of the subject or of a SAN, ignoring case. A domain name may be in Unicode or Punycode.
 	Name  string
 	State pkiv1alpha1.CertificateState
 	// Since selects certificates that were issued at most this long ago.
@@ -41,7 +41,7 @@ type Filter struct {
 	Issuers []string
 }
 
-// StateRetired refines Valid: one of the server's signers issued the certificate with a key that the server no longer has.
+// StateRetired is the state of an otherwise valid certificate whose issuing CA key has been removed from the server.
 const StateRetired pkiv1alpha1.CertificateState = "Retired"
 
 // Issuers returns the subjects of the server's CA keys, or none if the user may not list them.

@@ -15,7 +15,7 @@ import (
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 )
 
-// MayListRecords reports whether the user can get a certificate with IssuedFor after its CSR is deleted.
+// MayListRecords reports whether the user may list IssuedCertificates, which IssuedFor requires.
 func (g *Group) MayListRecords(ctx context.Context) bool {
 	if g.pki == nil {
 		return false

@@ -22,7 +22,7 @@ import (
 // Renewal identifies the valid certificate that has replaced another.
 type Renewal struct {
 	SerialNumber string `json:"serialNumber"`
-	// NewKey means that the keys differ, so the records only suggest that both have the same holder.
+	// NewKey is true if the keys differ. The link is then a heuristic, because the certificates may have different holders.
 	NewKey bool `json:"newKey,omitempty"`
 }
 
@@ -46,7 +46,7 @@ func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now t
 type issuance struct {
 	name, serial, key, requester, request string
 	issued, notAfter                      time.Time
-	// revision orders the records of one second.
+	// revision orders records that were created in the same second.
 	revision uint64
 	valid    bool
 }
@@ -64,8 +64,8 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 	return i
 }
 
-// addRenewals links certificates with the same signer and names. Several hosts can hold such certificates, so each one
-// continues the history of at most one other, and renewing one host's does not hide another's.
+// addRenewals links each certificate to its renewal, among certificates with the same signer and names. Several hosts can hold such
+// certificates, so each one renews at most one other. Otherwise one host's renewal would hide another host's expiry.
 func addRenewals(renewals map[string]Renewal, issued []issuance) {
 	slices.SortFunc(issued, func(a, b issuance) int {
 		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
@@ -89,7 +89,7 @@ func addRenewals(renewals map[string]Renewal, issued []issuance) {
 			}
 		}
 	}
-	// A certificate counts as renewed only if the last one of its history is valid.
+	// A certificate counts as renewed only if the last certificate in its chain of renewals is valid.
 	last := make([]int, len(issued))
 	for i, current := range slices.Backward(issued) {
 		last[i] = i

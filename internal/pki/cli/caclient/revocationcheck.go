@@ -30,13 +30,14 @@ func (e *RevokedError) Error() string {
 	return fmt.Sprintf("certificate %s was revoked at %s", e.Serial, e.Time.UTC().Format(time.RFC3339))
 }
 
-// ErrRevocationUnknown means that the server has no answer, as for the certificate of an external signer. A request that
-// fails is a different error.
+// ErrRevocationUnknown means that the server has no revocation data for a certificate, such as one from an external signer. A failed
+// request is reported as a different error.
 var ErrRevocationUnknown = errors.New("it has no record that you may read, and no CRL")
 
 // CheckRevocation returns a *RevokedError if the first certificate of a chain is revoked. roots help to find its issuer.
 //
-// It prefers the revocation and the record, which are small. A user who may only request certificates gets the CRL.
+// It checks the CertificateRevocation and the IssuedCertificate first, because they are small. If the user may not read them, it
+// downloads the CRL.
 func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certificate) error {
 	if g.pki == nil {
 		return nil // only Pinnace revokes certificates
@@ -62,7 +63,7 @@ func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certif
 	case noRevocation:
 		return nil
 	}
-	// The record is updated after the revocation is stored, so it can be behind.
+	// The record is updated after the revocation is stored, so it can be stale.
 	if err := g.checkCRL(ctx, chain); !errors.Is(err, ErrRevocationUnknown) {
 		return err
 	}

@@ -74,8 +74,8 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 	return spec, nil
 }
 
-// clientCertificates returns the chain of the only user in a kubeconfig who has one. Revocation is irreversible, so the
-// current context is not enough to choose between several.
+// clientCertificates returns the client certificate chain in a kubeconfig. It fails if several users have one: revocation is
+// irreversible, so it does not rely on the current context.
 func clientCertificates(path string) ([]*x509.Certificate, error) {
 	users, err := kubeconfig.Users(path)
 	if err != nil {
@@ -109,7 +109,7 @@ func clientCertificates(path string) ([]*x509.Certificate, error) {
 	return certificates, err
 }
 
-// leafFirst finds the certificate that a file is about, which is the only one that is not a CA's.
+// leafFirst moves the only non-CA certificate to the front. It fails if the certificate to revoke is ambiguous.
 func leafFirst(certificates []*x509.Certificate) ([]*x509.Certificate, error) {
 	var leaves, issuers []*x509.Certificate
 	for _, certificate := range certificates {

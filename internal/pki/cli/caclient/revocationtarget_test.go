@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -31,9 +32,7 @@ func TestParseSerial(t *testing.T) {
 func TestRevocationTarget(t *testing.T) {
 	t.Chdir(t.TempDir())
 	ca, err := pki.NewCA(pki.Terms{Name: "ca", NotAfter: time.Now().Add(24 * time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var pairs [2]pki.KeyPair
 	for i := range pairs {
 		if pairs[i], err = ca.IssueClient("ada", nil, time.Hour); err != nil {
@@ -45,9 +44,7 @@ func TestRevocationTarget(t *testing.T) {
 	user := func(name string) string {
 		return fmt.Sprintf("- {name: %s, user: {client-certificate-data: %s}}\n", name, base64.StdEncoding.EncodeToString(pairs[0].CertPEM))
 	}
-	if err := os.WriteFile("leaf.crt", pairs[0].CertPEM, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile("leaf.crt", pairs[0].CertPEM, 0o600))
 	for name, test := range map[string]struct{ content, want, wantErr string }{
 		"with-key":   {content: string(pairs[0].KeyPEM) + leaf, want: leaf},
 		"root-first": {content: root + leaf, want: leaf + root},
@@ -59,9 +56,7 @@ func TestRevocationTarget(t *testing.T) {
 		"two-leaves": {content: leaf + string(pairs[1].CertPEM), wantErr: "cannot tell which"},
 		"cafe":       {content: leaf, wantErr: "both a file and a serial number"},
 	} {
-		if err := os.WriteFile(name, []byte(test.content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(name, []byte(test.content), 0o600))
 		spec, err := RevocationTarget(name)
 		if spec.Certificate != test.want || (err == nil) != (test.wantErr == "") || err != nil && !strings.Contains(err.Error(), test.wantErr) {
 			t.Errorf("%s: got %q and error %v, want %q and error %q", name, spec.Certificate, err, test.want, test.wantErr)

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// Rotate asks for a new key and waits until its root is published. If a new key is already waiting to sign, it only
-// changes how long that takes. A nil publishFor means the server's default, or no change.
+// Rotate requests a new key and waits until its root is published. If a key is already pending, it only changes when that key starts
+// signing. A nil publishFor means the server's default, or no change.
 func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav1.Duration) (*pkiv1alpha1.CertificateAuthority, error) {
 	if _, err := a.Refresh(ctx, name); err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav
 			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: add another authority and move the signers to it", name)
 		}
 		replaced, pending = active[0], KeyIDs(authority, pkiv1alpha1.KeyPending)
-		if underWay := authority.Spec.RotateKeyID == replaced || len(pending) > 0; publishFor != nil || !underWay {
+		if inProgress := authority.Spec.RotateKeyID == replaced || len(pending) > 0; publishFor != nil || !inProgress {
 			authority.Spec.PublishFor = publishFor
 		}
 		authority.Spec.RotateKeyID = replaced
@@ -48,12 +48,12 @@ func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav
 	atOnce := authority.Spec.PublishFor != nil && authority.Spec.PublishFor.Duration == 0
 	return a.await(ctx, authority, "publish the new root", func(authority *pkiv1alpha1.CertificateAuthority) bool {
 		switched := !slices.Contains(KeyIDs(authority, pkiv1alpha1.KeyActive), replaced)
-		// A switch without delay is awaited too, so that the old key can be retired next.
+		// With --publish-for=0, also wait until the new key signs, so that the old key can be retired right away.
 		return !authority.Status.Progressing && (switched || !atOnce && len(KeyIDs(authority, pkiv1alpha1.KeyPending)) > 0)
 	})
 }
 
-// Removal is a CA after it has stopped trusting some keys.
+// Removal is a CA together with the keys that it no longer trusts.
 type Removal struct {
 	*pkiv1alpha1.CertificateAuthority
 	Removed []pkiv1alpha1.AuthorityKey
@@ -87,15 +87,15 @@ func (a *Authorities) Retire(ctx context.Context, name string) (removal Removal,
 	return a.AwaitRemoval(ctx, removal)
 }
 
-// Replace asks the server to discard all keys of generated CAs, whose status must be from Refresh. Any key that remains
-// after AwaitRemoval is therefore newer than that status.
+// Replace asks the server to discard all keys of the given generated CAs, which must come from Refresh. That guarantees that every key
+// left after AwaitRemoval was generated afterwards.
 func (a *Authorities) Replace(ctx context.Context, authorities []*pkiv1alpha1.CertificateAuthority) (removals []Removal, _ error) {
 	withOwn := slices.ContainsFunc(authorities, func(authority *pkiv1alpha1.CertificateAuthority) bool { return authority.Name == signers.OwnAuthority })
 	requests := map[string][]string{}
 	for _, authority := range authorities {
 		removal, target := Removal{authority, authority.Status.Keys}, authority.Name
 		if withOwn {
-			target = signers.OwnAuthority // the login may not outlast the first request
+			target = signers.OwnAuthority // use one request, because replacing the server's own CA invalidates the user's credentials
 		}
 		removals, requests[target] = append(removals, removal), append(requests[target], removal.RemovedIDs()...)
 	}

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// firstPoll is also how long automatic approval and signing may take before the user hears of a wait.
+	// firstPoll is the first polling interval. No progress is printed before it, so automatic approval and signing are silent.
 	firstPoll = time.Second
 	maxPoll   = 30 * time.Second
 )
@@ -58,12 +58,13 @@ func Refusal(csr *certificatesv1.CertificateSigningRequest) *RefusedError {
 	return nil
 }
 
-// Wait returns the PEM certificate of a CSR once it is issued. It outlasts a restart of the server. program is the name
-// of this binary, for the message that says how to approve the CSR.
+// Wait returns the PEM certificate of a CSR once it is issued. It keeps waiting across server restarts. program is the name of this
+// binary, for the message that says how to approve the CSR.
 func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, program string) ([]byte, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// client-go's watch ends the wait promptly, but hides progress and errors, such as a missing permission. Polling shows them.
+	// client-go's watch returns as soon as the certificate is issued, but hides progress and errors such as Forbidden. Poll to report
+	// those.
 	name, uid, finished := csr.Name, csr.UID, make(chan struct{}, 1)
 	go func() {
 		_, _ = csrutil.WaitForCertificate(klog.NewContext(ctx, logr.Discard()), g.clientset, name, uid)

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certfiles reads and replaces the files NAME.key, NAME.crt and NAME-ca.crt. Wherever the process is killed, each
-// file is complete and the key matches the certificate. Files keep their permissions, encoding, links and bind mounts.
+// Package certfiles reads and replaces the files NAME.key, NAME.crt and NAME-ca.crt. Even if the process is killed, each file is
+// complete and the key matches the certificate. Files keep their permissions, encoding, links and bind mounts.
 package certfiles
 
 import (
@@ -31,7 +31,7 @@ const (
 	lockTimeout     = 30 * time.Second
 )
 
-// Set is the path of the files without their endings.
+// Set is the common path prefix of the files, such as /etc/tls/web.
 type Set string
 
 // Key is the path of the private key.
@@ -72,7 +72,7 @@ func (s Set) Prepare(ctx context.Context) error {
 	return s.locked(ctx, s.finishSwap)
 }
 
-// locked keeps other processes from changing the files meanwhile. Locking the directory leaves no file behind.
+// locked runs change while it holds an exclusive lock on the directory. Locking the directory avoids a lock file.
 func (s Set) locked(ctx context.Context, change func() error) error {
 	dir, err := os.Open(filepath.Dir(string(s)))
 	if err != nil {
@@ -86,7 +86,7 @@ func (s Set) locked(ctx context.Context, change func() error) error {
 	return change()
 }
 
-// CanWrite fails if the certificate, the roots that are new, or a new key could not be written after issuance.
+// CanWrite checks, before a CSR is submitted, that the certificate, any new roots and any new key can be written.
 func (s Set) CanWrite(roots []*x509.Certificate, newKey bool) error {
 	errs := []error{canReplace(s.Certificate())}
 	if newKey {
@@ -159,7 +159,7 @@ func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) erro
 
 // WriteRoots replaces the roots, and reports whether they differ from those in the file. beforeChange may be nil.
 func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (bool, error) {
-	// Another order is no change, so that certificates which share the file do not keep reloading each other.
+	// Ignore the order, so that certificates that share this file do not keep triggering each other's reload commands.
 	stored, _ := ReadCertificates(s.Roots())
 	if len(roots) == len(stored) && !hasNew(roots, stored) {
 		return false, nil
@@ -176,12 +176,12 @@ func (s Set) WriteRoots(roots []*x509.Certificate, beforeChange func() error) (b
 	return err == nil, err
 }
 
-// RemoveNextKey abandons a key that has yet to replace Key.
+// RemoveNextKey deletes NextKey if it exists.
 func (s Set) RemoveNextKey(ctx context.Context) error {
 	return s.locked(ctx, func() error { return os.RemoveAll(s.NextKey()) })
 }
 
-// WriteCertificate replaces the certificate. If it is for NextKey, that becomes Key at the same instant.
+// WriteCertificate replaces the certificate. If it is for NextKey, Key is replaced in the same atomic step.
 func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) error {
 	content := encodeLike(s.Certificate(), chain)
 	return s.locked(ctx, func() error {
@@ -198,7 +198,7 @@ func (s Set) WriteCertificate(ctx context.Context, chain []*x509.Certificate) er
 	})
 }
 
-// MarkReload records that the files' reader has to be reloaded, so that a kill or a failed reload is made up for.
+// MarkReload records that the reload command must run, so that a later run retries it after a crash or a failure.
 func (s Set) MarkReload() error { return atomicfile.Write(s.hidden(".reload"), nil, keyMode) }
 
 // NeedsReload reports whether MarkReload was called since the last ClearReload.

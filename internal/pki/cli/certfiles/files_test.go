@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
@@ -20,28 +21,20 @@ import (
 func newPair(t *testing.T) pki.KeyPair {
 	t.Helper()
 	pair, err := pki.NewCA(pki.Terms{Name: "test", NotAfter: time.Now().Add(time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return pair
 }
 
 func write(t *testing.T, path string, content []byte, mode os.FileMode) {
 	t.Helper()
-	if err := os.WriteFile(path, content, mode); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Chmod(path, mode); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, content, mode))
+	require.NoError(t, os.Chmod(path, mode))
 }
 
 func chainOf(t *testing.T, pair pki.KeyPair) []*x509.Certificate {
 	t.Helper()
 	chain, _, err := userfile.Certificates(pair.CertPEM)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return chain
 }
 
@@ -49,15 +42,11 @@ func chainOf(t *testing.T, pair pki.KeyPair) []*x509.Certificate {
 func listing(t *testing.T, s Set) map[string]os.FileMode {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Dir(string(s)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	modes := map[string]os.FileMode{}
 	for _, entry := range entries {
 		info, err := entry.Info()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		modes[entry.Name()] = info.Mode()
 	}
 	return modes
@@ -72,17 +61,13 @@ func TestSwapInterruptedAtEachStep(t *testing.T) {
 		write(t, s.Certificate(), before.CertPEM, 0o664)
 		write(t, s.NextKey(), after.KeyPEM, 0o600)
 		for _, step := range s.swapSteps(after.CertPEM)[:done] {
-			if err := step(); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, step())
 		}
 		interrupted, err := userfile.ReadKeyPair(s.Certificate(), s.Key())
 		if err != nil {
 			t.Fatalf("after %d steps: %v", done, err)
 		}
-		if err := s.Prepare(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Prepare(t.Context()))
 		recovered, err := userfile.ReadKeyPair(s.Certificate(), s.Key())
 		if err != nil || !recovered.Leaf.Equal(interrupted.Leaf) {
 			t.Fatalf("after %d steps, recovery changed the pair: %v", done, err)
@@ -101,9 +86,7 @@ func TestWriteCertificate(t *testing.T) {
 	t.Parallel()
 	pair, s := newPair(t), Set(filepath.Join(t.TempDir(), "web"))
 	write(t, s.NextKey(), pair.KeyPEM, 0o600)
-	if err := s.WriteCertificate(t.Context(), chainOf(t, pair)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.WriteCertificate(t.Context(), chainOf(t, pair)))
 	if diff := cmp.Diff(map[string]os.FileMode{"web.key": 0o600, "web.crt": 0o644}, listing(t, s)); diff != "" {
 		t.Errorf("files (-want +got):\n%s", diff)
 	}
@@ -111,9 +94,7 @@ func TestWriteCertificate(t *testing.T) {
 		t.Error("wrote a certificate for another key")
 	}
 	key, err := ReadKey(s.Key())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if err := s.CreateKey(t.Context(), s.Key(), key); err == nil {
 		t.Error("overwrote a key")
 	}
@@ -123,9 +104,7 @@ func TestWriteRootsFollowsLink(t *testing.T) {
 	t.Parallel()
 	pair, s, target := newPair(t), Set(filepath.Join(t.TempDir(), "web")), filepath.Join(t.TempDir(), "roots")
 	write(t, target, nil, 0o644)
-	if err := os.Symlink(target, s.Roots()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink(target, s.Roots()))
 	for _, want := range []bool{true, false} {
 		if changed, err := s.WriteRoots(chainOf(t, pair), nil); err != nil || changed != want {
 			t.Errorf("changed is %t, want %t: %v", changed, want, err)

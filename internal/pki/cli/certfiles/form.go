@@ -17,7 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// A file that is replaced keeps its encoding, because the program that reads it may know no other.
+// A replaced file keeps its encoding, because the program that reads it may support no other.
 
 // isDER reports whether a file holds one certificate without PEM markers: binary, or plain base64.
 func isDER(content []byte) bool {
@@ -32,7 +32,7 @@ func (s Set) HoldsChain() bool {
 	return !isDER(content)
 }
 
-// encodeLike encodes certificates like the file at path. The DER form has only the first.
+// encodeLike encodes certificates in the format of the file at path. DER holds only the first certificate.
 func encodeLike(path string, certificates []*x509.Certificate) []byte {
 	old, _ := os.ReadFile(path)
 	if !isDER(old) {
@@ -44,10 +44,10 @@ func encodeLike(path string, certificates []*x509.Certificate) []byte {
 	return append(base64.StdEncoding.AppendEncode(nil, certificates[0].Raw), '\n')
 }
 
-// checkRootsFit fails rather than drop a root, or change the form of the file.
+// checkRootsFit fails if the roots file is DER and there are several roots, rather than drop a root or change the format.
 func (s Set) checkRootsFit(count int) error {
 	if old, _ := os.ReadFile(s.Roots()); count > 1 && isDER(old) {
-		return fmt.Errorf("%s is in DER form, which has no place for %d roots: remove it, and it is written as PEM", s.Roots(), count)
+		return fmt.Errorf("%s is in DER form, which cannot hold %d roots: remove it to have it written as PEM", s.Roots(), count)
 	}
 	return nil
 }
@@ -58,7 +58,7 @@ func parseDERKey(der []byte) crypto.Signer {
 	return key
 }
 
-// encodeKeyLike encodes a key like the file at path: as PEM or DER, and as PKCS #8 or in the form of its algorithm.
+// encodeKeyLike encodes a key in the format of the file at path: PEM or DER, and PKCS #8 or PKCS #1/SEC 1.
 func encodeKeyLike(path string, key crypto.Signer) (_ []byte, err error) {
 	old, _ := os.ReadFile(path)
 	binary := parseDERKey(old) != nil

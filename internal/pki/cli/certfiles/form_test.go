@@ -14,14 +14,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func read(t *testing.T, path string) string {
 	t.Helper()
 	content, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(content)
 }
 
@@ -35,13 +35,11 @@ func TestFilesKeepTheirEncoding(t *testing.T) {
 		s := Set(filepath.Join(t.TempDir(), "web"))
 		write(t, s.Certificate(), []byte(encode(before.Certificate.Raw)), 0o644)
 		write(t, s.Roots(), []byte(encode(before.Certificate.Raw)), 0o644)
-		if _, err := s.WriteRoots(slices.Concat(chainOf(t, before), chainOf(t, after)), nil); err == nil || !strings.Contains(err.Error(), "no place for 2 roots") {
+		if _, err := s.WriteRoots(slices.Concat(chainOf(t, before), chainOf(t, after)), nil); err == nil || !strings.Contains(err.Error(), "cannot hold 2 roots") {
 			t.Errorf("%s: the error for two roots is %v", name, err)
 		}
 		_, err := s.WriteRoots(chainOf(t, after), nil)
-		if err := errors.Join(err, s.WriteCertificate(t.Context(), chainOf(t, after))); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(err, s.WriteCertificate(t.Context(), chainOf(t, after))))
 		if want := encode(after.Certificate.Raw); read(t, s.Certificate()) != want || read(t, s.Roots()) != want {
 			t.Errorf("%s: the files have another encoding", name)
 		}
@@ -53,14 +51,10 @@ func TestNewKeyKeepsItsEncoding(t *testing.T) {
 	pair, s := newPair(t), Set(filepath.Join(t.TempDir(), "web"))
 	write(t, s.NextKey(), pair.KeyPEM, 0o600)
 	key, err := ReadKey(s.NextKey())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	der, err := x509.MarshalECPrivateKey(key.(*ecdsa.PrivateKey))
 	pkcs8, pkcs8Err := EncodeKey(key)
-	if err := errors.Join(err, pkcs8Err); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, pkcs8Err))
 	for name, want := range map[string][]byte{"SEC 1": pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), "DER": der, "PKCS #8": pkcs8} {
 		write(t, s.Key(), want, 0o600)
 		write(t, s.NextKey(), pkcs8, 0o600)

@@ -18,20 +18,20 @@ const (
 	mountPoint  = 4
 )
 
-// isMountPoint reports whether a file is mounted at a path without symbolic links.
+// isMountPoint reports whether a file is mounted at path, which must have no symbolic links.
 func isMountPoint(path string) bool {
 	return hasMount("/proc/self/mountinfo", mountPoint, func(point string) bool { return point == path })
 }
 
-// isMounted reports whether a path without symbolic links is either end of a bind mount, in any process that is visible.
-// A source is relative to its file system, so a file with a similar path can match too.
+// isMounted reports whether path, which must have no symbolic links, is the source or target of a bind mount in any visible process.
+// Mount sources are relative to their file system, so a file with the same path suffix also matches.
 func isMounted(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	tables, _ := filepath.Glob("/proc/[0-9]*/mountinfo")
 	for _, table := range tables {
-		// The kernel marks a source as deleted once a swap has moved it, although the inode is back in its place.
+		// After a swap has moved the source, the kernel marks it as deleted, even though the inode is back at the same path.
 		if hasMount(table, mountSource, func(source string) bool { return strings.HasSuffix(path, strings.TrimSuffix(source, "//deleted")) }) {
 			return true
 		}

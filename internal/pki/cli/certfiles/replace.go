@@ -26,7 +26,7 @@ const (
 	maxAttributeSize = 64 << 10
 )
 
-// resolve returns the absolute path of the file that path leads to. That file need not exist.
+// resolve returns the absolute path with symbolic links resolved. The target need not exist.
 func resolve(path string) string {
 	const maxLinks = 40
 	if !filepath.IsAbs(path) {
@@ -76,7 +76,8 @@ func replaceWithMode(path string, content []byte, mode fs.FileMode) error {
 	return writeLike(path, content, path, mode)
 }
 
-// overwrite keeps a file's inode. One write covers all of the old content, so a PEM file is valid if it is not truncated.
+// overwrite rewrites a file in place to keep its inode. The write is padded to the old length, so a PEM file is valid even if the
+// process is killed before the truncation.
 func overwrite(path string, content []byte) error {
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
@@ -101,8 +102,8 @@ func writeLike(path string, content []byte, model string, mode fs.FileMode) erro
 		return atomicfile.Write(path, content, mode)
 	}
 	return atomicfile.WriteWith(path, content, func(file *os.File) error {
-		// Any member of a group can keep the group, but only root can give a file away. That comes last, because it
-		// may end the right to change the mode.
+		// Any member of the group can set the group, but only root can change the owner. Change the owner last, because that can
+		// remove the permission to set the mode.
 		if owner, ok := info.Sys().(*syscall.Stat_t); ok {
 			_ = file.Chown(-1, int(owner.Gid))
 			defer func() { _ = file.Chown(int(owner.Uid), -1) }()

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestReplaceKeepsACL(t *testing.T) {
@@ -18,17 +20,13 @@ func TestReplaceKeepsACL(t *testing.T) {
 	// The result of "setfacl -m u:33:r" on a file with mode 0600.
 	const want = "02000000" + "01000600ffffffff" + "0200040021000000" + "04000000ffffffff" + "10000400ffffffff" + "20000000ffffffff"
 	acl, err := hex.DecodeString(want)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	path := filepath.Join(t.TempDir(), "web.key")
 	write(t, path, nil, 0o600)
 	if err := unix.Setxattr(path, aclAttribute, acl, 0); err != nil {
 		t.Skipf("not applicable: cannot set an ACL: %v", err)
 	}
-	if err := replace(path, []byte("new")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, replace(path, []byte("new")))
 	clear(acl)
 	if _, err := unix.Getxattr(path, aclAttribute, acl); err != nil || hex.EncodeToString(acl) != want {
 		t.Errorf("the ACL is %x, want %s: %v", acl, want, err)

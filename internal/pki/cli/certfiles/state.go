@@ -15,19 +15,19 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
-// State holds facts about a certificate that a later run cannot learn from the server. Any of them may be unknown.
+// State holds facts about a certificate that a later run cannot get from the server. Each field is zero if unknown.
 type State struct {
 	SignerName string `json:"signerName,omitempty"`
 	// Request is a hash of the request that the certificate was issued for.
 	Request        string    `json:"request,omitempty"`
 	RevocationTime time.Time `json:"revocationTime,omitzero"`
-	// NextKeyIsFresh is true once no NextKey from before the revocation is left.
+	// NextKeyIsFresh is true once any NextKey from before the revocation has been removed.
 	NextKeyIsFresh bool `json:"nextKeyIsFresh,omitempty"`
 }
 
 // Pending identifies a CSR whose certificate is not installed yet.
 type Pending struct {
-	// Order is derived from the CSR's content.
+	// Order is a name derived from a hash of the CSR's content.
 	Order string `json:"order"`
 	Name  string `json:"name"`
 	UID   string `json:"uid"`
@@ -36,7 +36,7 @@ type Pending struct {
 // stateFile is the content of .NAME.state.
 type stateFile struct {
 	State
-	// Certificate is a hash, which keeps State from applying to a certificate that was copied over its own.
+	// Certificate is the hash of the certificate that State describes. State is ignored if the certificate file has been replaced.
 	Certificate string `json:"certificate,omitempty"`
 	// Roots are hashes of all roots that came from a trust bundle.
 	Roots   []string `json:"roots,omitempty"`
@@ -96,7 +96,7 @@ func (s Set) SetPending(ctx context.Context, pending Pending) error {
 	return s.updateState(ctx, func(file *stateFile) { file.Pending = pending })
 }
 
-// MarkManaged records that roots came from a trust bundle, so that they may be removed when they leave it.
+// MarkManaged records that roots came from a trust bundle, so that they are removed from the file when the bundle drops them.
 func (s Set) MarkManaged(ctx context.Context, roots []*x509.Certificate) error {
 	return s.updateState(ctx, func(file *stateFile) {
 		for _, root := range roots {

@@ -15,15 +15,15 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// No system call replaces two files at once. So for the duration of a swap, both names become symbolic links that lead
-// through a third link, and one rename of that link switches both:
+// No system call replaces two files atomically. During a swap, both names therefore become symbolic links that point through a third
+// link, and one rename of that link switches both:
 //
 //	NAME.key -> .NAME.swap/current/NAME.key
 //	NAME.crt -> .NAME.swap/current/NAME.crt
 //	.NAME.swap/current -> old, and then new
 //
-// Afterwards they become regular files again. A name that was a symbolic link or a bind-mounted file is saved in
-// .NAME.swap/keep. After the switch, its file gets the new content, and it returns to its place.
+// Afterwards they become regular files again. A name that was a symbolic link or a bind-mounted file is saved in .NAME.swap/keep.
+// After the switch, its target gets the new content and the name is restored.
 
 func (s Set) swapDir() string { return s.hidden(".swap") }
 
@@ -48,7 +48,7 @@ func (s Set) CanSwap() error {
 	return s.refuseSharedKey()
 }
 
-// refuseSharedKey fails if a link makes the key that of another certificate too, which would no longer match it.
+// refuseSharedKey fails if another certificate shares the key through a symbolic link, because it would not match a new key.
 func (s Set) refuseSharedKey() error {
 	key, dir := resolve(s.Key()), filepath.Dir(string(s))
 	paths := []string{key}
@@ -80,7 +80,7 @@ func (s Set) swap(certificate []byte) error {
 	return nil
 }
 
-// swapSteps returns steps after each of which the files are consistent.
+// swapSteps returns the steps of a swap. The key matches the certificate after each one.
 func (s Set) swapSteps(certificate []byte) []func() error {
 	return []func() error{
 		s.CanSwap,
@@ -107,7 +107,8 @@ func (s Set) stage(certificate []byte) error {
 	}
 	oldDir, newDir, keepDir := filepath.Join(s.swapDir(), "old"), filepath.Join(s.swapDir(), "new"), filepath.Join(s.swapDir(), "keep")
 	for _, dir := range []string{s.swapDir(), oldDir, newDir, keepDir} {
-		// The files' own modes protect them. Whoever can read them now must be able to reach them, whatever the umask.
+		// Make the directories traversable regardless of the umask, so that current readers keep access. The file modes protect the
+		// content.
 		if err := errors.Join(os.Mkdir(dir, 0o711), os.Chmod(dir, 0o711)); err != nil {
 			return err
 		}
@@ -154,7 +155,7 @@ func (s Set) link(target, path string) error {
 	return rename(temporary, path)
 }
 
-// unlink replaces a link of the swap with the file that it leads to.
+// unlink replaces a temporary symbolic link with the file that it points to.
 func (s Set) unlink(path string) error {
 	if target, _ := os.Readlink(path); !strings.HasPrefix(target, filepath.Base(s.swapDir())+"/") {
 		return nil
@@ -169,7 +170,7 @@ func (s Set) unlink(path string) error {
 	return err
 }
 
-// putBack returns a symbolic link or a bind-mounted file to its place, with the current content.
+// putBack restores an original symbolic link or bind-mounted file, with the current content.
 func (s Set) putBack(path string) error {
 	if s.isSwitched() {
 		content, err := os.ReadFile(path)
@@ -196,7 +197,7 @@ func (s Set) isSwitched() bool {
 	return current == "new"
 }
 
-// finishSwap keeps whichever pair is current, and removes what else a swap has left.
+// finishSwap completes or rolls back a swap, keeping whichever pair is current, and removes its temporary files.
 func (s Set) finishSwap() error {
 	if !datadir.Exists(s.swapDir()) {
 		return nil

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
@@ -55,9 +56,7 @@ func TestSharedKeyIsNotSwapped(t *testing.T) {
 	write(t, web.Key(), pair.KeyPEM, 0o600)
 	write(t, web.Certificate(), pair.CertPEM, 0o644)
 	write(t, mail.Certificate(), pair.CertPEM, 0o644)
-	if err := os.Symlink("web.key", mail.Key()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink("web.key", mail.Key()))
 	for _, s := range []Set{web, mail} {
 		if err := s.CanSwap(); err == nil || !strings.Contains(err.Error(), "is also the key of") {
 			t.Errorf("%s: error is %v", s, err)

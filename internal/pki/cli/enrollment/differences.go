@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
-// warnAboutNames reports names that TLS clients will not accept. It does not add any, because a signer's rules and the
-// approver see exactly the requested names.
+// warnAboutNames warns about requested names that TLS clients will reject. It never adds a name, so that the signer's policy and the
+// approver see exactly what the user requested.
 func (o Options) warnAboutNames(order order) {
 	request := order.request
 	for _, name := range request.DNSNames {
@@ -46,7 +46,7 @@ func (o Options) warnAboutNames(order order) {
 	}
 }
 
-// warnAboutDifferences reports what was requested, but is not in the certificate.
+// warnAboutDifferences warns about a shortened lifetime, and about requested names, usages and extensions that the certificate lacks.
 func (o Options) warnAboutDifferences(order order, certificate *x509.Certificate) {
 	if lifetime := certificate.NotAfter.Sub(certificate.NotBefore); lifetime < o.Duration-backdate {
 		o.Report("Warning: signer %s shortened the lifetime to %s", o.Signer, duration.HumanDuration(lifetime))
@@ -82,7 +82,7 @@ func describeUsages(usages []certificatesv1.KeyUsage) (items []string) {
 	return items
 }
 
-// contentsOf describes each name, usage and extension of a request or a certificate, apart from what a CA sets itself.
+// contentsOf describes each name, usage and extension of a request or a certificate. It omits the extensions that a CA always sets.
 func contentsOf(rawSubject []byte, extensions []pkix.Extension) (items []string) {
 	subject, _ := x509name.ParseDN(rawSubject) // crypto/x509 has parsed these already
 	sans, _, _ := x509name.ParseSANs(extensions)

@@ -37,10 +37,10 @@ import (
 // DefaultSigner is the signer for TLS servers in the default configuration.
 const DefaultSigner = "pinnace.dev/serving"
 
-// Options are common to all ways of getting a certificate.
+// Options are shared by Request, Renewal and User.
 type Options struct {
 	Signer string
-	// Duration is the lifetime to ask for. Zero leaves it to the signer.
+	// Duration is the requested lifetime. Zero means the signer's default.
 	Duration time.Duration
 	// Approve approves the CSR with the requester's own credentials.
 	Approve bool
@@ -49,19 +49,19 @@ type Options struct {
 	Report  caclient.Reporter
 }
 
-// order is the content of one CSR.
+// order describes one CSR to submit.
 type order struct {
-	// name is what the user calls the certificate.
+	// name is the base of the CSR's name: the file name or the user name.
 	name    string
 	request *x509.CertificateRequest
 	usages  []certificatesv1.KeyUsage
-	// replaces is the previous certificate, or nil. It tells the CSR apart from the otherwise equal one before it.
+	// replaces is the previous certificate, or nil. It is hashed into the CSR name, so that each renewal gets a new CSR.
 	replaces *x509.Certificate
-	// roots are the signer's, if they are known.
+	// roots are the signer's root certificates, if known.
 	roots []*x509.Certificate
-	// intermediates are those of the previous certificate.
+	// intermediates are the previous certificate's intermediate CAs.
 	intermediates []*x509.Certificate
-	// files save the CSR for a later run. They may be empty.
+	// files is where the pending CSR is recorded for a later run. If it is empty, nothing is recorded.
 	files certfiles.Set
 }
 
@@ -77,7 +77,7 @@ func signRequest(template *x509.CertificateRequest, key crypto.Signer) (*x509.Ce
 type issued struct {
 	csr   string
 	chain []*x509.Certificate
-	// earlier is set if the certificate is from before this run.
+	// earlier is true if the certificate was issued before this run.
 	earlier bool
 }
 
@@ -102,7 +102,7 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	if err != nil || got.chain != nil {
 		return got, err
 	}
-	// Without a usable record, the CSR is the only place where a later run can get the certificate.
+	// Ask the server to keep the CSR longer if a later run could not get the certificate from an IssuedCertificate record.
 	awaited := !o.Approve && (got.earlier || order.replaces == nil || !group.MayListRecords(ctx))
 	csr, resumed, err := o.submit(ctx, group, order, awaited)
 	if err != nil {
@@ -110,7 +110,7 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	}
 	o.savePending(ctx, order, csr)
 	got, err = o.await(ctx, group, csr)
-	// By default a pending CSR is deleted after 24 hours, which is just when a daily run has resumed it.
+	// By default a pending CSR is deleted after 24 hours, so a daily job can resume one just before it is deleted.
 	if resumed && errors.Is(err, caclient.ErrDeleted) {
 		o.Report("Submitting a new CSR, because %v", err)
 		return o.obtain(ctx, group, order)
@@ -118,7 +118,7 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	return got, err
 }
 
-// await approves a CSR if it should, and waits for its certificate.
+// await approves the CSR if Approve is set, and waits for its certificate.
 func (o Options) await(ctx context.Context, group *caclient.Group, csr *certificatesv1.CertificateSigningRequest) (issued, error) {
 	got := issued{csr: csr.Name, earlier: len(csr.Status.Certificate) > 0}
 	if o.Approve {
@@ -141,8 +141,8 @@ func (o Options) await(ctx context.Context, group *caclient.Group, csr *certific
 	return got, nil
 }
 
-// submit returns the usable CSR for an order, which it creates if there is none. A requester may not delete CSRs, so it
-// moves on to another name if one is taken.
+// submit resumes the matching CSR of an earlier run, or creates one. Requesters may not delete CSRs, so if a name belongs to an
+// unusable CSR, it tries the next name.
 func (o Options) submit(ctx context.Context, group *caclient.Group, order order, awaited bool) (_ *certificatesv1.CertificateSigningRequest, resumed bool, _ error) {
 	want := &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
 		Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),
@@ -159,7 +159,8 @@ func (o Options) submit(ctx context.Context, group *caclient.Group, order order,
 		name := o.csrName(order, attempt)
 		csr, err := group.CSRs().Get(ctx, name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) && attempt == 0 && order.replaces == nil {
-			// The plain name is easier to approve. It is tried second, because it may have become free since an earlier run.
+			// Prefer the name without a hash, which is easier to type when approving. Check the hashed name first, because an earlier
+			// run may have used it while the plain name was taken.
 			plain, plainErr := group.CSRs().Get(ctx, objectName(order.name), metav1.GetOptions{})
 			if plainErr != nil || sameOrder(plain, want, order.request) {
 				name, csr, err = objectName(order.name), plain, plainErr
@@ -210,7 +211,8 @@ func objectName(name string) string {
 	return name
 }
 
-// sameOrder keeps --approve from approving something else that was created under the expected name.
+// sameOrder reports whether a stored CSR has the wanted content. This keeps --approve from approving a different CSR that someone
+// created under the expected name.
 func sameOrder(csr, want *certificatesv1.CertificateSigningRequest, request *x509.CertificateRequest) bool {
 	stored, err := userfile.CertificateRequest(csr.Spec.Request)
 	return err == nil && bytes.Equal(stored.RawTBSCertificateRequest, request.RawTBSCertificateRequest) &&

@@ -15,8 +15,7 @@ import (
 	"strings"
 )
 
-// KeyType is an algorithm and a size. The zero value means that of the existing key, or else ECDSA P-256.
-// It implements pflag.Value.
+// KeyType is a key algorithm and size. The zero value means the existing key's type, or else ECDSA P-256. It implements pflag.Value.
 type KeyType string
 
 // KeyTypes returns the types that a user can choose.

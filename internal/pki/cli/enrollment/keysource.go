@@ -17,9 +17,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// KeySource says where the key of a certificate is. By default it is NAME.key, which is generated if it is missing.
+// KeySource selects the key to certify. The default is NAME.key, which is generated if it does not exist.
 type KeySource struct {
-	// RequestFile is a PKCS #10 request to submit as it is. KeyFile is a private key. At most one is set.
+	// RequestFile is a PKCS #10 request to submit unchanged. KeyFile is a private key. At most one is set.
 	RequestFile, KeyFile string
 	// Type is the type of a generated key.
 	Type KeyType
@@ -27,21 +27,21 @@ type KeySource struct {
 	New bool
 }
 
-// heldKey is a key that exists. It has either a private key or a finished request.
-type heldKey struct {
+// loadedKey is the key to certify: either a private key or an already signed request.
+type loadedKey struct {
 	path    string
 	private crypto.Signer
 	request *x509.CertificateRequest
 }
 
-func (k *heldKey) public() crypto.PublicKey {
+func (k *loadedKey) public() crypto.PublicKey {
 	if k.request != nil {
 		return k.request.PublicKey
 	}
 	return k.private.Public()
 }
 
-func (k *heldKey) sign(template *x509.CertificateRequest) (*x509.CertificateRequest, error) {
+func (k *loadedKey) sign(template *x509.CertificateRequest) (*x509.CertificateRequest, error) {
 	if k.request != nil {
 		return k.request, nil
 	}
@@ -49,8 +49,8 @@ func (k *heldKey) sign(template *x509.CertificateRequest) (*x509.CertificateRequ
 }
 
 // load returns the key to certify, or nil if it has yet to be generated.
-func (s KeySource) load(files certfiles.Set) (*heldKey, error) {
-	key := &heldKey{path: s.path(files)}
+func (s KeySource) load(files certfiles.Set) (*loadedKey, error) {
+	key := &loadedKey{path: s.path(files)}
 	var err error
 	if s.RequestFile != "" {
 		key.request, err = readRequest(key.path)
@@ -88,13 +88,13 @@ func (s KeySource) path(files certfiles.Set) string {
 	return files.Key()
 }
 
-// generate writes a key before anything is requested for it, so that no interruption loses it.
-func (s KeySource) generate(ctx context.Context, files certfiles.Set, keyType KeyType) (*heldKey, error) {
+// generate creates a key and writes it to disk before the CSR is submitted, so that an interrupted run can resume.
+func (s KeySource) generate(ctx context.Context, files certfiles.Set, keyType KeyType) (*loadedKey, error) {
 	private, err := generateKey(keyType)
 	if err != nil {
 		return nil, err
 	}
-	key := &heldKey{path: s.path(files), private: private}
+	key := &loadedKey{path: s.path(files), private: private}
 	return key, files.CreateKey(ctx, key.path, private)
 }
 
@@ -106,8 +106,8 @@ func (s KeySource) prepare(ctx context.Context, files certfiles.Set) error {
 	return files.CanSwap()
 }
 
-// certified returns the path of the private key once its certificate is written, or "" if there is no such file.
-func (s KeySource) certified(files certfiles.Set) string {
+// installedKeyPath returns the path of the private key after the certificate is written, or "" if only a request file was given.
+func (s KeySource) installedKeyPath(files certfiles.Set) string {
 	if s.RequestFile+s.KeyFile != "" {
 		return s.KeyFile
 	}
@@ -126,7 +126,7 @@ func readRequest(path string) (*x509.CertificateRequest, error) {
 	return request, nil
 }
 
-// abandonIfRevoked removes the next key if err says that it is compromised, or that its certificate is revoked.
+// abandonIfRevoked removes NAME.key.new if err says that the key is compromised or its certificate is revoked.
 func (s KeySource) abandonIfRevoked(ctx context.Context, err error, files certfiles.Set) error {
 	if s.New && needsNewKey(err) {
 		return cmp.Or(files.RemoveNextKey(ctx), err)
@@ -134,7 +134,7 @@ func (s KeySource) abandonIfRevoked(ctx context.Context, err error, files certfi
 	return err
 }
 
-// advise adds to the error of an unfinished request what the user can do next.
+// advise appends the user's next step to the error of a failed or interrupted request.
 func (s KeySource) advise(ctx context.Context, err error, files certfiles.Set) error {
 	switch revoked := needsNewKey(err); {
 	case revoked && s.New:

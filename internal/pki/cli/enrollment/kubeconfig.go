@@ -61,7 +61,7 @@ func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clie
 	if err != nil {
 		return err
 	}
-	// This follows the wait for approval, during which a rotation may begin.
+	// Read the roots only now, because a CA rotation may have started during the wait for approval.
 	roots, err := client.ServerRoots(ctx)
 	if err != nil {
 		return fmt.Errorf("reading the server's roots: %w\nrun the same command again to resume", err)
@@ -82,14 +82,14 @@ func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clie
 	return os.RemoveAll(keyPath)
 }
 
-// kubeconfig names its entries after the server, so that it merges with the kubeconfigs of other servers. source is the
-// server's name in the kubeconfig of the command.
+// kubeconfig builds the kubeconfig. Entry names identify the server, so that it can be merged with other kubeconfigs. source is the
+// cluster name in the caller's own kubeconfig.
 func (u User) kubeconfig(source string, cluster *clientcmdapi.Cluster, credentials *clientcmdapi.AuthInfo) *clientcmdapi.Config {
 	clusterName, alias := source, cmp.Or(source, u.Program)
 	if userfile.IsGeneratedClusterName(source) {
 		alias = "pinnace"
 	}
-	// These names are the same for every server. Only a context keeps them, for scripts.
+	// Generic cluster names would collide in a merge, so replace them. An extra context keeps the generic name for scripts.
 	if slices.Contains([]string{"pinnace", u.Program, "kubernetes", "default"}, alias) {
 		clusterName = userfile.ClusterName(cluster.Server, cluster.CertificateAuthorityData, source)
 	}
@@ -103,7 +103,7 @@ func (u User) kubeconfig(source string, cluster *clientcmdapi.Cluster, credentia
 	}
 }
 
-// explainRejection leaves the key in place, because the server may be about to trust the CA.
+// explainRejection adds advice to a failed login check. The key is kept, because the server may trust the CA later.
 func (u User) explainRejection(err error, certificate *x509.Certificate, keyPath string) error {
 	err = fmt.Errorf("certificate %s from signer %s cannot log in: %w\nuse --signer=%s, or put the CA %q in the server's --client-ca-file if all its client certificates should log in",
 		certid.Serial(certificate.SerialNumber), u.Signer, err, certificatesv1.KubeAPIServerClientSignerName, certificate.Issuer)
@@ -139,7 +139,7 @@ func (u User) clusterOf(config *rest.Config) (*clientcmdapi.Cluster, error) {
 		}
 	}
 	if len(content) > 0 {
-		// Encoding the certificates again drops a private key in the same file.
+		// Re-encoding the certificates drops any private key in the same file.
 		roots, _, err := userfile.TrustBundle(content)
 		if err != nil {
 			return nil, fmt.Errorf("the CA of %s: %w", config.Host, err)

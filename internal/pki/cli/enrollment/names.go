@@ -112,7 +112,8 @@ func validateSubject(subject pkix.Name) error {
 	return name.Validate()
 }
 
-// hasSameNames compares the names that identify a holder. It ignores those that a signer may drop or add.
+// hasSameNames reports whether a request and a certificate have the same CN, organizations and SANs. It ignores names that a signer
+// may drop, or copy from the subject.
 func hasSameNames(request *x509.CertificateRequest, certificate *x509.Certificate) bool {
 	names := func(subject pkix.Name, extensions []pkix.Extension) sets.Set[string] {
 		all := sets.New("CN=" + subject.CommonName)
@@ -131,7 +132,7 @@ func hasSameNames(request *x509.CertificateRequest, certificate *x509.Certificat
 	return names(request.Subject, request.Extensions).Equal(names(certificate.Subject, certificate.Extensions))
 }
 
-// templateOf returns a request for the names and extensions of a certificate, apart from those that a CA sets itself.
+// templateOf returns a request for the names and extensions of a certificate. It omits the extensions that a CA always sets.
 func templateOf(certificate *x509.Certificate) *x509.CertificateRequest {
 	template := &x509.CertificateRequest{RawSubject: certificate.RawSubject}
 	for _, extension := range certificate.Extensions {

@@ -17,15 +17,15 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// savePending lets a later run find the record of a CSR that has been approved and deleted since.
+// savePending records the CSR in the state file, so that a later run can find its certificate even after the CSR is deleted.
 func (o Options) savePending(ctx context.Context, order order, csr *certificatesv1.CertificateSigningRequest) {
 	if order.files != "" {
 		o.warnIfUnsaved(order.files.SetPending(ctx, certfiles.Pending{Order: o.csrName(order, 0), Name: csr.Name, UID: string(csr.UID)}))
 	}
 }
 
-// fromRecord returns the certificate of an earlier run whose CSR is deleted. The chain is nil if there is no such
-// certificate, or if it is not usable.
+// fromRecord recovers a certificate from its IssuedCertificate record if the CSR of an earlier run has been deleted. The chain is nil
+// if there is no usable certificate.
 func (o Options) fromRecord(ctx context.Context, group *caclient.Group, order order) (issued, error) {
 	if order.files == "" {
 		return issued{}, nil

@@ -24,7 +24,7 @@ const (
 	shortLifetime = 8 * time.Hour
 	// MinDuration is the shortest lifetime that a CSR can ask for.
 	MinDuration = 10 * time.Minute
-	// MaxDuration is the longest one.
+	// MaxDuration is the longest lifetime that a CSR can ask for.
 	MaxDuration = math.MaxInt32 * time.Second
 )
 
@@ -46,18 +46,18 @@ type Renewal struct {
 
 	// holdUntil postpones renewal.
 	holdUntil time.Time
-	// warned has the warnings that Watch does not repeat.
+	// warned lists the warnings already reported, so that Watch does not repeat them.
 	warned []string
 }
 
 // renewalState is what one pass has read from the files and the server.
 type renewalState struct {
 	chain   []*x509.Certificate
-	key     *heldKey
+	key     *loadedKey
 	client  *caclient.Client
 	group   *caclient.Group
 	bundles caclient.Bundles
-	// sameSigner is false if the certificate may be from another signer than the one to ask.
+	// sameSigner is true if the current certificate is known to come from the signer that will renew it.
 	sameSigner bool
 }
 
@@ -119,12 +119,12 @@ func (r *Renewal) readServer(ctx context.Context, connect Connector, state *rene
 	return nil
 }
 
-// update changes the files. The end of waiting interrupts only the wait for a certificate.
+// update refreshes the roots and renews the certificate if it is due. Canceling waiting interrupts only the renewal.
 func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (result Result, err error) {
 	defer func() { r.warnAboutLogin(state, result) }()
 	result.SignerName = r.Signer
 	roots := state.bundles.Roots(r.Signer)
-	// Another signer's roots are written only together with its certificate.
+	// When switching signers, write the new signer's roots only together with its certificate.
 	if state.sameSigner {
 		if result.CAUpdated, err = r.writeRoots(ctx, r.Files, state.chain, roots, r.markReload); err != nil {
 			return result, err
@@ -156,7 +156,7 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (resu
 	}
 	var reloadErr error
 	if !r.Approve {
-		// Approval can take days, which new roots must not wait for.
+		// Approval can take days, so reload for any new roots first.
 		reloadErr = r.reload()
 	}
 	if err := r.renew(waiting, state, &result); err != nil {
@@ -169,7 +169,8 @@ func (r *Renewal) update(ctx, waiting context.Context, state renewalState) (resu
 	return result, r.reload()
 }
 
-// revokedAdvice needs two flags to be given, so that a routine renewal with --new-key does not undo a revocation.
+// revokedAdvice explains how to replace a revoked certificate. That requires both --force and --new-key, so that a routine renewal
+// with --new-key does not undo a revocation.
 func (r *Renewal) revokedAdvice(err error) error {
 	if r.Key.RequestFile+r.Key.KeyFile != "" {
 		return fmt.Errorf("%w\nits key may be compromised: remove %s and request a certificate for a new key", err, r.Files.Certificate())
@@ -229,8 +230,8 @@ func (r *Renewal) renew(ctx context.Context, state renewalState, result *Result)
 	return nil
 }
 
-// requestedLifetime returns the duration that yields a certificate's lifetime again, so that it does not drift over
-// many renewals. It is zero if the expiry of a CA cut that lifetime short.
+// requestedLifetime returns the duration to request to get the same lifetime again, so that it does not drift over many renewals. It
+// returns zero if the lifetime was cut short by a CA's expiry.
 func requestedLifetime(chain, roots []*x509.Certificate) time.Duration {
 	leaf := chain[0]
 	if slices.ContainsFunc(slices.Concat(chain[1:], roots), func(ca *x509.Certificate) bool { return ca.NotAfter.Equal(leaf.NotAfter) }) {

@@ -20,13 +20,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// Request gets a certificate and writes its files. An empty Signer means that of the existing certificate, or else
-// DefaultSigner.
+// Request gets a certificate and writes its files. An empty Signer means the existing certificate's signer, or else DefaultSigner.
 type Request struct {
 	Options
 	Files certfiles.Set
 	Key   KeySource
-	// Template has the names, unless Key has a RequestFile.
+	// Template holds the names to request. It is ignored if Key has a RequestFile.
 	Template *x509.CertificateRequest
 	// Usages default to those in the request file, those of the existing certificate, or those of a TLS server or client.
 	Usages []certificatesv1.KeyUsage
@@ -113,7 +112,8 @@ func (r *Request) chooseSigner(ctx context.Context, client *caclient.Client, pre
 	return nil
 }
 
-// chooseUsages reports a choice that the command line does not show. previous may be nil.
+// chooseUsages returns the usages to request. It tells the user if they are kept from, or differ from, the previous certificate, which
+// may be nil.
 func (r Request) chooseUsages(request *x509.CertificateRequest, previous *x509.Certificate) []certificatesv1.KeyUsage {
 	if len(r.Usages) > 0 {
 		return r.Usages
@@ -137,7 +137,7 @@ func (r Request) chooseUsages(request *x509.CertificateRequest, previous *x509.C
 }
 
 // readFiles returns the existing key and certificate, each of which may be nil.
-func (r Request) readFiles(ctx context.Context) (*heldKey, []*x509.Certificate, error) {
+func (r Request) readFiles(ctx context.Context) (*loadedKey, []*x509.Certificate, error) {
 	if err := r.Key.prepare(ctx, r.Files); err != nil {
 		return nil, nil, err
 	}
@@ -160,7 +160,7 @@ func (r Request) readFiles(ctx context.Context) (*heldKey, []*x509.Certificate, 
 }
 
 // checkPrevious refuses to certify the key of a revoked certificate again. It returns the key to use, or nil for a new one.
-func (r Request) checkPrevious(ctx context.Context, group *caclient.Group, key *heldKey, previous, roots []*x509.Certificate) (*heldKey, error) {
+func (r Request) checkPrevious(ctx context.Context, group *caclient.Group, key *loadedKey, previous, roots []*x509.Certificate) (*loadedKey, error) {
 	err := r.checkInstalled(ctx, group, r.Files, previous, roots)
 	switch {
 	case !r.Key.New:
@@ -173,7 +173,7 @@ func (r Request) checkPrevious(ctx context.Context, group *caclient.Group, key *
 	return key, err
 }
 
-func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *heldKey, previous, roots []*x509.Certificate) (Result, error) {
+func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *loadedKey, previous, roots []*x509.Certificate) (Result, error) {
 	request, err := key.sign(r.Template)
 	if err != nil {
 		return Result{}, err
@@ -200,7 +200,7 @@ func (r Request) issueAndWrite(ctx context.Context, group *caclient.Group, key *
 	if roots, err = r.currentRoots(ctx, group, chain); err != nil {
 		return Result{}, err
 	}
-	// The certificate comes last: until it is written, running the command again resumes the same CSR.
+	// Write the certificate last. Until it is written, running the command again resumes the same CSR.
 	if result.CAUpdated, err = r.writeRoots(ctx, r.Files, previous, roots, nil); err != nil {
 		return Result{}, err
 	}

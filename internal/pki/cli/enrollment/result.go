@@ -35,7 +35,7 @@ type Result struct {
 
 func (r *Result) describe(files certfiles.Set, key KeySource, certificate *x509.Certificate, renewBefore time.Duration) {
 	r.SerialNumber, r.NotAfter, r.RenewAfter = certid.Serial(certificate.SerialNumber), certificate.NotAfter, dueAt(certificate, renewBefore)
-	r.KeyFile, r.CertificateFile = key.certified(files), files.Certificate()
+	r.KeyFile, r.CertificateFile = key.installedKeyPath(files), files.Certificate()
 	if datadir.Exists(files.Roots()) {
 		r.CAFile = files.Roots()
 	}

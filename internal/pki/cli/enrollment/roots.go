@@ -16,7 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
 )
 
-// refuseForeignRoots keeps a first request from changing a file that is used for something else, such as a shared bundle.
+// refuseForeignRoots fails if NAME-ca.crt exists and holds anything but the signer's roots. It keeps a first request from overwriting
+// an unrelated file, such as a shared bundle.
 func refuseForeignRoots(files certfiles.Set, roots []*x509.Certificate) error {
 	if info, err := os.Stat(files.Roots()); err != nil || info.Size() == 0 || len(roots) == 0 {
 		return nil
@@ -34,12 +35,13 @@ func refuseForeignRoots(files certfiles.Set, roots []*x509.Certificate) error {
 	return nil
 }
 
-// isForeign reports whether a stored root has never been in a trust bundle, as far as the files tell.
+// isForeign reports whether a stored root appears to have been added by the user rather than from the signer's trust bundle.
 func isForeign(files certfiles.Set, root *x509.Certificate, bundle []*x509.Certificate) bool {
 	return !slices.ContainsFunc(bundle, root.Equal) && !files.IsManaged(root) && !isOtherGeneration(root, bundle)
 }
 
-// isOtherGeneration reports whether a root is named like a former key of a generated CA in bundle: CN=web-ca for CN=web-ca-2.
+// isOtherGeneration reports whether a root's name marks it as another key of a generated CA in bundle. For example, CN=web-ca is an
+// earlier key of CN=web-ca-2.
 func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool {
 	authority := strings.TrimSuffix(strings.TrimRight(root.Subject.CommonName, "-0123456789"), "-ca")
 	isGenerated := func(c *x509.Certificate) bool { return keyring.IsGeneratedName(c.Subject, authority) }
@@ -47,8 +49,8 @@ func isOtherGeneration(root *x509.Certificate, bundle []*x509.Certificate) bool 
 		!slices.ContainsFunc(bundle, func(c *x509.Certificate) bool { return c.Subject.String() == root.Subject.String() })
 }
 
-// writeRoots replaces the signer's roots in the file, and keeps those that the user has added. chain is the installed
-// certificate, whose root counts as the signer's. chain and beforeChange may be nil.
+// writeRoots updates the signer's roots in NAME-ca.crt, and keeps roots that the user added. The root of chain, the installed
+// certificate, is never treated as user-added. chain and beforeChange may be nil.
 func (o Options) writeRoots(ctx context.Context, files certfiles.Set, chain, roots []*x509.Certificate, beforeChange func() error) (bool, error) {
 	if len(roots) == 0 {
 		return false, nil

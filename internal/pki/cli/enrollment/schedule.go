@@ -25,8 +25,8 @@ func (r *Renewal) isDue(chain, roots []*x509.Certificate) bool {
 	return false
 }
 
-// renewBefore returns Before, or zero for the default if the certificate would be due from the moment of its issuance.
-// That is not an error, because a signer can shorten the lifetime while nobody is watching.
+// renewBefore returns Before, or zero (the default) if Before would make the certificate due as soon as it is issued. That is only a
+// warning, because a signer can shorten the lifetime of an unattended renewal.
 func (r *Renewal) renewBefore(certificate *x509.Certificate) time.Duration {
 	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
 	if r.Before == 0 || r.Before < lifetime-backdate {
@@ -37,7 +37,7 @@ func (r *Renewal) renewBefore(certificate *x509.Certificate) time.Duration {
 	return 0
 }
 
-// warnAboutLogin warns while there is still time to replace credentials that will not last until the next renewal.
+// warnAboutLogin warns if the kubeconfig's credentials expire before the next renewal.
 func (r *Renewal) warnAboutLogin(state renewalState, result Result) {
 	expiry := state.client.LoginExpiry()
 	if expiry.IsZero() || result.RenewAfter.IsZero() || state.chain[0].Equal(state.client.LoginCertificate()) {

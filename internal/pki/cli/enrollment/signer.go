@@ -16,13 +16,13 @@ import (
 
 var errUnknownSigner = errors.New("set --signer")
 
-// findSigner returns the signer that issued the certificate in files, from their saved state, the certificate's record
-// or the roots that it chains to.
+// findSigner returns the signer that issued the installed certificate. It tries the state file, the IssuedCertificate record, and then
+// the trust bundles.
 func findSigner(ctx context.Context, client *caclient.Client, files certfiles.Set, chain []*x509.Certificate) (string, error) {
 	if saved := files.State(chain[0]).SignerName; saved != "" {
 		return saved, nil
 	}
-	// After the certificate's own root is retired, the file may still have it together with its successor.
+	// If the certificate's root has been retired, NAME-ca.crt may still hold both it and its successor, which identifies the signer.
 	stored, _ := certfiles.ReadCertificates(files.Roots())
 	former := caclient.RootOf(chain, stored)
 	var signers []string

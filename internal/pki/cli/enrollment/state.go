@@ -14,12 +14,12 @@ import (
 // writeCertificate installs a chain.
 func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chain []*x509.Certificate) error {
 	if len(chain) > 1 && !files.HoldsChain() {
-		o.Report("Warning: %s is in DER form, which has no place for the intermediate CA %s", files.Certificate(), chain[1].Subject)
+		o.Report("Warning: %s is in DER form, which cannot hold the intermediate CA %s", files.Certificate(), chain[1].Subject)
 	}
 	return files.WriteCertificate(ctx, chain)
 }
 
-// saveIssued records where the certificate that was just written came from.
+// saveIssued records the signer and request of a newly written certificate, and clears the pending CSR.
 func (o Options) saveIssued(ctx context.Context, files certfiles.Set, certificate *x509.Certificate, request *x509.CertificateRequest) {
 	o.warnIfUnsaved(files.UpdateState(ctx, certificate, func(state *certfiles.State) {
 		state.SignerName, state.Request = o.Signer, requestHash(request)
@@ -27,7 +27,7 @@ func (o Options) saveIssued(ctx context.Context, files certfiles.Set, certificat
 	o.warnIfUnsaved(files.SetPending(ctx, certfiles.Pending{}))
 }
 
-// warnIfUnsaved keeps a state file that cannot be written from stopping a renewal.
+// warnIfUnsaved reports a failure to write the state file. Such a failure must not stop a renewal.
 func (o Options) warnIfUnsaved(err error) {
 	if err != nil {
 		o.Report("Warning: cannot save the state for later runs: %v", err)

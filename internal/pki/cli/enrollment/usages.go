@@ -62,7 +62,7 @@ func withKeyUsage(usages []certificatesv1.KeyUsage) []certificatesv1.KeyUsage {
 	return usages
 }
 
-// defaultUsages are those of a TLS server if the signer or the names suggest one, and otherwise those of a client.
+// defaultUsages returns TLS server usages if the signer or the names suggest a server, and otherwise TLS client usages.
 func defaultUsages(signer string, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
 	purpose := purposeOf(signer)
 	if purpose == "" && hasHost(request) {
@@ -82,7 +82,7 @@ func purposeOf(signer string) certificatesv1.KeyUsage {
 	return ""
 }
 
-// tlsUsages adds the key usages that TLS needs to extended key usages.
+// tlsUsages returns the given extended key usages, preceded by the key usages that TLS needs.
 func tlsUsages(request *x509.CertificateRequest, purposes ...certificatesv1.KeyUsage) []certificatesv1.KeyUsage {
 	usages := []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature}
 	if request.PublicKeyAlgorithm == x509.RSA && slices.Contains(purposes, certificatesv1.UsageServerAuth) {
@@ -91,7 +91,7 @@ func tlsUsages(request *x509.CertificateRequest, purposes ...certificatesv1.KeyU
 	return append(usages, purposes...)
 }
 
-// purposesIn returns the extended key usages among usages, and whether they are those of a TLS server or client.
+// purposesIn returns the extended key usages in usages. onlyTLS is true if they are only server auth or client auth.
 func purposesIn(usages []certificatesv1.KeyUsage) (purposes []certificatesv1.KeyUsage, onlyTLS bool) {
 	purposes = slices.DeleteFunc(slices.Clone(usages), isKeyUsage)
 	isOther := func(usage certificatesv1.KeyUsage) bool {
@@ -100,10 +100,10 @@ func purposesIn(usages []certificatesv1.KeyUsage) (purposes []certificatesv1.Key
 	return purposes, len(purposes) > 0 && !slices.ContainsFunc(purposes, isOther) && !slices.Contains(usages, certificatesv1.UsageCertSign)
 }
 
-// requestedUsages returns the usages to submit for the extensions of a request, or nil if they name no purpose.
+// requestedUsages derives the CSR's usages from a request's extensions. It returns nil if they have no extended key usage.
 //
-// The templates of common tools ask for more than TLS needs, such as "data encipherment" or both purposes. That is left
-// out where a signer would refuse the whole CSR for it, and reported after issuance.
+// Common tools ask for more than TLS needs, such as "data encipherment" or both server and client auth. A signer would refuse the
+// whole CSR for those, so they are omitted, and reported after issuance.
 func requestedUsages(signer string, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
 	usages, _ := usagesIn(request.Extensions)
 	switch purposes, onlyTLS := purposesIn(usages); {
@@ -117,7 +117,7 @@ func requestedUsages(signer string, request *x509.CertificateRequest) []certific
 	return nil
 }
 
-// keptUsages returns the usages of a previous certificate. Those of TLS depend on the algorithm of the key.
+// keptUsages returns the usages of the previous certificate. TLS usages are recomputed if the key algorithm has changed.
 func keptUsages(previous *x509.Certificate, request *x509.CertificateRequest) []certificatesv1.KeyUsage {
 	usages := usagesOf(previous)
 	if purposes, onlyTLS := purposesIn(usages); onlyTLS && previous.PublicKeyAlgorithm != request.PublicKeyAlgorithm {

@@ -19,17 +19,18 @@ import (
 const (
 	// recheckPeriod bounds how late a revocation, or a clock that jumped during a suspend, is noticed.
 	recheckPeriod = 5 * time.Minute
-	// minPause keeps a watch that ends at once from causing a busy loop.
+	// minPause prevents a busy loop if the trust bundle watch closes immediately.
 	minPause = 200 * time.Millisecond
-	// maxRetry is the longest pause after an error. It is short, because no watch follows the roots meanwhile.
+	// maxRetry is the longest backoff after an error. It is short, because trust bundle changes go unnoticed during the backoff.
 	maxRetry = 30 * time.Second
-	// maxRejections is how many attempts in a row may get 401. They take 15 seconds, in which a token can be rotated.
+	// maxRejections is the number of consecutive 401 responses after which Watch fails. They span 15 seconds, enough for a token
+	// rotation.
 	maxRejections = 5
 )
 
-// Watch renews the certificate whenever it is due, and refreshes the roots whenever the trust bundle changes, until ctx
-// is done. It retries errors, except those of local files at the start, an unknown signer, a revoked certificate or key,
-// and credentials that keep being rejected.
+// Watch renews the certificate whenever it is due, and refreshes the roots whenever the trust bundle changes, until ctx is done. It
+// retries most errors. It returns an error for invalid local files at startup, an unknown signer, a revoked certificate or key, and
+// credentials that are rejected repeatedly.
 //
 // changed is called with the first result, and with each one that changed a file.
 func (r *Renewal) Watch(ctx context.Context, connect Connector, changed func(Result)) error {
@@ -77,7 +78,7 @@ func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)
 	if err := r.readServer(ctx, connect, &state); err != nil {
 		return err
 	}
-	// A change of the roots or the next check also interrupts the wait for approval. The next pass resumes the CSR.
+	// A trust bundle change or the periodic recheck also interrupts the wait for approval. The next pass resumes the CSR.
 	unchanged, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer time.AfterFunc(recheckPeriod, cancel).Stop()
@@ -96,7 +97,7 @@ func (r *Renewal) pass(ctx context.Context, connect Connector, done func(Result)
 	if result.CertificateFile != "" {
 		done(result)
 	}
-	// A refusal would recur, and a certificate that is due at once would be renewed without end.
+	// Postpone the next attempt if the CSR was refused or the new certificate is already due. Either would otherwise loop.
 	_, refused := errors.AsType[*caclient.RefusedError](err)
 	switch {
 	case needsNewKey(err):

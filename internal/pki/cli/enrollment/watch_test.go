@@ -16,6 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -23,9 +24,7 @@ func TestWatchEndsWhenTheLoginIsRejected(t *testing.T) {
 	t.Parallel()
 	files := certfiles.Set(filepath.Join(t.TempDir(), "web"))
 	pair, err := pki.NewCA(pki.Terms{Name: "web", NotAfter: time.Now().Add(time.Hour)})
-	if err := errors.Join(err, os.WriteFile(files.Key(), pair.KeyPEM, 0o600), os.WriteFile(files.Certificate(), pair.CertPEM, 0o600)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, os.WriteFile(files.Key(), pair.KeyPEM, 0o600), os.WriteFile(files.Certificate(), pair.CertPEM, 0o600)))
 	rejected, unavailable := apierrors.NewUnauthorized("expired"), apierrors.NewServiceUnavailable("restarting")
 	for name, test := range map[string]struct {
 		responses []error
