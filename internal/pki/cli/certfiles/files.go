@@ -9,7 +9,6 @@ import (
 	"context"
 	"crypto"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -22,6 +21,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
@@ -132,10 +132,7 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 }
 
 // EncodeKey returns a private key as PKCS #8 PEM.
-func EncodeKey(key crypto.Signer) ([]byte, error) {
-	der, err := x509.MarshalPKCS8PrivateKey(key)
-	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
-}
+func EncodeKey(key crypto.Signer) ([]byte, error) { return certgen.EncodeKey(key, certgen.PKCS8) }
 
 // SameKey reports whether two public keys are equal.
 func SameKey(a, b crypto.PublicKey) bool {
@@ -145,7 +142,7 @@ func SameKey(a, b crypto.PublicKey) bool {
 
 // CreateKey writes a key to path, which is Key or NextKey. It never overwrites a file.
 func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) error {
-	content, err := EncodeKey(key)
+	content, err := certgen.EncodeKey(key, certgen.PKCS8)
 	if err != nil {
 		return err
 	}

@@ -6,14 +6,13 @@ package certfiles
 import (
 	"bytes"
 	"crypto"
-	"crypto/ecdsa"
-	"crypto/rsa"
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
 	"fmt"
 	"os"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
@@ -59,24 +58,19 @@ func parseDERKey(der []byte) crypto.Signer {
 }
 
 // encodeKeyLike encodes a key in the format of the file at path: PEM or DER, and PKCS #8 or PKCS #1/SEC 1.
-func encodeKeyLike(path string, key crypto.Signer) (_ []byte, err error) {
+func encodeKeyLike(path string, key crypto.Signer) ([]byte, error) {
 	old, _ := os.ReadFile(path)
 	binary := parseDERKey(old) != nil
 	_, pkcs8Err := x509.ParsePKCS8PrivateKey(old)
 	traditional := binary && pkcs8Err != nil || bytes.Contains(old, []byte("BEGIN RSA PRIVATE KEY")) || bytes.Contains(old, []byte("BEGIN EC PRIVATE KEY"))
 
-	block := &pem.Block{}
-	if rsaKey, ok := key.(*rsa.PrivateKey); ok && traditional {
-		block.Type, block.Bytes = "RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(rsaKey)
-	} else if ecKey, ok := key.(*ecdsa.PrivateKey); ok && traditional {
-		block.Type = "EC PRIVATE KEY"
-		block.Bytes, err = x509.MarshalECPrivateKey(ecKey)
-	} else {
-		block.Type = "PRIVATE KEY"
-		block.Bytes, err = x509.MarshalPKCS8PrivateKey(key)
+	format := certgen.PKCS8
+	if traditional {
+		format = certgen.Traditional
 	}
+	block, err := certgen.MarshalKey(key, format)
 	if binary {
 		return block.Bytes, err
 	}
-	return pem.EncodeToMemory(block), err
+	return pem.EncodeToMemory(&block), err
 }

@@ -5,14 +5,12 @@ package enrollment
 
 import (
 	"crypto"
-	"crypto/ecdsa"
-	"crypto/ed25519"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/rsa"
+	"crypto/x509"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // KeyType is a key algorithm and size. The zero value means the existing key's type, or else ECDSA P-256. It implements pflag.Value.
@@ -39,31 +37,28 @@ func (t *KeyType) String() string { return string(*t) }
 func (*KeyType) Type() string { return "string" }
 
 func generateKey(keyType KeyType) (crypto.Signer, error) {
-	switch keyType {
-	case "", "ecdsa-p256":
-		return ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	case "ecdsa-p384":
-		return ecdsa.GenerateKey(elliptic.P384(), rand.Reader)
-	case "ecdsa-p521":
-		return ecdsa.GenerateKey(elliptic.P521(), rand.Reader)
-	case "ed25519":
-		_, key, err := ed25519.GenerateKey(rand.Reader)
-		return key, err
-	}
 	var bits int
-	if _, err := fmt.Sscanf(string(keyType), "rsa-%d", &bits); err != nil {
+	switch _, err := fmt.Sscanf(string(keyType), "rsa-%d", &bits); {
+	case err == nil:
+		return certgen.KeyType{Algorithm: x509.RSA, Bits: bits}.Generate()
+	case keyType == "":
+		return certgen.GenerateKey()
+	case keyType == "ed25519":
+		return certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
+	}
+	if _, err := fmt.Sscanf(string(keyType), "ecdsa-p%d", &bits); err != nil || !slices.Contains(KeyTypes(), string(keyType)) {
 		return nil, fmt.Errorf("cannot generate a key of type %s: set --key-type", keyType)
 	}
-	return rsa.GenerateKey(rand.Reader, bits)
+	return certgen.KeyType{Algorithm: x509.ECDSA, Bits: bits}.Generate()
 }
 
 func keyTypeOf(key crypto.PublicKey) KeyType {
-	switch key := key.(type) {
-	case *ecdsa.PublicKey:
-		return KeyType(fmt.Sprintf("ecdsa-p%d", key.Params().BitSize))
-	case *rsa.PublicKey:
-		return KeyType(fmt.Sprintf("rsa-%d", key.N.BitLen()))
-	case ed25519.PublicKey:
+	switch t := certgen.KeyTypeOf(key); t.Algorithm {
+	case x509.ECDSA:
+		return KeyType(fmt.Sprintf("ecdsa-p%d", t.Bits))
+	case x509.RSA:
+		return KeyType(fmt.Sprintf("rsa-%d", t.Bits))
+	case x509.Ed25519:
 		return "ed25519"
 	}
 	return "unknown"

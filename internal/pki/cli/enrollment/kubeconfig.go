@@ -21,6 +21,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
@@ -57,7 +58,7 @@ func (u User) Run(ctx context.Context, client *caclient.Client, write func(*clie
 	if err != nil {
 		return u.abandon(ctx, err, keyPath)
 	}
-	keyPEM, err := certfiles.EncodeKey(key)
+	keyPEM, err := certgen.EncodeKey(key, certgen.PKCS8)
 	if err != nil {
 		return err
 	}
@@ -164,7 +165,7 @@ func (u User) pendingKey(server string) (crypto.Signer, string, error) {
 	if err != nil {
 		return nil, "", err
 	}
-	content, err := certfiles.EncodeKey(key)
+	content, err := certgen.EncodeKey(key, certgen.PKCS8)
 	if err != nil {
 		return nil, "", err
 	}
