@@ -25,16 +25,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// Issuer signs the approved CertificateSigningRequests of one signer. Who may have which certificate is for the approver to say.
+// Issuer signs the approved CSRs for one signer name. The approver decides who may get which certificate.
 type Issuer struct {
-	// SignerName is whom requests are for, such as example.com/workload. All others are left alone.
+	// SignerName selects the CSRs to sign, such as example.com/workload. Other CSRs are ignored.
 	SignerName string
-	// Group has the requests: certificates.k8s.io, or what Pinnace calls it behind a kube-apiserver that serves that itself.
+	// Group is the API group of the CSRs: certificates.k8s.io, or its renamed form in aggregated mode.
 	Group string
-	// CA signs.
+	// CA is the signing certificate and key.
 	CA tls.Certificate
-	// Life is how long a certificate is valid, unless the request asks for less or the CA ends before.
-	Life time.Duration
+	// Lifetime is the certificate lifetime, unless the CSR requests a shorter one or the CA expires first.
+	Lifetime time.Duration
 
 	client client.Client
 }
@@ -43,7 +43,7 @@ type Issuer struct {
 func (i *Issuer) NewManager(config *rest.Config, options ctrl.Options) (manager.Manager, error) {
 	requests := &certificatesv1.CertificateSigningRequest{}
 	options.Scheme = newScheme(i.Group)
-	// The server sends the requests of this signer only.
+	// Watch only this signer's CSRs.
 	options.Cache.ByObject = map[client.Object]cache.ByObject{
 		requests: {Field: fields.OneTermEqualSelector("spec.signerName", i.SignerName)},
 	}
@@ -63,8 +63,8 @@ func newScheme(group string) *runtime.Scheme {
 	return scheme
 }
 
-// Reconcile gives a request its certificate if it is approved, and has neither got one nor been refused. What this signer doesn't
-// sign gets the condition Failed. Other errors are tried again, such as the conflict when somebody else has changed the request.
+// Reconcile signs an approved CSR that has neither a certificate nor a Failed condition. A CSR that violates the signing policy
+// gets the Failed condition. Other errors, such as update conflicts, are retried.
 func (i *Issuer) Reconcile(ctx context.Context, request *certificatesv1.CertificateSigningRequest) (reconcile.Result, error) {
 	if !has(request, certificatesv1.CertificateApproved) || has(request, certificatesv1.CertificateFailed) || len(request.Status.Certificate) > 0 {
 		return reconcile.Result{}, nil
@@ -84,7 +84,7 @@ func (i *Issuer) Reconcile(ctx context.Context, request *certificatesv1.Certific
 	return reconcile.Result{}, i.client.Status().Update(ctx, request)
 }
 
-// has tells whether a request has a condition, which is always true when it is there.
+// has reports whether a CSR has a condition. API validation ensures that the status of Approved and Failed is always True.
 func has(request *certificatesv1.CertificateSigningRequest, condition certificatesv1.RequestConditionType) bool {
 	return slices.ContainsFunc(request.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool { return c.Type == condition })
 }

@@ -36,8 +36,8 @@ import (
 
 const (
 	signerName = "example.com/workload"
-	// patience is how long a test waits for what has to happen: the machine may be busy.
-	patience = 2 * time.Minute
+	// testTimeout is long because the machine may be busy.
+	testTimeout = 2 * time.Minute
 )
 
 func TestMain(m *testing.M) {
@@ -51,7 +51,7 @@ func TestIssuerStandalone(t *testing.T) {
 	testIssuer(t, "certificates.k8s.io", config, config)
 }
 
-func TestIssuerBehindKubeAPIServer(t *testing.T) {
+func TestIssuerAggregated(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS must be set to a directory containing etcd, kube-apiserver and kubectl")
@@ -62,7 +62,7 @@ func TestIssuerBehindKubeAPIServer(t *testing.T) {
 		startPinnace(t, &pinnace.Environment{Cluster: cluster.Config})
 		testIssuer(t, "certificates.pinnace.dev", cluster.Config, issuer)
 	})
-	t.Run("in place of the cluster's own group", func(t *testing.T) {
+	t.Run("takeover", func(t *testing.T) {
 		startPinnace(t, &pinnace.Environment{Cluster: cluster.Config, Args: []string{"--api-group-suffix="}})
 		testIssuer(t, "certificates.k8s.io", cluster.Config, issuer)
 	})
@@ -71,7 +71,7 @@ func TestIssuerBehindKubeAPIServer(t *testing.T) {
 // startCluster starts a kube-apiserver for the duration of the test.
 func startCluster(t *testing.T) *envtest.Environment {
 	t.Helper()
-	cluster := &envtest.Environment{ControlPlaneStartTimeout: patience, ControlPlaneStopTimeout: patience}
+	cluster := &envtest.Environment{ControlPlaneStartTimeout: testTimeout, ControlPlaneStopTimeout: testTimeout}
 	arguments := cluster.ControlPlane.GetAPIServer().Configure()
 	// Enable the aggregation layer.
 	flags, err := pinnace.FrontProxy(t.TempDir())
@@ -87,18 +87,18 @@ func startCluster(t *testing.T) *envtest.Environment {
 	return cluster
 }
 
-// startPinnace starts a server that ends with the test, and returns an administrator's configuration.
+// startPinnace starts a server for the duration of the test and returns an admin client config.
 func startPinnace(t *testing.T, environment *pinnace.Environment) *rest.Config {
 	t.Helper()
-	environment.StartTimeout = patience
+	environment.StartTimeout = testTimeout
 	config, err := environment.Start(t.Context())
 	must(t, err)
-	// The test's own context will have ended by then.
+	// t.Context() is canceled before cleanup functions run.
 	t.Cleanup(func() { must(t, environment.Stop(context.WithoutCancel(t.Context()))) })
 	return config
 }
 
-// addIssuer returns the configuration of a user who may do what rbac.yaml says, and nothing else.
+// addIssuer returns the client config of a user that has only the permissions in rbac.yaml.
 func addIssuer(t *testing.T, cluster *envtest.Environment) *rest.Config {
 	t.Helper()
 	admin, err := cluster.AddUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}}, nil)
@@ -114,7 +114,7 @@ func addIssuer(t *testing.T, cluster *envtest.Environment) *rest.Config {
 	return issuer.Config()
 }
 
-// testIssuer runs an issuer and asks it for certificates.
+// testIssuer runs an issuer and requests certificates from it.
 func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 	t.Helper()
 	roots := startIssuer(t, group, issuer)
@@ -131,14 +131,14 @@ func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 	if certificate.Subject.CommonName != "robot" || certificate.IsCA {
 		t.Errorf("the certificate is for %s, and is a CA: %t", certificate.Subject, certificate.IsCA)
 	}
-	if life := certificate.NotAfter.Sub(certificate.NotBefore); life > 2*time.Hour {
-		t.Errorf("the certificate is valid for %s, an hour was asked for", life)
+	if lifetime := certificate.NotAfter.Sub(certificate.NotBefore); lifetime > 2*time.Hour {
+		t.Errorf("got lifetime %s, want about one hour", lifetime)
 	}
 
 	bad := requestCertificate(t, requests, "bad", certificatesv1.UsageCodeSigning)
-	answer := bad.Status.Conditions[len(bad.Status.Conditions)-1]
-	if want := `example.com/workload does not allow usage "code signing"`; answer.Type != certificatesv1.CertificateFailed || answer.Message != want {
-		t.Errorf("the answer is %s: %s, want Failed: %s", answer.Type, answer.Message, want)
+	last := bad.Status.Conditions[len(bad.Status.Conditions)-1]
+	if want := `example.com/workload does not allow usage "code signing"`; last.Type != certificatesv1.CertificateFailed || last.Message != want {
+		t.Errorf("got condition %s: %s, want Failed: %s", last.Type, last.Message, want)
 	}
 
 	unrestricted := requestCertificate(t, requests, "unrestricted", certificatesv1.UsageKeyEncipherment)
@@ -147,17 +147,17 @@ func testIssuer(t *testing.T, group string, admin, issuer *rest.Config) {
 	}
 }
 
-// startIssuer starts an issuer that ends with the test, and returns its authority.
+// startIssuer runs an issuer for the duration of the test, and returns a pool with its CA certificate.
 func startIssuer(t *testing.T, group string, config *rest.Config) *x509.CertPool {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	must(t, err)
-	authority, err := cert.NewSelfSignedCACert(cert.Config{CommonName: "tests"}, key)
+	ca, err := cert.NewSelfSignedCACert(cert.Config{CommonName: "tests"}, key)
 	must(t, err)
-	issuer := &Issuer{SignerName: signerName, Group: group, CA: tls.Certificate{Leaf: authority, PrivateKey: key}, Life: 24 * time.Hour}
+	issuer := &Issuer{SignerName: signerName, Group: group, CA: tls.Certificate{Leaf: ca, PrivateKey: key}, Lifetime: 24 * time.Hour}
 	manager, err := issuer.NewManager(config, ctrl.Options{
 		Metrics:    metricsserver.Options{BindAddress: "0"},
-		Controller: controllerconfig.Controller{SkipNameValidation: ptr.To(true)}, // there are several of one name
+		Controller: controllerconfig.Controller{SkipNameValidation: ptr.To(true)}, // the tests run several controllers with the same name
 	})
 	must(t, err)
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
@@ -168,11 +168,11 @@ func startIssuer(t *testing.T, group string, config *rest.Config) *x509.CertPool
 		must(t, <-ended)
 	})
 	roots := x509.NewCertPool()
-	roots.AddCert(authority)
+	roots.AddCert(ca)
 	return roots
 }
 
-// requestCertificate asks for a certificate for an hour, approves that, and returns the request when the issuer has answered.
+// requestCertificate creates and approves a CSR for one hour, and returns it once it is signed or has failed.
 func requestCertificate(t *testing.T, requests client.Client, name string, usages ...certificatesv1.KeyUsage) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -188,12 +188,12 @@ func requestCertificate(t *testing.T, requests client.Client, name string, usage
 		{Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, Reason: "Tested"},
 	}
 	must(t, requests.SubResource("approval").Update(t.Context(), request))
-	err = wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+	err = wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, testTimeout, true, func(ctx context.Context) (bool, error) {
 		err := requests.Get(ctx, client.ObjectKeyFromObject(request), request)
 		return len(request.Status.Certificate) > 0 || has(request, certificatesv1.CertificateFailed), err
 	})
 	if err != nil {
-		t.Fatal(fmt.Errorf("no answer to %s: %w", name, err))
+		t.Fatal(fmt.Errorf("waiting for the issuer to process %s: %w", name, err))
 	}
 	return request
 }

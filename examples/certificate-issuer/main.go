@@ -29,11 +29,11 @@ func run(ctx context.Context) error {
 	issuer := &Issuer{}
 	flag.StringVar(&issuer.SignerName, "signer-name", "example.com/workload", "Signer name of the CSRs to sign.")
 	flag.StringVar(&issuer.Group, "group", certificatesv1.GroupName, "API group of the CSRs, such as certificates.pinnace.dev.")
-	flag.DurationVar(&issuer.Life, "life", 24*time.Hour, "Certificate lifetime, unless the CSR requests a shorter one.")
+	flag.DurationVar(&issuer.Lifetime, "life", 24*time.Hour, "Certificate lifetime, unless the CSR requests a shorter one.")
 	certificate := flag.String("ca-cert", "ca.crt", "CA certificate file.")
 	key := flag.String("ca-key", "ca.key", "CA private key file.")
 	metrics := flag.String("metrics-address", "0", "Metrics listen address, such as :8080. 0 disables metrics.")
-	flag.Parse() // --kubeconfig is controller-runtime's
+	flag.Parse() // controller-runtime registers --kubeconfig
 	ctrl.SetLogger(klog.Background())
 
 	var err error

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# What the issuer may do: read all requests, and sign those of its signer. The second group is what Pinnace calls the first one behind a
-# kube-apiserver that serves that itself. Where it isn't served, leave it out.
+# Lets the issuer read all CSRs and sign those for its signer name. certificates.pinnace.dev is the renamed group in aggregated
+# mode; remove it if your cluster does not serve it.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

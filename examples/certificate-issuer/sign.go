@@ -13,16 +13,16 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 )
 
-// refusalError says why a request will never be signed.
+// refusalError is a permanent failure: the CSR violates the signing policy.
 type refusalError string
 
 // Error implements error.
 func (e refusalError) Error() string { return string(e) }
 
-// sign makes the certificate for a request, in PEM. Subject and alternative names are those of the request; of its other extensions
-// none is taken over.
+// sign returns the PEM certificate for a CSR. It copies the subject and the subject alternative names, and ignores other
+// requested extensions.
 func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte, error) {
-	// The server has checked that this is a request.
+	// The API server has validated that spec.request is a PEM-encoded CSR.
 	block, _ := pem.Decode(spec.Request)
 	request, err := x509.ParseCertificateRequest(block.Bytes)
 	if err != nil {
@@ -38,9 +38,9 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 		IPAddresses:           request.IPAddresses,
 		URIs:                  request.URIs,
 		EmailAddresses:        request.EmailAddresses,
-		NotBefore:             now.Add(-5 * time.Minute), // clocks differ
-		NotAfter:              now.Add(i.life(spec)),
-		BasicConstraintsValid: true, // and it is no CA
+		NotBefore:             now.Add(-5 * time.Minute), // allow for clock skew
+		NotAfter:              now.Add(i.lifetime(spec)),
+		BasicConstraintsValid: true, // with IsCA false
 	}
 	if i.CA.Leaf.NotAfter.Before(template.NotAfter) {
 		template.NotAfter = i.CA.Leaf.NotAfter
@@ -63,7 +63,7 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 	if len(template.ExtKeyUsage) == 0 {
 		return nil, refusalError(i.SignerName + ` requires the usage "client auth" or "server auth"`)
 	}
-	// It chooses the serial number as well.
+	// CreateCertificate generates a random serial number.
 	certificate, err := x509.CreateCertificate(rand.Reader, template, i.CA.Leaf, request.PublicKey, i.CA.PrivateKey)
 	if err != nil {
 		return nil, fmt.Errorf("signing: %w", err)
@@ -71,10 +71,10 @@ func (i *Issuer) sign(spec certificatesv1.CertificateSigningRequestSpec) ([]byte
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}), nil
 }
 
-// life is how long the certificate of a request is valid.
-func (i *Issuer) life(spec certificatesv1.CertificateSigningRequestSpec) time.Duration {
+// lifetime returns the shorter of the configured and the requested lifetime.
+func (i *Issuer) lifetime(spec certificatesv1.CertificateSigningRequestSpec) time.Duration {
 	if spec.ExpirationSeconds == nil {
-		return i.Life
+		return i.Lifetime
 	}
-	return min(i.Life, time.Duration(*spec.ExpirationSeconds)*time.Second)
+	return min(i.Lifetime, time.Duration(*spec.ExpirationSeconds)*time.Second)
 }

@@ -37,7 +37,7 @@ metadata: {name: inland}
 spec: {policyName: inland, validationActions: [Deny]}
 `
 
-func TestBehindKubeAPIServer(t *testing.T) {
+func TestAggregatedMode(t *testing.T) {
 	t.Parallel()
 	assets := os.Getenv("KUBEBUILDER_ASSETS")
 	if assets == "" {

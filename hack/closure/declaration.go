@@ -23,7 +23,7 @@ const (
 	generatedPrefix = "zz_generated."
 )
 
-// goType is a type by its import path and name.
+// goType identifies a type by import path and name.
 type goType struct {
 	pkg, name string
 }
@@ -32,16 +32,16 @@ func (t goType) String() string { return t.pkg + "." + t.name }
 
 // group is a package that declares resources.
 type group struct {
-	// dir is the package's folder.
+	// dir is the package's directory.
 	dir string
-	// types are the Go types of the declared resources as clients see them, each followed by the type of its list.
+	// types are the client-facing types of the declared resources, each followed by its list type.
 	types []goType
-	// defaults tells whether the package asks for generated defaults.
+	// defaults is set if the package has the defaulter-gen marker.
 	defaults bool
 }
 
-// readGroups returns the groups among the folders of apis. It fails where there is none: a wrong folder would otherwise
-// make a server that publishes nothing.
+// readGroups returns the groups in the subdirectories of apis. It fails if there are none, because a wrong directory would
+// otherwise produce a server without schemas.
 func readGroups(apis string) ([]group, error) {
 	entries, err := os.ReadDir(apis)
 	if err != nil {
@@ -122,13 +122,13 @@ func declaredTypes(file *ast.File) ([]goType, error) {
 	return types, nil
 }
 
-// marked tells whether one line of a comment begins with the marker.
+// marked reports whether a line of the comment starts with marker.
 func marked(doc *ast.CommentGroup, marker string) bool {
 	_, found := find(doc, marker)
 	return found
 }
 
-// value returns what follows the marker in its line, "" where the comment hasn't got it.
+// value returns the rest of the line after marker, or "" if the comment does not have it.
 func value(doc *ast.CommentGroup, marker string) string {
 	value, _ := find(doc, marker)
 	return value
@@ -146,13 +146,13 @@ func find(doc *ast.CommentGroup, marker string) (string, bool) {
 	return "", false
 }
 
-// importPaths returns the file's imports by the name that they have in the file.
+// importPaths returns the file's import paths by import name.
 func importPaths(file *ast.File) map[string]string {
 	paths := map[string]string{}
 	for _, spec := range file.Imports {
 		importPath, err := strconv.Unquote(spec.Path.Value)
 		if err != nil {
-			continue // can't be: the parser has read it
+			continue // unreachable: the parser rejects invalid import paths
 		}
 		name := path.Base(importPath)
 		if spec.Name != nil {
@@ -163,7 +163,7 @@ func importPaths(file *ast.File) map[string]string {
 	return paths
 }
 
-// qualifiedType reads an expression like v1.DaemonSet.
+// qualifiedType resolves an expression such as v1.DaemonSet.
 func qualifiedType(expr ast.Expr, imports map[string]string) (goType, bool) {
 	selector, ok := expr.(*ast.SelectorExpr)
 	if !ok {

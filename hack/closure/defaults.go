@@ -19,18 +19,18 @@ const (
 	defaultsFile = generatedPrefix + "defaults.go"
 	// registerFunc is the generated function that registers the defaults of all kinds.
 	registerFunc = "RegisterDefaults"
-	// defaultsAuthor is who the generated file says has written it.
+	// defaultsAuthor is the generator name in the file's "Code generated" line.
 	defaultsAuthor = "defaulter-gen and hack/closure"
 )
 
-// defaults generates the defaults of the declared resources, in each package that asks for them.
+// defaults generates the defaulting functions of the declared resources, in each package that enables them.
 func defaults(o options) error {
 	groups, err := readGroups(o.apis)
 	if err != nil {
 		return err
 	}
 	groups = slices.DeleteFunc(groups, func(g group) bool { return !g.defaults })
-	if err := removeUnasked(o.apis, groups); err != nil {
+	if err := removeObsolete(o.apis, groups); err != nil {
 		return err
 	}
 	for _, g := range groups {
@@ -49,8 +49,8 @@ func defaults(o options) error {
 	return nil
 }
 
-// removeUnasked removes generated defaults from all packages but those of the groups, and folders that are empty then.
-func removeUnasked(apis string, groups []group) error {
+// removeObsolete removes generated defaults from packages that are not in groups, and any directory that this leaves empty.
+func removeObsolete(apis string, groups []group) error {
 	files, err := fs.Glob(os.DirFS(apis), "*/"+defaultsFile)
 	if err != nil {
 		return err
@@ -71,17 +71,17 @@ func removeUnasked(apis string, groups []group) error {
 		if err := os.Remove(file); err != nil {
 			return err
 		}
-		_ = os.Remove(dir) // fails, as it should, where anything is left
+		_ = os.Remove(dir) // fails if the directory is not empty
 	}
 	return nil
 }
 
-// runDefaulterGen returns the defaults of all kinds of the package's input. The generator knows no other place to write
-// to than the package itself.
+// runDefaulterGen returns the defaulting functions for all kinds in the package's defaulter-gen-input. defaulter-gen can write
+// only to the package directory.
 func runDefaulterGen(o options, dir string) ([]byte, error) {
 	name := filepath.Join(dir, defaultsFile)
 	cmd := exec.Command("go", "run", defaultsTool, "--go-header-file", o.headerFile, "--output-file", defaultsFile, "./"+filepath.ToSlash(dir))
-	// What it says is shown on failure only: it warns of each alias that has another comment than its type, as all have.
+	// Show the output only on failure: defaulter-gen warns about every alias whose comment differs from its type's.
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("defaulter-gen failed: %w\n%s", err, output)
 	}
@@ -92,7 +92,7 @@ func runDefaulterGen(o options, dir string) ([]byte, error) {
 	return text, nil
 }
 
-// pruneDefaults returns defaulter-gen's output reduced to what the defaults of the given types consist of.
+// pruneDefaults reduces defaulter-gen's output to the functions that the given types need.
 func pruneDefaults(text []byte, types []goType, header []byte) ([]byte, error) {
 	s, err := newSource(text)
 	if err != nil {
@@ -109,7 +109,7 @@ func pruneDefaults(text []byte, types []goType, header []byte) ([]byte, error) {
 	for _, statement := range register.Body.List {
 		t, ok := registeredType(statement, imports)
 		switch {
-		case !ok: // the return
+		case !ok: // the return statement
 		case slices.Contains(types, t):
 			kept = append(kept, statement)
 		default:
@@ -128,7 +128,7 @@ func pruneDefaults(text []byte, types []goType, header []byte) ([]byte, error) {
 	return s.finish(header, defaultsAuthor)
 }
 
-// registeredType reads a statement like scheme.AddTypeDefaultingFunc(&v1.DaemonSet{}, …).
+// registeredType returns the type in a statement such as scheme.AddTypeDefaultingFunc(&v1.DaemonSet{}, …).
 func registeredType(statement ast.Stmt, imports map[string]string) (goType, bool) {
 	expr, ok := statement.(*ast.ExprStmt)
 	if !ok {

@@ -47,7 +47,7 @@ func run(args []string) error {
 	}
 	var o options
 	flags := flag.NewFlagSet(args[0], flag.ContinueOnError)
-	flags.SetOutput(io.Discard) // the returned error has it all
+	flags.SetOutput(io.Discard) // the returned error includes the usage
 	flags.StringVar(&o.apis, "apis", filepath.Join("pkg", "apis"), "")
 	flags.StringVar(&o.headerFile, "header", filepath.Join("hack", "boilerplate", "boilerplate.go.txt"), "")
 	flags.StringVar(&o.outputDir, "output-dir", filepath.Join("pkg", "generated", "openapi"), "")

@@ -27,9 +27,9 @@ const (
 	metaPackage = "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// serverTypes are the types beside the resources that requests or answers of any API server consist of: those that
-// k8s.io/apiserver names in its routes (pkg/endpoints/installer.go, pkg/endpoints/discovery, pkg/server/routes).
-// Table and PartialObjectMetadata aren't among them: the API serves them, but kube-apiserver doesn't describe them.
+// serverTypes returns the non-resource types that k8s.io/apiserver refers to in its routes (pkg/endpoints/installer.go,
+// pkg/endpoints/discovery, pkg/server/routes). Table and PartialObjectMetadata are served, but are omitted because kube-apiserver
+// does not publish their schemas.
 func serverTypes() []goType {
 	types := []goType{{"k8s.io/apimachinery/pkg/version", "Info"}}
 	for _, name := range []string{
@@ -41,8 +41,8 @@ func serverTypes() []goType {
 	return types
 }
 
-// openAPI generates the definitions of everything that is served. The packages to describe follow from the resources:
-// those of the resources first, then, as long as a definition refers to a package that isn't there yet, that as well.
+// openAPI generates the definitions of all served types. It starts with the resources' packages, and reruns openapi-gen with more
+// packages until every reference resolves.
 func openAPI(o options) error {
 	groups, err := readGroups(o.apis)
 	if err != nil {
@@ -80,7 +80,7 @@ func runOpenAPIGen(o options, packages []string) ([]byte, error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
-	// The report tells which of upstream's fields break naming rules; nobody here can mend them.
+	// The report lists upstream fields that violate API naming rules. They cannot be fixed here, so it is discarded.
 	args := []string{
 		"run", openAPITool, "--go-header-file", o.headerFile, "--output-dir", dir, "--output-file", openAPIFile,
 		"--output-pkg", "openapi", "--report-filename", filepath.Join(dir, "report"),
@@ -92,14 +92,14 @@ func runOpenAPIGen(o options, packages []string) ([]byte, error) {
 	return os.ReadFile(filepath.Join(dir, openAPIFile))
 }
 
-// missingPackages is the error that definitions refer to types of packages that haven't been described.
+// missingPackages is an error that lists referenced packages for which openapi-gen generated no definitions.
 type missingPackages []string
 
 func (m missingPackages) Error() string {
 	return fmt.Sprintf("no definitions of packages %q", []string(m))
 }
 
-// addTo adds them to the packages that were described. It fails if one was among those: it would be missing for ever.
+// addTo appends the missing packages to described. It fails if one is already there, because retrying would loop forever.
 func (m missingPackages) addTo(described []string) ([]string, error) {
 	for _, pkg := range m {
 		if slices.Contains(described, pkg) {
@@ -109,8 +109,8 @@ func (m missingPackages) addTo(described []string) ([]string, error) {
 	return append(described, m...), nil
 }
 
-// pruneOpenAPI returns openapi-gen's output reduced to the definitions of the roots and of all that they refer to.
-// It fails with missingPackages if a package is missing as a whole, and otherwise names what has no definition.
+// pruneOpenAPI reduces openapi-gen's output to the definitions of the roots and their transitive references. It returns
+// missingPackages if a whole package has no definitions, and a different error for individual types without one.
 func pruneOpenAPI(text []byte, roots []goType, header []byte) ([]byte, error) {
 	s, err := newSource(text)
 	if err != nil {
@@ -142,10 +142,10 @@ func pruneOpenAPI(text []byte, roots []goType, header []byte) ([]byte, error) {
 	return s.finish(header, "openapi-gen and hack/closure")
 }
 
-// definitions is what openapi-gen has written.
+// definitions is the parsed output of openapi-gen.
 type definitions struct {
 	functions map[string]*ast.FuncDecl
-	// entries are the rows of the table that the generated function returns.
+	// entries are the entries of the map that GetOpenAPIDefinitions returns.
 	entries map[goType]*ast.KeyValueExpr
 	imports map[string]string
 }
@@ -170,7 +170,7 @@ func readDefinitions(s *source) (*definitions, error) {
 		return false
 	})
 	if len(nameless) > 0 {
-		// References to them would be written as Go names, and their definitions published under others.
+		// References to these types would use Go names, but their definitions would be published under different names.
 		return nil, fmt.Errorf("these types have no %s(): %s\nadd +k8s:openapi-model-package=NAME to their package's doc.go and run openapi-gen, "+
 			"with --output-model-name-file", modelNameFunc, strings.Join(nameless, ", "))
 	}
@@ -211,7 +211,7 @@ func (d *definitions) closure(roots []goType) (map[goType]bool, error) {
 	return kept, nil
 }
 
-// references are the types that the definition of an entry of the table refers to.
+// references returns the types that an entry's definition refers to.
 func (d *definitions) references(entry *ast.KeyValueExpr) []goType {
 	nodes := []ast.Node{entry.Value}
 	for name := range reach(nodes, d.functions) {
@@ -233,7 +233,7 @@ func (d *definitions) references(entry *ast.KeyValueExpr) []goType {
 	return types
 }
 
-// modelName reads an expression like v1.DaemonSet{}.OpenAPIModelName().
+// modelName returns the type in an expression such as v1.DaemonSet{}.OpenAPIModelName().
 func (d *definitions) modelName(expr ast.Expr) (goType, bool) {
 	call, ok := expr.(*ast.CallExpr)
 	if !ok {
@@ -250,8 +250,8 @@ func (d *definitions) modelName(expr ast.Expr) (goType, bool) {
 	return qualifiedType(literal.Type, d.imports)
 }
 
-// goName reads an expression like ref("k8s.io/api/apps/v1.DaemonSet"). That is how the generator refers to a type of a
-// package that it wasn't asked to describe, for it hasn't seen whether the type has a model name.
+// goName returns the type in an expression such as ref("k8s.io/api/apps/v1.DaemonSet"). openapi-gen uses this form for types
+// outside its input packages, because it does not know whether they have a model name.
 func goName(expr ast.Expr) (goType, bool) {
 	call, ok := expr.(*ast.CallExpr)
 	if !ok || len(call.Args) != 1 {

@@ -18,7 +18,7 @@ const (
 	unpublished = "v0.0.0"
 )
 
-// module is one of the build's, as "go list -m -json" shows it.
+// module is an entry in the output of "go list -m -json".
 type module struct {
 	Path, Version, GoMod string
 	Replace              *module
@@ -31,7 +31,7 @@ type problem struct {
 	edit string
 }
 
-// check compares our go.mod and the modules that follow from it with the go.mod of k8s.io/kubernetes.
+// check compares Pinnace's go.mod and selected module versions with the go.mod of k8s.io/kubernetes.
 func check(ours, upstream []byte, modules map[string]module) ([]problem, error) {
 	ourFile, err := modfile.Parse("go.mod", ours, nil)
 	if err != nil {
@@ -46,7 +46,7 @@ func check(ours, upstream []byte, modules map[string]module) ([]problem, error) 
 		want := require.Mod
 		staging := want.Version == unpublished
 		if staging {
-			want.Version = releasedWith(modules[kubernetesModule].Version)
+			want.Version = stagingVersion(modules[kubernetesModule].Version)
 		}
 		if staging && !requires(ourFile, want.Path) {
 			problems = append(problems, problem{
@@ -81,8 +81,9 @@ func requires(file *modfile.File, path string) bool {
 	return slices.ContainsFunc(file.Require, func(r *modfile.Require) bool { return r.Mod.Path == path })
 }
 
-// checkVersion wants a module to be no older than upstream's, and to be upstream's where both are one release.
-func checkVersion(path, asked string, released bool, used module) []problem {
+// checkVersion requires a module to be at least at the version that k8s.io/kubernetes requires. A staging module must match
+// exactly.
+func checkVersion(path, required string, staging bool, used module) []problem {
 	version := used.Version
 	if used.Replace != nil {
 		if used.Replace.Version == "" {
@@ -90,25 +91,25 @@ func checkVersion(path, asked string, released bool, used module) []problem {
 		}
 		version = used.Replace.Version
 	}
-	older := semver.Compare(version, asked) < 0
+	older := semver.Compare(version, required) < 0
 	switch {
-	case released && version != asked:
+	case staging && version != required:
 		return []problem{{
-			text: fmt.Sprintf("%s is used at %s, but the version that matches %s is %s", path, version, kubernetesModule, asked),
-			edit: fmt.Sprintf("-require=%s@%s", path, asked),
+			text: fmt.Sprintf("%s is used at %s, but the version that matches %s is %s", path, version, kubernetesModule, required),
+			edit: fmt.Sprintf("-require=%s@%s", path, required),
 		}}
 	case older && used.Replace != nil:
-		return []problem{{text: fmt.Sprintf("%s is replaced by %s, but %s requires %s", path, version, kubernetesModule, asked)}}
+		return []problem{{text: fmt.Sprintf("%s is replaced by %s, but %s requires %s", path, version, kubernetesModule, required)}}
 	case older:
 		return []problem{{
-			text: fmt.Sprintf("%s is used at %s, but %s requires %s", path, version, kubernetesModule, asked),
-			edit: fmt.Sprintf("-require=%s@%s", path, asked),
+			text: fmt.Sprintf("%s is used at %s, but %s requires %s", path, version, kubernetesModule, required),
+			edit: fmt.Sprintf("-require=%s@%s", path, required),
 		}}
 	}
 	return nil
 }
 
-// releasedWith returns the version of the parts that k8s.io/kubernetes is published with: v0.37.2 for v1.37.2.
-func releasedWith(kubernetes string) string {
+// stagingVersion returns the staging modules' version for a Kubernetes release: v0.37.2 for v1.37.2.
+func stagingVersion(kubernetes string) string {
 	return "v0" + strings.TrimPrefix(kubernetes, "v1")
 }

@@ -32,7 +32,7 @@ func TestCheck(t *testing.T) {
 		modules []module
 		want    []problem
 	}{
-		"all as it should be": {
+		"matching versions": {
 			mod: staging,
 			modules: []module{
 				{Path: "example.com/a", Version: "v1.2.3"}, {Path: "k8s.io/api", Version: "v0.37.2"},
@@ -42,7 +42,7 @@ func TestCheck(t *testing.T) {
 		"newer than upstream's": {
 			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.10.0"}, {Path: "example.com/b", Version: "v0.0.0-20260201000000-abcdefabcdef"}},
 		},
-		"replaced by the same": {
+		"replaced by the required version": {
 			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.2.0", Replace: &module{Path: "example.com/fork", Version: "v1.2.3"}}},
 		},
 		"older than upstream's": {
@@ -56,11 +56,11 @@ func TestCheck(t *testing.T) {
 			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.2.3", Replace: &module{Path: "example.com/fork", Version: "v1.0.0"}}},
 			want: []problem{{text: "example.com/a is replaced by v1.0.0, but k8s.io/kubernetes requires v1.2.3"}},
 		},
-		"replaced by a folder": {
+		"replaced by a directory": {
 			mod: staging, modules: []module{{Path: "example.com/a", Version: "v1.2.3", Replace: &module{Path: "../a"}}},
 			want: []problem{{text: "example.com/a is replaced by the directory ../a"}},
 		},
-		"a part of another release, newer or older": {
+		"staging modules of a different release": {
 			mod: staging, modules: []module{{Path: "k8s.io/api", Version: "v0.38.0"}, {Path: "k8s.io/kubectl", Version: "v0.37.1"}},
 			want: []problem{
 				{"k8s.io/api is used at v0.38.0, but the version that matches k8s.io/kubernetes is v0.37.2", "-require=k8s.io/api@v0.37.2"},
@@ -104,13 +104,13 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-func TestCheckOfBrokenFiles(t *testing.T) {
+func TestCheckRejectsInvalidFiles(t *testing.T) {
 	t.Parallel()
 	good, bad := []byte("module example.com/ours\n"), []byte("modul\n")
 	if _, err := check(bad, good, nil); err == nil {
-		t.Error("no error for a broken go.mod of ours")
+		t.Error("got no error for an invalid go.mod")
 	}
 	if _, err := check(good, bad, nil); err == nil {
-		t.Error("no error for a broken go.mod of upstream's")
+		t.Error("got no error for an invalid upstream go.mod")
 	}
 }

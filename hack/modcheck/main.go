@@ -37,7 +37,7 @@ func main() {
 	}
 }
 
-// run returns how many problems are left.
+// run prints the problems, fixes those that it can if fix is set, and returns how many remain.
 func run(fix bool, out io.Writer) (int, error) {
 	modules, err := listModules()
 	if err != nil {

@@ -36,17 +36,17 @@ import (
 // groups.
 const DefaultGroupSuffix = "pinnace.dev"
 
-// behind is a server behind the kube-apiserver of Environment.Cluster.
-type behind struct {
+// hostCluster registers an aggregated server with the kube-apiserver of Environment.Cluster.
+type hostCluster struct {
 	client    kubernetes.Interface
 	services  dynamic.ResourceInterface // APIServices
 	discovery discovery.DiscoveryInterface
 	options   *options.Cluster
-	// registered are the names of the APIServices that lead here.
+	// registered are the names of the APIServices that register created.
 	registered []string
 }
 
-func newBehind(cluster *rest.Config, o *options.Cluster) (*behind, error) {
+func newHostCluster(cluster *rest.Config, o *options.Cluster) (*hostCluster, error) {
 	client, err := kubernetes.NewForConfig(cluster)
 	if err != nil {
 		return nil, fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
@@ -55,17 +55,17 @@ func newBehind(cluster *rest.Config, o *options.Cluster) (*behind, error) {
 	if err != nil {
 		return nil, fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
 	}
-	return &behind{client: client, services: untyped.Resource(apiServices()), discovery: client.Discovery(), options: o}, nil
+	return &hostCluster{client: client, services: untyped.Resource(apiServices()), discovery: client.Discovery(), options: o}, nil
 }
 
-// prepare makes what has to be there before the server starts: the namespace of the service, which the certificate is kept in, and the
-// service, which leads to this machine.
-func (b *behind) prepare(ctx context.Context) error {
-	if err := b.checkFrontProxy(ctx); err != nil {
+// prepare creates the objects that the server needs at startup: the namespace for its serving certificate Secret, and a Service
+// that resolves to localhost.
+func (h *hostCluster) prepare(ctx context.Context) error {
+	if err := h.checkFrontProxy(ctx); err != nil {
 		return err
 	}
-	namespace, name := b.options.ServiceName()
-	_, err := b.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
+	namespace, name := h.options.ServiceName()
+	_, err := h.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("creating namespace %s: %w", namespace, err)
 	}
@@ -73,9 +73,9 @@ func (b *behind) prepare(ctx context.Context) error {
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec:       corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "localhost"},
 	}
-	_, err = b.client.CoreV1().Services(namespace).Create(ctx, service, metav1.CreateOptions{})
+	_, err = h.client.CoreV1().Services(namespace).Create(ctx, service, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("creating Service %s: %w", b.options.Service, err)
+		return fmt.Errorf("creating Service %s: %w", h.options.Service, err)
 	}
 	return nil
 }
@@ -84,13 +84,13 @@ func apiServices() schema.GroupVersionResource {
 	return schema.GroupVersionResource{Group: "apiregistration.k8s.io", Version: "v1", Resource: "apiservices"}
 }
 
-// checkFrontProxy waits until kube-apiserver has published how it proves that it speaks for a user, which it does soon after its
-// start, and checks that it can.
-func (b *behind) checkFrontProxy(ctx context.Context) error {
+// checkFrontProxy waits for the ConfigMap that kube-apiserver publishes shortly after startup, and checks that it has a
+// front-proxy CA.
+func (h *hostCluster) checkFrontProxy(ctx context.Context) error {
 	const name = "extension-apiserver-authentication"
 	var found *corev1.ConfigMap
 	err := wait.PollUntilContextCancel(ctx, 50*time.Millisecond, true, func(ctx context.Context) (_ bool, err error) {
-		found, err = b.client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Get(ctx, name, metav1.GetOptions{})
+		found, err = h.client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Get(ctx, name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return false, nil
 		}
@@ -105,14 +105,14 @@ func (b *behind) checkFrontProxy(ctx context.Context) error {
 	return nil
 }
 
-// register makes the APIServices that lead to a server, and returns when their groups can be discovered.
-func (b *behind) register(ctx context.Context, server serving) error {
+// register creates the server's APIServices, and waits until their groups appear in discovery.
+func (h *hostCluster) register(ctx context.Context, server serverInfo) error {
 	port, err := portOf(server.url)
 	if err != nil {
 		return err
 	}
-	namespace, name := b.options.ServiceName()
-	secret, err := b.client.CoreV1().Secrets(namespace).Get(ctx, b.options.ServingSecret, metav1.GetOptions{})
+	namespace, name := h.options.ServiceName()
+	secret, err := h.client.CoreV1().Secrets(namespace).Get(ctx, h.options.ServingSecret, metav1.GetOptions{})
 	if err != nil {
 		return fmt.Errorf("reading the serving certificate Secret: %w", err)
 	}
@@ -131,16 +131,16 @@ func (b *behind) register(ctx context.Context, server serving) error {
 				"service":         map[string]any{"namespace": namespace, "name": name, "port": port},
 			},
 		}}
-		b.registered = append(b.registered, service.GetName())
-		if _, err := b.services.Apply(ctx, service.GetName(), service, metav1.ApplyOptions{FieldManager: "envtest", Force: true}); err != nil {
+		h.registered = append(h.registered, service.GetName())
+		if _, err := h.services.Apply(ctx, service.GetName(), service, metav1.ApplyOptions{FieldManager: "envtest", Force: true}); err != nil {
 			return fmt.Errorf("applying the APIService for %s: %w", served, err)
 		}
 	}
-	return b.awaitDiscovery(ctx, server.groupVersions)
+	return h.awaitDiscovery(ctx, server.groupVersions)
 }
 
-// groupPriority decides where clients find a group among the others: one that was taken over where kube-apiserver has it, a
-// renamed one after all of those.
+// groupPriority returns the groupPriorityMinimum of an APIService. certificates.k8s.io keeps its priority in kube-apiserver, and
+// other groups sort after the built-in ones.
 func groupPriority(group string) int64 {
 	if group == "certificates.k8s.io" {
 		return 17300
@@ -171,11 +171,11 @@ func portOf(address string) (int64, error) {
 	return strconv.ParseInt(port, 10, 32)
 }
 
-// awaitDiscovery waits until clients of kube-apiserver find the groups: those that ask for a group, and those that ask for all.
-func (b *behind) awaitDiscovery(ctx context.Context, groupVersions []string) error {
+// awaitDiscovery waits until the group versions appear in both aggregated and per-group discovery.
+func (h *hostCluster) awaitDiscovery(ctx context.Context, groupVersions []string) error {
 	var last error
 	err := wait.PollUntilContextCancel(ctx, 50*time.Millisecond, true, func(context.Context) (bool, error) {
-		last = b.discovered(groupVersions)
+		last = h.discovered(groupVersions)
 		return last == nil, nil
 	})
 	if err != nil {
@@ -184,8 +184,8 @@ func (b *behind) awaitDiscovery(ctx context.Context, groupVersions []string) err
 	return nil
 }
 
-func (b *behind) discovered(groupVersions []string) error {
-	_, all, err := b.discovery.ServerGroupsAndResources()
+func (h *hostCluster) discovered(groupVersions []string) error {
+	_, all, err := h.discovery.ServerGroupsAndResources()
 	if err != nil {
 		return err
 	}
@@ -195,18 +195,18 @@ func (b *behind) discovered(groupVersions []string) error {
 		}) {
 			return fmt.Errorf("%s is missing from aggregated discovery", served)
 		}
-		if _, err := b.discovery.ServerResourcesForGroupVersion(served); err != nil {
+		if _, err := h.discovery.ServerResourcesForGroupVersion(served); err != nil {
 			return fmt.Errorf("%s: %w", served, err)
 		}
 	}
 	return nil
 }
 
-// leave removes the APIServices: without a server behind them they would hold up the deletion of every namespace.
-func (b *behind) leave(ctx context.Context) error {
+// unregister deletes the APIServices. An APIService without a server blocks the deletion of every namespace.
+func (h *hostCluster) unregister(ctx context.Context) error {
 	var errs []error
-	b.registered = slices.DeleteFunc(b.registered, func(name string) bool {
-		err := b.services.Delete(ctx, name, metav1.DeleteOptions{})
+	h.registered = slices.DeleteFunc(h.registered, func(name string) bool {
+		err := h.services.Delete(ctx, name, metav1.DeleteOptions{})
 		if err == nil || apierrors.IsNotFound(err) {
 			return true
 		}
@@ -216,13 +216,13 @@ func (b *behind) leave(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// writeKubeconfig writes the way to kube-apiserver to a file of the data directory, as the server wants it.
+// writeKubeconfig writes the host cluster's client config to the data directory, for the server's --kubeconfig flag.
 func writeKubeconfig(dir string, cluster *rest.Config) (path string, err error) {
 	cluster = rest.CopyConfig(cluster)
 	if err := rest.LoadTLSFiles(cluster); err != nil {
 		return "", fmt.Errorf("Cluster: %w", err) //nolint:staticcheck // the field's name
 	}
-	// The server wants its directory closed to others.
+	// The server requires a data directory that other users cannot access.
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", fmt.Errorf("DataDir: %w", err)
 	}

@@ -24,7 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
-// TestCluster has one kube-apiserver for all that is tried behind it. Its front proxy is ours, not that of package kube.
+// All subtests share one kube-apiserver. It uses the certificates from FrontProxy instead of those from package kube.
 func TestCluster(t *testing.T) {
 	if _, err := kube.Assets(); err != nil {
 		t.Skip(err)
@@ -33,7 +33,7 @@ func TestCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// One group is left to whoever serves it.
+	// Disable the native certificates group, so that Pinnace can take it over.
 	cluster := &kube.Cluster{Dir: t.TempDir(), Args: kube.TakeoverArgs()}
 	for name, value := range flags {
 		cluster.Args = append(cluster.Args, "--"+name+"="+value)
@@ -54,22 +54,22 @@ func TestCluster(t *testing.T) {
 		environment Environment
 		group       string
 	}{
-		"in this process":         {Environment{}, "certificates.pinnace.dev"},
-		"by a program":            {Environment{Program: self(t)}, "certificates.pinnace.dev"},
-		"in place of the cluster": {Environment{Args: []string{"--api-group-suffix="}}, "certificates.k8s.io"},
+		"in process": {Environment{}, "certificates.pinnace.dev"},
+		"subprocess": {Environment{Program: self(t)}, "certificates.pinnace.dev"},
+		"takeover":   {Environment{Args: []string{"--api-group-suffix="}}, "certificates.k8s.io"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			checkLeaks(t)
-			dir := temporary(t)
+			dir := isolateTempDir(t)
 			e := test.environment
-			startBehind(t, admin, &e)
+			startAggregated(t, admin, &e)
 			requestCertificate(t, e.Config, test.group)
 			if _, err := e.AddUser("robot-17"); err == nil {
-				t.Error("there is a user that kube-apiserver doesn't know")
+				t.Error("AddUser succeeded in aggregated mode, want an error")
 			}
 			servers := registered(t, admin)
 			if len(servers) == 0 {
-				t.Error("no APIService leads to a server")
+				t.Error("no APIService is registered")
 			}
 			for n := range 2 {
 				if err := e.Stop(t.Context()); err != nil {
@@ -81,23 +81,23 @@ func TestCluster(t *testing.T) {
 			}
 			checkEmpty(t, dir)
 			if left := registered(t, admin); len(left) > 0 {
-				t.Errorf("APIServices are left: %v", left)
+				t.Errorf("APIServices were not deleted: %v", left)
 			}
 			closeIdleConnections(admin)
 		})
 	}
 	t.Run("two at once", func(t *testing.T) {
 		first, second := &Environment{Args: []string{"--api-group-suffix=first.example"}}, &Environment{Args: []string{"--api-group-suffix=second.example"}}
-		startBehind(t, admin, first)
-		startBehind(t, admin, second)
+		startAggregated(t, admin, first)
+		startAggregated(t, admin, second)
 		requestCertificate(t, admin, "certificates.first.example")
 		if err := first.Stop(t.Context()); err != nil {
 			t.Error(err)
 		}
 		requestCertificate(t, admin, "certificates.second.example")
 	})
-	t.Run("a start that fails leaves nothing", func(t *testing.T) {
-		dir := temporary(t)
+	t.Run("failed startup cleans up", func(t *testing.T) {
+		dir := isolateTempDir(t)
 		taken, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
@@ -105,19 +105,19 @@ func TestCluster(t *testing.T) {
 		defer func() { _ = taken.Close() }()
 		e := &Environment{Cluster: admin, Args: []string{"--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", taken.Addr().(*net.TCPAddr).Port)}}
 		if _, err := e.Start(t.Context()); err == nil || !strings.Contains(err.Error(), "in use by another process") {
-			t.Errorf("the error is %v", err)
+			t.Errorf("got error %v, want a port conflict", err)
 		}
 		checkEmpty(t, dir)
 		if left := registered(t, admin); len(left) > 0 {
-			t.Errorf("APIServices are left: %v", left)
+			t.Errorf("APIServices were not deleted: %v", left)
 		}
 	})
 }
 
-// startBehind starts an environment that ends with the test, if not before.
-func startBehind(t *testing.T, cluster *rest.Config, e *Environment) {
+// startAggregated starts an environment in aggregated mode, and stops it when the test ends.
+func startAggregated(t *testing.T, cluster *rest.Config, e *Environment) {
 	t.Helper()
-	e.Cluster, e.StartTimeout, e.StopTimeout = cluster, patience, patience
+	e.Cluster, e.StartTimeout, e.StopTimeout = cluster, testTimeout, testTimeout
 	if _, err := e.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +128,7 @@ func startBehind(t *testing.T, cluster *rest.Config, e *Environment) {
 	})
 }
 
-// requestCertificate makes a CertificateSigningRequest in a group, which has to be there at once.
+// requestCertificate creates a CSR in group. It does not retry, because Start must wait until the group is served.
 func requestCertificate(t *testing.T, config *rest.Config, group string) {
 	t.Helper()
 	client, err := dynamic.NewForConfig(config)
@@ -147,11 +147,11 @@ func requestCertificate(t *testing.T, config *rest.Config, group string) {
 		t.Fatal(err)
 	}
 	if user, _, _ := unstructured.NestedString(made.Object, "spec", "username"); user != "admin" {
-		t.Errorf("the server was told of the user %q", user)
+		t.Errorf("got spec.username %q, want admin", user)
 	}
 }
 
-// registered returns the addresses that APIServices lead to, by their names.
+// registered returns the backend address of each APIService that has a Service, by name.
 func registered(t *testing.T, cluster *rest.Config) map[string]string {
 	t.Helper()
 	client, err := dynamic.NewForConfig(cluster)
@@ -183,17 +183,17 @@ func TestCheckFrontProxy(t *testing.T) {
 		"a front proxy": {[]runtime.Object{published(map[string]string{"requestheader-client-ca-file": "x"})}, ""},
 		"none": {[]runtime.Object{published(map[string]string{"client-ca-file": "x"})},
 			"kube-apiserver has no front-proxy CA (--requestheader-client-ca-file); start it with the flags that FrontProxy returns"},
-		"nothing is published": {nil, "reading ConfigMap kube-system/extension-apiserver-authentication: context deadline exceeded"},
+		"no ConfigMap": {nil, "reading ConfigMap kube-system/extension-apiserver-authentication: context deadline exceeded"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 			defer cancel()
 			if test.found == nil {
 				ctx, cancel = context.WithTimeout(ctx, 100*time.Millisecond)
 				defer cancel()
 			}
-			err := (&behind{client: fake.NewClientset(test.found...)}).checkFrontProxy(ctx)
+			err := (&hostCluster{client: fake.NewClientset(test.found...)}).checkFrontProxy(ctx)
 			if got := fmt.Sprint(err); got != test.want && (err != nil || test.want != "") {
 				t.Errorf("error is %v, want %s", err, test.want)
 			}

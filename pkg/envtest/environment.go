@@ -75,9 +75,9 @@ type Environment struct {
 	KubeconfigPath string
 
 	started   bool
-	temporary bool      // DataDir is ours to remove
-	behind    *behind   // nil when the server stands alone
-	instance  *instance // nil when no server runs
+	temporary bool         // Start created DataDir, so Stop removes it
+	host      *hostCluster // nil in standalone mode
+	instance  *instance    // nil when no server runs
 }
 
 // Start starts the server and waits until it is ready. On error, it stops the server and removes any temporary
@@ -105,10 +105,10 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 		return nil, err
 	}
 	if e.Cluster != nil {
-		if e.behind, err = newBehind(e.Cluster, cluster); err != nil {
+		if e.host, err = newHostCluster(e.Cluster, cluster); err != nil {
 			return nil, err
 		}
-		if err := e.behind.prepare(ctx); err != nil {
+		if err := e.host.prepare(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -119,8 +119,8 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if e.behind != nil {
-		if err := e.behind.register(ctx, found); err != nil {
+	if e.host != nil {
+		if err := e.host.register(ctx, found); err != nil {
 			return nil, err
 		}
 		found.kubeconfig = cluster.Kubeconfig
@@ -129,7 +129,7 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("loading the admin kubeconfig: %w", err)
 	}
-	// A test is its own only client.
+	// Disable client-side rate limiting. The test is the server's only client.
 	config.QPS, config.Burst = -1, 0
 	e.Config, e.KubeconfigPath = config, found.kubeconfig
 	return config, nil
@@ -142,20 +142,20 @@ func (e *Environment) Start(ctx context.Context) (_ *rest.Config, err error) {
 // t.Context() is canceled before t.Cleanup functions run, so pass a different context there.
 func (e *Environment) Stop(ctx context.Context) error {
 	var errs []error
-	if e.behind != nil {
-		leaving, cancel := context.WithTimeout(ctx, orDefault(e.StopTimeout, DefaultStopTimeout))
-		errs = append(errs, e.behind.leave(leaving))
+	if e.host != nil {
+		unregisterCtx, cancel := context.WithTimeout(ctx, orDefault(e.StopTimeout, DefaultStopTimeout))
+		errs = append(errs, e.host.unregister(unregisterCtx))
 		cancel()
 	}
 	if e.instance != nil {
 		closeIdleConnections(e.Config)
 		e.instance.stop()
-		if err := e.awaitEnd(ctx); err != nil {
+		if err := e.awaitExit(ctx); err != nil {
 			return errors.Join(append(errs, err)...)
 		}
 		errs = append(errs, e.instance.err)
 		e.instance = nil
-		closeIdleConnections(e.Cluster) // the server's own
+		closeIdleConnections(e.Cluster) // the server's connections to the host cluster
 	}
 	if e.temporary {
 		e.temporary = false
@@ -164,8 +164,8 @@ func (e *Environment) Stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// closeIdleConnections closes what clients of a configuration have left open. HTTP/2 would give each a second to take leave, and
-// client-go shares one transport among all clients of a configuration.
+// closeIdleConnections closes the idle connections of all clients of config, which share one transport in client-go. Otherwise
+// the server's graceful shutdown waits a second for each HTTP/2 connection.
 func closeIdleConnections(config *rest.Config) {
 	if config == nil {
 		return
@@ -175,12 +175,12 @@ func closeIdleConnections(config *rest.Config) {
 	}
 }
 
-// awaitEnd waits until the server has ended.
-func (e *Environment) awaitEnd(ctx context.Context) error {
+// awaitExit waits until the server has exited.
+func (e *Environment) awaitExit(ctx context.Context) error {
 	timeout := orDefault(e.StopTimeout, DefaultStopTimeout)
 	expired := time.After(timeout)
 	if e.Program != "" {
-		expired = nil // it is killed then, and has ended
+		expired = nil // a subprocess is killed after the timeout, so it always exits
 	}
 	select {
 	case <-e.instance.done:
@@ -192,16 +192,17 @@ func (e *Environment) awaitEnd(ctx context.Context) error {
 	}
 }
 
-// plan reads the fields. It returns what starts the server, and the server's options of the cluster, if there is one.
+// plan builds and validates the server options. It returns a function that starts the server and, in aggregated mode, the cluster
+// options.
 func (e *Environment) plan() (start func(context.Context) (*instance, error), cluster *options.Cluster, err error) {
-	// Of a flag that comes twice the last one holds, so Args can override these.
+	// The last occurrence of a flag wins, so Args can override these defaults.
 	mode, preset, args := "standalone", options.NewStandalone, []string{"--data-dir=" + e.DataDir, "--secure-port=0"}
 	if e.Cluster != nil {
 		kubeconfig, err := writeKubeconfig(e.DataDir, e.Cluster)
 		if err != nil {
 			return nil, nil, err
 		}
-		// Nobody sends requests after the APIServices are gone, so there is no need to serve on for a while.
+		// Stop deletes the APIServices first, so no shutdown delay is needed.
 		mode, preset, args = "aggregated", options.NewAggregated, append(args,
 			"--kubeconfig="+kubeconfig, "--api-group-suffix="+DefaultGroupSuffix, "--bind-address=127.0.0.1", "--shutdown-delay-duration=0s")
 	}
@@ -233,7 +234,7 @@ func (e *Environment) plan() (start func(context.Context) (*instance, error), cl
 	return func(ctx context.Context) (*instance, error) { return serve(ctx, completed, e.Groups) }, completed.Cluster, completed.Validate()
 }
 
-// parse sets the flags of args. A Program looks at them itself; here it matters only what they say of the cluster.
+// parse applies args to o. With Program, it parses only the cluster flags, and leaves the others to the subprocess.
 func (e *Environment) parse(o *options.Options, args []string) error {
 	if slices.ContainsFunc(e.Args, func(arg string) bool { return arg == "--data-dir" || strings.HasPrefix(arg, "--data-dir=") }) {
 		return errors.New("set DataDir instead of --data-dir")
@@ -256,8 +257,8 @@ func orDefault(value, fallback time.Duration) time.Duration {
 	return value
 }
 
-// userLife is how long the certificate of a user of AddUser is valid.
-const userLife = 24 * time.Hour
+// userCertLifetime is the lifetime of the client certificates that AddUser issues.
+const userCertLifetime = 24 * time.Hour
 
 // AddUser returns a client config that authenticates as the given user and groups, with a certificate valid for 24
 // hours. It works only in standalone mode, after Start. The server's authorizer determines the user's permissions; the
@@ -273,7 +274,7 @@ func (e *Environment) AddUser(name string, groups ...string) (*rest.Config, erro
 	if err != nil {
 		return nil, fmt.Errorf("loading the CA: %w", err)
 	}
-	client, err := ca.IssueClient(name, groups, userLife)
+	client, err := ca.IssueClient(name, groups, userCertLifetime)
 	if err != nil {
 		return nil, err
 	}

@@ -26,8 +26,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// temporary sends temporary directories of the test to one of its own and returns it. It can't be used in parallel.
-func temporary(t *testing.T) string {
+// isolateTempDir points TMPDIR at a new directory and returns it. It cannot be used in parallel tests.
+func isolateTempDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
@@ -51,11 +51,11 @@ func checkLeaks(t *testing.T) {
 	t.Helper()
 	options := []goleak.Option{
 		goleak.IgnoreCurrent(),
-		// The library's cache of health answers is the process's.
+		// k8s.io/apiserver's health check cache runs for the life of the process.
 		goleak.IgnoreAnyFunction("k8s.io/apimachinery/pkg/util/wait.Forever"),
-		// A count of objects that a watch cache was asked for as it began sleeps for three seconds.
+		// Counting objects while the watch cache starts leaves a goroutine that sleeps for three seconds.
 		goleak.IgnoreTopFunction("k8s.io/apiserver/pkg/storage/cacher.(*watchCache).waitUntilFreshLocked.func2"),
-		// The library makes the queue of a certificate file before it watches the file; only a server that has run ends it.
+		// k8s.io/apiserver creates the workqueue for a certificate file in advance, and shuts it down only if the server has run.
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*Typed[...]).updateUnfinishedWorkLoop"),
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*delayingType[...]).waitingLoop"),
 	}
@@ -70,7 +70,7 @@ func checkLeaks(t *testing.T) {
 	})
 }
 
-// namespaces returns the names that a client lists.
+// namespaces lists the names of all namespaces.
 func namespaces(t *testing.T, config *rest.Config) []string {
 	t.Helper()
 	clients, err := kubernetes.NewForConfig(config)
@@ -88,26 +88,26 @@ func namespaces(t *testing.T, config *rest.Config) []string {
 	return names
 }
 
-// checkGone checks that nobody listens where the server did.
+// checkGone checks that the server's port is closed.
 func checkGone(t *testing.T, config *rest.Config) {
 	t.Helper()
 	address := strings.TrimPrefix(config.Host, "https://")
 	if connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address); err == nil {
 		_ = connection.Close()
-		t.Errorf("somebody still listens at %s", address)
+		t.Errorf("%s still accepts connections", address)
 	}
 }
 
 func TestZeroValue(t *testing.T) {
 	checkLeaks(t)
-	dir := temporary(t)
+	dir := isolateTempDir(t)
 	var e Environment
 	config, err := e.Start(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if config != e.Config {
-		t.Error("Start returns another configuration than Config")
+		t.Error("Start returned a config that is not Environment.Config")
 	}
 	want := []string{"default", "kube-node-lease", "kube-public", "kube-system"}
 	if diff := cmp.Diff(want, namespaces(t, config)); diff != "" {
@@ -144,7 +144,6 @@ func TestStopWithoutStart(t *testing.T) {
 	}
 }
 
-// The context of Start may be that of one step of a test.
 func TestServerOutlivesTheContextOfStart(t *testing.T) {
 	t.Parallel()
 	e := &Environment{}
@@ -211,7 +210,7 @@ func TestArgsAndOptions(t *testing.T) {
 		Args: []string{"--secure-port=" + port, "--profiling"},
 		Options: func(o *options.Options) {
 			if fmt.Sprint(o.SecureServing.BindPort) != port || !o.Features.EnableProfiling {
-				t.Errorf("the arguments were not parsed before: port %d, profiling %t", o.SecureServing.BindPort, o.Features.EnableProfiling)
+				t.Errorf("Args were not parsed before Options ran: port %d, profiling %t", o.SecureServing.BindPort, o.Features.EnableProfiling)
 			}
 			o.Features.EnableProfiling = false
 		},
@@ -238,7 +237,7 @@ func TestArgsAndOptions(t *testing.T) {
 	}
 	_ = response.Body.Close()
 	if response.StatusCode != 404 {
-		t.Errorf("the options were not applied: /debug/pprof/ answers %s", response.Status)
+		t.Errorf("Options was not applied: /debug/pprof/ returned %s, want 404", response.Status)
 	}
 }
 
@@ -264,7 +263,7 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 			environment: Environment{Args: []string{"--secure-port=x"}},
 			want:        `parsing Args ["--secure-port=x"]: invalid argument "x" for "--secure-port" flag: strconv.ParseInt: parsing "x": invalid syntax`,
 		},
-		"no flag at all": {
+		"a positional argument": {
 			environment: Environment{Args: []string{"--profiling", "odd"}},
 			want:        `parsing Args ["--profiling" "odd"]: unexpected argument "odd"`,
 		},
@@ -289,14 +288,14 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			checkLeaks(t)
-			dir := temporary(t)
+			dir := isolateTempDir(t)
 			e := test.environment
 			config, err := e.Start(t.Context())
 			if err == nil || err.Error() != test.want {
 				t.Errorf("error is %v, want %s", err, test.want)
 			}
 			if config != nil || e.Config != nil {
-				t.Error("a configuration comes with the error")
+				t.Error("a failed Start returned or set a config")
 			}
 			checkEmpty(t, dir)
 			if err := e.Stop(t.Context()); err != nil {
@@ -310,33 +309,32 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 	}
 }
 
-// Whatever a start is at when its time is over, it is undone.
+// Start must clean up after a timeout at any stage of startup.
 func TestStartTimeout(t *testing.T) {
 	checkLeaks(t)
-	dir := temporary(t)
+	dir := isolateTempDir(t)
 	for timeout := time.Millisecond; timeout < 200*time.Millisecond; timeout *= 2 {
 		e := &Environment{StartTimeout: timeout}
 		_, err := e.Start(t.Context())
 		switch {
 		case err == nil:
-			// This machine is quick.
+			// The server started before the timeout.
 			if err := e.Stop(t.Context()); err != nil {
 				t.Error(err)
 			}
 		case !errors.Is(err, context.DeadlineExceeded):
-			t.Errorf("within %s: error is %v, want one of the deadline", timeout, err)
+			t.Errorf("with timeout %s: got error %v, want DeadlineExceeded", timeout, err)
 		}
 		checkEmpty(t, dir)
 	}
 }
 
-// A user's directory survives what its server does not.
 func TestFailedStartKeepsTheDataDir(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	e := &Environment{DataDir: dir, StartTimeout: time.Millisecond}
 	if _, err := e.Start(t.Context()); err == nil {
-		t.Fatal("it has started within a millisecond")
+		t.Fatal("Start succeeded within a millisecond, want a timeout")
 	}
 	if _, err := os.Stat(dir); err != nil {
 		t.Error(err)
@@ -351,9 +349,9 @@ func TestNoTemporaryDirectory(t *testing.T) {
 	}
 }
 
-// While the server still uses its directory, the directory stays, and another Stop finishes the work.
-func TestStopThatIsCutShort(t *testing.T) {
-	dir := temporary(t)
+// An interrupted Stop keeps the data directory, which is still in use. A second Stop completes the cleanup.
+func TestInterruptedStop(t *testing.T) {
+	dir := isolateTempDir(t)
 	for name, test := range map[string]struct {
 		change func(*Environment)
 		ctx    func(context.Context) (context.Context, context.CancelFunc)
@@ -374,7 +372,7 @@ func TestStopThatIsCutShort(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			// The server takes its time to stop.
+			// Delay shutdown so that the first Stop returns early.
 			e := &Environment{Args: []string{"--shutdown-delay-duration=500ms"}}
 			if test.change != nil {
 				test.change(e)
@@ -389,7 +387,7 @@ func TestStopThatIsCutShort(t *testing.T) {
 				t.Errorf("error is %v, want %s", err, test.want)
 			}
 			if _, err := os.Stat(e.DataDir); err != nil {
-				t.Errorf("the directory was removed under the server: %v", err)
+				t.Errorf("the data directory was removed while the server was running: %v", err)
 			}
 			e.StopTimeout = 0
 			if err := e.Stop(t.Context()); err != nil {
@@ -401,14 +399,14 @@ func TestStopThatIsCutShort(t *testing.T) {
 	}
 }
 
-// Tests of one binary start their servers whenever they want.
-func TestManyAtOnce(t *testing.T) {
+// Servers in the same process must be able to start concurrently, and must not share data.
+func TestConcurrentServers(t *testing.T) {
 	checkLeaks(t)
-	dir := temporary(t)
+	dir := isolateTempDir(t)
 	var all sync.WaitGroup
 	for n := range 8 {
 		all.Go(func() {
-			e := &Environment{StartTimeout: patience, StopTimeout: patience}
+			e := &Environment{StartTimeout: testTimeout, StopTimeout: testTimeout}
 			config, err := e.Start(t.Context())
 			if err != nil {
 				t.Error(err)
@@ -437,7 +435,7 @@ func TestManyAtOnce(t *testing.T) {
 			}
 			for _, item := range list.Items {
 				if item.Name != name && !slices.Contains([]string{"default", "kube-node-lease", "kube-public", "kube-system"}, item.Name) {
-					t.Errorf("server %d has a namespace %s of another", n, item.Name)
+					t.Errorf("server %d has namespace %s, which belongs to another server", n, item.Name)
 				}
 			}
 		})
@@ -446,7 +444,7 @@ func TestManyAtOnce(t *testing.T) {
 	checkEmpty(t, dir)
 }
 
-// BenchmarkEnvironment is what a test pays for a server of its own.
+// BenchmarkEnvironment measures the startup time of a test server.
 func BenchmarkEnvironment(b *testing.B) {
 	for b.Loop() {
 		var e Environment

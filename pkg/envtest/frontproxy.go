@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	// frontProxyName is the one name that servers behind the kube-apiserver accept of it.
+	// frontProxyName is the common name of kube-apiserver's client certificate. Extension API servers accept only this name.
 	frontProxyName = "front-proxy-client"
-	// frontProxyLife is how long the certificates are valid. Some keep a test cluster for days.
-	frontProxyLife = 365 * 24 * time.Hour
+	// frontProxyLifetime is long because some test clusters run for days.
+	frontProxyLifetime = 365 * 24 * time.Hour
 )
 
 // FrontProxy writes a front-proxy CA and client certificate, valid for one year, to dir. kube-apiserver uses them to
@@ -36,18 +36,18 @@ func FrontProxy(dir string) (map[string]string, error) {
 		return nil, fmt.Errorf("front proxy: %w", err)
 	}
 	now := time.Now()
-	ca, err := pki.NewCA(pki.Terms{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(frontProxyLife)})
+	ca, err := pki.NewCA(pki.Terms{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(frontProxyLifetime)})
 	if err != nil {
 		return nil, err
 	}
-	client, err := ca.IssueClient(frontProxyName, nil, frontProxyLife)
+	client, err := ca.IssueClient(frontProxyName, nil, frontProxyLifetime)
 	if err != nil {
 		return nil, err
 	}
-	authority, certificate, key := filepath.Join(dir, "front-proxy-ca.crt"), filepath.Join(dir, frontProxyName+".crt"), filepath.Join(dir, frontProxyName+".key")
+	caFile, certificate, key := filepath.Join(dir, "front-proxy-ca.crt"), filepath.Join(dir, frontProxyName+".crt"), filepath.Join(dir, frontProxyName+".key")
 	err = errors.Join(
 		os.MkdirAll(dir, 0o700),
-		os.WriteFile(authority, ca.CertPEM, 0o600),
+		os.WriteFile(caFile, ca.CertPEM, 0o600),
 		os.WriteFile(certificate, client.CertPEM, 0o600),
 		os.WriteFile(key, client.KeyPEM, 0o600),
 	)
@@ -57,7 +57,7 @@ func FrontProxy(dir string) (map[string]string, error) {
 	return map[string]string{
 		"proxy-client-cert-file":             certificate,
 		"proxy-client-key-file":              key,
-		"requestheader-client-ca-file":       authority,
+		"requestheader-client-ca-file":       caFile,
 		"requestheader-allowed-names":        frontProxyName,
 		"requestheader-username-headers":     "X-Remote-User",
 		"requestheader-uid-headers":          "X-Remote-Uid",

@@ -12,22 +12,22 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// instance is a server that has been started, in this process or as one of its own.
+// instance is a started server, either in this process or in a subprocess.
 type instance struct {
-	// stop tells it to end.
+	// stop begins shutdown.
 	stop context.CancelFunc
-	// done is closed when it has ended; err was written before and says how. Nil is an end in good order.
+	// done is closed when the server has exited. err is then its exit error, or nil after a clean shutdown.
 	done chan struct{}
 	err  error
-	// ready waits until it is ready.
-	ready func(context.Context) (serving, error)
+	// ready waits until the server is ready.
+	ready func(context.Context) (serverInfo, error)
 }
 
-// serving is what a server that is ready tells of itself.
-type serving struct {
+// serverInfo describes a ready server.
+type serverInfo struct {
 	url           string
-	kubeconfig    string   // of a server that stands alone
-	groupVersions []string // of one behind a kube-apiserver
+	kubeconfig    string   // standalone mode only
+	groupVersions []string // aggregated mode only
 }
 
 // run calls serve in the background.
@@ -39,8 +39,8 @@ func (i *instance) run(serve func() error) {
 	}()
 }
 
-// awaitReady waits until the server is ready, or has ended. How it has ended is told by Stop.
-func (i *instance) awaitReady(ctx context.Context) (serving, error) {
+// awaitReady waits until the server is ready or has exited. Stop returns the exit error.
+func (i *instance) awaitReady(ctx context.Context) (serverInfo, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
@@ -56,15 +56,15 @@ func (i *instance) awaitReady(ctx context.Context) (serving, error) {
 	}
 	select {
 	case <-i.done:
-		return serving{}, errors.New("the server exited before becoming ready")
+		return serverInfo{}, errors.New("the server exited before becoming ready")
 	default:
-		return serving{}, err
+		return serverInfo{}, err
 	}
 }
 
-// serve starts a server in this process. It outlives ctx: the context of Start often is that of one step of a test.
-func serve(ctx context.Context, o options.CompletedOptions, others []registry.Group) (*instance, error) {
-	config, err := server.NewConfig(ctx, o, others...)
+// serve starts a server in this process. The server outlives ctx, because callers often pass Start a short-lived context.
+func serve(ctx context.Context, o options.CompletedOptions, groups []registry.Group) (*instance, error) {
+	config, err := server.NewConfig(ctx, o, groups...)
 	if err != nil {
 		return nil, err
 	}
@@ -74,11 +74,11 @@ func serve(ctx context.Context, o options.CompletedOptions, others []registry.Gr
 	}
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	i := &instance{stop: stop}
-	i.ready = func(ctx context.Context) (serving, error) {
+	i.ready = func(ctx context.Context) (serverInfo, error) {
 		if err := s.WaitReady(ctx); err != nil {
-			return serving{}, err
+			return serverInfo{}, err
 		}
-		found := serving{url: s.URL(), groupVersions: s.GroupVersions()}
+		found := serverInfo{url: s.URL(), groupVersions: s.GroupVersions()}
 		if o.Cluster != nil {
 			return found, nil
 		}

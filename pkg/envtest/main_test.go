@@ -16,10 +16,10 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
 )
 
-// hold is the argument that makes this binary start a server as a program, say where it is, and wait to be killed.
+// hold is the argument that makes the test binary start a server subprocess, print its address, and block until it is killed.
 const hold = "hold"
 
-// TestMain makes this binary the program as well, so that none has to be built.
+// TestMain lets the test binary also act as the pinnace command, so the tests do not need to build one.
 func TestMain(m *testing.M) {
 	if len(os.Args) < 2 || strings.HasPrefix(os.Args[1], "-test.") {
 		os.Exit(m.Run())
@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	if os.Args[1] != hold {
 		os.Exit(app.Execute(genericapiserver.SetupSignalContext(), os.Args[1:], os.Stdout, os.Stderr))
 	}
-	e := &Environment{Program: os.Args[0], StartTimeout: patience}
+	e := &Environment{Program: os.Args[0], StartTimeout: testTimeout}
 	config, err := e.Start(context.Background())
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -37,5 +37,5 @@ func TestMain(m *testing.M) {
 	select {}
 }
 
-// patience is how long a test waits for what has to happen: the machine may be busy.
-const patience = 2 * time.Minute
+// testTimeout is long because the machine may be busy.
+const testTimeout = 2 * time.Minute

@@ -5,5 +5,5 @@ package envtest
 
 import "syscall"
 
-// dieWithParent keeps a program from staying behind when this one is killed.
+// dieWithParent makes the kernel kill the subprocess when the test process exits.
 func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

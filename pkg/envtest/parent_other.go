@@ -7,5 +7,5 @@ package envtest
 
 import "syscall"
 
-// dieWithParent does nothing where the system has no such thing.
+// dieWithParent does nothing, because only Linux has Pdeathsig.
 func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }

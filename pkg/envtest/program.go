@@ -14,19 +14,19 @@ import (
 	"time"
 )
 
-// program is a server that is a process of its own.
+// program runs the server as a subprocess.
 type program struct {
 	path string
-	// args begin with the mode.
+	// args start with the subcommand: standalone or aggregated.
 	args []string
-	// stopTimeout is how long it may take to end before it is killed.
+	// stopTimeout is the time between SIGTERM and SIGKILL.
 	stopTimeout time.Duration
 }
 
 // start starts the program. It outlives ctx, but not this process.
 func (p program) start(ctx context.Context) (*instance, error) {
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
-	printed := &output{ready: make(chan serving, 1)}
+	printed := &output{ready: make(chan serverInfo, 1)}
 	command := exec.CommandContext(running, p.path, p.args...)
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	command.WaitDelay = p.stopTimeout
@@ -34,21 +34,21 @@ func (p program) start(ctx context.Context) (*instance, error) {
 	command.Stdout, command.Stderr = printed, printed
 
 	i := &instance{stop: stop}
-	i.ready = func(ctx context.Context) (serving, error) {
+	i.ready = func(ctx context.Context) (serverInfo, error) {
 		select {
-		case told := <-printed.ready:
-			return told, nil
+		case info := <-printed.ready:
+			return info, nil
 		case <-ctx.Done():
-			return serving{}, fmt.Errorf("%s is not ready: %w%s", p, ctx.Err(), printed.tail())
+			return serverInfo{}, fmt.Errorf("%s is not ready: %w%s", p, ctx.Err(), printed.tail())
 		}
 	}
 	i.run(func() error {
-		// To Linux the parent is the thread that has started the program, so it has to stay.
+		// Linux sends Pdeathsig when the thread that started the subprocess exits, so keep this thread alive.
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		err := command.Run()
 		if command.ProcessState != nil && command.ProcessState.Success() {
-			return nil // the error is that of running
+			return nil // after a clean shutdown, Run returns the context's error
 		}
 		return fmt.Errorf("%s: %w%s", p, err, printed.tail())
 	})
@@ -58,13 +58,13 @@ func (p program) start(ctx context.Context) (*instance, error) {
 // String names the program and its mode.
 func (p program) String() string { return p.path + " " + p.args[0] }
 
-// maxOutput is how much of the end of an output is kept.
+// maxOutput is the number of trailing output bytes that are kept for error messages.
 const maxOutput = 16 << 10
 
-// output keeps the end of what a program prints, and finds in it where the program serves.
+// output buffers the end of a subprocess's output, and watches it for the ready message.
 type output struct {
-	// ready gets what the program tells of itself when it is ready.
-	ready chan serving
+	// ready receives the contents of the ready message.
+	ready chan serverInfo
 
 	mu    sync.Mutex
 	text  []byte
@@ -77,33 +77,33 @@ func (o *output) Write(text []byte) (int, error) {
 	defer o.mu.Unlock()
 	o.text = append(o.text, text...)
 	if !o.found {
-		var told serving
-		if told, o.found = announced(string(o.text)); o.found {
-			o.ready <- told
+		var info serverInfo
+		if info, o.found = parseReadyMessage(string(o.text)); o.found {
+			o.ready <- info
 		}
 	}
 	o.text = o.text[max(0, len(o.text)-maxOutput):]
 	return len(text), nil
 }
 
-// announced reads what pinnace prints when it is ready: a line with the address, and one with the kubeconfig or the groups.
-func announced(text string) (told serving, found bool) {
+// parseReadyMessage parses the lines that pinnace prints when it is ready: the address, then the kubeconfig or the served groups.
+func parseReadyMessage(text string) (info serverInfo, found bool) {
 	_, text, found = strings.Cut(text, "\n  address ")
 	lines := strings.SplitN(text, "\n", 3)
 	if !found || len(lines) < 3 {
-		return told, false
+		return info, false
 	}
-	told.url = strings.TrimSpace(lines[0])
+	info.url = strings.TrimSpace(lines[0])
 	name, value, _ := strings.Cut(strings.TrimSpace(lines[1]), " ")
 	if value = strings.TrimSpace(value); name == "serves" {
-		told.groupVersions = strings.Split(value, ", ")
+		info.groupVersions = strings.Split(value, ", ")
 	} else {
-		told.kubeconfig = value
+		info.kubeconfig = value
 	}
-	return told, true
+	return info, true
 }
 
-// tail returns the end of the output for an error, on lines of its own.
+// tail returns a newline and the buffered output, for appending to an error. It returns "" if there is no output.
 func (o *output) tail() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// self is this binary.
+// self returns the path of the test binary.
 func self(t *testing.T) string {
 	t.Helper()
 	path, err := os.Executable()
@@ -30,8 +30,8 @@ func self(t *testing.T) string {
 
 func TestProgram(t *testing.T) {
 	checkLeaks(t)
-	dir := temporary(t)
-	e := &Environment{Program: self(t), Args: []string{"--profiling"}, StartTimeout: patience, StopTimeout: patience}
+	dir := isolateTempDir(t)
+	e := &Environment{Program: self(t), Args: []string{"--profiling"}, StartTimeout: testTimeout, StopTimeout: testTimeout}
 	config, err := e.Start(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -58,17 +58,17 @@ func TestFailedProgram(t *testing.T) {
 	program := self(t)
 	for name, test := range map[string]struct {
 		environment Environment
-		want        []string // parts of the error
+		want        []string // substrings of the error
 	}{
-		"there is none": {
+		"missing binary": {
 			Environment{Program: "/nonexistent/pinnace"},
 			[]string{"the server exited before becoming ready", "/nonexistent/pinnace standalone: fork/exec /nonexistent/pinnace: no such file or directory"},
 		},
-		"it refuses a flag": {
+		"unknown flag": {
 			Environment{Program: program, Args: []string{"--odd"}},
 			[]string{"the server exited before becoming ready", program + " standalone: exit status 2\nerror: unknown flag --odd\nsee: pinnace standalone --help"},
 		},
-		"it takes too long": {
+		"startup timeout": {
 			Environment{Program: program, Args: []string{"--etcd-servers=http://127.0.0.1:1"}, StartTimeout: time.Second},
 			[]string{program + " standalone is not ready: context deadline exceeded"},
 		},
@@ -76,14 +76,14 @@ func TestFailedProgram(t *testing.T) {
 			Environment{Program: program, Args: []string{"--data-dir", "/x"}},
 			[]string{`parsing Args ["--data-dir" "/x"]: set DataDir instead of --data-dir`},
 		},
-		"options, which only a server in this process can have": {
+		"Options with Program": {
 			Environment{Program: program, Options: func(*options.Options) {}},
 			[]string{"cannot use Options or Groups with Program; pass flags in Args instead"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			checkLeaks(t)
-			dir := temporary(t)
+			dir := isolateTempDir(t)
 			e := test.environment
 			_, err := e.Start(t.Context())
 			for _, part := range test.want {
@@ -96,19 +96,18 @@ func TestFailedProgram(t *testing.T) {
 	}
 }
 
-// A program that doesn't end when it's told to is killed.
-func TestStubbornProgram(t *testing.T) {
+func TestProgramThatIgnoresSIGTERMIsKilled(t *testing.T) {
 	checkLeaks(t)
-	dir := temporary(t)
-	program := filepath.Join(t.TempDir(), "stubborn")
-	// It says where it serves, but the kubeconfig isn't there.
+	dir := isolateTempDir(t)
+	program := filepath.Join(t.TempDir(), "ignores-sigterm")
+	// The script prints a ready message with a missing kubeconfig, so Start fails and stops it.
 	script := "#!/bin/sh\ntrap '' TERM\nprintf '\\n  address  https://127.0.0.1:1\\n  kubeconfig  /nonexistent\\n'\nwhile :; do sleep 1; done\n"
 	if err := os.WriteFile(program, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	e := &Environment{Program: program, StartTimeout: patience, StopTimeout: time.Second}
+	e := &Environment{Program: program, StartTimeout: testTimeout, StopTimeout: time.Second}
 	_, err := e.Start(t.Context())
-	for _, part := range []string{"loading the admin kubeconfig", "stubborn standalone: signal: killed\naddress  https"} {
+	for _, part := range []string{"loading the admin kubeconfig", "ignores-sigterm standalone: signal: killed\naddress  https"} {
 		if err == nil || !strings.Contains(err.Error(), part) {
 			t.Errorf("error is\n%v\nwant one with %q", err, part)
 		}
@@ -116,7 +115,7 @@ func TestStubbornProgram(t *testing.T) {
 	checkEmpty(t, dir)
 }
 
-// A test that is killed, or runs into its timeout, can't stop anything.
+// A test that is killed or times out cannot call Stop, so the subprocess must exit on its own.
 func TestProgramDiesWithTheTest(t *testing.T) {
 	t.Parallel()
 	test := exec.CommandContext(t.Context(), self(t), hold)
@@ -138,7 +137,7 @@ func TestProgramDiesWithTheTest(t *testing.T) {
 		t.Fatal(readErr)
 	}
 	address := strings.TrimPrefix(strings.TrimSpace(line), "https://")
-	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
 		connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address)
 		if err != nil {
 			return
@@ -150,27 +149,27 @@ func TestProgramDiesWithTheTest(t *testing.T) {
 	}
 }
 
-func TestAnnounced(t *testing.T) {
+func TestParseReadyMessage(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		text  string
 		found bool
-		want  serving
+		want  serverInfo
 	}{
 		"nothing": {},
-		"a server that stands alone": {
+		"standalone mode": {
 			"Pinnace is ready after 0.33 s, with etcd in /x.\n\n  address     https://127.0.0.1:7443\n  kubeconfig  /my data/admin.kubeconfig\n\nTry it", true,
-			serving{url: "https://127.0.0.1:7443", kubeconfig: "/my data/admin.kubeconfig"},
+			serverInfo{url: "https://127.0.0.1:7443", kubeconfig: "/my data/admin.kubeconfig"},
 		},
-		"one behind a kube-apiserver": {
+		"aggregated mode": {
 			"Pinnace is ready.\n\n  address  https://127.0.0.1:7443\n  serves   a.example/v1, b.example/v1\n", true,
-			serving{url: "https://127.0.0.1:7443", groupVersions: []string{"a.example/v1", "b.example/v1"}},
+			serverInfo{url: "https://127.0.0.1:7443", groupVersions: []string{"a.example/v1", "b.example/v1"}},
 		},
-		"a line that isn't whole": {"Pinnace is ready.\n\n  address  https://127.0.0.1:7443\n  serves   a.example/v1", false, serving{}},
+		"incomplete line": {"Pinnace is ready.\n\n  address  https://127.0.0.1:7443\n  serves   a.example/v1", false, serverInfo{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got, found := announced(test.text)
+			got, found := parseReadyMessage(test.text)
 			if found != test.found || fmt.Sprint(got) != fmt.Sprint(test.want) {
 				t.Errorf("found %t %+v, want %t %+v", found, got, test.found, test.want)
 			}

@@ -15,7 +15,7 @@ import (
 func TestAddUser(t *testing.T) {
 	environment := &Environment{}
 	if _, err := environment.AddUser("early"); err == nil {
-		t.Error("there is a user before the server has started")
+		t.Error("AddUser succeeded before Start, want an error")
 	}
 	if _, err := environment.Start(t.Context()); err != nil {
 		t.Fatal(err)
@@ -26,15 +26,15 @@ func TestAddUser(t *testing.T) {
 		}
 	})
 	if _, err := environment.AddUser(""); err == nil {
-		t.Error("there is a user without a name")
+		t.Error("AddUser accepted an empty name")
 	}
 	for name, user := range map[string]struct {
-		groups []string
-		may    bool
+		groups  []string
+		allowed bool
 	}{
-		"someone with no rights":   {nil, false},
-		"someone of another group": {[]string{"dev-team"}, false},
-		"another administrator":    {[]string{"dev-team", "system:masters"}, true},
+		"no groups":             {nil, false},
+		"a group without roles": {[]string{"dev-team"}, false},
+		"another administrator": {[]string{"dev-team", "system:masters"}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			config, err := environment.AddUser("robot-17", user.groups...)
@@ -46,7 +46,7 @@ func TestAddUser(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, err = client.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{})
-			if user.may && err != nil || !user.may && !apierrors.IsForbidden(err) {
+			if user.allowed && err != nil || !user.allowed && !apierrors.IsForbidden(err) {
 				t.Errorf("listing namespaces: %v", err)
 			}
 		})

@@ -60,7 +60,7 @@ func (g *Generator) execute(t tool, packages []string) error {
 	return nil
 }
 
-// redirected keeps gengo from creating a target's directory.
+// redirected replaces a target's directory, so that gengo does not create the real one.
 type redirected struct {
 	generator.Target
 	dir string
@@ -100,7 +100,7 @@ func (g *Generator) add(tool, file string, text []byte) error {
 	return nil
 }
 
-// catchFatal returns an error where run would end the process. The generators report invalid input with klog.Fatal and panic.
+// catchFatal calls run and turns klog.Fatal and panics into an error. The upstream generators use both to report invalid input.
 func catchFatal(run func() error) (err error) {
 	var lastMessage string
 	state, exit := klog.CaptureState(), klog.OsExit

@@ -139,7 +139,7 @@ func (g *Generator) checkStruct(t *types.Type) error {
 	case g.local[t.Name.Package] != nil || t.IsAssignable() || strings.HasPrefix(t.Name.Package, "k8s.io/api/"):
 		return nil
 	}
-	// The method is usually generated, and therefore not loaded.
+	// DeepCopyInto is usually in a generated file, which gengo does not load, so search the source.
 	files, _ := filepath.Glob(filepath.Join(g.context.Universe.Package(t.Name.Package).Dir, "*.go"))
 	for _, file := range files {
 		if text, err := os.ReadFile(file); err == nil && bytes.Contains(text, []byte(t.Name.Name+") DeepCopyInto(")) {

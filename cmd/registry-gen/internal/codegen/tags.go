@@ -55,7 +55,7 @@ func (g *Generator) addTags() {
 	}
 }
 
-// clientTags give a client the methods that the server supports.
+// clientTags returns the client-gen tags for the verbs and subresources that the server supports.
 func clientTags(r declaration.Resource) []string {
 	tags := []string{"genclient", "resourceName=" + r.Plural}
 	if !r.Namespaced {

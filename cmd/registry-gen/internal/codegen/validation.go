@@ -84,7 +84,7 @@ func (g *Generator) copyAnnotated(pkg *source.Package) error {
 			return err
 		}
 	}
-	// The linter enforces the stability policy of Kubernetes' own APIs.
+	// validation-gen's linter enforces the stability policy of Kubernetes' own APIs, so turn it off.
 	tags := missing(g.context.Universe.Package(pkg.Path).Comments, []string{"k8s:validation-gen=TypesWithField=TypeMeta", "k8s:validation-gen-nolint"})
 	return g.writeScratch(path.Join(pkg.Dir, "doc.go"), []byte(doc+"\n"+comment(tags)))
 }
@@ -141,7 +141,7 @@ func comment(lines []string) string {
 	return text.String()
 }
 
-// subresourceTags make the generated function accept requests to a kind's subresources.
+// subresourceTags returns the tags that make a kind's generated validation accept requests to its subresources.
 func (g *Generator) subresourceTags(t *types.Type) []string {
 	const tag = `+k8s:supportsSubresource="/%s"`
 	var tags []string
@@ -161,7 +161,7 @@ func (g *Generator) subresourceTags(t *types.Type) []string {
 	return tags
 }
 
-// opaqueTags stop validation at the types of other modules, whose validation functions cannot be imported.
+// opaqueTags returns the tags that skip validation of other modules' types, whose validation functions cannot be imported.
 func (g *Generator) opaqueTags(t *types.Type) []string {
 	foreign := func(t *types.Type) bool {
 		return t != nil && named(dereference(t)) && g.local[dereference(t).Name.Package] == nil

@@ -30,24 +30,24 @@ import (
 
 const (
 	defaultHeaderFile = "hack/boilerplate/boilerplate.go.txt"
-	// support is where generated code finds the hand-written packages that all resources share.
+	// support is the import path prefix of the runtime packages that generated code uses.
 	support       = pinnaceModule + "/pkg"
 	pinnaceModule = "github.com/pinnace-io/pinnace"
 )
 
-// What these errors are about has been written out already.
+// These errors only select the exit code. The details have already been printed.
 var (
 	errUsage = errors.New("usage")
 	errStale = errors.New("generated files are stale")
 )
 
-// Main runs the command for the module of the working directory and returns its exit code: 0 for success, 1 for
-// problems and stale files, 2 for a wrong command line.
+// Main runs the command for the module of the working directory and returns its exit code: 0 for success, 1 for errors and stale
+// files, 2 for an invalid command line.
 func Main(args []string, stdout, stderr io.Writer) int {
 	return command{stdout: stdout, stderr: stderr, types: hub.Load}.main(args)
 }
 
-// command is the outside world.
+// command holds the dependencies that tests replace.
 type command struct {
 	stdout, stderr io.Writer
 	types          func(paths []string) (*hub.Types, error)
@@ -157,7 +157,7 @@ func (o *options) header(moduleDir string) (string, error) {
 	return strings.TrimSpace(string(text)), nil
 }
 
-// module is the module that packages are in.
+// module is the Go module that contains the packages, as "go list -json" prints it.
 type module struct {
 	Path, Dir string
 }
@@ -170,7 +170,7 @@ func (m module) updateCommand() string {
 	return "go generate"
 }
 
-// findPackages asks the go command for the directories of packages, relative to the root of their module.
+// findPackages resolves package patterns with "go list". The returned directories are relative to the module root.
 func findPackages(patterns []string) (module, []string, error) {
 	list := exec.Command("go", append([]string{"list", "-e", "-find", "-json=ImportPath,Dir,Module,Error", "--"}, patterns...)...)
 	var stderr bytes.Buffer
@@ -222,49 +222,49 @@ func reason(e *struct{ Err string }) string {
 	return strings.Join(strings.Fields(e.Err), " ")
 }
 
-// change is a file that is not what it should be.
+// change is a file to create, update or delete.
 type change struct {
-	// file is the path below the root.
+	// file is relative to the output root.
 	file string
-	// is and should are the contents, nil for a file that does not exist or should not.
-	is, should []byte
+	// current and desired are the contents. Nil means that the file is absent.
+	current, desired []byte
 }
 
-// compare returns what is to be changed below root, in the order of paths.
+// compare returns the changes that make the files under root match output, sorted by path.
 func compare(root string, output *generate.Output) ([]change, error) {
 	var changes []change
-	for file, should := range output.Files {
-		is, err := os.ReadFile(filepath.Join(root, file))
+	for file, desired := range output.Files {
+		current, err := os.ReadFile(filepath.Join(root, file))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
 		// The client generators use ordinary file names, such as doc.go.
-		if len(is) > 0 && !strings.HasPrefix(filepath.Base(file), source.GeneratedPrefix) && !bytes.Contains(is, []byte("DO NOT EDIT.")) {
+		if len(current) > 0 && !strings.HasPrefix(filepath.Base(file), source.GeneratedPrefix) && !bytes.Contains(current, []byte("DO NOT EDIT.")) {
 			return nil, fmt.Errorf("%s is not a generated file and would be overwritten; rename or delete it", file)
 		}
-		if err != nil || !bytes.Equal(is, should) {
-			changes = append(changes, change{file: file, is: is, should: should})
+		if err != nil || !bytes.Equal(current, desired) {
+			changes = append(changes, change{file: file, current: current, desired: desired})
 		}
 	}
 	for _, file := range output.Orphans {
-		is, err := os.ReadFile(filepath.Join(root, file))
+		current, err := os.ReadFile(filepath.Join(root, file))
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // below another root than the module's
+			continue // --output-root names a directory that does not have the file
 		}
 		if err != nil {
 			return nil, err
 		}
-		changes = append(changes, change{file: file, is: is})
+		changes = append(changes, change{file: file, current: current})
 	}
 	slices.SortFunc(changes, func(a, b change) int { return strings.Compare(a.file, b.file) })
 	return changes, nil
 }
 
-// write makes the changes and names the files.
+// write applies the changes and prints each file's name.
 func write(root string, changes []change, stdout io.Writer) error {
 	for _, c := range changes {
 		target := filepath.Join(root, c.file)
-		if c.should == nil {
+		if c.desired == nil {
 			if err := os.Remove(target); err != nil {
 				return err
 			}
@@ -275,7 +275,7 @@ func write(root string, changes []change, stdout io.Writer) error {
 		if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
 			return err
 		}
-		if err := os.WriteFile(target, c.should, 0o644); err != nil {
+		if err := os.WriteFile(target, c.desired, 0o644); err != nil {
 			return err
 		}
 		fmt.Fprintf(stdout, "wrote %s\n", c.file)
@@ -283,7 +283,7 @@ func write(root string, changes []change, stdout io.Writer) error {
 	return nil
 }
 
-// removeEmpty removes a directory below root and those above it as far as they are empty, which only os.Remove knows.
+// removeEmpty removes dir and its parents below root, and stops at the first one that is not empty.
 func removeEmpty(root, dir string) {
 	for dir != root && os.Remove(dir) == nil {
 		dir = filepath.Dir(dir)
@@ -297,12 +297,12 @@ func verify(changes []change, updateCommand string, stdout io.Writer) error {
 	}
 	for _, c := range changes {
 		switch {
-		case c.should == nil:
+		case c.desired == nil:
 			fmt.Fprintf(stdout, "%s: is no longer generated\n", c.file)
-		case c.is == nil:
+		case c.current == nil:
 			fmt.Fprintf(stdout, "%s: is missing\n", c.file)
 		default:
-			fmt.Fprintf(stdout, "%s: differs (-current +generated):\n%s", c.file, cmp.Diff(string(c.is), string(c.should)))
+			fmt.Fprintf(stdout, "%s: differs (-current +generated):\n%s", c.file, cmp.Diff(string(c.current), string(c.desired)))
 		}
 	}
 	fmt.Fprintf(stdout, "%v; run: %s\n", errStale, updateCommand)

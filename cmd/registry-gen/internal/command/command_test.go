@@ -20,18 +20,18 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
 )
 
-// toys is a pattern for packages of declarations, and prefix is where their files go below a root.
+// toys is the pattern of the test declarations, and prefix is their base directory in the module.
 const (
 	toys   = "../generate/testdata/minimal/apis/..."
 	prefix = "cmd/registry-gen/internal/generate/testdata/minimal"
 )
 
-// loadOnce loads the types that the packages of toys declare, which takes a second or two, once for all tests.
+// loadOnce shares the types of the test declarations between tests, because loading them is slow.
 var loadOnce = sync.OnceValues(func() (*hub.Types, error) {
 	return hub.Load([]string{"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"})
 })
 
-// run returns what the command wrote and its exit code.
+// run runs the command and returns its output and exit code.
 func run(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	var out, err bytes.Buffer
@@ -39,7 +39,7 @@ func run(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	return out.String(), err.String(), code
 }
 
-// The command as it is shipped finds the golden files up to date. It loads types, which must not be done twice at once.
+// This test uses Main, with the real type loader. It is not parallel, because concurrent calls to hub.Load are a data race.
 func TestGoldenFilesAreUpToDate(t *testing.T) {
 	var out, err bytes.Buffer
 	if code := Main([]string{"--verify", toys}, &out, &err); code != 0 {
@@ -71,8 +71,8 @@ func TestUsage(t *testing.T) {
 		want string
 	}{
 		"no packages":        {nil, "registry-gen requires at least one package pattern, such as ./pkg/apis/...\nRun 'registry-gen --help' for usage.\n"},
-		"a flag is unknown":  {[]string{"--verfy", toys}, "flag provided but not defined: -verfy\nRun 'registry-gen --help' for usage.\n"},
-		"a flag is no value": {[]string{"--verify=maybe", toys}, "invalid boolean value \"maybe\" for -verify: parse error\nRun 'registry-gen --help' for usage.\n"},
+		"unknown flag":       {[]string{"--verfy", toys}, "flag provided but not defined: -verfy\nRun 'registry-gen --help' for usage.\n"},
+		"invalid flag value": {[]string{"--verify=maybe", toys}, "invalid boolean value \"maybe\" for -verify: parse error\nRun 'registry-gen --help' for usage.\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -87,22 +87,22 @@ func TestUsage(t *testing.T) {
 	}
 }
 
-func TestPackagesAreNotThere(t *testing.T) {
+func TestInvalidPackagesAndPaths(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		args []string
 		want string
 	}{
-		"a directory does not exist":   {[]string{"./no/such/package"}, "./no/such/package is not a package of this module: "},
-		"a pattern has no directory":   {[]string{"./_none/..."}, "./_none/... is not a package of this module: "},
-		"a pattern matches nothing":    {[]string{"../render/templates/..."}, "../render/templates/... matched no packages"},
-		"a package is of Go itself":    {[]string{"fmt"}, "fmt is not a package of this module: it belongs to no module"},
-		"a package is another's":       {[]string{toys, "k8s.io/utils/clock"}, "k8s.io/utils/clock is in module k8s.io/utils but other packages are in github.com/pinnace-io/pinnace; all packages must be in one module"},
-		"the pattern is none":          {[]string{"./\x00"}, "listing packages: "},
-		"nothing is declared":          {[]string{"./..."}, "no declarations found: "},
-		"the header is not there":      {[]string{"--go-header-file", "no/such/file", toys}, "reading the header file: open no/such/file: "},
-		"the output can't be written":  {[]string{"--output-root", "command.go", toys}, ""},
-		"the output can't be verified": {[]string{"--verify", "--output-root", "command.go", toys}, ""},
+		"missing directory":                    {[]string{"./no/such/package"}, "./no/such/package is not a package of this module: "},
+		"pattern under a missing directory":    {[]string{"./_none/..."}, "./_none/... is not a package of this module: "},
+		"pattern without matches":              {[]string{"../render/templates/..."}, "../render/templates/... matched no packages"},
+		"standard library package":             {[]string{"fmt"}, "fmt is not a package of this module: it belongs to no module"},
+		"package in another module":            {[]string{toys, "k8s.io/utils/clock"}, "k8s.io/utils/clock is in module k8s.io/utils but other packages are in github.com/pinnace-io/pinnace; all packages must be in one module"},
+		"invalid pattern":                      {[]string{"./\x00"}, "listing packages: "},
+		"no declarations":                      {[]string{"./..."}, "no declarations found: "},
+		"missing header file":                  {[]string{"--go-header-file", "no/such/file", toys}, "reading the header file: open no/such/file: "},
+		"output root is a file":                {[]string{"--output-root", "command.go", toys}, ""},
+		"output root is a file, with --verify": {[]string{"--verify", "--output-root", "command.go", toys}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -117,7 +117,7 @@ func TestPackagesAreNotThere(t *testing.T) {
 	}
 }
 
-// A first run writes everything, a second nothing; a file that is changed or removed is stale until the next.
+// The first run writes all files and the second writes none. --verify reports edited and deleted files until the next run.
 func TestWriteAndVerify(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
@@ -152,7 +152,7 @@ func TestWriteAndVerify(t *testing.T) {
 	}
 	golden, err := os.ReadFile(filepath.Join("../generate/testdata/minimal/apis/toys/zz_generated.install.go"))
 	if err != nil || !bytes.Equal(text, golden) {
-		t.Errorf("what is written is not the golden file: %v", err)
+		t.Errorf("the written file differs from the golden file (read error: %v)", err)
 	}
 	lines := strings.Replace(string(text), "\tmetav1.AddToGroupVersion(scheme, gv)\n", "\t// Edited.\n", 1)
 	if err := os.WriteFile(edited, []byte(lines), 0o644); err != nil {
@@ -212,7 +212,7 @@ func TestHeader(t *testing.T) {
 	}
 }
 
-// Files that no declaration asks for any more are listed, and removed.
+// --verify lists generated files whose declaration is gone, and a normal run removes them.
 func TestOrphans(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
@@ -240,9 +240,9 @@ func TestOrphans(t *testing.T) {
 		t.Errorf("-want +got\n%s", diff)
 	}
 	if _, err := os.Stat(filepath.Join(root, "registry")); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("empty directories are left: %v", err)
+		t.Errorf("empty directories were not removed: %v", err)
 	}
 	if changes, err := compare(root, output); err != nil || len(changes) > 0 {
-		t.Errorf("still to be changed: %v, %v", changes, err)
+		t.Errorf("got changes %v and error %v after writing, want none", changes, err)
 	}
 }

@@ -83,7 +83,7 @@ func (c command) create(files map[string][]byte) error {
 	for _, file := range slices.Sorted(maps.Keys(files)) {
 		switch _, err := os.Lstat(file); {
 		case errors.Is(err, fs.ErrNotExist):
-			changes = append(changes, change{file: file, should: files[file]})
+			changes = append(changes, change{file: file, desired: files[file]})
 		case err != nil:
 			return err
 		case file != "README.md":

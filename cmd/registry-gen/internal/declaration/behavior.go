@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// Scale locates the fields behind the scale subresource.
+// Scale locates the fields that the scale subresource exposes.
 type Scale struct {
 	// Spec, Status and Selector are JSON paths in the hub version. Selector is optional.
 	Spec, Status, Selector []string
@@ -32,9 +32,9 @@ func (s *Scale) SpecIn(version string) []string {
 // PrintColumn is a table column that shows one field.
 type PrintColumn struct {
 	Name string
-	// Path leads to the field: from the object, or from the selected item if List is set.
+	// Path is the field's JSON path, relative to the object, or to the selected item if List is set.
 	Path []string
-	// List leads to a list, of which the first item whose field Key equals Value is selected.
+	// List is the JSON path of a list. The column uses the first item whose field Key equals Value.
 	List       []string
 	Key, Value string
 	Priority   int32

@@ -15,7 +15,7 @@ import (
 // OneHub is the advice for a second hub version or declarations package.
 const OneHub = "a group has one hub version, declared in one package; add other versions with +pinnace:spokeVersion"
 
-// Group is one package of declarations.
+// Group is an API group, parsed from its declarations package.
 type Group struct {
 	// Dir is the directory of the package, relative to the module's root; Path and Package are its import path and name.
 	Dir, Path, Package string
@@ -25,16 +25,14 @@ type Group struct {
 	Versions []Version
 	// StorageVersion is empty if it is not declared.
 	StorageVersion string
-	// Conversions, Defaults and Validations tell whether RegisterConversions, RegisterDefaults and RegisterValidations
-	// are called.
+	// Conversions, Defaults and Validations make Install call RegisterConversions, RegisterDefaults and RegisterValidations.
 	Conversions, Defaults, Validations bool
-	// StandaloneOnly tells that the group isn't served behind a kube-apiserver.
+	// StandaloneOnly is set if the group is not served in aggregated mode.
 	StandaloneOnly bool
-	// Resources are in the order of files and lines.
+	// Resources are in source order.
 	Resources []Resource
 
-	// GroupMarker is the marker that makes the package one of declarations. The others are set with Conversions, Defaults
-	// and Validations.
+	// GroupMarker is +pinnace:group. The others are set only if Conversions, Defaults or Validations is true.
 	GroupMarker, ConversionsMarker, DefaultsMarker, ValidationsMarker marker.Marker
 }
 
@@ -43,33 +41,33 @@ type Resource struct {
 	// Kind is the name of the Go type, which is the API kind. TypePackage is the import path of the
 	// package that has the type.
 	Kind, TypePackage string
-	// ClientPackage is the import path of the package that has the type which clients read and write, "" where it is the same.
+	// ClientPackage is the import path of the client-facing type's package. It is empty if clients use the type in TypePackage.
 	ClientPackage string
 	// Plural and Singular are the lower-case names in URLs and in discovery.
 	Plural, Singular string
-	// Namespaced is the scope.
+	// Namespaced is false for a cluster-scoped resource.
 	Namespaced bool
 	// ShortNames and Categories are in the order of their markers.
 	ShortNames, Categories []string
 	// Verbs are in alphabetical order.
 	Verbs []string
-	// Review tells that the resource is a question that is answered and not stored.
+	// Review is set for a create-only resource that is not stored, like TokenReview.
 	Review bool
 	// ResetFields are the paths that the main endpoint resets.
 	ResetFields []FieldPath
-	// SelectableFields are the labels beside metadata.name and metadata.namespace.
+	// SelectableFields are the field selectors in addition to metadata.name and metadata.namespace.
 	SelectableFields []SelectableField
 	// GarbageCollection is the name of a rest.GarbageCollectionPolicy, "" if none is declared.
 	GarbageCollection string
-	// Normalize, New, MetadataView and FieldLabel are names of functions of the package of declarations, "" for none.
+	// Normalize, New, MetadataView and FieldLabel name optional functions in the declarations package.
 	Normalize, New, MetadataView, FieldLabel string
-	// Transient tells that objects go away by themselves.
+	// Transient is set if objects expire after a TTL.
 	Transient bool
-	// DecodedVersions are versions that requests may name although only the group's version is served.
+	// DecodedVersions are accepted in request bodies, but have no endpoints.
 	DecodedVersions []string
-	// StoredAs is the one of DecodedVersions that is written to etcd, "" for the storage version of the group.
+	// StoredAs is the entry of DecodedVersions that is written to etcd. If it is empty, the group's storage version is used.
 	StoredAs string
-	// Columns tells whether the resource has columns of its own.
+	// Columns is set if the resource has hand-written table columns.
 	Columns bool
 	// PrintColumns are in the order of their markers.
 	PrintColumns []PrintColumn
@@ -82,36 +80,36 @@ type Resource struct {
 	// Subresources are in the order of their markers.
 	Subresources []Subresource
 
-	// ResourceMarker names the resource, or is the first marker where no other does. The others are the zero Marker
-	// where they are not given. ShortNameMarkers go with ShortNames.
+	// ResourceMarker is +pinnace:resource, or the first marker if that is missing. The others are zero if the declaration omits
+	// them. ShortNameMarkers is parallel to ShortNames.
 	ResourceMarker, NormalizeMarker, NewMarker, MetadataViewMarker, FieldLabelMarker, ClientTypeMarker, ColumnsMarker marker.Marker
 	ShortNameMarkers, DecodedVersionMarkers                                                                           []marker.Marker
 	StoredAsMarker                                                                                                    marker.Marker
 }
 
-// Has tells whether the resource has a verb.
+// Has reports whether the resource supports a verb.
 func (r Resource) Has(verb string) bool {
 	return slices.Contains(r.Verbs, verb)
 }
 
-// Hooked tells whether the resource declares a hook.
+// Hooked reports whether the resource declares a hook.
 func (r Resource) Hooked(hook string) bool {
 	_, ok := r.Hooks[hook]
 	return ok
 }
 
-// Package is the name of the directory of the resource's strategies: the kind in lower case.
+// Package returns the directory name of the resource's strategy package: the lowercase kind.
 func (r Resource) Package() string {
 	return strings.ToLower(r.Kind)
 }
 
-// Subresource is an endpoint below an object that reads and writes the whole object.
+// Subresource is an endpoint such as /status that reads and writes the whole object.
 type Subresource struct {
 	// Name is the last element of the URL.
 	Name string
 	// ResetFields are the paths that the endpoint resets.
 	ResetFields []FieldPath
-	// Get and Table are false where the endpoint has no GET (and so no PATCH) or answers with no table.
+	// Get enables GET and PATCH. Table enables table output.
 	Get, Table bool
 	// OnlyStatus marks the subresource of +pinnace:status, for which generated code resets the other fields.
 	OnlyStatus bool
@@ -119,12 +117,12 @@ type Subresource struct {
 	Marker marker.Marker
 }
 
-// Title is the name in Go identifiers: "Status" of "status".
+// Title returns the name for use in Go identifiers, such as "Status".
 func (s Subresource) Title() string {
 	return strings.ToUpper(s.Name[:1]) + s.Name[1:]
 }
 
-// Verbs are the verbs of discovery in alphabetical order.
+// Verbs returns the verbs to list in discovery, in alphabetical order.
 func (s Subresource) Verbs() []string {
 	if !s.Get {
 		return []string{"update"}
@@ -132,7 +130,7 @@ func (s Subresource) Verbs() []string {
 	return []string{"get", "patch", "update"}
 }
 
-// FieldPath is the path of a field by its JSON names.
+// FieldPath is a path of JSON field names.
 type FieldPath struct {
 	Elements []string
 	Marker   marker.Marker
@@ -143,20 +141,20 @@ func (p FieldPath) String() string {
 	return strings.Join(p.Elements, ".")
 }
 
-// SelectableField is a label that field selectors match.
+// SelectableField is a field that field selectors can match.
 type SelectableField struct {
-	// Label is what selectors match; it is the path of the field except for an alias.
+	// Label is the name used in selectors. It equals the path, unless Alias or Function is set.
 	Label string
-	// Path is the field.
+	// Path locates the field in the object.
 	Path FieldPath
-	// Alias marks a label that is not a path. Objects match it, but no client can select by it.
+	// Alias marks an internal label: GetAttrs returns it, but clients cannot use it in a selector.
 	Alias bool
-	// Function is the name of a function of the resource's package that returns the value; there is no path then.
+	// Function names a function in the resource's package that computes the value. If it is set, Path has no elements.
 	Function string
 }
 
-// Indexed tells whether the store keeps an index of the field. Fields that the client writes and seldom changes are
-// worth one; status changes all the time, and metadata has its own ways.
+// Indexed reports whether the watch cache indexes the field. An index pays off for fields that clients set and rarely change.
+// Status changes too often, and metadata fields have their own lookups.
 func (f SelectableField) Indexed() bool {
 	return !f.Alias && f.Function == "" && f.Path.Elements[0] != "metadata" && f.Path.Elements[0] != "status"
 }

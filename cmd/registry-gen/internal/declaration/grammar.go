@@ -9,10 +9,10 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// Place is where a marker may stand.
+// Place is the kind of comment in which a marker is allowed.
 type Place int
 
-// The places of markers.
+// The places that accept markers.
 const (
 	// OnPackage is the comment above the package clause.
 	OnPackage Place = iota
@@ -20,7 +20,7 @@ const (
 	OnType
 )
 
-// String names the place for messages.
+// String describes the place for help and error messages.
 func (p Place) String() string {
 	if p == OnPackage {
 		return "the comment above the package clause"
@@ -30,24 +30,24 @@ func (p Place) String() string {
 
 // Definition is the grammar of one marker.
 type Definition struct {
-	// Key is what follows the prefix.
+	// Key is the marker's name, without the prefix.
 	Key string
-	// Place is where it may stand.
+	// Place is where the marker is allowed.
 	Place Place
-	// Form is the marker with placeholders, as help and messages show it.
+	// Form is the marker's syntax, for help and error messages.
 	Form string
-	// Help says what it declares, in one sentence.
+	// Help describes the marker's effect.
 	Help string
 
-	takesValue bool // false for a marker that is only there or not
+	takesValue bool // false for a flag such as +pinnace:columns
 	mayBeEmpty bool
 	repeatable bool
 
-	// read puts the value into what is being read. It is nil for markers of packages, which are read in one place.
+	// read stores the marker's value in the resource. It is nil for package markers, which reader.group handles.
 	read func(*resourceReader, marker.Marker)
 }
 
-// Grammar returns the definition of every marker in the order of help.
+// Grammar returns the definitions of all markers, in the order in which --help lists them.
 func Grammar() []Definition {
 	return slices.Concat(packageGrammar(), versionGrammar(), typeGrammar(), behaviorGrammar())
 }
@@ -166,7 +166,7 @@ func typeGrammar() []Definition {
 	}
 }
 
-// lookup returns the definition of a key at a place.
+// lookup returns the definition of the marker key, if it is allowed at place.
 func lookup(key string, place Place) (Definition, bool) {
 	for _, d := range Grammar() {
 		if d.Key == key && d.Place == place {
@@ -176,7 +176,7 @@ func lookup(key string, place Place) (Definition, bool) {
 	return Definition{}, false
 }
 
-// unknown says what is right instead of a marker that is unknown at a place.
+// unknown returns the error text for a marker that is not allowed at place, with a suggested fix.
 func unknown(m marker.Marker, place Place) string {
 	other := OnType
 	if place == OnType {

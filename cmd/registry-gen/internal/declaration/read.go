@@ -14,8 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// Read returns the group that a package declares, nil if it declares none. What is wrong goes to problems; the group
-// is then good for finding more problems, not for generating from it.
+// Read returns the group that a package declares, or nil. If it adds validation errors to problems, the group can be used for
+// further checks, but not to generate code.
 func Read(pkg *source.Package, problems *problem.List) *Group {
 	r := reader{pkg: pkg, problems: problems, read: map[*ast.CommentGroup]bool{}}
 	group := r.group()
@@ -23,7 +23,7 @@ func Read(pkg *source.Package, problems *problem.List) *Group {
 		r.declarations(file, group)
 	}
 	for _, file := range pkg.Files {
-		r.strays(file)
+		r.unattached(file)
 	}
 	if group != nil {
 		checkNames(group, problems)
@@ -34,7 +34,7 @@ func Read(pkg *source.Package, problems *problem.List) *Group {
 type reader struct {
 	pkg      *source.Package
 	problems *problem.List
-	// read are the comments whose markers have been read; markers of others are attached to nothing.
+	// read records the comments that have been scanned. A marker in any other comment is not attached to a declaration.
 	read map[*ast.CommentGroup]bool
 }
 
@@ -87,7 +87,7 @@ func (r *reader) group() *Group {
 	return group
 }
 
-// declarations reads the aliases of a file into group, which is nil if not a declarations package.
+// declarations adds a file's marked type aliases to group. group is nil if the package has no group markers.
 func (r *reader) declarations(file *ast.File, group *Group) {
 	for _, decl := range file.Decls {
 		general, ok := decl.(*ast.GenDecl)
@@ -115,7 +115,7 @@ func (r *reader) declarations(file *ast.File, group *Group) {
 	}
 }
 
-// resource reads the markers of one type. It is false where there is nothing further to check.
+// resource parses the markers of one type. It returns false if the type is not an alias of another package's type.
 func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, markers []marker.Marker) (Resource, bool) {
 	pos := r.pkg.Position(spec.Name.Pos())
 	typePackage, name := r.aliased(file, spec)
@@ -126,7 +126,7 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 	if name != spec.Name.Name {
 		r.problems.Add(pos, markers[0].String(), "the alias %s must have the same name as its type %s, which is the API kind", spec.Name.Name, name)
 	}
-	// Two functions beside the alias, and the package beside that of its strategies.
+	// Group and Install are generated in the alias's package, and the generated package rest is next to the strategy packages.
 	if slices.Contains([]string{"Group", "Install"}, name) || strings.EqualFold(name, "rest") {
 		r.problems.Add(pos, markers[0].String(), "generated code reserves the name %s; rename the type", name)
 	}
@@ -158,7 +158,7 @@ func (r *reader) resource(group *Group, file *ast.File, spec *ast.TypeSpec, mark
 	return resource, true
 }
 
-// aliased returns package and name of the type that spec is an alias of, empty names if it is none.
+// aliased returns the package and name of the type that spec aliases. They are empty unless it aliases an imported type.
 func (r *reader) aliased(file *ast.File, spec *ast.TypeSpec) (pkg, name string) {
 	selector, ok := spec.Type.(*ast.SelectorExpr)
 	if !ok || !spec.Assign.IsValid() {
@@ -168,8 +168,8 @@ func (r *reader) aliased(file *ast.File, spec *ast.TypeSpec) (pkg, name string) 
 	return strings.TrimSuffix(qualified, "."+selector.Sel.Name), qualified[strings.LastIndex(qualified, ".")+1:]
 }
 
-// strays reports markers in comments that are attached to nothing: they would be ignored in silence.
-func (r *reader) strays(file *ast.File) {
+// unattached reports markers that are not attached to a declaration and would be silently ignored.
+func (r *reader) unattached(file *ast.File) {
 	for _, comment := range file.Comments {
 		if r.read[comment] {
 			continue
@@ -180,10 +180,10 @@ func (r *reader) strays(file *ast.File) {
 	}
 }
 
-// checkMarker checks what is the same for all markers, and remembers the marker in given. It is false if the value
-// is of no use.
+// checkMarker applies the checks that are common to all markers, and records the marker in given. It returns false if the marker
+// is invalid.
 func checkMarker(m marker.Marker, place Place, given map[string]marker.Marker, problems *problem.List) (Definition, bool) {
-	if m.Misspelt != "" {
+	if m.Misspelled != "" {
 		problems.Add(m.Pos, m.String(), "is not a valid marker; markers start with %s", marker.Prefix)
 		return Definition{}, false
 	}

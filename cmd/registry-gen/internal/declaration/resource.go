@@ -12,14 +12,14 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// The hooks.
+// The values of +pinnace:hook.
 const (
 	HookDelete                   = "Delete"
 	HookReturnDeletedObject      = "ReturnDeletedObject"
 	HookShouldDeleteDuringUpdate = "ShouldDeleteDuringUpdate"
 )
 
-// AllVerbs are the verbs that a resource has unless it declares others, in alphabetical order.
+// AllVerbs returns the default verbs of a resource, in alphabetical order.
 func AllVerbs() []string {
 	return []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"}
 }
@@ -67,7 +67,7 @@ func (r *resourceReader) verbs(m marker.Marker) {
 	slices.Sort(verbs)
 	r.resource.Verbs = verbs
 
-	// The library serves PATCH wherever it finds a getter and an updater.
+	// k8s.io/apiserver serves PATCH for any storage that implements both rest.Getter and rest.Updater.
 	patchable := r.resource.Has("get") && r.resource.Has("update")
 	switch {
 	case r.resource.Has("patch") && !patchable:
@@ -81,7 +81,7 @@ func (r *resourceReader) verbs(m marker.Marker) {
 
 func (r *resourceReader) review(marker.Marker) { r.resource.Review = true }
 
-// checkReview reports markers that are about stored objects.
+// checkReview limits a review to the create verb, and reports markers that apply only to stored resources.
 func (r *resourceReader) checkReview(given map[string]marker.Marker) {
 	if !r.resource.Review {
 		return
@@ -182,7 +182,7 @@ func (r *resourceReader) hook(m marker.Marker) {
 	r.resource.Hooks[m.Value] = m
 }
 
-// checkHooks reports hooks that the declared verbs would never call, or would pass by.
+// checkHooks reports hooks that the declared verbs would never call, or would bypass.
 func (r *resourceReader) checkHooks() {
 	if m, ok := r.resource.Hooks[HookDelete]; ok && r.resource.Has("deletecollection") {
 		r.problems.Add(m.Pos, m.String(), "deletecollection would bypass the hook; omit it from %sverbs", marker.Prefix)
@@ -258,7 +258,7 @@ func (r *resourceReader) path(m marker.Marker, path string) ([]string, bool) {
 	return elements, true
 }
 
-// once reports a value that is in values already.
+// once reports a duplicate and returns false if values already contains value.
 func (r valueChecker) once(m marker.Marker, values []string, value string) bool {
 	if slices.Contains(values, value) {
 		r.problems.Add(m.Pos, m.String(), "%q is duplicated", value)
@@ -267,7 +267,7 @@ func (r valueChecker) once(m marker.Marker, values []string, value string) bool 
 	return true
 }
 
-// oneOf reports a value that is none of those allowed.
+// oneOf reports an error and returns false if value is not in allowed.
 func (r valueChecker) oneOf(m marker.Marker, value, what string, allowed []string) bool {
 	if slices.Contains(allowed, value) {
 		return true
@@ -280,7 +280,7 @@ func (r valueChecker) oneOf(m marker.Marker, value, what string, allowed []strin
 	return false
 }
 
-// checkName reports a name that does not fit into a URL as one lower-case word.
+// checkName reports an error and returns false unless name consists of lowercase letters and digits and starts with a letter.
 func (r *resourceReader) checkName(m marker.Marker, name string) bool {
 	valid := name != "" && name[0] >= 'a' && name[0] <= 'z'
 	for _, c := range name {

@@ -78,7 +78,7 @@ func readVersions(group *Group, markers map[string][]marker.Marker, problems *pr
 			group.StorageVersion = m.Value
 		}
 	}
-	// With a default, moving the hub would also change the stored format, which prevents a rollback.
+	// There is no default: changing the hub version would then also change the stored format, which prevents a rollback.
 	if spokes := group.Spokes(); len(spokes) > 0 && len(markers["storageVersion"]) == 0 {
 		problems.Add(spokes[0].Marker.Pos, marker.Prefix+"storageVersion", "is missing; a group with several versions must name the one to store")
 	}

@@ -18,11 +18,11 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// checkWithoutAll reports what depends on the Kubernetes generators.
+// checkWithoutAll reports declarations that require --all.
 func (g *generator) checkWithoutAll() {
 	const text = "requires registry-gen --all"
 	for _, group := range g.groups {
-		// The new code would silently drop the generated defaults and validations.
+		// Regenerating without --all would silently drop the generated defaults and validations.
 		if m := group.GroupMarker; codegen.IsOutput(g.Tree, path.Join(base(group.Dir), codegen.OpenAPIFile)) {
 			g.problems.Add(m.Pos, m.String(), "%s, which generated the existing code", text)
 			continue
@@ -79,7 +79,7 @@ func (g *generator) addRegistrations(group *render.Group) {
 	for _, version := range group.Versions {
 		for _, generated := range []struct {
 			file, function string
-			// handWritten declares a function that would replace the generated one in the scheme.
+			// handWritten is the marker, if any, for a hand-written function that would replace the generated one in the scheme.
 			handWritten marker.Marker
 		}{
 			{codegen.DefaultsFile, "RegisterDefaults", group.DefaultsMarker},

@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// twoGroups are the sources with a second group, dolls.
+// twoGroups returns the valid sources plus a second group, dolls.
 func twoGroups() map[string]string {
 	files := sources()
 	files["pkg/apis/dolls/doc.go"] = strings.ReplaceAll(doc("+pinnace:group=dolls.example.com", "+pinnace:version=v1"), "toys\n", "dolls\n")
@@ -25,14 +25,14 @@ func twoGroups() map[string]string {
 	return files
 }
 
-func TestGroupsAreListedThoughNotAskedFor(t *testing.T) {
+func TestGroupListIncludesGroupsOutsideDirs(t *testing.T) {
 	t.Parallel()
 	output, err := run(t, twoGroups(), "pkg/apis/toys")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, ok := output.Files["pkg/apis/dolls/zz_generated.install.go"]; ok {
-		t.Error("the group that was not asked for was generated")
+		t.Error("generated a group that is not in Dirs")
 	}
 	groups := string(output.Files["pkg/registry/zz_generated.groups.go"])
 	for _, want := range []string{"dolls.Group()", "toys.Group()"} {
@@ -48,11 +48,11 @@ func TestOrphans(t *testing.T) {
 	for _, file := range []string{
 		"pkg/apis/toys/zz_generated.install.go",                    // declared
 		"pkg/apis/none/zz_generated.install.go",                    // the group is not declared any more
-		"pkg/apis/dolls/zz_generated.install.go",                   // the group is not asked for
+		"pkg/apis/dolls/zz_generated.install.go",                   // the group is not in Dirs
 		"pkg/registry/toys/widget/storage/zz_generated.storage.go", // declared
 		"pkg/registry/toys/gone/storage/zz_generated.storage.go",   // the resource is not declared any more
 		"pkg/registry/none/rest/zz_generated.rest.go",              // the group is not declared any more
-		"pkg/registry/dolls/gone/storage/zz_generated.storage.go",  // the group is not asked for
+		"pkg/registry/dolls/gone/storage/zz_generated.storage.go",  // the group is not in Dirs
 	} {
 		files[file] = generate.Mark + "\n\npackage p\n"
 	}
@@ -95,7 +95,7 @@ func TestNothingDeclared(t *testing.T) {
 	}
 }
 
-func TestDeclarationsAreNotGo(t *testing.T) {
+func TestSyntaxErrorInDeclarations(t *testing.T) {
 	t.Parallel()
 	files := sources()
 	files[docFile] = "package toys\n\nfunc {\n"

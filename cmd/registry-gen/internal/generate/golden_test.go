@@ -20,12 +20,11 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// update is set by "go test ./cmd/registry-gen/... -update".
 var update = flag.Bool("update", false, "rewrite the golden files below testdata")
 
 const (
 	module = "github.com/pinnace-io/pinnace"
-	// here is the directory of this package from the module's root, and root is the way back.
+	// here is this package's directory in the module, and root is the relative path from here to the module root.
 	here = "cmd/registry-gen/internal/generate"
 	root = "../../../.."
 )
@@ -38,7 +37,7 @@ func renderer() render.Renderer {
 	}
 }
 
-// input returns the input for the packages of declarations below base/apis, a directory from the module's root.
+// input returns the Input for the declarations in base/apis. base is relative to the module root.
 func input(t *testing.T, base string) generate.Input {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Join(root, base, "apis"))
@@ -55,8 +54,8 @@ func input(t *testing.T, base string) generate.Input {
 func TestGolden(t *testing.T) {
 	t.Parallel()
 	for name, base := range map[string]string{
-		"a resource with no more than is required":          "minimal",
-		"every marker, every shape of endpoint, two groups": "full",
+		"required markers only":          "minimal",
+		"all markers and endpoint types": "full",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -72,13 +71,12 @@ func TestGolden(t *testing.T) {
 				rewrite(t, output)
 			}
 			if diff := cmp.Diff(generated(t, dir), texts(output)); diff != "" {
-				t.Errorf("golden files differ, -is +should; rewrite them with -update\n%s", diff)
+				t.Errorf("golden files differ, -current +generated; rewrite them with -update\n%s", diff)
 			}
 		})
 	}
 }
 
-// The checked-in files are those of the checked-in declarations.
 func TestUpToDate(t *testing.T) {
 	t.Parallel()
 	output, err := generate.Run(input(t, "pkg"))
@@ -86,16 +84,16 @@ func TestUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(output.Orphans) > 0 {
-		t.Errorf("no declaration asks for %v; run: make update", output.Orphans)
+		t.Errorf("%v are no longer generated; run: make update", output.Orphans)
 	}
-	for file, should := range texts(output) {
-		is, err := os.ReadFile(filepath.Join(root, file))
+	for file, want := range texts(output) {
+		got, err := os.ReadFile(filepath.Join(root, file))
 		if err != nil {
 			t.Errorf("%v; run: make update", err)
 			continue
 		}
-		if diff := cmp.Diff(string(is), should); diff != "" {
-			t.Errorf("%s is stale, -is +should; run: make update\n%s", file, diff)
+		if diff := cmp.Diff(string(got), want); diff != "" {
+			t.Errorf("%s is stale, -current +generated; run: make update\n%s", file, diff)
 		}
 	}
 }
@@ -109,7 +107,7 @@ func TestGoldenCompiles(t *testing.T) {
 	}
 }
 
-// rewrite makes the golden files what they should be.
+// rewrite updates the golden files.
 func rewrite(t *testing.T, output *generate.Output) {
 	t.Helper()
 	for file, content := range output.Files {
@@ -123,7 +121,7 @@ func rewrite(t *testing.T, output *generate.Output) {
 	}
 }
 
-// generated reads all generated files below a directory from the module's root.
+// generated reads all generated files under dir, which is relative to the module root.
 func generated(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}

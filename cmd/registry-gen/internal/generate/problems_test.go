@@ -22,17 +22,17 @@ import (
 
 const testTypes = module + "/" + here + "/testdata/api/v1"
 
-// known are the packages of types that tests declare something about; loadOnce loads all of them once for all tests. It
-// takes seconds, and with the race detector ten times as long.
+// known are the type packages that the tests use. loadOnce shares them between tests, because loading takes seconds, and ten
+// times as long with the race detector.
 var (
 	known    = []string{testTypes, "k8s.io/api/apps/v1", "k8s.io/api/certificates/v1", "k8s.io/api/core/v1"}
 	loadOnce = sync.OnceValues(func() (*hub.Types, error) { return hub.Load(known) })
 )
 
-// loading is held while types are loaded, which must not be done twice at once.
+// loading serializes calls to hub.Load, which is not safe for concurrent use.
 var loading sync.Mutex
 
-// loadTestTypes is hub.Load, but faster for what is known.
+// loadTestTypes is hub.Load with a cache for the known packages.
 func loadTestTypes(paths []string) (*hub.Types, error) {
 	loading.Lock()
 	defer loading.Unlock()
@@ -50,7 +50,7 @@ const (
 	strategyFile = "pkg/registry/toys/widget/strategy.go"
 )
 
-// declare writes resources.go with one declaration of Widget; its first marker is in line 9.
+// declare returns a resources.go that declares Widget. The first marker is on line 9.
 func declare(markers ...string) string {
 	return `package toys
 
@@ -65,12 +65,12 @@ type Widget = toysv1.Widget
 `
 }
 
-// doc writes doc.go; its first marker is in line 3.
+// doc returns a doc.go. The first marker is on line 3.
 func doc(markers ...string) string {
 	return "// Package toys is for tests.\n//\n// " + strings.Join(markers, "\n// ") + "\npackage toys\n"
 }
 
-// strategies writes strategy.go with declarations from line 6 on.
+// strategies returns a strategy.go. The declarations start on line 6.
 func strategies(declarations ...string) string {
 	return `package widget
 
@@ -87,7 +87,7 @@ const (
 	newStrategy    = "func NewStrategy() Strategy { return Strategy{} }"
 )
 
-// sources are right; test cases replace what they are about.
+// sources returns a valid module. Test cases replace individual files.
 func sources() map[string]string {
 	return map[string]string{
 		docFile:      doc("+pinnace:group=toys.example.com", "+pinnace:version=v1"),
@@ -107,7 +107,7 @@ func run(t *testing.T, files map[string]string, dirs ...string) (*generate.Outpu
 	})
 }
 
-// checkProblems runs every case on the sources with the files of the case in place of theirs; an empty text removes a file.
+// checkProblems overlays each case's files on sources() and compares the errors. An empty text removes the file.
 func checkProblems(t *testing.T, cases map[string]problemCase) {
 	t.Helper()
 	for name, c := range cases {
@@ -122,7 +122,7 @@ func checkProblems(t *testing.T, cases map[string]problemCase) {
 			}
 			output, err := run(t, files, dirs...)
 			if err == nil {
-				t.Fatalf("no error but files: %v", len(output.Files))
+				t.Fatalf("got %d files, want an error", len(output.Files))
 			}
 			var problems problem.List
 			if !errors.As(err, &problems) {
@@ -141,7 +141,7 @@ type problemCase struct {
 	want  []string
 }
 
-func TestSourcesAreRight(t *testing.T) {
+func TestValidSources(t *testing.T) {
 	t.Parallel()
 	output, err := run(t, sources(), "pkg/apis/toys")
 	if err != nil {
@@ -161,7 +161,7 @@ func TestSourcesAreRight(t *testing.T) {
 func TestPackageProblems(t *testing.T) {
 	t.Parallel()
 	checkProblems(t, map[string]problemCase{
-		"an unknown marker is suggested the nearest": {
+		"unknown marker with a suggestion": {
 			files: map[string]string{docFile: doc("+pinnace:gruop=toys.example.com", "+pinnace:version=v1", "+pinnace:colour=red")},
 			want: []string{
 				`pkg/apis/toys/doc.go:3: +pinnace:group: is missing; a declarations package requires +pinnace:group=NAME in the comment above the package clause`,
@@ -169,7 +169,7 @@ func TestPackageProblems(t *testing.T) {
 				`pkg/apis/toys/doc.go:5: +pinnace:colour=red: unknown marker; see registry-gen --help for the supported markers`,
 			},
 		},
-		"a marker of a type stands above the package clause": {
+		"type marker on the package": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:scope=Cluster")},
 			want: []string{
 				`pkg/apis/toys/doc.go:5: +pinnace:scope=Cluster: belongs in the comment above a type alias, not in the comment above the package clause`,
@@ -181,26 +181,26 @@ func TestPackageProblems(t *testing.T) {
 				`pkg/apis/toys/doc.go:3: +pinnace:version: is missing; a declarations package requires +pinnace:version=VERSION in the comment above the package clause`,
 			},
 		},
-		"the version is none, and a marker is duplicated": {
+		"invalid version and duplicate marker": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=1", "+pinnace:group=")},
 			want: []string{
 				`pkg/apis/toys/doc.go:4: +pinnace:version=1: "1" is not a valid version; examples: v1, v1beta1, v2alpha3`,
 				`pkg/apis/toys/doc.go:5: +pinnace:group=: is duplicated; first specified on line 3`,
 			},
 		},
-		"a marker has a value that takes none": {
+		"value on a marker that takes none": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:defaults=true")},
 			want: []string{
 				`pkg/apis/toys/doc.go:5: +pinnace:defaults=true: does not take a value; usage: +pinnace:defaults`,
 			},
 		},
-		"nothing would write the defaults": {
+		"defaults without defaulter-gen markers": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:defaults")},
 			want: []string{
 				`pkg/apis/toys/doc.go:5: +pinnace:defaults: RegisterDefaults is not generated; add +k8s:defaulter-gen=TypeMeta and +k8s:defaulter-gen-input=TYPES_PACKAGE to pkg/apis/toys/doc.go`,
 			},
 		},
-		"defaulter-gen would not see its markers": {
+		"defaulter-gen markers outside doc.go": {
 			files: map[string]string{
 				docFile: "",
 				resourceFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:defaults", "+k8s:defaulter-gen=TypeMeta") +
@@ -210,13 +210,13 @@ func TestPackageProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:6: +k8s:defaulter-gen: defaulter-gen reads its markers in doc.go only; move them to pkg/apis/toys/doc.go`,
 			},
 		},
-		"there is no function for validations": {
+		"missing RegisterValidations": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:validations")},
 			want: []string{
 				`pkg/apis/toys/doc.go:5: +pinnace:validations: package github.com/pinnace-io/pinnace/pkg/apis/toys has no RegisterValidations; expected func RegisterValidations(*runtime.Scheme) error`,
 			},
 		},
-		"the function for validations has other types": {
+		"RegisterValidations with wrong types": {
 			files: map[string]string{
 				docFile:                        doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:validations"),
 				"pkg/apis/toys/declarative.go": "package toys\n\nfunc RegisterValidations(string) error { return nil }\n",
@@ -225,7 +225,7 @@ func TestPackageProblems(t *testing.T) {
 				`pkg/apis/toys/declarative.go:3: +pinnace:validations: RegisterValidations has the wrong parameter or result types; expected func RegisterValidations(*runtime.Scheme) error`,
 			},
 		},
-		"the function for validations takes nothing": {
+		"RegisterValidations without parameters": {
 			files: map[string]string{
 				docFile:                        doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:validations"),
 				"pkg/apis/toys/declarative.go": "package toys\n\nfunc RegisterValidations() error { return nil }\n",
@@ -234,13 +234,13 @@ func TestPackageProblems(t *testing.T) {
 				`pkg/apis/toys/declarative.go:3: +pinnace:validations: RegisterValidations has the wrong number of parameters or results; expected func RegisterValidations(*runtime.Scheme) error`,
 			},
 		},
-		"there is no function for conversions": {
+		"missing RegisterConversions": {
 			files: map[string]string{docFile: doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:conversions")},
 			want: []string{
 				`pkg/apis/toys/doc.go:5: +pinnace:conversions: package github.com/pinnace-io/pinnace/pkg/apis/toys has no RegisterConversions; expected func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error`,
 			},
 		},
-		"the function for conversions has other types": {
+		"RegisterConversions with wrong types": {
 			files: map[string]string{
 				docFile:                        doc("+pinnace:group=toys.example.com", "+pinnace:version=v1", "+pinnace:conversions"),
 				"pkg/apis/toys/conversions.go": "package toys\n\nimport \"k8s.io/apimachinery/pkg/runtime\"\n\nfunc RegisterConversions(*runtime.Scheme, string) error { return nil }\n",
@@ -283,7 +283,7 @@ func TestPackageProblems(t *testing.T) {
 				`pkg/apis/toys/doc.go:3: +pinnace:group: is missing; a declarations package requires +pinnace:group=NAME in the comment above the package clause`,
 			},
 		},
-		"the package is not where declarations live": {
+		"package outside apis": {
 			files: map[string]string{
 				"pkg/things/toys/doc.go":               doc("+pinnace:group=toys.example.com", "+pinnace:version=v1"),
 				"pkg/things/toys/resources.go":         declare(resourceMarker, scopeMarker),
@@ -300,7 +300,7 @@ func TestPackageProblems(t *testing.T) {
 func TestDeclarationProblems(t *testing.T) {
 	t.Parallel()
 	checkProblems(t, map[string]problemCase{
-		"an unknown marker is suggested the nearest": {
+		"unknown marker with a suggestion": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:shortname=wd", "+pinnace:selectableFields=spec.color", "+pinnace:wheels=4")},
 			want: []string{
 				`pkg/apis/toys/resources.go:11: +pinnace:shortname=wd: unknown marker; did you mean +pinnace:shortName?`,
@@ -308,7 +308,7 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:13: +pinnace:wheels=4: unknown marker; see registry-gen --help for the supported markers`,
 			},
 		},
-		"markers do not start like markers": {
+		"misspelled prefix": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinace:shortName=wd", "+pinnace.columns", "pinnace:columns", "+k8s:other=1", "Pinnace is a boat.", "+pinnace")},
 			want: []string{
 				`pkg/apis/toys/resources.go:11: +pinace:shortName=wd: is not a valid marker; markers start with +pinnace:`,
@@ -317,7 +317,7 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:16: +pinnace: is not a valid marker; markers start with +pinnace:`,
 			},
 		},
-		"a marker of the package stands above a type": {
+		"package marker on a type": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:validations")},
 			want: []string{
 				`pkg/apis/toys/resources.go:11: +pinnace:validations: belongs in the comment above the package clause, not in the comment above a type alias`,
@@ -330,7 +330,7 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:10: +pinnace:scope: is missing; every declaration requires +pinnace:scope=Cluster|Namespaced`,
 			},
 		},
-		"values are missing, too many, or unknown": {
+		"missing, unexpected and unknown values": {
 			files: map[string]string{resourceFile: declare(resourceMarker, "+pinnace:scope=namespaced", "+pinnace:shortName", "+pinnace:category=", "+pinnace:columns=yes", "+pinnace:garbageCollection=Delete", "+pinnace:hook=Deleted")},
 			want: []string{
 				`pkg/apis/toys/resources.go:10: +pinnace:scope=namespaced: unknown scope "namespaced"; did you mean Namespaced? supported values: Cluster, Namespaced`,
@@ -341,7 +341,7 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:15: +pinnace:hook=Deleted: unknown hook "Deleted"; did you mean Delete? supported values: Delete, ReturnDeletedObject, ShouldDeleteDuringUpdate`,
 			},
 		},
-		"names are not names": {
+		"invalid names": {
 			files: map[string]string{resourceFile: declare("+pinnace:resource=Widgets", scopeMarker, "+pinnace:shortName=1w", "+pinnace:category=all,mine", "+pinnace:subresource=/status")},
 			want: []string{
 				`pkg/apis/toys/resources.go:9: +pinnace:resource=Widgets: "Widgets" is not a valid name; use lowercase letters and digits, starting with a letter`,
@@ -350,7 +350,7 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:13: +pinnace:subresource=/status: "/status" is not a valid name; use lowercase letters and digits, starting with a letter`,
 			},
 		},
-		"things are given twice": {
+		"duplicate markers and values": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:category=all", "+pinnace:category=all", "+pinnace:resetFields=status,status", "+pinnace:scope=Cluster",
 				"+pinnace:hook=ReturnDeletedObject", "+pinnace:hook=ReturnDeletedObject", "+pinnace:selectableField=spec.color", "+pinnace:selectableField=spec.color")},
 			want: []string{
@@ -369,11 +369,11 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,list,lists,get,replace: unknown verb "replace"; supported values: create, delete, deletecollection, get, list, patch, update, watch`,
 			},
 		},
-		"patch stands alone": {
+		"patch without update": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=get,patch")},
 			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,patch: patch requires get and update`},
 		},
-		"patch would come unasked": {
+		"get and update without patch": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=get,update")},
 			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,update: get and update imply patch; add patch, or remove get or update`},
 		},
@@ -381,7 +381,7 @@ func TestDeclarationProblems(t *testing.T) {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=get,watch")},
 			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:verbs=get,watch: watch requires list`},
 		},
-		"hooks would be passed by or never called": {
+		"hooks that are bypassed or never called": {
 			files: map[string]string{
 				resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:verbs=deletecollection,get,list", "+pinnace:hook=Delete", "+pinnace:hook=ReturnDeletedObject", "+pinnace:hook=ShouldDeleteDuringUpdate"),
 				strategyFile: strategies(strategyType, newStrategy, "func Delete(a, b, c int) (x, y, z int)", "func ShouldDeleteDuringUpdate(a, b, c, d int) bool"),
@@ -393,7 +393,7 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:14: +pinnace:hook=ShouldDeleteDuringUpdate: is never called; +pinnace:verbs does not include update`,
 			},
 		},
-		"options of subresources are wrong": {
+		"invalid subresource options": {
 			files: map[string]string{
 				resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:subresource=status,reset=spec,get=no", "+pinnace:subresource=status", "+pinnace:subresource=columns", "+pinnace:subresource=widget", "+pinnace:subresource=paint,get=false,get=true"),
 				strategyFile: strategies(strategyType, newStrategy, "func NewStatusStrategy() StatusStrategy", "func NewPaintStrategy() PaintStrategy"),
@@ -407,7 +407,7 @@ func TestDeclarationProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:15: +pinnace:subresource=paint,get=false,get=true: "get" is duplicated`,
 			},
 		},
-		"a subresource would answer with another kind": {
+		"subresource named scale": {
 			files: map[string]string{
 				resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:subresource=scale"),
 				strategyFile: strategies(strategyType, newStrategy, "func NewScaleStrategy() ScaleStrategy"),
@@ -434,7 +434,7 @@ type Box = toysv1.Box
 				`pkg/apis/toys/resources.go:19: +pinnace:shortName=wd: "wd" is already used by Widget (pkg/apis/toys/resources.go:9); names must be unique within a group`,
 			},
 		},
-		"a declaration is no alias, has another name, or is none of a package": {
+		"not an alias of an imported type": {
 			files: map[string]string{
 				resourceFile: strings.Replace(declare(resourceMarker, scopeMarker), "type Widget = toysv1.Widget", "type Widget toysv1.Widget", 1),
 				"pkg/apis/toys/others.go": `package toys
@@ -460,7 +460,7 @@ type Other = Builder
 				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: the alias Toy must have the same name as its type Widget, which is the API kind`,
 			},
 		},
-		"markers are attached to nothing": {
+		"unattached markers": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker) + `
 // +pinnace:columns
 
@@ -496,11 +496,11 @@ func TestTypeProblems(t *testing.T) {
 			files: declareKind("Wodget"),
 			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: cannot find type Wodget in ` + testTypes},
 		},
-		"the type is no struct": {
+		"the type is not a struct": {
 			files: declareKind("Size"),
 			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: cannot find type Size in ` + testTypes},
 		},
-		"the type is no object": {
+		"the type is not an API object": {
 			files: declareKind("Part"),
 			want:  []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: ` + testTypes + `.Part is not an API object: it must have TypeMeta, ObjectMeta and DeepCopyObject (generated by deepcopy-gen)`},
 		},
@@ -518,7 +518,7 @@ func TestTypeProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:11: +pinnace:resource=widgets: generated code reserves the name REST; rename the type`,
 			},
 		},
-		"the type has no name for OpenAPI": {
+		"the type has no OpenAPI model name": {
 			files: declareKind("Nameless"),
 			want: []string{`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: ` + testTypes + `.Nameless has no OpenAPIModelName(); ` +
 				`run registry-gen with --all, or add +k8s:openapi-model-package=NAME to the package's doc.go and run openapi-gen`},
@@ -541,7 +541,7 @@ func TestTypeProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:14: +pinnace:subresource=status,resetFields=spec.tags.first;spec.wheels: spec.tags is not a struct; cannot resolve spec.tags.first`,
 			},
 		},
-		"paths are not paths": {
+		"invalid field paths": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:resetFields=spec;status", "+pinnace:selectableField=spec..color", "+pinnace:selectableField==metadata.name",
 				"+pinnace:selectableField=Color()")},
 			want: []string{
@@ -551,14 +551,14 @@ func TestTypeProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=Color(): Widget has no field Color()`,
 			},
 		},
-		"there is no status to have an endpoint for": {
+		"status subresource without a status field": {
 			files: map[string]string{
 				resourceFile:                        strings.ReplaceAll(declare(resourceMarker, scopeMarker, "+pinnace:subresource=status"), "Widget", "Box"),
 				"pkg/registry/toys/box/strategy.go": strategies(strategyType, newStrategy, "func NewStatusStrategy() StatusStrategy"),
 			},
 			want: []string{`pkg/apis/toys/resources.go:11: +pinnace:subresource=status: Box has no field status`},
 		},
-		"fields can't be selected": {
+		"unsupported selectable fields": {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:selectableField=spec.count", "+pinnace:selectableField=spec.tags", "+pinnace:selectableField=spec.label",
 				"+pinnace:selectableField=spec.parent.name", "+pinnace:selectableField=spec", "+pinnace:selectableField=metadata.name")},
 			want: []string{
@@ -573,7 +573,7 @@ func TestTypeProblems(t *testing.T) {
 	})
 }
 
-func TestDecisionProblems(t *testing.T) {
+func TestHandWrittenCodeProblems(t *testing.T) {
 	t.Parallel()
 	checkProblems(t, map[string]problemCase{
 		"the strategy is in a misnamed directory": {
@@ -588,7 +588,7 @@ func TestDecisionProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: package github.com/pinnace-io/pinnace/pkg/registry/toys/widget has no constructor NewStrategy; expected func NewStrategy() Strategy, with optional parameters clock.PassiveClock, authorizer.Authorizer`,
 			},
 		},
-		"the strategies are not Go": {
+		"syntax error in the strategy package": {
 			files: map[string]string{strategyFile: "package widget\n\nfunc {\n"},
 			want: []string{
 				`pkg/apis/toys/resources.go:9: +pinnace:resource=widgets: could not read pkg/registry/toys/widget: pkg/registry/toys/widget/strategy.go:3:6: expected 'IDENT', found '{'`,
@@ -610,7 +610,7 @@ func TestDecisionProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:18: +pinnace:metadataView=View: package github.com/pinnace-io/pinnace/pkg/apis/toys has no View; expected func View(*Widget) *Widget`,
 			},
 		},
-		"constructors ask for what they can't have": {
+		"unsupported constructor parameters": {
 			files: map[string]string{
 				resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:columns", "+pinnace:subresource=status"),
 				strategyFile: strategies(
@@ -631,7 +631,7 @@ func TestDecisionProblems(t *testing.T) {
 				`pkg/registry/toys/widget/strategy.go:11: +pinnace:subresource=status: NewStatusStrategy must return exactly one value, of type StatusStrategy`,
 			},
 		},
-		"what is written would never be called": {
+		"functions without their markers": {
 			files: map[string]string{
 				"pkg/apis/toys/functions.go": "package toys\n\nfunc NormalizeWidget() {}\n\nfunc RegisterValidations() {}\n\nfunc RegisterConversions() {}\n\nfunc SetDefaults_Widget() {}\n\nfunc SetDefaults_Box() {}\n",
 				strategyFile: strategies(strategyType, newStrategy,
@@ -652,7 +652,7 @@ func TestDecisionProblems(t *testing.T) {
 				`pkg/registry/toys/widget/strategy.go:10: +pinnace:hook=ShouldDeleteDuringUpdate: is missing, so ShouldDeleteDuringUpdate is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
 			},
 		},
-		"decoded versions are served, twice the same, or no versions": {
+		"served, duplicate or invalid decoded version": {
 			files: map[string]string{
 				resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:decodedVersion=v1", "+pinnace:decodedVersion=v1beta1", "+pinnace:decodedVersion=v1beta1", "+pinnace:decodedVersion=V2"),
 			},
@@ -666,7 +666,7 @@ func TestDecisionProblems(t *testing.T) {
 			files: map[string]string{resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:storedAs=v1beta1")},
 			want:  []string{`pkg/apis/toys/resources.go:11: +pinnace:storedAs=v1beta1: stored objects could not be read; add +pinnace:decodedVersion=v1beta1`},
 		},
-		"a deletion is written but no hook": {
+		"Delete function without the hook marker": {
 			files: map[string]string{
 				"pkg/registry/toys/widget/delete.go": "package widget\n\nimport \"example.com/strategy\"\n\nfunc Delete(a, b int, c strategy.DeleteRequest) {}\n",
 			},
@@ -674,7 +674,7 @@ func TestDecisionProblems(t *testing.T) {
 				`pkg/registry/toys/widget/delete.go:5: +pinnace:hook=Delete: is missing, so Delete is never called; add it to the declaration of Widget (pkg/apis/toys/resources.go:9)`,
 			},
 		},
-		"functions can't be called from another package": {
+		"unexported functions": {
 			files: map[string]string{
 				resourceFile: declare(resourceMarker, scopeMarker, "+pinnace:normalize=normalizeWidget", "+pinnace:new=newWidget", "+pinnace:metadataView=view",
 					"+pinnace:selectableField=colour=color()"),
@@ -687,7 +687,7 @@ func TestDecisionProblems(t *testing.T) {
 				`pkg/apis/toys/resources.go:14: +pinnace:selectableField=colour=color(): another package calls color, so it must be exported`,
 			},
 		},
-		"functions take too much": {
+		"wrong number of parameters": {
 			files: map[string]string{
 				resourceFile:                 declare(resourceMarker, scopeMarker, "+pinnace:normalize=NormalizeWidget", "+pinnace:verbs=delete", "+pinnace:hook=Delete"),
 				"pkg/apis/toys/normalize.go": "package toys\n\nfunc NormalizeWidget(a, b int) error { return nil }\n",
@@ -701,7 +701,7 @@ func TestDecisionProblems(t *testing.T) {
 	})
 }
 
-// A package of types that does not exist spoils neither the other packages nor their messages.
+// A missing type package must not hide the errors in other packages.
 func TestMissingTypePackage(t *testing.T) {
 	t.Parallel()
 	files := sources()
@@ -718,7 +718,7 @@ type Thing = nov1.Thing
 	_, err := run(t, files, "pkg/apis/toys")
 	var problems problem.List
 	if !errors.As(err, &problems) || len(problems) != 2 {
-		t.Fatalf("not two problems: %v", err)
+		t.Fatalf("got %v, want two problems", err)
 	}
 	if got, want := problems[0].Error(), "pkg/apis/toys/others.go:5: +pinnace:resource=things: could not load "+testTypes+"/no/v1: "; !strings.HasPrefix(got, want) || strings.Contains(got, "\n") {
 		t.Errorf("got %q, want one line that starts with %q", got, want)

@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 )
 
-// Behavior is what the status, scale and printColumn markers need to know about the Go types.
+// Behavior holds the Go fields that the status, scale and printColumn markers refer to.
 type Behavior struct {
 	// Versions are the versions that have the kind.
 	Versions []string
@@ -23,16 +23,16 @@ type Behavior struct {
 	NonStatusFields []string
 	// Conditions is status.conditions if that is a []metav1.Condition, and nil otherwise.
 	Conditions *Access
-	// DesiredReplicas, ObservedReplicas and Selector are the fields behind /scale.
+	// DesiredReplicas, ObservedReplicas and Selector are the fields that /scale exposes.
 	DesiredReplicas, ObservedReplicas, Selector *Access
 	Columns                                     []Column
 }
 
 // Access describes how Go code reaches a field.
 type Access struct {
-	// Selector leads from the object to the field, such as "Spec.Replicas".
+	// Selector is the field's Go selector, such as "Spec.Replicas".
 	Selector string
-	// Pointers are the selectors along the way, including the last, that can be nil.
+	// Pointers are the prefixes of Selector, including Selector itself, that are pointers and can be nil.
 	Pointers []string
 	// Type is the field's type, without the pointer.
 	Type *types.Type
@@ -47,11 +47,11 @@ func (a *Access) Pointer() bool { return slices.Contains(a.Pointers, a.Selector)
 func (a *Access) IsString() bool { return underlying(a.Type) == types.String }
 
 func access(object *types.Type, path []string) (*Access, error) {
-	way, leaf, err := walk(object, path)
+	resolved, leaf, err := walk(object, path)
 	if err != nil {
 		return nil, err
 	}
-	return &Access{Selector: way.expression(), Pointers: way.pointers, Type: leaf, comments: way.comments}, nil
+	return &Access{Selector: resolved.expression(), Pointers: resolved.pointers, Type: leaf, comments: resolved.comments}, nil
 }
 
 func underlying(t *types.Type) *types.Type {

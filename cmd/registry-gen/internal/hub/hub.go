@@ -26,7 +26,7 @@ const metaPackage = "k8s.io/apimachinery/pkg/apis/meta/v1"
 // Types are the Go types of any number of packages.
 type Types struct {
 	universe types.Universe
-	// failed are the packages that could not be loaded.
+	// failed holds the load errors by import path.
 	failed map[string]error
 	// withoutGenerated is set if the types lack their generated methods.
 	withoutGenerated bool
@@ -37,14 +37,14 @@ func WithoutGenerated(universe types.Universe) *Types {
 	return &Types{universe: universe, withoutGenerated: true}
 }
 
-// Load loads packages by their import paths as the module of the working directory sees them. A package that can't
-// be loaded becomes a problem of the declarations that name it. Two calls at the same time are a data race: all universes
-// of gengo share the basic types of Go, and every load writes to them.
+// Load loads packages by import path, using the module of the working directory. If a package fails to load, Check reports that
+// for each declaration that uses it. Concurrent calls are a data race: all gengo universes share Go's built-in types, and every
+// load writes to them.
 func Load(paths []string) (*Types, error) {
 	t := &Types{failed: map[string]error{}}
 	p := parser.New()
 	if len(paths) > 0 && p.LoadPackages(paths...) != nil {
-		// One bad package spoils the whole load, so find out which.
+		// One invalid package fails the whole load, so load them separately to identify it.
 		p = parser.New()
 		for _, path := range paths {
 			if err := p.LoadPackages(path); err != nil {
@@ -60,16 +60,16 @@ func Load(paths []string) (*Types, error) {
 	return t, nil
 }
 
-// Field is a selectable field as Go code reads it.
+// Field is a selectable field resolved against its Go type.
 type Field struct {
 	declaration.SelectableField
-	// Selector leads from an object to the field: "Spec.SignerName".
+	// Selector is the field's Go selector, such as "Spec.SignerName".
 	Selector string
-	// Named tells that the Go type of the field is not string itself but has string beneath.
+	// Named is set if the field has a named string type, and therefore needs a conversion to string.
 	Named bool
 }
 
-// Check reports what is wrong between a declaration and its Go type. It returns the selectable fields that are right.
+// Check reports mismatches between a declaration and its Go type, and returns the selectable fields that it could resolve.
 func (t *Types) Check(r declaration.Resource, problems *problem.List) []Field {
 	m := r.ResourceMarker
 	if err := t.failed[r.TypePackage]; err != nil {
@@ -126,7 +126,7 @@ func (t *Types) Check(r declaration.Resource, problems *problem.List) []Field {
 	return fields
 }
 
-// checkClientType reports a type for clients that is missing, or has no list type.
+// checkClientType reports a missing client-facing type or list type.
 func (t *Types) checkClientType(r declaration.Resource, problems *problem.List) {
 	m := r.ClientTypeMarker
 	if err := t.failed[r.ClientPackage]; err != nil {
@@ -148,7 +148,7 @@ func checkPaths(object *types.Type, paths []declaration.FieldPath, problems *pro
 	}
 }
 
-// lookup returns a struct type of a package, nil if there is none. The universe would make up what it does not know.
+// lookup returns a struct type, or nil. Universe.Type would create a missing one.
 func (t *Types) lookup(pkg, name string) *types.Type {
 	if p, ok := t.universe[pkg]; ok && p.Has(name) {
 		if found := p.Type(name); found.Kind == types.Struct {
@@ -158,7 +158,7 @@ func (t *Types) lookup(pkg, name string) *types.Type {
 	return nil
 }
 
-// isObject tells whether a type embeds TypeMeta and the given metadata, and can be copied as a runtime.Object.
+// isObject reports whether a type embeds TypeMeta and the given metadata type, and has a DeepCopyObject method.
 func (t *Types) isObject(object *types.Type, metadata string) bool {
 	has := map[string]bool{}
 	for _, member := range object.Members {
@@ -170,14 +170,14 @@ func (t *Types) isObject(object *types.Type, metadata string) bool {
 	return has["TypeMeta"] && has[metadata] && (copies || t.withoutGenerated)
 }
 
-// selector is the way from an object to a field.
+// selector is a JSON path resolved to Go field names.
 type selector struct {
 	names []string
-	// pointer is the JSON path of the first pointer on the way, "" if there is none.
+	// pointer is the JSON path of the first pointer field in the path, or "".
 	pointer string
-	// pointers are the Go selectors of all pointers on the way.
+	// pointers are the Go selectors of all pointer fields in the path.
 	pointers []string
-	// comments are those of the last field.
+	// comments are the comment lines of the last field.
 	comments []string
 }
 
@@ -185,33 +185,33 @@ func (s selector) expression() string {
 	return strings.Join(s.names, ".")
 }
 
-// walk follows a path of JSON names from an object. The error names the element that is not there.
+// walk resolves a JSON path in object and returns the field's type. The error names the first missing element.
 func walk(object *types.Type, path []string) (selector, *types.Type, error) {
-	var way selector
+	var resolved selector
 	current := object
 	for i, element := range path {
 		members := members(current)
 		if len(members) == 0 {
-			return way, nil, fmt.Errorf("%s is not a struct; cannot resolve %s", strings.Join(path[:i], "."), strings.Join(path[:i+1], "."))
+			return resolved, nil, fmt.Errorf("%s is not a struct; cannot resolve %s", strings.Join(path[:i], "."), strings.Join(path[:i+1], "."))
 		}
 		found, names := find(members, element)
 		if found == nil {
-			return way, nil, missing(object, path[:i], element, names)
+			return resolved, nil, missing(object, path[:i], element, names)
 		}
-		way.names = append(way.names, found.Name)
-		current, way.comments = found.Type, found.CommentLines
+		resolved.names = append(resolved.names, found.Name)
+		current, resolved.comments = found.Type, found.CommentLines
 		if current.Kind == types.Pointer {
 			current = current.Elem
-			way.pointers = append(way.pointers, way.expression())
-			if way.pointer == "" {
-				way.pointer = strings.Join(path[:i+1], ".")
+			resolved.pointers = append(resolved.pointers, resolved.expression())
+			if resolved.pointer == "" {
+				resolved.pointer = strings.Join(path[:i+1], ".")
 			}
 		}
 	}
-	return way, current, nil
+	return resolved, current, nil
 }
 
-// members returns the fields of a struct; fields of inlined structs count as its own.
+// members returns the fields of a struct, including those of inlined structs.
 func members(t *types.Type) []types.Member {
 	if t.Kind != types.Struct {
 		return nil
@@ -227,7 +227,7 @@ func members(t *types.Type) []types.Member {
 	return all
 }
 
-// find returns the member of a JSON name, and the names of all if there is none.
+// find returns the member with the given JSON name. If there is none, it returns all JSON names instead.
 func find(members []types.Member, name string) (*types.Member, []string) {
 	var names []string
 	for _, member := range members {
@@ -244,7 +244,7 @@ func jsonName(member types.Member) string {
 	return name
 }
 
-// missing names what is right instead of an element that is not there.
+// missing returns the error for an unknown field, with the closest name as a suggestion.
 func missing(object *types.Type, before []string, element string, names []string) error {
 	path := strings.Join(append(before[:len(before):len(before)], element), ".")
 	text := fmt.Sprintf("%s has no field %s", object.Name.Name, path)

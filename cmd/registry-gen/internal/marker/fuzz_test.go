@@ -13,14 +13,14 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/marker"
 )
 
-// FuzzScan reads any comment: a marker is found in its line, and is written as it was read.
+// FuzzScan checks that a marker has the right position, and that it round-trips through String and Scan.
 func FuzzScan(f *testing.F) {
 	for _, line := range []string{"+pinnace:resource=leases", "+pinnace:columns", "+pinnace:x==", "+ pinnace:resource=a", "+pinace:scope=b", "prose", "+k8s:x"} {
 		f.Add(line)
 	}
 	f.Fuzz(func(t *testing.T, line string) {
 		if strings.ContainsAny(line, "\r\n") {
-			return // would be another line of code
+			return // a newline would end the comment
 		}
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, "a.go", "// "+line+"\npackage a\n", parser.ParseComments)
@@ -29,11 +29,11 @@ func FuzzScan(f *testing.F) {
 		}
 		for _, m := range marker.Scan(fset, file.Doc) {
 			if m.Pos.Line != 1 || m.Pos.Filename != "a.go" {
-				t.Errorf("it is in %s", m.Pos)
+				t.Errorf("got position %s, want a.go:1", m.Pos)
 			}
 			again := marker.Scan(fset, &ast.CommentGroup{List: []*ast.Comment{{Slash: file.Doc.Pos(), Text: "// " + m.String()}}})
 			if len(again) != 1 || again[0].String() != m.String() {
-				t.Errorf("%q is read again as %v", m.String(), again)
+				t.Errorf("%q was parsed again as %v", m.String(), again)
 			}
 		}
 	})

@@ -13,22 +13,22 @@ import (
 // Prefix starts every marker.
 const Prefix = "+pinnace:"
 
-// Marker is one marker.
+// Marker is a parsed marker comment.
 type Marker struct {
-	// Pos is its line; columns are not kept.
+	// Pos has the file and line, but no column.
 	Pos token.Position
-	// Key is what stands between the prefix and the first "=", Value what stands behind it.
+	// Key is the text between the prefix and the first "=". Value is the text after it.
 	Key, Value string
-	// HasValue tells "key=" from "key".
+	// HasValue distinguishes "key=" from "key".
 	HasValue bool
-	// Misspelt is a line that was meant for a marker but does not start like one. It has no key then.
-	Misspelt string
+	// Misspelled is the whole line if its prefix is a likely typo of Prefix. Key is then empty.
+	Misspelled string
 }
 
 // String returns the marker as it is written.
 func (m Marker) String() string {
-	if m.Misspelt != "" {
-		return m.Misspelt
+	if m.Misspelled != "" {
+		return m.Misspelled
 	}
 	if !m.HasValue {
 		return Prefix + m.Key
@@ -51,21 +51,20 @@ func Scan(fset *token.FileSet, group *ast.CommentGroup) []Marker {
 			if text, ok := strings.CutPrefix(line, Prefix); ok {
 				key, value, hasValue := strings.Cut(text, "=")
 				markers = append(markers, Marker{Pos: pos, Key: key, Value: value, HasValue: hasValue})
-			} else if misspelt(line) {
-				markers = append(markers, Marker{Pos: pos, Misspelt: line})
+			} else if misspelled(line) {
+				markers = append(markers, Marker{Pos: pos, Misspelled: line})
 			}
 		}
 	}
 	return markers
 }
 
-// misspelt tells whether a line that does not start with the prefix was meant to: markers of other tools and prose do not
-// come near it.
-func misspelt(line string) bool {
+// misspelled reports whether a line starts with a likely typo of Prefix. Prose and other tools' markers differ too much to match.
+func misspelled(line string) bool {
 	word, plus := strings.CutPrefix(line, "+")
 	word = strings.TrimSpace(word)
 	if end := strings.IndexAny(word, ":.= "); end >= 0 {
-		// Without the plus, only a colon tells a marker from a sentence that starts with the name.
+		// Without the plus, only a colon distinguishes a marker from a sentence that starts with "Pinnace".
 		if !plus && word[end] != ':' {
 			return false
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Nearest returns the word that was most likely meant, "" if none is near: it is within two edits, or within a third
-// of its length for longer words, regardless of case. Of equally near words the first wins.
+// Nearest returns the entry of words that is closest to word, ignoring case, or "" if none is close. Close means at most two
+// edits, or a third of the entry's length if that is more. The first entry wins a tie.
 func Nearest(word string, words []string) string {
 	nearest, least := "", 0
 	for _, candidate := range words {

@@ -13,15 +13,15 @@ func TestNearest(t *testing.T) {
 	t.Parallel()
 	words := []string{"get", "group", "shortName", "selectableField", "resource", "resetFields"}
 	for name, c := range map[string]struct{ word, want string }{
-		"two letters are swapped":                 {"gruop", "group"},
-		"a letter is missing":                     {"shortNam", "shortName"},
-		"the case is another":                     {"SHORTNAME", "shortName"},
-		"a long word may be further off":          {"theSelectableField", "selectableField"},
-		"the nearer of two wins":                  {"resetField", "resetFields"},
-		"nothing in common":                       {"wheels", ""},
-		"a short word is not replaced as a whole": {"abc", ""},
-		"no word":     {"", ""},
-		"it is there": {"resource", "resource"},
+		"two letters are swapped":                  {"gruop", "group"},
+		"a letter is missing":                      {"shortNam", "shortName"},
+		"different case":                           {"SHORTNAME", "shortName"},
+		"a long word allows more edits":            {"theSelectableField", "selectableField"},
+		"the nearer of two wins":                   {"resetField", "resetFields"},
+		"nothing in common":                        {"wheels", ""},
+		"a short word with every letter different": {"abc", ""},
+		"empty word":                               {"", ""},
+		"exact match":                              {"resource", "resource"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -46,7 +46,8 @@ const (
 	other      = "example.com/other"
 )
 
-// storeOf returns the store of an endpoint: embedded, or in the field store, and perhaps inside a view.
+// storeOf returns an endpoint's store. It follows embedded Store fields and fields named store, which also unwraps metadata
+// views.
 func storeOf(t *testing.T, endpoint rest.Storage) *genericregistry.Store {
 	t.Helper()
 	v := reflect.ValueOf(endpoint)
@@ -64,7 +65,7 @@ func storeOf(t *testing.T, endpoint rest.Storage) *genericregistry.Store {
 	return nil
 }
 
-// Selectors see in an object what upstream's see.
+// GetAttrs must return the same labels and fields as upstream's.
 func TestSelectableFields(t *testing.T) {
 	t.Parallel()
 	object := metav1.ObjectMeta{Name: "n", Labels: map[string]string{"l": "1"}}
@@ -84,13 +85,13 @@ func TestSelectableFields(t *testing.T) {
 			upstream: &core.Namespace{ObjectMeta: object, Status: core.NamespaceStatus{Phase: core.NamespaceActive}},
 			foreign:  &certificatesv1.CertificateSigningRequest{},
 		},
-		"an Event of an old client": {
+		"a core/v1 Event": {
 			ours: eventstorage.GetAttrs, theirs: upstreamevent.GetAttrs,
 			object:   &corev1.Event{ObjectMeta: object, Reason: "r", Type: "t", Source: corev1.EventSource{Component: "c"}, ReportingController: "rc"},
 			upstream: &core.Event{ObjectMeta: object, Reason: "r", Type: "t", Source: core.EventSource{Component: "c"}, ReportingController: "rc"},
 			foreign:  &corev1.Namespace{},
 		},
-		"an Event of a new client": {
+		"an events.k8s.io Event": {
 			ours: neweventstorage.GetAttrs, theirs: upstreamevent.GetAttrs,
 			object: &corev1.Event{ObjectMeta: object, ReportingController: "rc", InvolvedObject: corev1.ObjectReference{
 				Kind: "k", Namespace: "ns", Name: "n", UID: "u", APIVersion: "v", ResourceVersion: "1", FieldPath: "f",
@@ -121,9 +122,9 @@ func TestSelectableFields(t *testing.T) {
 	}
 }
 
-// Of the Kubernetes kinds, only CSRs and ClusterTrustBundles have an index. The watch cache uses it only where the same field is in three
-// places: the indexers, the trigger, and the predicate's own list.
-func TestIndexesAreWiredInThreePlaces(t *testing.T) {
+// Of the Kubernetes kinds, only CSRs and ClusterTrustBundles have an index. The watch cache uses an index only if the field is in
+// three places: Indexers, TriggerFunc and the predicate's IndexFields.
+func TestIndexConfiguration(t *testing.T) {
 	t.Parallel()
 	withIndex := map[string]runtime.Object{
 		"certificatesigningrequests": &certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: robot}},
@@ -155,14 +156,14 @@ func TestIndexesAreWiredInThreePlaces(t *testing.T) {
 				t.Errorf("index keys: %v, %v", keys, err)
 			}
 			if _, err := index("no object"); err == nil {
-				t.Error("the index takes a string for an object")
+				t.Error("the index function accepted a string, want an error")
 			}
 		}
 	}
 }
 
-// A LIST by signerName reads the index, and a WATCH by signerName sees what a watch without an index would see, on a
-// watch cache over a real etcd.
+// With a watch cache over a real etcd, a list by signerName must use the index, and a watch by signerName must get the same
+// events as without an index.
 func TestSignerNameIndex(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -189,7 +190,7 @@ func TestSignerNameIndex(t *testing.T) {
 		t.Errorf("listed %d, want %d", n, robots)
 	}
 	if n := fetched(t) - before; n != robots {
-		t.Errorf("the list took %v objects from the index, want %d: it did not use it", n, robots)
+		t.Errorf("the list fetched %v objects from the index, want %d", n, robots)
 	}
 
 	watcher, err := endpoint.Watch(ctx, &metainternalversion.ListOptions{
@@ -228,7 +229,7 @@ func describe(event watch.Event) string {
 	return fmt.Sprintf("%s %s", event.Type, csr.Name)
 }
 
-// openCertificateSigningRequests serves the resource from an etcd of its own through a watch cache.
+// openCertificateSigningRequests returns CSR storage with a watch cache and a new embedded etcd.
 func openCertificateSigningRequests(t *testing.T) *certificatesstorage.REST {
 	t.Helper()
 	for _, group := range serve(t, native) {
@@ -267,7 +268,7 @@ func openCertificateSigningRequests(t *testing.T) *certificatesstorage.REST {
 	return nil
 }
 
-// create puts a request into storage; no strategy is asked.
+// create writes a CSR directly to storage, bypassing the strategy.
 func create(ctx context.Context, t *testing.T, store *genericregistry.Store, name, signer string) {
 	t.Helper()
 	key, err := store.KeyFunc(ctx, name)
@@ -299,7 +300,7 @@ func setSigner(ctx context.Context, t *testing.T, store *genericregistry.Store, 
 	}
 }
 
-// fetched is how many objects lists have taken from the index of signerName so far.
+// fetched returns how many objects list requests have read from the signerName index so far.
 func fetched(t *testing.T) float64 {
 	t.Helper()
 	families, err := legacyregistry.DefaultGatherer.Gather()

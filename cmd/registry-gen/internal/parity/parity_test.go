@@ -74,13 +74,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// served is one group with its endpoints, which have no storage beneath.
+// served is a group with its endpoints, which have no storage backend.
 type served struct {
 	registry.Group
 	as        schema.GroupVersion
 	scheme    *scheme.Scheme
 	endpoints map[string]rest.Storage
-	// opened are the options of the stores by resource.
+	// opened records the index options that each store was created with, by resource.
 	opened map[string]opened
 }
 
@@ -89,7 +89,7 @@ type opened struct {
 	indexers *cache.Indexers
 }
 
-// serve returns every group; rename gives the name that it is served under.
+// serve returns every group. rename maps a native group name to the served one.
 func serve(t *testing.T, rename func(string) string) []served {
 	t.Helper()
 	var groups []served
@@ -119,7 +119,7 @@ func serve(t *testing.T, rename func(string) string) []served {
 	return groups
 }
 
-// upstreams are the groups that kube-apiserver has, too.
+// upstreams returns the groups that kube-apiserver also has.
 func upstreams(t *testing.T, rename func(string) string) []served {
 	t.Helper()
 	return slices.DeleteFunc(serve(t, rename), func(group served) bool { return !clientscheme.Scheme.IsGroupRegistered(group.Name) })
@@ -132,7 +132,7 @@ func renamed(name string) string {
 	return strings.TrimPrefix(first+".pinnace.dev", ".")
 }
 
-// getter hands out options of stores that have no storage, and remembers what they ask of it.
+// getter returns RESTOptions without a storage backend, and records the index options of each store.
 type getter struct {
 	served *served
 }
@@ -142,7 +142,7 @@ func (g getter) GetRESTOptions(resource schema.GroupResource, example runtime.Ob
 	if err != nil {
 		return generic.RESTOptions{}, err
 	}
-	stored := kinds[0].GroupVersion() // of a type that two groups have, it is the first one's
+	stored := kinds[0].GroupVersion() // a type that is registered in two groups is stored in the first
 	for _, row := range g.served.Resources {
 		if row.Plural == resource.Resource && row.StoredAs != "" {
 			stored.Version = row.StoredAs
@@ -160,7 +160,7 @@ func (g getter) GetRESTOptions(resource schema.GroupResource, example runtime.Ob
 	}, nil
 }
 
-// upstream are kube-apiserver's endpoints.
+// upstream returns kube-apiserver's endpoints.
 func upstream() map[string]rest.Storage {
 	return map[string]rest.Storage{
 		"namespaces":                          &namespacestorage.REST{},
@@ -190,9 +190,9 @@ func upstream() map[string]rest.Storage {
 	}
 }
 
-// Whatever the library asks of an endpoint by its interfaces, ours says yes to where upstream's does. (But for
-// rest.StorageWithReadiness: upstream does not wait for the store of namespaces before it is ready; there is no reason.)
-func TestEndpointsCanDoWhatUpstreamsCan(t *testing.T) {
+// Each endpoint must implement the same k8s.io/apiserver interfaces as upstream's. rest.StorageWithReadiness is left out:
+// upstream's namespace storage does not implement it, and ours does.
+func TestEndpointInterfacesMatchUpstream(t *testing.T) {
 	t.Parallel()
 	interfaces := map[string]reflect.Type{
 		"Creater":                      reflect.TypeFor[rest.Creater](),
@@ -231,8 +231,8 @@ func TestEndpointsCanDoWhatUpstreamsCan(t *testing.T) {
 			}
 			seen[name] = true
 			for what, i := range interfaces {
-				if is, should := reflect.TypeOf(endpoint).Implements(i), reflect.TypeOf(other).Implements(i); is != should {
-					t.Errorf("%s is a rest.%s: %t, upstream's: %t", name, what, is, should)
+				if got, want := reflect.TypeOf(endpoint).Implements(i), reflect.TypeOf(other).Implements(i); got != want {
+					t.Errorf("%s implements rest.%s: got %t, upstream has %t", name, what, got, want)
 				}
 			}
 		}
@@ -244,7 +244,7 @@ func TestEndpointsCanDoWhatUpstreamsCan(t *testing.T) {
 	}
 }
 
-// What the library makes of the endpoints is what upstream keeps as its discovery documents.
+// The discovery that k8s.io/apiserver derives from the endpoints must equal upstream's checked-in discovery documents.
 func TestDiscovery(t *testing.T) {
 	t.Parallel()
 	theirs := upstreamDiscovery(t)
@@ -263,8 +263,7 @@ func TestDiscovery(t *testing.T) {
 	}
 }
 
-// The older documents have the hash of the storage version as well, by which clients tell that two servers store the
-// same thing.
+// Legacy discovery also contains storageVersionHash, which shows clients that two servers use the same storage version.
 func TestLegacyDiscovery(t *testing.T) {
 	t.Parallel()
 	documents := documents(t)
@@ -296,7 +295,7 @@ func TestLegacyDiscovery(t *testing.T) {
 	}
 }
 
-// The table says the same as the endpoints.
+// The generated resource table must match the endpoints' discovery and reset fields.
 func TestResourceTable(t *testing.T) {
 	t.Parallel()
 	for _, group := range serve(t, native) {
@@ -332,7 +331,7 @@ func compareResetFields(t *testing.T, group served, endpoint string, paths []str
 		want = map[fieldpath.APIVersion]*fieldpath.Set{fieldpath.APIVersion(group.as.String()): set}
 	}
 	if got := resetFields(group.endpoints[endpoint]); !sameFields(got, want) {
-		t.Errorf("%s resets %v, the table says %v", endpoint, got, want)
+		t.Errorf("%s resets %v, but the resource table has %v", endpoint, got, want)
 	}
 }
 
@@ -355,7 +354,7 @@ func sameFields(a, b map[fieldpath.APIVersion]*fieldpath.Set) bool {
 	return true
 }
 
-func TestResetFieldsAreUpstreams(t *testing.T) {
+func TestResetFieldsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	theirs := map[string]rest.ResetFieldsStrategy{
 		"namespaces":                          namespace.Strategy,
@@ -374,7 +373,7 @@ func TestResetFieldsAreUpstreams(t *testing.T) {
 				for name, endpoint := range group.endpoints {
 					var want map[fieldpath.APIVersion]*fieldpath.Set
 					if strategy, ok := theirs[name]; ok {
-						// Upstream keeps the versions that are not served here, too.
+						// Upstream also has entries for versions that Pinnace does not serve.
 						set := strategy.GetResetFields()[fieldpath.APIVersion(group.GroupVersion().String())]
 						want = map[fieldpath.APIVersion]*fieldpath.Set{fieldpath.APIVersion(group.as.String()): set}
 					}
@@ -387,7 +386,7 @@ func TestResetFieldsAreUpstreams(t *testing.T) {
 	}
 }
 
-// A label that upstream takes is taken, as the same label; one that it refuses is refused in the same words.
+// Field selector labels must convert as they do upstream, with the same error messages.
 func TestFieldLabels(t *testing.T) {
 	t.Parallel()
 	labels := []string{"metadata.name", "metadata.namespace", "name", "involvedObject.name", "source", "reportingComponent", "reportingController",
@@ -413,7 +412,7 @@ func message(err error) string {
 	return err.Error()
 }
 
-// Only DaemonSets and Events have a policy of garbage collection, and only namespaces answer a DELETE with the object.
+// Only DaemonSets and Events have a default garbage collection policy, and only Namespaces return the object from a DELETE.
 func TestDeletion(t *testing.T) {
 	t.Parallel()
 	type deletion struct {
@@ -483,7 +482,7 @@ func upstreamDiscovery(t *testing.T) map[string]apidiscoveryv2.APIResourceDiscov
 	return resources
 }
 
-// documents is the directory of upstream's discovery documents.
+// documents returns the directory of upstream's discovery documents.
 func documents(t *testing.T) string {
 	t.Helper()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
@@ -504,7 +503,7 @@ func read(t *testing.T, file string, into any) {
 	}
 }
 
-// install lets the library serve the endpoints, and returns their discovery and what serves them.
+// install registers the endpoints with k8s.io/apiserver, and returns their discovery and the HTTP handler.
 func install(t *testing.T, group served) ([]apidiscoveryv2.APIResourceDiscovery, *restful.Container) {
 	t.Helper()
 	version := genericapi.APIGroupVersion{
@@ -536,7 +535,7 @@ func install(t *testing.T, group served) ([]apidiscoveryv2.APIResourceDiscovery,
 	return resources, container
 }
 
-// discoveryOf is what a row of the table amounts to.
+// discoveryOf converts a row of the resource table to its discovery entry.
 func discoveryOf(row resource.Resource) apidiscoveryv2.APIResourceDiscovery {
 	kind := &metav1.GroupVersionKind{Kind: row.Kind}
 	scope := apidiscoveryv2.ScopeCluster
@@ -553,7 +552,7 @@ func discoveryOf(row resource.Resource) apidiscoveryv2.APIResourceDiscovery {
 	return normalized(d)
 }
 
-// normalized has what the order of a map decides in order.
+// normalized sorts the subresources, whose order depends on map iteration.
 func normalized(r apidiscoveryv2.APIResourceDiscovery) apidiscoveryv2.APIResourceDiscovery {
 	slices.SortFunc(r.Subresources, func(a, b apidiscoveryv2.APISubresourceDiscovery) int {
 		return cmp.Compare(a.Subresource, b.Subresource)

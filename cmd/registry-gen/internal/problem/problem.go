@@ -12,13 +12,13 @@ import (
 	"strings"
 )
 
-// Problem is one mistake, at the place where it is mended.
+// Problem is a validation error with a source position.
 type Problem struct {
-	// Pos is where; its Filename is relative to the module's root.
+	// Pos is where to fix the error. Its Filename is relative to the module root.
 	Pos token.Position
-	// Marker is the marker that is wrong, missing, or asks for what is missing, as it is written in the source.
+	// Marker is the marker that the error is about, in source syntax.
 	Marker string
-	// Text says what is wrong and what is right.
+	// Text describes the error and how to fix it.
 	Text string
 }
 
@@ -27,7 +27,7 @@ func (p Problem) Error() string {
 	return fmt.Sprintf("%s:%d: %s: %s", p.Pos.Filename, p.Pos.Line, p.Marker, p.Text)
 }
 
-// List is any number of problems. As an error it is never empty: see Err.
+// List collects problems. Use Err to convert it to an error.
 type List []Problem
 
 // Add appends a problem with a formatted text.
@@ -35,7 +35,7 @@ func (l *List) Add(pos token.Position, marker, format string, args ...any) {
 	*l = append(*l, Problem{Pos: pos, Marker: marker, Text: fmt.Sprintf(format, args...)})
 }
 
-// Err returns the problems in the order of their places, or nil if there are none.
+// Err returns the problems sorted by position and without duplicates, or nil if there are none.
 func (l List) Err() error {
 	if len(l) == 0 {
 		return nil
@@ -52,7 +52,7 @@ func (l List) Err() error {
 	return slices.Compact(sorted)
 }
 
-// Error implements error: one problem a line.
+// Error returns one line per problem.
 func (l List) Error() string {
 	lines := make([]string, 0, len(l))
 	for _, p := range l {

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/full/registry"
 )
 
-// endpoints are those of the golden files, over a real etcd.
+// endpoints returns the endpoints of the golden files, backed by a real etcd.
 func endpoints(t *testing.T) map[string]rest.Storage {
 	t.Helper()
 	server, config := etcd3testing.NewUnsecuredEtcd3TestClientServer(t)
@@ -47,7 +47,7 @@ func endpoints(t *testing.T) map[string]rest.Storage {
 	return all
 }
 
-// The strategies of these endpoints allow a PUT to create, and server-side apply forces it.
+// An update must not create an object here, although the strategies allow create on update and server-side apply forces it.
 func TestUpdateDoesNotCreate(t *testing.T) {
 	t.Parallel()
 	endpoints := endpoints(t)

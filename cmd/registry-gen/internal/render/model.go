@@ -10,13 +10,13 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/decisions"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/handwritten"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// Group is a group as the templates see it.
+// Group is the template data for a group.
 type Group struct {
 	*declaration.Group
 	Resources []Resource
@@ -26,12 +26,12 @@ type Group struct {
 	RoundTripFuncs bool
 }
 
-// Converts tells whether clients see other types than the hub's.
+// Converts reports whether any resource has a client-facing type that differs from its hub type.
 func (g Group) Converts() bool {
 	return slices.ContainsFunc(g.Resources, func(r Resource) bool { return r.ClientPackage != "" })
 }
 
-// Extras lists what Install registers beside types, as words for a comment.
+// Extras lists what Install registers in addition to the types, as a phrase for its doc comment.
 func (g Group) Extras() string {
 	var extras []string
 	for _, r := range g.Resources {
@@ -61,7 +61,7 @@ func (g Group) Extras() string {
 	return strings.Join(extras[:len(extras)-1], ", ") + " and " + extras[len(extras)-1]
 }
 
-// Resource is a resource as the templates see it.
+// Resource is the template data for a resource.
 type Resource struct {
 	declaration.Resource
 	// Group is the group that declares it.
@@ -74,11 +74,11 @@ type Resource struct {
 	Declarative bool
 	// GeneratedValidation is set if the rules are generated, or if there are several versions to apply them to.
 	GeneratedValidation bool
-	// Package is the resource's package, the zero Package for install code, which does not need it.
-	Package decisions.Package
+	// Package is the resource's hand-written package. It is zero with --install-only.
+	Package handwritten.Package
 }
 
-// Lower is the kind as the start of an unexported identifier: "daemonSet" of "DaemonSet", "apiService" of "APIService".
+// Lower returns the kind as an unexported identifier: "daemonSet" for "DaemonSet", "apiService" for "APIService".
 func (r Resource) Lower() string {
 	runes := []rune(r.Kind)
 	for i, c := range runes {
@@ -91,10 +91,10 @@ func (r Resource) Lower() string {
 	return string(runes)
 }
 
-// Type and ListType are the qualified Go types.
+// Type returns the qualified Go type.
 func (r Resource) Type() string { return typeAlias(r.TypePackage) + "." + r.Kind }
 
-// ListType is Type for lists.
+// ListType returns the qualified Go list type.
 func (r Resource) ListType() string { return r.Type() + "List" }
 
 // ClientType is the qualified Go type that clients read and write.
@@ -108,10 +108,10 @@ func (r Resource) ClientType() string {
 // ClientListType is ClientType for lists.
 func (r Resource) ClientListType() string { return r.ClientType() + "List" }
 
-// Declarations is what the package that declares the resource is imported as.
+// Declarations returns the import name of the declarations package.
 func (r Resource) Declarations() string { return ImportName(r.Group.Package) }
 
-// StoreType is the type of the store behind an endpoint.
+// StoreType returns the Go type of an endpoint's store.
 func (r Resource) StoreType() string {
 	if r.MetadataView == "" {
 		return "*genericregistry.Store"
@@ -119,7 +119,7 @@ func (r Resource) StoreType() string {
 	return "*metadataview.Store[" + r.Type() + ", *" + r.Type() + "]"
 }
 
-// Viewed is an expression of StoreType for a store.
+// Viewed wraps the Go expression store in the resource's metadata view, if it has one. The result has type StoreType.
 func (r Resource) Viewed(store string) string {
 	if r.MetadataView == "" {
 		return store
@@ -127,7 +127,7 @@ func (r Resource) Viewed(store string) string {
 	return "metadataview.New(" + store + ", " + r.Declarations() + "." + r.MetadataView + ")"
 }
 
-// Labels are the field labels that clients may use beside those of metadata.
+// Labels returns the field selector labels that clients may use in addition to metadata.name and metadata.namespace.
 func (r Resource) Labels() []string {
 	var labels []string
 	for _, f := range r.Fields {
@@ -138,7 +138,7 @@ func (r Resource) Labels() []string {
 	return labels
 }
 
-// Indexed are the fields that the watch cache keeps an index of.
+// Indexed returns the fields that the watch cache indexes.
 func (r Resource) Indexed() []Field {
 	var indexed []Field
 	if r.Transient {
@@ -152,7 +152,7 @@ func (r Resource) Indexed() []Field {
 	return indexed
 }
 
-// ResetsFields tells whether any endpoint resets fields.
+// ResetsFields reports whether any endpoint resets fields.
 func (r Resource) ResetsFields() bool {
 	resets := len(r.ResetFields) > 0
 	for _, s := range r.Subresources {
@@ -161,12 +161,12 @@ func (r Resource) ResetsFields() bool {
 	return resets
 }
 
-// Wrapped tells whether the endpoint must hide what the store can do, or do a part of it itself.
+// Wrapped reports whether the endpoint wraps the store instead of embedding it, to hide verbs or to call a Delete hook.
 func (r Resource) Wrapped() bool {
 	return len(r.Verbs) < len(declaration.AllVerbs()) || r.Hooked(declaration.HookDelete)
 }
 
-// Sub is a subresource with its resource.
+// Sub returns the template data for a subresource.
 func (r Resource) Sub(s declaration.Subresource) any {
 	return struct {
 		declaration.Subresource
@@ -174,14 +174,14 @@ func (r Resource) Sub(s declaration.Subresource) any {
 	}{s, r}
 }
 
-// StorageName is what the resource's storage package is imported as.
+// StorageName returns the import name of the resource's storage package.
 func (r Resource) StorageName() string { return r.Package.Name + "storage" }
 
-// StrategyReused tells whether a subresource's constructor wants the resource's strategy.
+// StrategyReused reports whether a subresource's constructor takes the main Strategy.
 func (r Resource) StrategyReused() bool {
 	for _, constructor := range r.Package.Subresources {
 		for _, d := range constructor {
-			if d == decisions.Strategy {
+			if d == handwritten.Strategy {
 				return true
 			}
 		}
@@ -189,39 +189,39 @@ func (r Resource) StrategyReused() bool {
 	return false
 }
 
-// Arguments are the arguments of a constructor in a method of Provider.
-func (r Resource) Arguments(c decisions.Constructor) string {
+// Arguments returns the argument list for a call to a constructor from a Provider method.
+func (r Resource) Arguments(c handwritten.Constructor) string {
 	var arguments []string
 	for _, d := range c {
 		switch d {
-		case decisions.Clock:
+		case handwritten.Clock:
 			arguments = append(arguments, "p.Clock")
-		case decisions.Authorizer:
+		case handwritten.Authorizer:
 			arguments = append(arguments, "p.Authorizer")
-		case decisions.Strategy:
+		case handwritten.Strategy:
 			arguments = append(arguments, "strategy")
-		case decisions.Rules:
+		case handwritten.Rules:
 			arguments = append(arguments, "p.Rules")
-		case decisions.Authenticator:
+		case handwritten.Authenticator:
 			arguments = append(arguments, "p.Authenticator")
-		case decisions.Audiences:
+		case handwritten.Audiences:
 			arguments = append(arguments, "p.Audiences")
 		}
 	}
 	return strings.Join(arguments, ", ")
 }
 
-// Field is a selectable field as the templates see it.
+// Field is the template data for a selectable field.
 type Field struct {
 	hub.Field
 }
 
-// selectFrom is the field of an object as an expression of its own type.
+// selectFrom returns a Go expression for the field of object.
 func (f Field) selectFrom(object string) string {
 	return object + "." + strings.TrimPrefix(f.Selector, "ObjectMeta.")
 }
 
-// Value is a field of an object as a string expression.
+// Value returns a Go expression of type string for a selectable field of object.
 func (r Resource) Value(f Field, object string) string {
 	if f.Function != "" {
 		return r.Package.Name + "." + f.Function + "(" + object + ")"
@@ -232,17 +232,17 @@ func (r Resource) Value(f Field, object string) string {
 	return f.selectFrom(object)
 }
 
-// TriggerFunc is the name of the function that returns the value to the watch cache: "triggerSpecSignerName".
+// TriggerFunc returns the name of the field's watch cache trigger function, such as "triggerSpecSignerName".
 func (f Field) TriggerFunc() string { return "trigger" + f.name() }
 
-// IndexFunc is the name of the function that returns the value as an index key.
+// IndexFunc returns the name of the field's index function.
 func (f Field) IndexFunc() string { return "index" + f.name() }
 
-// name is the field as the end of an identifier. It comes from Go, since JSON names may have dashes.
+// name returns an identifier suffix for the field. It uses the Go names, because JSON names can contain dashes.
 func (f Field) name() string { return strings.ReplaceAll(f.Selector, ".", "") }
 
-// typeAlias is what a package of API types is imported as: the last element of its path, with the one before it where
-// the last is a version, and "api" before it where that is no name in Go.
+// typeAlias returns the import name for a package of API types, such as "appsv1" for k8s.io/api/apps/v1. It adds the prefix "api"
+// if the result would not be a valid identifier.
 func typeAlias(pkg string) string {
 	alias := path.Base(pkg)
 	if source.IsVersion(alias) {

@@ -29,20 +29,20 @@ import (
 //go:embed templates/*.tmpl
 var templates embed.FS
 
-// Renderer writes files with one header for one module.
+// Renderer renders the generated files of one module.
 type Renderer struct {
-	// Header is the licence comment at the top of every file, without a newline at its end.
+	// Header is the license comment at the top of every file, without a trailing newline.
 	Header string
-	// Module is the module that the files are for; its packages are imported last.
+	// Module is the module path. Its packages form the last import group.
 	Module string
-	// Support is the import path that apis/resource and the packages of pkg/registry are found under.
+	// Support is the import path prefix of Pinnace's runtime packages, such as apis/resource and registry/strategy.
 	Support string
 }
 
-// imports are packages by the name that generated code uses them by.
+// imports maps import names to import paths.
 type imports map[string]string
 
-// add adds a package. It fails if the name is another's.
+// add adds a package. It fails if a different package already has the name.
 func (i imports) add(name, imported string) error {
 	if other, ok := i[name]; ok && other != imported {
 		return fmt.Errorf("%s and %s would both be imported as %s; rename one of them", other, imported, name)
@@ -51,7 +51,7 @@ func (i imports) add(name, imported string) error {
 	return nil
 }
 
-// imports are those that all templates draw on.
+// imports returns the packages that any template can use.
 func (r Renderer) imports() imports {
 	return imports{
 		"context":             "context",
@@ -88,7 +88,7 @@ func (r Renderer) imports() imports {
 	}
 }
 
-// Install writes the install code of a group.
+// Install renders the install code of a group.
 func (r Renderer) Install(g Group) ([]byte, error) {
 	imports := r.imports()
 	for _, resource := range g.Resources {
@@ -110,7 +110,7 @@ func (r Renderer) Install(g Group) ([]byte, error) {
 	return r.file("install.go.tmpl", g, imports)
 }
 
-// Storage writes the storage of a resource.
+// Storage renders the storage of a resource.
 func (r Renderer) Storage(resource Resource) ([]byte, error) {
 	imports := r.imports()
 	err := errors.Join(
@@ -129,7 +129,7 @@ func (r Renderer) Storage(resource Resource) ([]byte, error) {
 	return r.file("storage.go.tmpl", resource, imports)
 }
 
-// Provider writes the provider of a group.
+// Provider renders the storage provider of a group.
 func (r Renderer) Provider(g Group) ([]byte, error) {
 	imports := r.imports()
 	for _, resource := range g.Resources {
@@ -144,19 +144,19 @@ func (r Renderer) Provider(g Group) ([]byte, error) {
 	return r.file("provider.go.tmpl", g, imports)
 }
 
-// GroupRef is what the list of groups needs to know of a group.
+// GroupRef is the template data for one entry in the list of groups.
 type GroupRef struct {
-	// Package is the name of the package of declarations, Path its import path, RESTPath that of the provider.
+	// Package and Path are the name and import path of the declarations package. RESTPath is the provider's import path.
 	Package, Path, RESTPath string
 }
 
-// Name is what the package of declarations is imported as.
+// Name returns the import name of the declarations package.
 func (g GroupRef) Name() string { return ImportName(g.Package) }
 
-// RESTName is what the provider's package is imported as.
+// RESTName returns the import name of the provider's package.
 func (g GroupRef) RESTName() string { return g.Package + "rest" }
 
-// GroupList is the content of a registry package.
+// GroupList is the template data for the registry package.
 type GroupList struct {
 	Groups []GroupRef
 	// OpenAPI is the import path of the groups' OpenAPI definitions, if --all generates them.
@@ -165,7 +165,7 @@ type GroupList struct {
 	DeclareTypes bool
 }
 
-// Groups writes the list of groups.
+// Groups renders the list of groups.
 func (r Renderer) Groups(groups GroupList) ([]byte, error) {
 	imports := r.imports()
 	imports["pinnaceregistry"], imports["generatedopenapi"] = path.Join(r.Support, "registry"), groups.OpenAPI
@@ -177,7 +177,8 @@ func (r Renderer) Groups(groups GroupList) ([]byte, error) {
 	return r.file("groups.go.tmpl", groups, imports)
 }
 
-// ImportName is what a package of declarations or strategies is imported as: its name, unless generated code uses that; rename the subresource.
+// ImportName returns the import name for a declarations or strategy package. It appends "pkg" to a name that generated code or
+// the Go language already uses.
 func ImportName(name string) string {
 	if _, taken := (Renderer{}).imports()[name]; taken || token.IsKeyword(name) || slices.Contains(locals(), name) || types.Universe.Lookup(name) != nil {
 		return name + "pkg"
@@ -185,13 +186,12 @@ func ImportName(name string) string {
 	return name
 }
 
-// locals are the names in templates, beside imports, that could be names of packages and are in scope where packages
-// of declarations or strategies are used.
+// locals returns the variable names in templates that could shadow an imported declarations or strategy package.
 func locals() []string {
-	return []string{"c", "ctx", "decisions", "deps", "err", "existing", "getter", "key", "name", "obj", "ok", "options", "p", "predicate", "r", "storage", "store", "typed", "validate"}
+	return []string{"adapter", "c", "ctx", "deps", "err", "existing", "getter", "key", "name", "obj", "ok", "options", "p", "predicate", "r", "storage", "store", "typed", "validate"}
 }
 
-// file executes a template and completes what comes out: header, imports, format.
+// file executes a template, adds the header and imports, and formats the result.
 func (r Renderer) file(name string, data any, known imports) ([]byte, error) {
 	parsed, err := template.New(name).Funcs(functions()).ParseFS(templates, "templates/*.tmpl")
 	if err != nil {
@@ -234,7 +234,7 @@ func used(file *ast.File, known imports) imports {
 	return found
 }
 
-// importDecl writes imports in three groups: the standard library, others, the module's own.
+// importDecl returns an import declaration with three groups: standard library, third party, and this module.
 func (r Renderer) importDecl(used imports) string {
 	groups := make([][]string, 3)
 	for name, imported := range used {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/decisions"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/handwritten"
 )
 
 func TestLower(t *testing.T) {
@@ -56,7 +56,7 @@ func TestWrapComments(t *testing.T) {
 	word := strings.Repeat("w", 29)
 	for name, c := range map[string]struct{ code, want string }{
 		"short lines stay as they are": {"// one\n// two\nfunc f() {}\n", "// one\n// two\nfunc f() {}\n"},
-		"a long line takes its paragraph along": {
+		"a long line rewraps its paragraph": {
 			"// " + strings.Repeat(word+" ", 5) + "\n// more\n//\n// another\ntype t int",
 			"// " + strings.TrimSpace(strings.Repeat(word+" ", 3)) + "\n// " + word + " " + word + " more\n//\n// another\ntype t int",
 		},
@@ -64,8 +64,8 @@ func TestWrapComments(t *testing.T) {
 			"\t// " + strings.Repeat(word+" ", 4) + "\n\tx int",
 			"\t// " + strings.TrimSpace(strings.Repeat(word+" ", 3)) + "\n\t// " + word + "\n\tx int",
 		},
-		"a long word stands alone": {"// a " + strings.Repeat("w", 200), "// a\n// " + strings.Repeat("w", 200)},
-		"indents part paragraphs":  {"\t// a\n// b", "\t// a\n// b"},
+		"a long word gets its own line":         {"// a " + strings.Repeat("w", 200), "// a\n// " + strings.Repeat("w", 200)},
+		"a change of indent starts a paragraph": {"\t// a\n// b", "\t// a\n// b"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -76,7 +76,7 @@ func TestWrapComments(t *testing.T) {
 	}
 }
 
-// The header, the imports that the code uses in three groups, and the code.
+// A file starts with the header and imports only the packages that it uses, in three groups.
 func TestFile(t *testing.T) {
 	t.Parallel()
 	r := Renderer{Header: "// Header.", Module: "example.com/m", Support: "example.com/m/pkg"}
@@ -104,18 +104,17 @@ import (
 	}
 	groups = append(groups, GroupRef{Package: "toys", Path: "example.com/m/pkg/apis/toys2", RESTPath: "example.com/m/pkg/registry/toys2/rest"})
 	if _, err := r.Groups(GroupList{Groups: groups}); err == nil || !strings.Contains(err.Error(), "would both be imported as toys;") {
-		t.Errorf("got %v, want an error that names the name", err)
+		t.Errorf("got %v, want an import name conflict", err)
 	}
 }
 
-// A name that two packages would be imported under is an error that names both.
-func TestImportsUnderOneName(t *testing.T) {
+func TestImportNameConflicts(t *testing.T) {
 	t.Parallel()
 	resource := func(typePackage, name, path string) Resource {
 		return Resource{
 			Resource: declaration.Resource{Kind: "Toy", TypePackage: typePackage},
 			Group:    &declaration.Group{},
-			Package:  decisions.Package{Name: name, Path: path},
+			Package:  handwritten.Package{Name: name, Path: path},
 		}
 	}
 	a := resource("example.com/a/toys/v1", "toy", "example.com/a/toy")
@@ -131,7 +130,7 @@ func TestImportsUnderOneName(t *testing.T) {
 			func() ([]byte, error) { return r.Install(group) },
 			"example.com/a/toys/v1 and example.com/b/toys/v1 would both be imported as toysv1; rename one of them",
 		},
-		"types and what generated code uses": {
+		"types and a runtime package": {
 			func() ([]byte, error) { return r.Storage(c) },
 			"example.com/pkg/registry/table and example.com/table would both be imported as table; rename one of them",
 		},

@@ -7,11 +7,10 @@ import (
 	"strings"
 )
 
-// width is how long a line of a comment may be.
+// width is the maximum length of a comment line.
 const width = 118
 
-// wrapComments breaks the lines of comments that names have made too long. Other comments are left as the templates
-// have them.
+// wrapComments rewraps the comment paragraphs that have a line longer than width, which happens with long names.
 func wrapComments(code []byte) []byte {
 	var out, paragraph []string
 	flush := func() {
@@ -35,7 +34,7 @@ func wrapComments(code []byte) []byte {
 	return []byte(strings.Join(out, "\n"))
 }
 
-// wrap breaks one paragraph, whose lines are indented alike, if one of its lines is too long.
+// wrap rewraps one paragraph if any of its lines is too long. All lines must have the same indent.
 func wrap(lines []string) []string {
 	long := false
 	var words []string

@@ -25,25 +25,24 @@ var ErrNoPackage = errors.New("no Go package")
 
 // Tree is the source of a module.
 type Tree struct {
-	// FS has the module's root as its root; positions are relative to it.
+	// FS is rooted at the module root. Positions are relative to it.
 	FS fs.FS
 	// Module is the module's path.
 	Module string
-	// Fset holds the positions of all that was parsed.
+	// Fset holds the positions of all parsed files.
 	Fset *token.FileSet
 }
 
-// NewTree returns the tree of the module whose root is the root of files.
+// NewTree returns the Tree for the module whose root directory is files.
 func NewTree(files fs.FS, module string) *Tree {
 	return &Tree{FS: files, Module: module, Fset: token.NewFileSet()}
 }
 
-// Package is a parsed package: its files without tests and without generated files. Build constraints are not
-// looked at.
+// Package is a parsed package, without its tests and generated files. Build constraints are ignored.
 type Package struct {
 	// Dir is relative to the module's root, with slashes; Path is the import path; Name is the name in the package clause.
 	Dir, Path, Name string
-	// Files are in the order of their names.
+	// Files are sorted by name.
 	Files []*ast.File
 
 	fset  *token.FileSet
@@ -55,8 +54,7 @@ func (t *Tree) ImportPath(dir string) string {
 	return path.Join(t.Module, dir)
 }
 
-// Package parses the package in dir. It returns ErrNoPackage where there is none, and the parser's error, which
-// names file and line, where the source is not Go.
+// Package parses the package in dir. It returns ErrNoPackage if there is none. A syntax error includes the file and line.
 func (t *Tree) Package(dir string) (*Package, error) {
 	entries, err := fs.ReadDir(t.FS, dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -96,7 +94,7 @@ func (p *Package) Position(pos token.Pos) token.Position {
 	return p.fset.Position(pos)
 }
 
-// Comment finds the line of a comment above a package clause that starts with a text.
+// Comment returns the position of the first package comment line that has the prefix start.
 func (p *Package) Comment(start string) (token.Position, bool) {
 	for _, file := range p.Files {
 		if file.Doc == nil {
@@ -116,7 +114,7 @@ type Func struct {
 	Name string
 	// Pos is the position of its name.
 	Pos token.Position
-	// Params and Results are one a value, however they are grouped in the source.
+	// Params and Results have one entry per value, so "a, b int" is two entries.
 	Params, Results []Param
 }
 
@@ -124,15 +122,14 @@ type Func struct {
 type Param struct {
 	// Pos is the position of its type.
 	Pos token.Position
-	// Type is the type: the import path, a dot, and the name ("k8s.io/utils/clock.PassiveClock"), the name alone for
-	// a type of the package itself or of the language, "*" before either for a pointer. For other types it is the
-	// empty string.
+	// Type is the qualified name, such as "k8s.io/utils/clock.PassiveClock". Local and predeclared types have no import path, and
+	// pointers start with "*". It is empty for other types, such as slices.
 	Type string
 	// Source is the type as it is written.
 	Source string
 }
 
-// Func returns the function of that name, false if the package has none.
+// Func returns the function with the given name, or false if the package has none.
 func (p *Package) Func(name string) (Func, bool) {
 	for _, f := range p.Funcs() {
 		if f.Name == name {
@@ -142,7 +139,7 @@ func (p *Package) Func(name string) (Func, bool) {
 	return Func{}, false
 }
 
-// Funcs returns the functions of the package in the order of files and lines.
+// Funcs returns the package's functions in source order.
 func (p *Package) Funcs() []Func {
 	var funcs []Func
 	for _, file := range p.Files {
@@ -179,7 +176,7 @@ func (p *Package) params(file *ast.File, list *ast.FieldList) []Param {
 	return params
 }
 
-// TypeName returns the name of a type as Param.Type has it.
+// TypeName returns the name of a type in the format of Param.Type.
 func TypeName(file *ast.File, expr ast.Expr) string {
 	switch e := expr.(type) {
 	case *ast.Ident:
@@ -200,7 +197,7 @@ func TypeName(file *ast.File, expr ast.Expr) string {
 	return ""
 }
 
-// expression writes the types that parameters usually have the way they are written in the source.
+// expression formats common parameter types in source syntax, for error messages.
 func expression(expr ast.Expr) string {
 	switch e := expr.(type) {
 	case *ast.Ident:
@@ -225,14 +222,13 @@ func expression(expr ast.Expr) string {
 	return "another type"
 }
 
-// importPath returns the path that a file imports under a name, "" if it imports none. Without type checking, the
-// name of an import that is not renamed is taken from its path: the last element, or, for a major version, the one
-// before.
+// importPath returns the path that file imports as name, or "". Without type information, it assumes that an unnamed import is
+// called after its last path element, or after the previous one if the last is a version.
 func importPath(file *ast.File, name string) string {
 	for _, spec := range file.Imports {
 		imported, err := strconv.Unquote(spec.Path.Value)
 		if err != nil {
-			continue // the parser has refused it before
+			continue // unreachable: the parser rejects invalid import paths
 		}
 		if spec.Name != nil {
 			if spec.Name.Name == name {
@@ -248,7 +244,7 @@ func importPath(file *ast.File, name string) string {
 	return ""
 }
 
-// IsVersion tells whether a path element is a version: "v" and a number, with or without "alpha" or "beta" and another.
+// IsVersion reports whether a path element is a Kubernetes API version, such as v1 or v2beta3.
 func IsVersion(element string) bool {
 	rest, ok := strings.CutPrefix(element, "v")
 	if !ok || rest == "" || rest[0] < '1' || rest[0] > '9' {

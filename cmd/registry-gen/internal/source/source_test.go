@@ -83,7 +83,7 @@ func TestFunc(t *testing.T) {
 		t.Errorf("results, -want +got\n%s", diff)
 	}
 	if _, ok := pkg.Func("G"); ok {
-		t.Error("a function of a test is found")
+		t.Error("found a function that is declared in a test file")
 	}
 }
 

@@ -59,7 +59,7 @@ func Run(ctx context.Context, config *rest.Config) error {
 	}
 }
 
-// reconcile hires the desired crew. It applies only its own part of the status, and leaves the position to others.
+// reconcile sets status.crew to spec.crew. It applies only the status fields that it owns, so status.position is unchanged.
 func reconcile(ctx context.Context, client versioned.Interface, lister fleetlisters.ShipLister, name cache.ObjectName) error {
 	ship, err := lister.Ships(name.Namespace).Get(name.Name)
 	if err != nil || ship.Status.ObservedGeneration == ship.Generation {

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package v1 has API types for tests, written out like those of k8s.io/api but small.
+// Package v1 contains small API types for tests, in the style of k8s.io/api.
 package v1
 
 import (
@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Widget has every kind of field that a marker can name, rightly or wrongly.
+// Widget has the valid and invalid field types that tests refer to in markers.
 type Widget struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -18,15 +18,15 @@ type Widget struct {
 	Status WidgetStatus `json:"status,omitempty"`
 }
 
-// Size is a string with a name.
+// Size is a named string type.
 type Size string
 
-// Inlined has fields that count as those of the struct around it.
+// Inlined is embedded with json:",inline".
 type Inlined struct {
 	Finish string `json:"finish,omitempty"`
 }
 
-// WidgetSpec is what is wanted.
+// WidgetSpec is the desired state of a Widget.
 type WidgetSpec struct {
 	Inlined `json:",inline"`
 
@@ -38,12 +38,12 @@ type WidgetSpec struct {
 	Tags   []string `json:"tags,omitempty"`
 }
 
-// Parent is what a widget is a part of.
+// Parent is the type of a pointer field.
 type Parent struct {
 	Name string `json:"name,omitempty"`
 }
 
-// WidgetStatus is what is there.
+// WidgetStatus is the observed state of a Widget.
 type WidgetStatus struct {
 	Phase string `json:"phase,omitempty"`
 }
@@ -56,7 +56,7 @@ type WidgetList struct {
 	Items []Widget `json:"items"`
 }
 
-// OpenAPIModelName is the name of its schema.
+// OpenAPIModelName returns the schema name.
 func (Widget) OpenAPIModelName() string { return "com.example.toys.v1.Widget" }
 
 // DeepCopyObject implements runtime.Object.
@@ -72,7 +72,7 @@ func (in *WidgetList) DeepCopyObject() runtime.Object {
 	return &out
 }
 
-// Gadget is a second kind. Its strings have names that are none in Go.
+// Gadget has JSON field names that are not valid Go identifiers.
 type Gadget struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -82,7 +82,7 @@ type Gadget struct {
 	Status WidgetStatus `json:"status,omitempty"`
 }
 
-// GadgetList is a list of them.
+// GadgetList is a list of Gadgets.
 type GadgetList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`
@@ -90,7 +90,7 @@ type GadgetList struct {
 	Items []Gadget `json:"items"`
 }
 
-// OpenAPIModelName is the name of its schema.
+// OpenAPIModelName returns the schema name.
 func (Gadget) OpenAPIModelName() string { return "com.example.toys.v1.Gadget" }
 
 // DeepCopyObject implements runtime.Object.
@@ -114,7 +114,7 @@ type Gizmo struct {
 	Status WidgetStatus `json:"status,omitempty"`
 }
 
-// GizmoList is a list of them.
+// GizmoList is a list of Gizmos.
 type GizmoList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`
@@ -122,7 +122,7 @@ type GizmoList struct {
 	Items []Gizmo `json:"items"`
 }
 
-// OpenAPIModelName is the name of its schema.
+// OpenAPIModelName returns the schema name.
 func (Gizmo) OpenAPIModelName() string { return "com.example.toys.v1.Gizmo" }
 
 // DeepCopyObject implements runtime.Object.
@@ -144,7 +144,7 @@ type Box struct {
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 }
 
-// BoxList is a list of them.
+// BoxList is a list of Boxes.
 type BoxList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`
@@ -152,7 +152,7 @@ type BoxList struct {
 	Items []Box `json:"items"`
 }
 
-// OpenAPIModelName is the name of its schema.
+// OpenAPIModelName returns the schema name.
 func (Box) OpenAPIModelName() string { return "com.example.toys.v1.Box" }
 
 // DeepCopyObject implements runtime.Object.
@@ -168,13 +168,13 @@ func (in *BoxList) DeepCopyObject() runtime.Object {
 	return &out
 }
 
-// Lonely is an object without a list type.
+// Lonely is a kind without a list type.
 type Lonely struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 }
 
-// OpenAPIModelName is the name of its schema.
+// OpenAPIModelName returns the schema name.
 func (Lonely) OpenAPIModelName() string { return "com.example.toys.v1.Lonely" }
 
 // DeepCopyObject implements runtime.Object.
@@ -184,18 +184,18 @@ func (in *Lonely) DeepCopyObject() runtime.Object {
 	return &out
 }
 
-// Part is no object.
+// Part is a struct that is not an API object.
 type Part struct {
 	Name string `json:"name"`
 }
 
-// Nameless is an object whose schema has no name.
+// Nameless is a kind without an OpenAPIModelName method.
 type Nameless struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 }
 
-// NamelessList is a list of them.
+// NamelessList is a list of Nameless objects.
 type NamelessList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package v2 has the types that clients of a group see whose hub types are those of v1.
+// Package v2 contains client-facing types for testing +pinnace:clientType. Their hub types are in v1.
 package v2
 
 import (
@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Box has other fields than that of v1.
+// Box has different fields from the v1 Box.
 type Box struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -17,7 +17,7 @@ type Box struct {
 	Title string `json:"title,omitempty"`
 }
 
-// BoxList is a list of them.
+// BoxList is a list of Boxes.
 type BoxList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

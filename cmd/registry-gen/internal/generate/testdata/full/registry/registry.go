@@ -18,13 +18,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Group is a group and the way to its storage.
+// Group is an API group with its storage constructor.
 type Group struct {
 	resource.Group
 	Storage func(Deps) (map[string]rest.Storage, error)
 }
 
-// Deps is what storage needs.
+// Deps are the dependencies that the server passes to storage.
 type Deps struct {
 	Scheme       *runtime.Scheme
 	GroupVersion schema.GroupVersion

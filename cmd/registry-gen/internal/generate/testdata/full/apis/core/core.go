@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package core declares a resource of the group whose name is empty.
+// Package core declares resources in the core API group, whose name is empty.
 //
 // +pinnace:group=
 // +pinnace:version=v1
@@ -12,14 +12,14 @@ import (
 	toysv1 "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"
 )
 
-// Box is put into a namespace, and not by clients.
+// Box is namespaced and does not support the create verb.
 //
 // +pinnace:resource=boxes
 // +pinnace:scope=Namespaced
 // +pinnace:verbs=delete,get,list,patch,update
 type Box = toysv1.Box
 
-// Lonely is answered, and not stored. It has no list type.
+// Lonely is a review, so it is not stored and needs no list type.
 //
 // +pinnace:resource=riddles
 // +pinnace:scope=Cluster

@@ -10,37 +10,37 @@ import (
 	toysv1 "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"
 )
 
-// RegisterConversions has none.
+// RegisterConversions is a no-op.
 func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error {
 	return nil
 }
 
-// RegisterDefaults stands for what defaulter-gen would write.
+// RegisterDefaults is a stub for the output of defaulter-gen.
 func RegisterDefaults(*runtime.Scheme) error {
 	return nil
 }
 
-// RegisterValidations has none.
+// RegisterValidations is a no-op.
 func RegisterValidations(*runtime.Scheme) error {
 	return nil
 }
 
-// NormalizeWidget leaves a widget as it is.
+// NormalizeWidget is a no-op.
 func NormalizeWidget(*toysv1.Widget) error {
 	return nil
 }
 
-// NewWidget makes an empty widget.
+// NewWidget returns an empty Widget.
 func NewWidget() *toysv1.Widget {
 	return &toysv1.Widget{}
 }
 
-// MetadataOfWidget shows a widget as it is.
+// MetadataOfWidget returns its argument.
 func MetadataOfWidget(widget *toysv1.Widget) *toysv1.Widget {
 	return widget
 }
 
-// MetadataOfGizmo shows a gizmo as it is.
+// MetadataOfGizmo returns its argument.
 func MetadataOfGizmo(gizmo *toysv1.Gizmo) *toysv1.Gizmo {
 	return gizmo
 }

@@ -7,7 +7,7 @@ import (
 	toysv1 "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"
 )
 
-// Widget is namespaced and uses what can be declared about a resource that has all verbs.
+// Widget is namespaced, supports all verbs and uses most markers.
 //
 // +pinnace:resource=widgets
 // +pinnace:scope=Namespaced
@@ -32,7 +32,7 @@ import (
 type Widget = toysv1.Widget
 
 type (
-	// Gadget is cluster-scoped, has not all verbs and uses every hook.
+	// Gadget is cluster-scoped, supports a subset of the verbs and uses every hook.
 	//
 	// +pinnace:resource=gadgets
 	// +pinnace:scope=Cluster

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package views declares a resource of another group once more, as clients of this one see it.
+// Package views serves another group's resource under a different client-facing type.
 //
 // +pinnace:group=views.example.com
 // +pinnace:version=v2
@@ -15,7 +15,7 @@ import (
 	toysv1 "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"
 )
 
-// Box goes away by itself.
+// Box expires after a TTL.
 //
 // +pinnace:resource=boxes
 // +pinnace:scope=Namespaced
@@ -26,10 +26,10 @@ import (
 // +pinnace:transient
 type Box = toysv1.Box
 
-// BoxLabel takes every label.
+// BoxLabel accepts every field selector.
 func BoxLabel(label, value string) (string, string, error) { return label, value, nil }
 
-// RegisterConversions has none.
+// RegisterConversions is a no-op.
 func RegisterConversions(*runtime.Scheme, schema.GroupVersion) error {
 	return nil
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package toys declares one resource with no more than is required.
+// Package toys declares one resource with only the required markers.
 //
 // +pinnace:group=toys.example.com
 // +pinnace:version=v1
@@ -11,7 +11,7 @@ import (
 	toysv1 "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"
 )
 
-// Box is put into a cluster.
+// Box is cluster-scoped.
 //
 // +pinnace:resource=boxes
 // +pinnace:scope=Cluster

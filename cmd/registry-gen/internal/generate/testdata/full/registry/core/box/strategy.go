@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package box decides nothing but that a PUT may create.
+// Package box has a strategy that allows create on update.
 package box
 
 import (
@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about boxes.
+// Strategy implements create and update for Boxes.
 type Strategy struct {
 	strategy.Base[*toysv1.Box]
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package lonely has a constructor that asks for all that one of a review can.
+// Package lonely has a review strategy whose constructor takes every supported dependency.
 package lonely
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy answers.
+// Strategy implements the review.
 type Strategy struct {
 	strategy.Question[*toysv1.Lonely]
 }
@@ -26,7 +26,7 @@ func NewStrategy(authorizer.Authorizer, clock.PassiveClock, authorizer.RuleResol
 	return Strategy{}
 }
 
-// Review answers with the question.
-func (Strategy) Review(_ context.Context, question *toysv1.Lonely) (*toysv1.Lonely, error) {
-	return question, nil
+// Review returns the request unchanged.
+func (Strategy) Review(_ context.Context, review *toysv1.Lonely) (*toysv1.Lonely, error) {
+	return review, nil
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package strategy decides nothing.
+// Package strategy has the same name as a package that generated code imports.
 package strategy
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about boxes.
+// Strategy implements create and update for Boxes.
 type Strategy struct {
 	strategy.Base[*toysv1.Box]
 }

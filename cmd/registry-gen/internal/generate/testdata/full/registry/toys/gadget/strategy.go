@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about gadgets.
+// Strategy implements create and update for Gadgets.
 type Strategy struct {
 	strategy.Base[*toysv1.Gadget]
 }
@@ -28,7 +28,7 @@ func NewStrategy() Strategy {
 // AllowCreateOnUpdate is true.
 func (Strategy) AllowCreateOnUpdate(context.Context) bool { return true }
 
-// FinalizeStrategy decides about updates through /finalize.
+// FinalizeStrategy implements updates to /finalize.
 type FinalizeStrategy struct {
 	Strategy
 }
@@ -38,12 +38,12 @@ func NewFinalizeStrategy(main Strategy) FinalizeStrategy {
 	return FinalizeStrategy{Strategy: main}
 }
 
-// Delete deletes as the store does.
+// Delete delegates to the store.
 func Delete(ctx context.Context, store *genericregistry.Store, request strategy.DeleteRequest) (runtime.Object, bool, error) {
 	return store.Delete(ctx, request.Name, request.Validate, request.Options)
 }
 
-// ShouldDeleteDuringUpdate decides as the store does.
+// ShouldDeleteDuringUpdate delegates to the store's default.
 func ShouldDeleteDuringUpdate(ctx context.Context, key string, obj, existing *toysv1.Gadget) bool {
 	return genericregistry.ShouldDeleteDuringUpdate(ctx, key, obj, existing)
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gizmo decides nothing.
+// Package gizmo has a default strategy and hand-written columns.
 package gizmo
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about gizmos.
+// Strategy implements create and update for Gizmos.
 type Strategy struct {
 	strategy.Base[*toysv1.Gizmo]
 }

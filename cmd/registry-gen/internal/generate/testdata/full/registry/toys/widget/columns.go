@@ -10,7 +10,7 @@ import (
 	toysv1 "github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"
 )
 
-// Columns are the columns of tables.
+// Columns defines the table output.
 type Columns struct{}
 
 // NewColumns returns the columns.

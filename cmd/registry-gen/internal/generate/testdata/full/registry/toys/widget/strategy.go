@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package widget has constructors that ask for all that they can.
+// Package widget has constructors that take injected dependencies.
 package widget
 
 import (
@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about widgets.
+// Strategy implements create and update for Widgets.
 type Strategy struct {
 	strategy.Base[*toysv1.Widget]
 }
@@ -23,7 +23,7 @@ func NewStrategy(_ authorizer.Authorizer, _ clock.PassiveClock) Strategy {
 	return Strategy{}
 }
 
-// StatusStrategy decides about updates through /status.
+// StatusStrategy implements updates to /status.
 type StatusStrategy struct {
 	Strategy
 }
@@ -33,7 +33,7 @@ func NewStatusStrategy(_ clock.PassiveClock, main Strategy) StatusStrategy {
 	return StatusStrategy{Strategy: main}
 }
 
-// PaintStrategy decides about updates through /paint.
+// PaintStrategy implements updates to /paint.
 type PaintStrategy struct {
 	Strategy
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package box decides about boxes that clients see as others.
+// Package box has the strategy for a resource with a separate client-facing type.
 package box
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy decides about boxes.
+// Strategy implements create and update for Boxes.
 type Strategy struct {
 	strategy.Base[*toysv1.Box]
 }
@@ -20,5 +20,5 @@ func NewStrategy() Strategy {
 	return Strategy{}
 }
 
-// Title is what clients can select by.
+// Title computes the value of the title field selector.
 func Title(box *toysv1.Box) string { return box.Name }

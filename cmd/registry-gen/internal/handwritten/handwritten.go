@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package decisions checks declarations against the hand-written strategies, columns, hooks and registration
-// functions. It checks names and constructor parameters; the compiler checks the remaining types in the generated
-// code.
-package decisions
+// Package handwritten checks declarations against the hand-written strategies, columns, hooks and registration functions. It
+// checks names and constructor parameters; the compiler checks the remaining types in the generated code.
+package handwritten
 
 import (
 	"errors"
@@ -20,10 +19,10 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
 )
 
-// Dependency is what a constructor can ask for.
+// Dependency is a constructor parameter that generated code can inject.
 type Dependency int
 
-// The dependencies.
+// The supported dependencies.
 const (
 	// Clock is a clock.PassiveClock.
 	Clock Dependency = iota
@@ -33,7 +32,7 @@ const (
 	Strategy
 	// Rules is an authorizer.RuleResolver.
 	Rules
-	// Authenticator is an authenticator.Request that knows tokens, and Audiences are those of the server.
+	// Authenticator is an authenticator.Request for bearer tokens, and Audiences are the server's token audiences.
 	Authenticator
 	Audiences
 )
@@ -49,23 +48,23 @@ const (
 	groupVersion   = "k8s.io/apimachinery/pkg/runtime/schema.GroupVersion"
 )
 
-// Constructor is what a constructor asks for, in order.
+// Constructor lists a constructor's parameters in order.
 type Constructor []Dependency
 
-// Package is the package of a resource as generated code uses it.
+// Package describes a resource's hand-written package.
 type Package struct {
-	// Path and Name are its import path and its name.
+	// Path is the import path and Name is the package name.
 	Path, Name string
-	// Strategy constructs the strategy of the main endpoint, Columns the columns if there are any, Subresources the
-	// strategies of the subresources, in their order.
+	// Strategy, Columns and Subresources are the parameters of NewStrategy, NewColumns and the subresource strategies'
+	// constructors. Subresources is in declaration order.
 	Strategy     Constructor
 	Columns      Constructor
 	Subresources []Constructor
-	// DefaultStrategy and DefaultStatusStrategy are set if the package leaves that endpoint to strategy.Default.
+	// DefaultStrategy and DefaultStatusStrategy are set if that endpoint has no hand-written strategy and uses strategy.Default.
 	DefaultStrategy, DefaultStatusStrategy bool
 }
 
-// Check reads the package of a resource in dir and reports what a declaration asks for and the package does not have.
+// Check parses the resource's package in dir, and reports mismatches between it and the declaration.
 func Check(tree *source.Tree, dir string, r declaration.Resource, problems *problem.List) Package {
 	m := r.ResourceMarker
 	pkg, err := tree.Package(dir)
@@ -121,15 +120,15 @@ func (c checker) defines(name string) bool {
 	return ok || c.pkg.Type(name) != nil || c.pkg.Type(strings.ToLower(name[:1])+name[1:]) != nil
 }
 
-// signature is what a function must look like.
+// signature is the expected name of a function and its numbers of parameters and results.
 type signature struct {
 	name            string
 	params, results int
-	// form is the signature as messages show it.
+	// form is the signature to print in error messages.
 	form string
 }
 
-// hooks are the hooks that are functions.
+// hooks returns the signatures of the hooks that call a hand-written function.
 func hooks(kind string) []signature {
 	return []signature{
 		{declaration.HookDelete, 3, 3, "func Delete(context.Context, *registry.Store, strategy.DeleteRequest) (runtime.Object, bool, error)"},
@@ -137,8 +136,7 @@ func hooks(kind string) []signature {
 	}
 }
 
-// CheckGroup reports what the markers of a group ask for and the package of declarations does not have, or the other
-// way round.
+// CheckGroup reports markers that refer to a missing function in the declarations package, and functions that lack their marker.
 func CheckGroup(pkg *source.Package, group *declaration.Group, problems *problem.List) {
 	c := checker{pkg: pkg, problems: problems}
 	c.defaults(group)
@@ -186,7 +184,7 @@ type checker struct {
 	problems *problem.List
 }
 
-// defaults reports functions that are never called, and markers that defaulter-gen lacks or doesn't see.
+// defaults reports SetDefaults functions without +pinnace:defaults, and missing or misplaced defaulter-gen markers.
 func (c checker) defaults(group *declaration.Group) {
 	if !group.Defaults {
 		funcs := c.pkg.Funcs()
@@ -208,7 +206,7 @@ func (c checker) defaults(group *declaration.Group) {
 	}
 }
 
-// registration is a function that adds to the scheme, and the marker that asks for it.
+// registration describes a function such as RegisterConversions and the marker that enables it.
 type registration struct {
 	function, key string
 	declared      bool
@@ -216,7 +214,7 @@ type registration struct {
 	params        []string
 }
 
-// registration reports a function that is missing, is another one, or is never called.
+// registration reports a registration function that is missing, has the wrong signature, or lacks its marker.
 func (c checker) registration(m marker.Marker, group *declaration.Group, r registration) {
 	if !r.declared {
 		c.neverCalled(r.function, r.key, declaration.OnPackage.String(), group.GroupMarker)
@@ -238,7 +236,7 @@ func (c checker) registration(m marker.Marker, group *declaration.Group, r regis
 	}
 }
 
-// exported is function for what the package of the storage calls.
+// exported is like function, but also requires an exported name, because the generated storage package calls it.
 func (c checker) exported(m marker.Marker, want signature) {
 	if !token.IsExported(want.name) {
 		c.problems.Add(m.Pos, m.String(), "another package calls %s, so it must be exported", want.name)
@@ -247,7 +245,7 @@ func (c checker) exported(m marker.Marker, want signature) {
 	c.function(m, want)
 }
 
-// function reports a function that is missing or has other numbers of parameters and results.
+// function reports a function that is missing or has the wrong number of parameters or results.
 func (c checker) function(m marker.Marker, want signature) (source.Func, bool) {
 	f, ok := c.pkg.Func(want.name)
 	switch {
@@ -261,7 +259,7 @@ func (c checker) function(m marker.Marker, want signature) (source.Func, bool) {
 	return f, true
 }
 
-// unused reports what the package has and the declaration does not ask for, so that it would be left out in silence.
+// unused reports constructors and hooks that no marker enables, which generated code would silently ignore.
 func (c checker) unused(r declaration.Resource) {
 	declared := map[string]bool{"NewStrategy": true}
 	for _, sub := range r.Subresources {
@@ -286,8 +284,8 @@ func (c checker) unused(r declaration.Resource) {
 	}
 }
 
-// neverCalled reports a function that is there while the marker that asks for it is not. where and declared tell where
-// the marker belongs.
+// neverCalled reports that the marker missing is required if the package defines function. where and declared give the location
+// at which to add the marker.
 func (c checker) neverCalled(function, missing, where string, declared marker.Marker) {
 	if f, ok := c.pkg.Func(function); ok {
 		c.problems.Add(f.Pos, marker.Prefix+missing, "is missing, so %s is never called; add it to %s (%s:%d)",
@@ -295,7 +293,8 @@ func (c checker) neverCalled(function, missing, where string, declared marker.Ma
 	}
 }
 
-// constructor reads "New" + name, which returns the type name. It reports what is missing or asks for what is not allowed.
+// constructor returns the parameters of the function "New" + name. It reports a missing function, a wrong result type, and
+// parameter types that are not in allowed.
 func (c checker) constructor(m marker.Marker, name string, allowed []string) Constructor {
 	f, ok := c.pkg.Func("New" + name)
 	if !ok {
@@ -305,7 +304,7 @@ func (c checker) constructor(m marker.Marker, name string, allowed []string) Con
 	if len(f.Results) != 1 || f.Results[0].Type != name {
 		c.problems.Add(f.Pos, m.String(), "New%s must return exactly one value, of type %s", name, name)
 	}
-	var asked Constructor
+	var params Constructor
 	seen := map[string]bool{}
 	for _, param := range f.Params {
 		if err := checkParam(param, allowed, seen); err != nil {
@@ -313,9 +312,9 @@ func (c checker) constructor(m marker.Marker, name string, allowed []string) Con
 			continue
 		}
 		seen[param.Type] = true
-		asked = append(asked, dependencies()[param.Type])
+		params = append(params, dependencies()[param.Type])
 	}
-	return asked
+	return params
 }
 
 func dependencies() map[string]Dependency {
