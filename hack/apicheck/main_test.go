@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // writeModule writes a small module, after applying the old and new string pairs to its file names and contents.
@@ -24,18 +26,14 @@ func writeModule(t *testing.T, replacements ...string) string {
 		files[edit(name)] = &fstest.MapFile{Data: []byte(edit(text))}
 	}
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, files); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(dir, files))
 	return dir
 }
 
 func TestDetectsIncompatibleChanges(t *testing.T) {
 	t.Parallel()
 	baseline := filepath.Join(t.TempDir(), "api.gz")
-	if err := run(writeModule(t), baseline, true); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, run(writeModule(t), baseline, true))
 	for name, tc := range map[string]struct{ from, to, wantErr string }{
 		"field added":           {"Name string", "Name, Other string", ""},
 		"internal name changed": {"Hidden", "Renamed", ""},

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const upstreamMod = `module k8s.io/kubernetes
@@ -94,9 +96,7 @@ func TestCheck(t *testing.T) {
 				modules[m.Path] = m
 			}
 			got, err := check([]byte("module example.com/ours\n"+tc.mod), []byte(upstreamMod), modules)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(problem{})); diff != "" {
 				t.Errorf("problems (-want +got):\n%s", diff)
 			}

@@ -22,6 +22,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // All subtests share one kube-apiserver. It uses the certificates from FrontProxy instead of those from package kube.
@@ -30,26 +31,20 @@ func TestCluster(t *testing.T) {
 		t.Skip(err)
 	}
 	flags, err := FrontProxy(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	// Disable the native certificates group, so that Pinnace can take it over.
 	cluster := &kube.Cluster{Dir: t.TempDir(), Args: kube.TakeoverArgs()}
 	for name, value := range flags {
 		cluster.Args = append(cluster.Args, "--"+name+"="+value)
 	}
-	if err := cluster.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cluster.Start(t.Context()))
 	t.Cleanup(func() {
 		if err := cluster.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}
 	})
 	admin, err := cluster.User("admin", "system:masters")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, test := range map[string]struct {
 		environment Environment
 		group       string
@@ -99,9 +94,7 @@ func TestCluster(t *testing.T) {
 	t.Run("failed startup cleans up", func(t *testing.T) {
 		dir := isolateTempDir(t)
 		taken, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer func() { _ = taken.Close() }()
 		e := &Environment{Cluster: admin, Args: []string{"--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", taken.Addr().(*net.TCPAddr).Port)}}
 		if _, err := e.Start(t.Context()); err == nil || !strings.Contains(err.Error(), "in use by another process") {
@@ -132,20 +125,14 @@ func startAggregated(t *testing.T, cluster *rest.Config, e *Environment) {
 func requestCertificate(t *testing.T, config *rest.Config, group string) {
 	t.Helper()
 	client, err := dynamic.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	csr := gen.CSR("robot")
 	csr.TypeMeta = metav1.TypeMeta{APIVersion: group + "/v1", Kind: "CertificateSigningRequest"}
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(csr)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	requests := client.Resource(schema.GroupVersionResource{Group: group, Version: "v1", Resource: "certificatesigningrequests"})
 	made, err := requests.Create(t.Context(), &unstructured.Unstructured{Object: object}, metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if user, _, _ := unstructured.NestedString(made.Object, "spec", "username"); user != "admin" {
 		t.Errorf("got spec.username %q, want admin", user)
 	}
@@ -155,13 +142,9 @@ func requestCertificate(t *testing.T, config *rest.Config, group string) {
 func registered(t *testing.T, cluster *rest.Config) map[string]string {
 	t.Helper()
 	client, err := dynamic.NewForConfig(cluster)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	list, err := client.Resource(apiServices()).List(t.Context(), metav1.ListOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	addresses := map[string]string{}
 	for _, item := range list.Items {
 		if port, found, _ := unstructured.NestedInt64(item.Object, "spec", "service", "port"); found {

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestDocumentedCode checks that the code in docs/reference/envtest.md is code that is compiled and run.
@@ -16,15 +18,11 @@ func TestDocumentedCode(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("..", "..")
 	page, err := os.ReadFile(filepath.Join(root, "docs", "reference", "envtest.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var code strings.Builder
 	for _, path := range []string{"pkg/envtest/documented_test.go", "examples/certificate-issuer/issuer.go", "examples/certificate-issuer/issuer_test.go"} {
 		text, err := os.ReadFile(filepath.Join(root, path))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		code.Write(text)
 	}
 	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(string(page), -1)

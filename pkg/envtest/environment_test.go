@@ -23,6 +23,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -38,9 +39,7 @@ func isolateTempDir(t *testing.T) string {
 func checkEmpty(t *testing.T, dir string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, entry := range entries {
 		t.Errorf("%s is left in the temporary directory", entry.Name())
 	}
@@ -59,28 +58,16 @@ func checkLeaks(t *testing.T) {
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*Typed[...]).updateUnfinishedWorkLoop"),
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*delayingType[...]).waitingLoop"),
 	}
-	t.Cleanup(func() {
-		var err error
-		for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); {
-			if err = goleak.Find(options...); err == nil {
-				return
-			}
-		}
-		t.Error(err)
-	})
+	t.Cleanup(func() { require.Eventually(t, func() error { return goleak.Find(options...) }) })
 }
 
 // namespaces lists the names of all namespaces.
 func namespaces(t *testing.T, config *rest.Config) []string {
 	t.Helper()
 	clients, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	list, err := clients.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	names := []string{}
 	for _, item := range list.Items {
 		names = append(names, item.Name)
@@ -103,9 +90,7 @@ func TestZeroValue(t *testing.T) {
 	dir := isolateTempDir(t)
 	var e Environment
 	config, err := e.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if config != e.Config {
 		t.Error("Start returned a config that is not Environment.Config")
 	}
@@ -117,9 +102,7 @@ func TestZeroValue(t *testing.T) {
 		t.Errorf("data is in %s and the kubeconfig is %s, want both below %s", e.DataDir, e.KubeconfigPath, dir)
 	}
 	fromFile, err := clientcmd.BuildConfigFromFlags("", e.KubeconfigPath)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if fromFile.Host != config.Host {
 		t.Errorf("the kubeconfig is for %s, want %s", fromFile.Host, config.Host)
 	}
@@ -149,9 +132,7 @@ func TestServerOutlivesTheContextOfStart(t *testing.T) {
 	e := &Environment{}
 	ctx, cancel := context.WithCancel(t.Context())
 	config, err := e.Start(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() {
 		if err := e.Stop(t.Context()); err != nil {
 			t.Error(err)
@@ -167,13 +148,9 @@ func TestDataDirIsKept(t *testing.T) {
 	for n := range 2 {
 		e := &Environment{DataDir: dir}
 		config, err := e.Start(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		clients, err := kubernetes.NewForConfig(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if n == 0 {
 			object := `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"kept"}}`
 			if err := clients.CoreV1().RESTClient().Post().Resource("namespaces").Body([]byte(object)).Do(t.Context()).Error(); err != nil {
@@ -183,9 +160,7 @@ func TestDataDirIsKept(t *testing.T) {
 		if names := namespaces(t, config); !slices.Contains(names, "kept") {
 			t.Errorf("start %d has namespaces %v, kept isn't among them", n+1, names)
 		}
-		if err := e.Stop(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, e.Stop(t.Context()))
 	}
 	if _, err := os.Stat(filepath.Join(dir, "admin.kubeconfig")); err != nil {
 		t.Errorf("the data directory was not kept: %v", err)
@@ -195,17 +170,11 @@ func TestDataDirIsKept(t *testing.T) {
 func TestArgsAndOptions(t *testing.T) {
 	t.Parallel()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	address := listener.Addr().String()
-	if err := listener.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, listener.Close())
 	_, port, err := net.SplitHostPort(address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	e := &Environment{
 		Args: []string{"--secure-port=" + port, "--profiling"},
 		Options: func(o *options.Options) {
@@ -216,9 +185,7 @@ func TestArgsAndOptions(t *testing.T) {
 		},
 	}
 	config, err := e.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() {
 		if err := e.Stop(t.Context()); err != nil {
 			t.Error(err)
@@ -228,13 +195,9 @@ func TestArgsAndOptions(t *testing.T) {
 		t.Errorf("the server is at %s, want https://%s", config.Host, address)
 	}
 	client, err := rest.HTTPClientFor(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	response, err := client.Get(config.Host + "/debug/pprof/")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_ = response.Body.Close()
 	if response.StatusCode != 404 {
 		t.Errorf("Options was not applied: /debug/pprof/ returned %s, want 404", response.Status)
@@ -243,14 +206,10 @@ func TestArgsAndOptions(t *testing.T) {
 
 func TestFailedStartLeavesNothing(t *testing.T) {
 	taken, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = taken.Close() }()
 	_, port, err := net.SplitHostPort(taken.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	tests := map[string]struct {
 		environment Environment
 		want        string
@@ -378,9 +337,7 @@ func TestInterruptedStop(t *testing.T) {
 				test.change(e)
 			}
 			config, err := e.Start(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			ctx, cancel := test.ctx(t.Context())
 			defer cancel()
 			if err := e.Stop(ctx); err == nil || err.Error() != test.want {

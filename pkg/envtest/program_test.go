@@ -10,11 +10,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -22,9 +24,7 @@ import (
 func self(t *testing.T) string {
 	t.Helper()
 	path, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return path
 }
 
@@ -33,9 +33,7 @@ func TestProgram(t *testing.T) {
 	dir := isolateTempDir(t)
 	e := &Environment{Program: self(t), Args: []string{"--profiling"}, StartTimeout: testTimeout, StopTimeout: testTimeout}
 	config, err := e.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if names := namespaces(t, config); !slices.Contains(names, "kube-system") {
 		t.Errorf("the namespaces are %v", names)
 	}
@@ -56,6 +54,9 @@ func TestProgram(t *testing.T) {
 
 func TestFailedProgram(t *testing.T) {
 	program := self(t)
+	unresponsiveEtcd, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer unresponsiveEtcd.Close()
 	for name, test := range map[string]struct {
 		environment Environment
 		want        []string // substrings of the error
@@ -69,7 +70,7 @@ func TestFailedProgram(t *testing.T) {
 			[]string{"the server exited before becoming ready", program + " standalone: exit status 2\nerror: unknown flag --odd\nsee: pinnace standalone --help"},
 		},
 		"startup timeout": {
-			Environment{Program: program, Args: []string{"--etcd-servers=http://127.0.0.1:1"}, StartTimeout: time.Second},
+			Environment{Program: program, Args: []string{"--etcd-servers=http://" + unresponsiveEtcd.Addr().String()}, StartTimeout: time.Second},
 			[]string{program + " standalone is not ready: context deadline exceeded"},
 		},
 		"a data directory as a flag": {
@@ -102,9 +103,7 @@ func TestProgramThatIgnoresSIGTERMIsKilled(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "ignores-sigterm")
 	// The script prints a ready message with a missing kubeconfig, so Start fails and stops it.
 	script := "#!/bin/sh\ntrap '' TERM\nprintf '\\n  address  https://127.0.0.1:1\\n  kubeconfig  /nonexistent\\n'\nwhile :; do sleep 1; done\n"
-	if err := os.WriteFile(program, []byte(script), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(program, []byte(script), 0o700))
 	e := &Environment{Program: program, StartTimeout: testTimeout, StopTimeout: time.Second}
 	_, err := e.Start(t.Context())
 	for _, part := range []string{"loading the admin kubeconfig", "ignores-sigterm standalone: signal: killed\naddress  https"} {
@@ -117,17 +116,16 @@ func TestProgramThatIgnoresSIGTERMIsKilled(t *testing.T) {
 
 // A test that is killed or times out cannot call Stop, so the subprocess must exit on its own.
 func TestProgramDiesWithTheTest(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("not applicable: only Linux has Pdeathsig")
+	}
 	t.Parallel()
 	test := exec.CommandContext(t.Context(), self(t), hold)
 	test.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
 	test.Stderr = os.Stderr
 	stdout, err := test.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := test.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, test.Start())
 	line, readErr := bufio.NewReader(stdout).ReadString('\n')
 	if err := test.Process.Kill(); err != nil {
 		t.Error(err)
@@ -137,16 +135,13 @@ func TestProgramDiesWithTheTest(t *testing.T) {
 		t.Fatal(readErr)
 	}
 	address := strings.TrimPrefix(strings.TrimSpace(line), "https://")
-	for deadline := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
+	require.Until(t, "the subprocess to close "+address, func() bool {
 		connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address)
-		if err != nil {
-			return
+		if err == nil {
+			_ = connection.Close()
 		}
-		_ = connection.Close()
-		if time.Now().After(deadline) {
-			t.Fatalf("the program still listens at %s", address)
-		}
-	}
+		return err != nil
+	})
 }
 
 func TestParseReadyMessage(t *testing.T) {

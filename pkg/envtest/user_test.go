@@ -10,6 +10,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestAddUser(t *testing.T) {
@@ -38,13 +40,9 @@ func TestAddUser(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			config, err := environment.AddUser("robot-17", user.groups...)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			client, err := kubernetes.NewForConfig(config)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			_, err = client.CoreV1().Namespaces().List(t.Context(), metav1.ListOptions{})
 			if user.allowed && err != nil || !user.allowed && !apierrors.IsForbidden(err) {
 				t.Errorf("listing namespaces: %v", err)

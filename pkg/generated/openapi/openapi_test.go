@@ -32,13 +32,14 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// served are the definitions of what clients see of every resource, and of what every server has.
+// served returns the definition names of every resource's client-facing types, and of the types that all API servers use.
 func served(t *testing.T) []string {
 	t.Helper()
 	var groups []resource.Group
@@ -46,9 +47,7 @@ func served(t *testing.T) []string {
 		groups = append(groups, group.Group)
 	}
 	s, err := scheme.New(scheme.Native(groups), scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	objects := []any{
 		&metav1.APIGroup{}, &metav1.APIGroupList{}, &metav1.APIResourceList{}, &metav1.APIVersions{},
 		&metav1.DeleteOptions{}, &metav1.Patch{}, &metav1.Status{}, &metav1.WatchEvent{}, &version.Info{},
@@ -61,9 +60,7 @@ func served(t *testing.T) []string {
 			}
 			for _, kind := range kinds {
 				object, err := s.New(group.GroupVersion().WithKind(kind))
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				objects = append(objects, object)
 			}
 		}
@@ -75,16 +72,16 @@ func served(t *testing.T) []string {
 	return names
 }
 
-// isOwn tells whether a definition is of a type that isn't Kubernetes's.
+// isOwn reports whether a definition describes a Pinnace type instead of a Kubernetes one.
 func isOwn(name string) bool { return !strings.HasPrefix(name, "io.k8s.") }
 
-// ofUpstream are those that kube-apiserver has, too.
-func ofUpstream(t *testing.T) []string {
+// servedUpstream returns the served definitions that kube-apiserver also has.
+func servedUpstream(t *testing.T) []string {
 	t.Helper()
 	return slices.DeleteFunc(served(t), isOwn)
 }
 
-// upstreamDir is the folder of k8s.io/kubernetes, whose generated and published definitions are compared with ours.
+// upstreamDir returns the module directory of k8s.io/kubernetes.
 func upstreamDir(t *testing.T) string {
 	t.Helper()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
@@ -94,8 +91,8 @@ func upstreamDir(t *testing.T) string {
 	return strings.TrimSpace(string(dir))
 }
 
-// withoutEnums are our definitions as kube-apiserver has them when OpenAPIEnums is off, which it is for what upstream
-// publishes in its repository. TestDefinitionsAreGeneratedAsUpstream compares enums.
+// withoutEnums returns the definitions with the OpenAPIEnums feature gate off, as it is for upstream's checked-in specs.
+// TestGeneratedCodeMatchesUpstream compares the enums.
 func withoutEnums(t *testing.T) common.GetOpenAPIDefinitions {
 	t.Helper()
 	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.OpenAPIEnums, false)
@@ -105,36 +102,28 @@ func withoutEnums(t *testing.T) common.GetOpenAPIDefinitions {
 func readJSON(t *testing.T, name string, into any) {
 	t.Helper()
 	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(text, into); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(text, into))
 }
 
-// plain returns definitions as JSON has them, without the kinds that they're tied to: those follow from the scheme.
+// plain converts definitions to untyped JSON and removes x-kubernetes-group-version-kind, which comes from the scheme.
 func plain(t *testing.T, definitions any) map[string]map[string]any {
 	t.Helper()
 	text, err := json.Marshal(definitions)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out := map[string]map[string]any{}
-	if err := json.Unmarshal(text, &out); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(text, &out))
 	for _, definition := range out {
 		delete(definition, "x-kubernetes-group-version-kind")
 	}
 	return out
 }
 
-// compare wants each of our definitions to be one of upstream's. Those that ours refer to are among them, or building
-// them would have failed.
+// compare checks that each definition in ours equals upstream's. This covers referenced types too, because the OpenAPI
+// builder adds them.
 func compare(t *testing.T, ours, upstream map[string]map[string]any) {
 	t.Helper()
-	for _, name := range ofUpstream(t) {
+	for _, name := range servedUpstream(t) {
 		if ours[name] == nil {
 			t.Errorf("there is no definition of %s", name)
 		}
@@ -150,14 +139,12 @@ func compare(t *testing.T, ours, upstream map[string]map[string]any) {
 	}
 }
 
-func TestDefinitionsV3EqualPublishedOnes(t *testing.T) {
+func TestDefinitionsV3MatchUpstream(t *testing.T) {
 	ours, err := builder3.BuildOpenAPIDefinitionsForResources(&common.OpenAPIV3Config{
 		Info:           &spec.Info{},
 		GetDefinitions: withoutEnums(t),
-	}, ofUpstream(t)...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	}, servedUpstream(t)...)
+	require.NoError(t, err)
 
 	upstream := map[string]map[string]any{}
 	documents := []string{"api", "api__v1", "apis", "apis__apps", "version"}
@@ -176,29 +163,24 @@ func TestDefinitionsV3EqualPublishedOnes(t *testing.T) {
 	compare(t, plain(t, ours), upstream)
 }
 
-func TestDefinitionsV2EqualPublishedOnes(t *testing.T) {
+func TestDefinitionsV2MatchUpstream(t *testing.T) {
 	ours, err := builder.BuildOpenAPIDefinitionsForResources(&common.Config{
 		Info:           &spec.Info{},
 		GetDefinitions: withoutEnums(t),
-	}, ofUpstream(t)...)
-	if err != nil {
-		t.Fatal(err)
-	}
+	}, servedUpstream(t)...)
+	require.NoError(t, err)
 
 	var published struct{ Definitions any }
 	readJSON(t, filepath.Join(upstreamDir(t), "api", "openapi-spec", "swagger.json"), &published)
 	compare(t, plain(t, handler.PruneDefaults(ours.Definitions)), plain(t, published.Definitions))
 }
 
-// schemaFunctions returns the functions that define the types, by name, as text that's independent of how the file
-// names its imports.
+// schemaFunctions returns the source of a file's schema functions by name, with import names replaced by import paths.
 func schemaFunctions(t *testing.T, name string) map[string]string {
 	t.Helper()
 	set := token.NewFileSet()
 	file, err := parser.ParseFile(set, name, nil, parser.SkipObjectResolution)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	paths := map[string]string{}
 	for _, spec := range file.Imports {
 		paths[spec.Name.Name] = spec.Path.Value
@@ -218,15 +200,13 @@ func schemaFunctions(t *testing.T, name string) map[string]string {
 			return true
 		})
 		var text strings.Builder
-		if err := format.Node(&text, set, function); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, format.Node(&text, set, function))
 		functions[function.Name.Name] = text.String()
 	}
 	return functions
 }
 
-func TestDefinitionsAreGeneratedAsUpstream(t *testing.T) {
+func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	ours := schemaFunctions(t, "zz_generated.openapi.go")
 	upstream := schemaFunctions(t, filepath.Join(upstreamDir(t), "pkg", "generated", "openapi", "zz_generated.openapi.go"))
@@ -249,7 +229,7 @@ func TestDefinitionsAreGeneratedAsUpstream(t *testing.T) {
 	}
 }
 
-func TestNothingIsDefinedThatIsNotServed(t *testing.T) {
+func TestNoUnusedDefinitions(t *testing.T) {
 	t.Parallel()
 	definitions := openapi.GetOpenAPIDefinitions(func(name string) spec.Ref { return spec.MustCreateRef("#/" + name) })
 	reached := map[string]bool{}
@@ -267,7 +247,7 @@ func TestNothingIsDefinedThatIsNotServed(t *testing.T) {
 	}
 	for name := range definitions {
 		if !reached[name] {
-			t.Errorf("%s is defined, but nothing that's served refers to it", name)
+			t.Errorf("%s is defined, but no served type refers to it", name)
 		}
 	}
 }

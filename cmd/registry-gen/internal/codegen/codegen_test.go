@@ -14,32 +14,23 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/scaffold"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // newModule extracts an archive in testdata into a module that depends on this checkout.
 func newModule(t *testing.T, name string) string {
 	t.Helper()
 	root, err := filepath.Abs("../../../..")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	files, err := (&scaffold.Project{Module: "example.com/toys", Pinnace: root}).Files()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	archive, err := txtar.ParseFile(filepath.Join("testdata", name+".txtar"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	archive.Files = append(archive.Files, txtar.File{Name: "go.mod", Data: files["go.mod"]}, txtar.File{Name: "go.sum", Data: files["go.sum"]})
 	tree, err := txtar.FS(archive)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, tree); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(dir, tree))
 	return dir
 }
 
@@ -83,9 +74,7 @@ func TestProblemsHavePositions(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := newModule(t, name)
 			want, err := os.ReadFile(filepath.Join(dir, "want"))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			out, err := generate(t, dir)
 			if err == nil {
 				t.Error("registry-gen succeeded")

@@ -18,6 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // toys is the pattern of the test declarations, and prefix is their base directory in the module.
@@ -147,20 +148,14 @@ func TestWriteAndVerify(t *testing.T) {
 
 	edited := filepath.Join(root, files[0])
 	text, err := os.ReadFile(edited)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	golden, err := os.ReadFile(filepath.Join("../generate/testdata/minimal/apis/toys/zz_generated.install.go"))
 	if err != nil || !bytes.Equal(text, golden) {
 		t.Errorf("the written file differs from the golden file (read error: %v)", err)
 	}
 	lines := strings.Replace(string(text), "\tmetav1.AddToGroupVersion(scheme, gv)\n", "\t// Edited.\n", 1)
-	if err := os.WriteFile(edited, []byte(lines), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Remove(filepath.Join(root, files[3])); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(edited, []byte(lines), 0o644))
+	require.NoError(t, os.Remove(filepath.Join(root, files[3])))
 	expect(1, files[0]+": differs (-current +generated):\n"+cmp.Diff(lines, string(text))+files[3]+missing+stale, "--verify")
 	expect(0, "wrote "+files[0]+"\nwrote "+files[3]+"\n")
 	expect(0, "", "--verify")
@@ -169,9 +164,7 @@ func TestWriteAndVerify(t *testing.T) {
 func TestHandWrittenFileIsNotOverwritten(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
-	if err := os.WriteFile(filepath.Join(root, "utils.go"), []byte("package mine\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(root, "utils.go"), []byte("package mine\n"), 0o600))
 	_, err := compare(root, &generate.Output{Files: map[string][]byte{"utils.go": []byte("package generated\n")}})
 	if want := "utils.go is not a generated file"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
@@ -191,16 +184,12 @@ func TestHeader(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "header.txt")
-	if err := os.WriteFile(file, []byte("// Another header.\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte("// Another header.\n"), 0o644))
 	if _, stderr, code := run(t, "--go-header-file", file, "--install-only", "--output-root", dir, toys); code != 0 {
 		t.Fatal(stderr)
 	}
 	text, err := os.ReadFile(filepath.Join(dir, prefix, "apis/toys/zz_generated.install.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if want := "// Another header.\n\n" + generate.Mark + "\n\npackage toys\n"; !strings.HasPrefix(string(text), want) {
 		t.Errorf("the file starts with %q, want %q", text[:len(want)], want)
 	}
@@ -217,24 +206,16 @@ func TestOrphans(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	const orphan = "registry/toys/gone/storage/zz_generated.storage.go"
-	if err := os.MkdirAll(filepath.Join(root, filepath.Dir(orphan)), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(root, orphan), nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Join(root, filepath.Dir(orphan)), 0o755))
+	require.NoError(t, os.WriteFile(filepath.Join(root, orphan), nil, 0o644))
 	output := &generate.Output{Orphans: []string{"registry/elsewhere/zz_generated.storage.go", orphan}}
 	changes, err := compare(root, output)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var out bytes.Buffer
 	if err := verify(changes, "make update", &out); !errors.Is(err, errStale) {
 		t.Errorf("got %v, want %v", err, errStale)
 	}
-	if err := write(root, changes, &out); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, write(root, changes, &out))
 	want := orphan + ": is no longer generated\ngenerated files are stale; run: make update\nremoved " + orphan + "\n"
 	if diff := cmp.Diff(want, out.String()); diff != "" {
 		t.Errorf("-want +got\n%s", diff)

@@ -7,14 +7,14 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // The tutorial's test in test/integration/docs covers a successful run.
 func TestInitWritesNothingOnError(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("main.go", nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile("main.go", nil, 0o600))
 	for args, want := range map[string]string{
 		"":                                "requires one module path",
 		"../toys":                         "invalid module path",

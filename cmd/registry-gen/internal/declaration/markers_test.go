@@ -15,6 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // read parses a valid declaration with additional markers, which are separated by "|".
@@ -26,9 +27,7 @@ func read(t *testing.T, onPackage, onType string) (*declaration.Group, error) {
 	text := markers("|group=toys.example.com|version=v1|"+onPackage) + "package toys\nimport \"example.com/v1\"" +
 		markers("|resource=robots|scope=Cluster|"+onType) + "type Robot = v1.Robot\n"
 	pkg, err := source.NewTree(fstest.MapFS{"toys/toys.go": {Data: []byte(text)}}, "example.com").Package("toys")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var problems problem.List
 	group := declaration.Read(pkg, &problems)
 	return group, problems.Err()
@@ -42,9 +41,7 @@ func TestVersions(t *testing.T) {
 		`deprecatedVersion=v1,warning="a, b=c"`: {{Name: "v1", Deprecated: true, Warning: "a, b=c"}},
 	} {
 		group, err := read(t, markers, "")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if diff := cmp.Diff(want, group.Versions, cmpopts.IgnoreFields(declaration.Version{}, "Marker")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", markers, diff)
 		}
@@ -79,9 +76,7 @@ func TestInvalidMarkers(t *testing.T) {
 
 func TestReferenceHasEveryMarker(t *testing.T) {
 	page, err := os.ReadFile("../../../../docs/reference/markers.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, d := range declaration.Grammar() {
 		if !strings.Contains(string(page), "| `"+strings.ReplaceAll(d.Form, "|", `\|`)+"` |") {
 			t.Errorf("docs/reference/markers.md has no row for %s", d.Form)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // twoGroups returns the valid sources plus a second group, dolls.
@@ -28,9 +29,7 @@ func twoGroups() map[string]string {
 func TestGroupListIncludesGroupsOutsideDirs(t *testing.T) {
 	t.Parallel()
 	output, err := run(t, twoGroups(), "pkg/apis/toys")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if _, ok := output.Files["pkg/apis/dolls/zz_generated.install.go"]; ok {
 		t.Error("generated a group that is not in Dirs")
 	}
@@ -58,9 +57,7 @@ func TestOrphans(t *testing.T) {
 	}
 	files["pkg/registry/toys/other/zz_generated.deepcopy.go"] = "package p // by another generator\n"
 	output, err := run(t, files, "pkg/apis/toys")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []string{"pkg/apis/none/zz_generated.install.go", "pkg/registry/none/rest/zz_generated.rest.go", "pkg/registry/toys/gone/storage/zz_generated.storage.go"}
 	if diff := cmp.Diff(want, output.Orphans); diff != "" {
 		t.Errorf("-want +got\n%s", diff)
@@ -78,9 +75,7 @@ func TestInstallOnly(t *testing.T) {
 	output, err := generate.Run(generate.Input{
 		Tree: source.NewTree(files, module), Dirs: []string{"pkg/apis/toys"}, Renderer: renderer(), Types: loadTestTypes, InstallOnly: true,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if diff := cmp.Diff([]string{"pkg/apis/toys/zz_generated.install.go"}, slices.Sorted(maps.Keys(output.Files))); diff != "" {
 		t.Errorf("-want +got\n%s", diff)
 	}

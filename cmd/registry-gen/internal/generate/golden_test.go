@@ -18,6 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/render"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files below testdata")
@@ -41,9 +42,7 @@ func renderer() render.Renderer {
 func input(t *testing.T, base string) generate.Input {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Join(root, base, "apis"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	in := generate.Input{Tree: source.NewTree(os.DirFS(root), module), Renderer: renderer(), Types: loadTestTypes}
 	for _, entry := range entries {
 		in.Dirs = append(in.Dirs, path.Join(base, "apis", entry.Name()))
@@ -61,9 +60,7 @@ func TestGolden(t *testing.T) {
 			t.Parallel()
 			dir := path.Join(here, "testdata", base)
 			output, err := generate.Run(input(t, dir))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if len(output.Orphans) > 0 {
 				t.Errorf("orphans: %v", output.Orphans)
 			}
@@ -80,9 +77,7 @@ func TestGolden(t *testing.T) {
 func TestUpToDate(t *testing.T) {
 	t.Parallel()
 	output, err := generate.Run(input(t, "pkg"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(output.Orphans) > 0 {
 		t.Errorf("%v are no longer generated; run: make update", output.Orphans)
 	}
@@ -112,12 +107,8 @@ func rewrite(t *testing.T, output *generate.Output) {
 	t.Helper()
 	for file, content := range output.Files {
 		target := filepath.Join(root, file)
-		if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(target, content, 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(target), 0o755))
+		require.NoError(t, os.WriteFile(target, content, 0o644))
 	}
 }
 
@@ -133,9 +124,7 @@ func generated(t *testing.T, dir string) map[string]string {
 		files[file] = string(content)
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return files
 }
 

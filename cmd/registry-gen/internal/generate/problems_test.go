@@ -18,6 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/hub"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/problem"
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const testTypes = module + "/" + here + "/testdata/api/v1"
@@ -144,9 +145,7 @@ type problemCase struct {
 func TestValidSources(t *testing.T) {
 	t.Parallel()
 	output, err := run(t, sources(), "pkg/apis/toys")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []string{
 		"pkg/apis/toys/zz_generated.install.go",
 		"pkg/registry/toys/rest/zz_generated.rest.go",

@@ -33,6 +33,7 @@ import (
 	upstreamevent "k8s.io/kubernetes/pkg/registry/core/event"
 	upstreamnamespace "k8s.io/kubernetes/pkg/registry/core/namespace"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	certificatesstorage "github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest/storage"
 	eventstorage "github.com/pinnace-io/pinnace/pkg/registry/core/event/storage"
@@ -105,13 +106,9 @@ func TestSelectableFields(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			wantLabels, wantFields, err := c.theirs(c.upstream)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			gotLabels, gotFields, err := c.ours(c.object)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if diff := cmp.Diff(wantLabels, gotLabels) + cmp.Diff(wantFields, gotFields); diff != "" {
 				t.Errorf("-upstream +ours\n%s", diff)
 			}
@@ -183,9 +180,7 @@ func TestSignerNameIndex(t *testing.T) {
 	selector := fields.OneTermEqualSelector(signerName, robot)
 	before := fetched(t)
 	list, err := endpoint.List(ctx, &metainternalversion.ListOptions{FieldSelector: selector})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if n := len(list.(*certificatesv1.CertificateSigningRequestList).Items); n != robots {
 		t.Errorf("listed %d, want %d", n, robots)
 	}
@@ -197,9 +192,7 @@ func TestSignerNameIndex(t *testing.T) {
 		FieldSelector:   selector,
 		ResourceVersion: list.(*certificatesv1.CertificateSigningRequestList).ResourceVersion,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer watcher.Stop()
 	create(ctx, t, store, "theirs", other)
 	create(ctx, t, store, "ours", robot)
@@ -237,9 +230,7 @@ func openCertificateSigningRequests(t *testing.T) *certificatesstorage.REST {
 			continue
 		}
 		backend, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: t.TempDir()})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(func() {
 			if err := backend.Close(context.WithoutCancel(t.Context())); err != nil {
 				t.Error(err)
@@ -252,9 +243,7 @@ func openCertificateSigningRequests(t *testing.T) *certificatesstorage.REST {
 			Decorator:      backend.Decorator(),
 			ResourcePrefix: "certificatesigningrequests",
 		}, certificatesstorage.Config{Scheme: group.scheme.Scheme, GroupVersion: group.as})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(storage.CertificateSigningRequest.Destroy)
 		err = wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
 			return storage.CertificateSigningRequest.ReadinessCheck() == nil, nil
@@ -272,41 +261,31 @@ func openCertificateSigningRequests(t *testing.T) *certificatesstorage.REST {
 func create(ctx context.Context, t *testing.T, store *genericregistry.Store, name, signer string) {
 	t.Helper()
 	key, err := store.KeyFunc(ctx, name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	csr := &certificatesv1.CertificateSigningRequest{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: signer},
 	}
-	if err := store.Storage.Create(ctx, key, csr, &certificatesv1.CertificateSigningRequest{}, 0, false); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, store.Storage.Create(ctx, key, csr, &certificatesv1.CertificateSigningRequest{}, 0, false))
 }
 
 func setSigner(ctx context.Context, t *testing.T, store *genericregistry.Store, name, signer string) {
 	t.Helper()
 	key, err := store.KeyFunc(ctx, name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	update := apistorage.SimpleUpdate(func(obj runtime.Object) (runtime.Object, error) {
 		obj.(*certificatesv1.CertificateSigningRequest).Spec.SignerName = signer
 		return obj, nil
 	})
 	err = store.Storage.GuaranteedUpdate(ctx, key, &certificatesv1.CertificateSigningRequest{}, false, nil, update, false, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 }
 
 // fetched returns how many objects list requests have read from the signerName index so far.
 func fetched(t *testing.T) float64 {
 	t.Helper()
 	families, err := legacyregistry.DefaultGatherer.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, family := range families {
 		if family.GetName() != "apiserver_cache_list_fetched_objects_total" {
 			continue

@@ -69,6 +69,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -100,9 +101,7 @@ func serve(t *testing.T, rename func(string) string) []served {
 		names = append(names, scheme.Served{Group: group.Group, As: as})
 	}
 	s, err := scheme.New(names, scheme.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for i := range groups {
 		groups[i].scheme = s
 		groups[i].endpoints, err = groups[i].Storage(registry.Deps{
@@ -112,9 +111,7 @@ func serve(t *testing.T, rename func(string) string) []served {
 			Authorizer:   authorizerfactory.NewAlwaysAllowAuthorizer(),
 			RESTOptions:  getter{served: &groups[i]},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	return groups
 }
@@ -475,9 +472,7 @@ func upstreamDiscovery(t *testing.T) map[string]apidiscoveryv2.APIResourceDiscov
 	var core metav1.APIResourceList
 	read(t, filepath.Join(documents, "api__v1.json"), &core)
 	converted, err := genericapi.ConvertGroupVersionIntoToDiscovery(core.APIResources)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	add("", apidiscoveryv2.APIVersionDiscovery{Version: "v1", Resources: converted})
 	return resources
 }
@@ -486,21 +481,15 @@ func upstreamDiscovery(t *testing.T) map[string]apidiscoveryv2.APIResourceDiscov
 func documents(t *testing.T) string {
 	t.Helper()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return filepath.Join(strings.TrimSpace(string(dir)), "api", "discovery")
 }
 
 func read(t *testing.T, file string, into any) {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(text, into); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(text, into))
 }
 
 // install registers the endpoints with k8s.io/apiserver, and returns their discovery and the HTTP handler.
@@ -526,9 +515,7 @@ func install(t *testing.T, group served) ([]apidiscoveryv2.APIResourceDiscovery,
 	}
 	container := restful.NewContainer()
 	resources, _, err := version.InstallREST(container)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for i := range resources {
 		resources[i] = normalized(resources[i])
 	}

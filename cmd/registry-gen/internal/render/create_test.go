@@ -17,6 +17,7 @@ import (
 	etcd3testing "k8s.io/apiserver/pkg/storage/etcd3/testing"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/full/registry"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // endpoints returns the endpoints of the golden files, backed by a real etcd.
@@ -27,18 +28,14 @@ func endpoints(t *testing.T) map[string]rest.Storage {
 	all := map[string]rest.Storage{}
 	for _, group := range registry.Groups() {
 		scheme, gv := runtime.NewScheme(), group.GroupVersion()
-		if err := group.Install(scheme, gv); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, group.Install(scheme, gv))
 		storage := config.ForResource(schema.GroupResource{Group: gv.Group})
 		storage.Codec = serializer.NewCodecFactory(scheme).LegacyCodec(gv)
 		added, err := group.Storage(registry.Deps{
 			Scheme: scheme, GroupVersion: gv,
 			RESTOptions: generic.RESTOptions{StorageConfig: storage, Decorator: generic.UndecoratedStorage, ResourcePrefix: "toys"},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for name, endpoint := range added {
 			t.Cleanup(endpoint.Destroy)
 			all[gv.String()+"/"+name] = endpoint

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/source"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestIsVersion(t *testing.T) {
@@ -48,9 +49,7 @@ func TestFunc(t *testing.T) {
 		"a/p/notes.txt":             {Data: []byte("no Go")},
 	}, "example.com/m")
 	pkg, err := tree.Package("a/p")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if pkg.Path != "example.com/m/a/p" || pkg.Name != "p" || pkg.Dir != "a/p" {
 		t.Errorf("path %q, name %q, dir %q", pkg.Path, pkg.Name, pkg.Dir)
 	}
