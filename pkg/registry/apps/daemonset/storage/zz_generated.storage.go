@@ -52,7 +52,7 @@ type Storage struct {
 
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		updateStrategy: c.updateStrategy(c.Strategy),
 		NameGenerator:  names.SimpleNameGenerator,
 		strategy:       c.Strategy,
@@ -63,9 +63,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "daemonsets"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "daemonset"},
 
-		CreateStrategy:      decisions,
-		UpdateStrategy:      decisions,
-		DeleteStrategy:      decisions,
+		CreateStrategy:      adapter,
+		UpdateStrategy:      adapter,
+		DeleteStrategy:      adapter,
 		ResetFieldsStrategy: c.resetFields(fieldpath.MakePathOrDie("status")),
 
 		TableConvertor: table.NewConvertor[*appsv1.DaemonSet](c.Columns),
@@ -88,8 +88,8 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 }
 
 // updateStrategy adapts one endpoint's strategy.
-func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), decisions: decisions}
+func (c Config) updateStrategy(typed typedUpdateStrategy) updateStrategy {
+	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), typed: typed}
 }
 
 // resourceStrategy adapts daemonset.Strategy to the store's strategy interfaces.
@@ -126,8 +126,8 @@ func (resourceStrategy) DefaultGarbageCollectionPolicy(context.Context) rest.Gar
 	return rest.DeleteDependents
 }
 
-// updateDecisions lists the update methods that every endpoint's strategy implements.
-type updateDecisions interface {
+// typedUpdateStrategy lists the update methods that every endpoint's strategy implements.
+type typedUpdateStrategy interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 	PrepareForUpdate(ctx context.Context, obj, old *appsv1.DaemonSet)
 	ValidateUpdate(ctx context.Context, obj, old *appsv1.DaemonSet) field.ErrorList
@@ -139,7 +139,7 @@ type updateDecisions interface {
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
 	strategy.DeclarativeValidation
-	decisions updateDecisions
+	typed typedUpdateStrategy
 }
 
 var _ interface {
@@ -164,32 +164,32 @@ func (s resourceStrategy) AllowCreateOnUpdate(ctx context.Context) bool {
 
 // AllowUnconditionalUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return s.decisions.AllowUnconditionalUpdate(ctx)
+	return s.typed.AllowUnconditionalUpdate(ctx)
 }
 
 // PrepareForUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	s.decisions.PrepareForUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
+	s.typed.PrepareForUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
 }
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.decisions.ValidateUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet)))
+	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return s.decisions.WarningsOnUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
+	return s.typed.WarningsOnUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
 }
 
 // Canonicalize implements rest.RESTUpdateStrategy.
 func (s updateStrategy) Canonicalize(obj runtime.Object) {
-	s.decisions.Canonicalize(obj.(*appsv1.DaemonSet))
+	s.typed.Canonicalize(obj.(*appsv1.DaemonSet))
 }
 
 // DeclarativeValidationConfig implements rest.DeclarativeValidationStrategy.
 func (s updateStrategy) DeclarativeValidationConfig(context.Context, runtime.Object, runtime.Object) rest.DeclarativeValidationConfig {
-	return s.decisions.DeclarativeValidationConfig()
+	return s.typed.DeclarativeValidationConfig()
 }
 
 // resetFields holds the fields that an endpoint resets, keyed by served version.

@@ -57,7 +57,7 @@ type Storage struct {
 
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		updateStrategy: c.updateStrategy(c.Strategy),
 		NameGenerator:  names.SimpleNameGenerator,
 		strategy:       c.Strategy,
@@ -69,9 +69,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "certificatesigningrequests"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "certificatesigningrequest"},
 
-		CreateStrategy:      decisions,
-		UpdateStrategy:      decisions,
-		DeleteStrategy:      decisions,
+		CreateStrategy:      adapter,
+		UpdateStrategy:      adapter,
+		DeleteStrategy:      adapter,
 		ResetFieldsStrategy: c.resetFields(fieldpath.MakePathOrDie("spec"), fieldpath.MakePathOrDie("status")),
 
 		TableConvertor: table.NewConvertor[*certificatesv1.CertificateSigningRequest](c.Columns),
@@ -100,8 +100,8 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 }
 
 // updateStrategy adapts one endpoint's strategy.
-func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), decisions: decisions}
+func (c Config) updateStrategy(typed typedUpdateStrategy) updateStrategy {
+	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), typed: typed}
 }
 
 // resourceStrategy adapts certificatesigningrequest.Strategy to the store's strategy interfaces.
@@ -132,8 +132,8 @@ func (s resourceStrategy) WarningsOnCreate(ctx context.Context, obj runtime.Obje
 	return s.strategy.WarningsOnCreate(ctx, obj.(*certificatesv1.CertificateSigningRequest))
 }
 
-// updateDecisions lists the update methods that every endpoint's strategy implements.
-type updateDecisions interface {
+// typedUpdateStrategy lists the update methods that every endpoint's strategy implements.
+type typedUpdateStrategy interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 	PrepareForUpdate(ctx context.Context, obj, old *certificatesv1.CertificateSigningRequest)
 	ValidateUpdate(ctx context.Context, obj, old *certificatesv1.CertificateSigningRequest) field.ErrorList
@@ -145,7 +145,7 @@ type updateDecisions interface {
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
 	strategy.DeclarativeValidation
-	decisions updateDecisions
+	typed typedUpdateStrategy
 }
 
 var _ interface {
@@ -170,32 +170,32 @@ func (s resourceStrategy) AllowCreateOnUpdate(ctx context.Context) bool {
 
 // AllowUnconditionalUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return s.decisions.AllowUnconditionalUpdate(ctx)
+	return s.typed.AllowUnconditionalUpdate(ctx)
 }
 
 // PrepareForUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	s.decisions.PrepareForUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
+	s.typed.PrepareForUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
 }
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.decisions.ValidateUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest)))
+	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return s.decisions.WarningsOnUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
+	return s.typed.WarningsOnUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))
 }
 
 // Canonicalize implements rest.RESTUpdateStrategy.
 func (s updateStrategy) Canonicalize(obj runtime.Object) {
-	s.decisions.Canonicalize(obj.(*certificatesv1.CertificateSigningRequest))
+	s.typed.Canonicalize(obj.(*certificatesv1.CertificateSigningRequest))
 }
 
 // DeclarativeValidationConfig implements rest.DeclarativeValidationStrategy.
 func (s updateStrategy) DeclarativeValidationConfig(context.Context, runtime.Object, runtime.Object) rest.DeclarativeValidationConfig {
-	return s.decisions.DeclarativeValidationConfig()
+	return s.typed.DeclarativeValidationConfig()
 }
 
 // resetFields holds the fields that an endpoint resets, keyed by served version.

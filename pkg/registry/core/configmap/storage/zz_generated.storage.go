@@ -44,7 +44,7 @@ type Storage struct {
 
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme),
 		NameGenerator:         names.SimpleNameGenerator,
 		strategy:              c.Strategy,
@@ -55,9 +55,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "configmaps"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "configmap"},
 
-		CreateStrategy: decisions,
-		UpdateStrategy: decisions,
-		DeleteStrategy: decisions,
+		CreateStrategy: adapter,
+		UpdateStrategy: adapter,
+		DeleteStrategy: adapter,
 
 		TableConvertor: table.NewConvertor[*corev1.ConfigMap](c.Columns),
 	}

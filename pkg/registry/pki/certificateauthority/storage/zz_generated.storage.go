@@ -51,7 +51,7 @@ type Storage struct {
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 	mainStrategy := strategy.WithGeneration(strategy.WithoutStatus(c.Strategy))
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		updateStrategy: c.updateStrategy(mainStrategy),
 		NameGenerator:  names.SimpleNameGenerator,
 		strategy:       mainStrategy,
@@ -62,9 +62,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "certificateauthorities"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "certificateauthority"},
 
-		CreateStrategy:      decisions,
-		UpdateStrategy:      decisions,
-		DeleteStrategy:      decisions,
+		CreateStrategy:      adapter,
+		UpdateStrategy:      adapter,
+		DeleteStrategy:      adapter,
 		ResetFieldsStrategy: c.resetFields(fieldpath.MakePathOrDie("status")),
 
 		TableConvertor: table.NewConvertor[*pkiv1alpha1.CertificateAuthority](c.Columns),
@@ -87,8 +87,8 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 }
 
 // updateStrategy adapts one endpoint's strategy.
-func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{ObjectTyper: c.Scheme, decisions: decisions}
+func (c Config) updateStrategy(typed typedUpdateStrategy) updateStrategy {
+	return updateStrategy{ObjectTyper: c.Scheme, typed: typed}
 }
 
 // resourceStrategy adapts the main strategy to the store's strategy interfaces.
@@ -124,8 +124,8 @@ func (resourceStrategy) DefaultGarbageCollectionPolicy(context.Context) rest.Gar
 	return rest.Unsupported
 }
 
-// updateDecisions lists the update methods that every endpoint's strategy implements.
-type updateDecisions interface {
+// typedUpdateStrategy lists the update methods that every endpoint's strategy implements.
+type typedUpdateStrategy interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 	PrepareForUpdate(ctx context.Context, obj, old *pkiv1alpha1.CertificateAuthority)
 	ValidateUpdate(ctx context.Context, obj, old *pkiv1alpha1.CertificateAuthority) field.ErrorList
@@ -136,7 +136,7 @@ type updateDecisions interface {
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
 	runtime.ObjectTyper
-	decisions updateDecisions
+	typed typedUpdateStrategy
 }
 
 var _ rest.RESTUpdateStrategy = updateStrategy{}
@@ -158,27 +158,27 @@ func (s resourceStrategy) AllowCreateOnUpdate(ctx context.Context) bool {
 
 // AllowUnconditionalUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return s.decisions.AllowUnconditionalUpdate(ctx)
+	return s.typed.AllowUnconditionalUpdate(ctx)
 }
 
 // PrepareForUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	s.decisions.PrepareForUpdate(ctx, obj.(*pkiv1alpha1.CertificateAuthority), old.(*pkiv1alpha1.CertificateAuthority))
+	s.typed.PrepareForUpdate(ctx, obj.(*pkiv1alpha1.CertificateAuthority), old.(*pkiv1alpha1.CertificateAuthority))
 }
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.decisions.ValidateUpdate(ctx, obj.(*pkiv1alpha1.CertificateAuthority), old.(*pkiv1alpha1.CertificateAuthority)))
+	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*pkiv1alpha1.CertificateAuthority), old.(*pkiv1alpha1.CertificateAuthority)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return s.decisions.WarningsOnUpdate(ctx, obj.(*pkiv1alpha1.CertificateAuthority), old.(*pkiv1alpha1.CertificateAuthority))
+	return s.typed.WarningsOnUpdate(ctx, obj.(*pkiv1alpha1.CertificateAuthority), old.(*pkiv1alpha1.CertificateAuthority))
 }
 
 // Canonicalize implements rest.RESTUpdateStrategy.
 func (s updateStrategy) Canonicalize(obj runtime.Object) {
-	s.decisions.Canonicalize(obj.(*pkiv1alpha1.CertificateAuthority))
+	s.typed.Canonicalize(obj.(*pkiv1alpha1.CertificateAuthority))
 }
 
 // resetFields holds the fields that an endpoint resets, keyed by served version.

@@ -55,7 +55,7 @@ type Storage struct {
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 	mainStrategy := strategy.WithoutStatus(c.Strategy)
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		updateStrategy: c.updateStrategy(mainStrategy),
 		NameGenerator:  names.SimpleNameGenerator,
 		strategy:       mainStrategy,
@@ -67,9 +67,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "issuedcertificates"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "issuedcertificate"},
 
-		CreateStrategy:      decisions,
-		UpdateStrategy:      decisions,
-		DeleteStrategy:      decisions,
+		CreateStrategy:      adapter,
+		UpdateStrategy:      adapter,
+		DeleteStrategy:      adapter,
 		ResetFieldsStrategy: c.resetFields(fieldpath.MakePathOrDie("status")),
 
 		TableConvertor: table.NewConvertor[*pkiv1alpha1.IssuedCertificate](c.Columns),
@@ -99,8 +99,8 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 }
 
 // updateStrategy adapts one endpoint's strategy.
-func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{ObjectTyper: c.Scheme, decisions: decisions}
+func (c Config) updateStrategy(typed typedUpdateStrategy) updateStrategy {
+	return updateStrategy{ObjectTyper: c.Scheme, typed: typed}
 }
 
 // resourceStrategy adapts the main strategy to the store's strategy interfaces.
@@ -136,8 +136,8 @@ func (resourceStrategy) DefaultGarbageCollectionPolicy(context.Context) rest.Gar
 	return rest.Unsupported
 }
 
-// updateDecisions lists the update methods that every endpoint's strategy implements.
-type updateDecisions interface {
+// typedUpdateStrategy lists the update methods that every endpoint's strategy implements.
+type typedUpdateStrategy interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 	PrepareForUpdate(ctx context.Context, obj, old *pkiv1alpha1.IssuedCertificate)
 	ValidateUpdate(ctx context.Context, obj, old *pkiv1alpha1.IssuedCertificate) field.ErrorList
@@ -148,7 +148,7 @@ type updateDecisions interface {
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
 	runtime.ObjectTyper
-	decisions updateDecisions
+	typed typedUpdateStrategy
 }
 
 var _ rest.RESTUpdateStrategy = updateStrategy{}
@@ -170,27 +170,27 @@ func (s resourceStrategy) AllowCreateOnUpdate(ctx context.Context) bool {
 
 // AllowUnconditionalUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return s.decisions.AllowUnconditionalUpdate(ctx)
+	return s.typed.AllowUnconditionalUpdate(ctx)
 }
 
 // PrepareForUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	s.decisions.PrepareForUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate))
+	s.typed.PrepareForUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate))
 }
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.decisions.ValidateUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate)))
+	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return s.decisions.WarningsOnUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate))
+	return s.typed.WarningsOnUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate))
 }
 
 // Canonicalize implements rest.RESTUpdateStrategy.
 func (s updateStrategy) Canonicalize(obj runtime.Object) {
-	s.decisions.Canonicalize(obj.(*pkiv1alpha1.IssuedCertificate))
+	s.typed.Canonicalize(obj.(*pkiv1alpha1.IssuedCertificate))
 }
 
 // resetFields holds the fields that an endpoint resets, keyed by served version.

@@ -48,7 +48,7 @@ func NewREST(c Config) *REST { return &REST{config: c} }
 // New implements rest.Storage.
 func (*REST) New() runtime.Object { return &apiv1.Lonely{} }
 
-// Destroy implements rest.Storage: there is no store to close.
+// Destroy implements rest.Storage. There is no store to close.
 func (*REST) Destroy() {}
 
 // NamespaceScoped implements rest.Scoper.
@@ -59,19 +59,19 @@ func (*REST) GetSingularName() string { return "lonely" }
 
 // Create implements rest.Creater: it runs validation and admission, then evaluates the review.
 func (r *REST) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, _ *metav1.CreateOptions) (runtime.Object, error) {
-	question := obj.(*apiv1.Lonely)
-	errs := strategy.Foremost(r.config.Strategy.Validate(ctx, question))
+	review := obj.(*apiv1.Lonely)
+	errs := strategy.Foremost(r.config.Strategy.Validate(ctx, review))
 	if len(errs) > 0 {
 		// The kind is empty, as in kube-apiserver, which reads it from an object without TypeMeta.
 		return nil, apierrors.NewInvalid(schema.GroupKind{Group: r.config.GroupVersion.Group}, "", errs)
 	}
-	if err := r.config.Strategy.Check(ctx, question); err != nil {
+	if err := r.config.Strategy.Check(ctx, review); err != nil {
 		return nil, err
 	}
 	if validate != nil {
-		if err := validate(ctx, question.DeepCopyObject()); err != nil {
+		if err := validate(ctx, review.DeepCopyObject()); err != nil {
 			return nil, err
 		}
 	}
-	return r.config.Strategy.Review(ctx, question)
+	return r.config.Strategy.Review(ctx, review)
 }

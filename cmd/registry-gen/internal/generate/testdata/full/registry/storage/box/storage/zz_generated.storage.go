@@ -42,7 +42,7 @@ type Storage struct {
 
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		ObjectTyper:   c.Scheme,
 		NameGenerator: names.SimpleNameGenerator,
 		strategy:      c.Strategy,
@@ -53,9 +53,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "boxes"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "box"},
 
-		CreateStrategy: decisions,
-		UpdateStrategy: decisions,
-		DeleteStrategy: decisions,
+		CreateStrategy: adapter,
+		UpdateStrategy: adapter,
+		DeleteStrategy: adapter,
 
 		TableConvertor: rest.NewDefaultTableConvertor(schema.GroupResource{Group: c.GroupVersion.Group, Resource: "boxes"}),
 	}

@@ -55,7 +55,7 @@ type Storage struct {
 
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		updateStrategy: c.updateStrategy(c.Strategy),
 		NameGenerator:  names.SimpleNameGenerator,
 		strategy:       c.Strategy,
@@ -67,9 +67,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "gadgets"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "gadget"},
 
-		CreateStrategy:           decisions,
-		UpdateStrategy:           decisions,
-		DeleteStrategy:           decisions,
+		CreateStrategy:           adapter,
+		UpdateStrategy:           adapter,
+		DeleteStrategy:           adapter,
 		ReturnDeletedObject:      true,
 		ShouldDeleteDuringUpdate: shouldDeleteDuringUpdate,
 
@@ -99,8 +99,8 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 }
 
 // updateStrategy adapts one endpoint's strategy.
-func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), decisions: decisions}
+func (c Config) updateStrategy(typed typedUpdateStrategy) updateStrategy {
+	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), typed: typed}
 }
 
 // resourceStrategy adapts gadget.Strategy to the store's strategy interfaces.
@@ -131,8 +131,8 @@ func (s resourceStrategy) WarningsOnCreate(ctx context.Context, obj runtime.Obje
 	return s.strategy.WarningsOnCreate(ctx, obj.(*apiv1.Gadget))
 }
 
-// updateDecisions lists the update methods that every endpoint's strategy implements.
-type updateDecisions interface {
+// typedUpdateStrategy lists the update methods that every endpoint's strategy implements.
+type typedUpdateStrategy interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 	PrepareForUpdate(ctx context.Context, obj, old *apiv1.Gadget)
 	ValidateUpdate(ctx context.Context, obj, old *apiv1.Gadget) field.ErrorList
@@ -144,7 +144,7 @@ type updateDecisions interface {
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
 	strategy.DeclarativeValidation
-	decisions updateDecisions
+	typed typedUpdateStrategy
 }
 
 var _ interface {
@@ -169,32 +169,32 @@ func (s resourceStrategy) AllowCreateOnUpdate(ctx context.Context) bool {
 
 // AllowUnconditionalUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return s.decisions.AllowUnconditionalUpdate(ctx)
+	return s.typed.AllowUnconditionalUpdate(ctx)
 }
 
 // PrepareForUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	s.decisions.PrepareForUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget))
+	s.typed.PrepareForUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget))
 }
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.decisions.ValidateUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget)))
+	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return s.decisions.WarningsOnUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget))
+	return s.typed.WarningsOnUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget))
 }
 
 // Canonicalize implements rest.RESTUpdateStrategy.
 func (s updateStrategy) Canonicalize(obj runtime.Object) {
-	s.decisions.Canonicalize(obj.(*apiv1.Gadget))
+	s.typed.Canonicalize(obj.(*apiv1.Gadget))
 }
 
 // DeclarativeValidationConfig implements rest.DeclarativeValidationStrategy.
 func (s updateStrategy) DeclarativeValidationConfig(context.Context, runtime.Object, runtime.Object) rest.DeclarativeValidationConfig {
-	return s.decisions.DeclarativeValidationConfig()
+	return s.typed.DeclarativeValidationConfig()
 }
 
 // resetFields holds the fields that an endpoint resets, keyed by served version.

@@ -49,7 +49,7 @@ type Storage struct {
 
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme),
 		NameGenerator:         names.SimpleNameGenerator,
 		strategy:              c.Strategy,
@@ -60,9 +60,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "gizmos"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "gizmo"},
 
-		CreateStrategy:      decisions,
-		UpdateStrategy:      decisions,
-		DeleteStrategy:      decisions,
+		CreateStrategy:      adapter,
+		UpdateStrategy:      adapter,
+		DeleteStrategy:      adapter,
 		ResetFieldsStrategy: c.resetFields(fieldpath.MakePathOrDie("status")),
 
 		TableConvertor: table.NewConvertor[*apiv1.Gizmo](c.Columns),

@@ -59,7 +59,7 @@ type Storage struct {
 
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		updateStrategy: c.updateStrategy(c.Strategy),
 		NameGenerator:  names.SimpleNameGenerator,
 		strategy:       c.Strategy,
@@ -71,9 +71,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "widgets"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "widget"},
 
-		CreateStrategy:      decisions,
-		UpdateStrategy:      decisions,
-		DeleteStrategy:      decisions,
+		CreateStrategy:      adapter,
+		UpdateStrategy:      adapter,
+		DeleteStrategy:      adapter,
 		ResetFieldsStrategy: c.resetFields(fieldpath.MakePathOrDie("status")),
 
 		TableConvertor: table.NewConvertor[*apiv1.Widget](c.Columns),
@@ -104,8 +104,8 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 }
 
 // updateStrategy adapts one endpoint's strategy.
-func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), decisions: decisions}
+func (c Config) updateStrategy(typed typedUpdateStrategy) updateStrategy {
+	return updateStrategy{DeclarativeValidation: strategy.NewDeclarativeValidation(c.Scheme), typed: typed}
 }
 
 // resourceStrategy adapts widget.Strategy to the store's strategy interfaces.
@@ -142,8 +142,8 @@ func (resourceStrategy) DefaultGarbageCollectionPolicy(context.Context) rest.Gar
 	return rest.OrphanDependents
 }
 
-// updateDecisions lists the update methods that every endpoint's strategy implements.
-type updateDecisions interface {
+// typedUpdateStrategy lists the update methods that every endpoint's strategy implements.
+type typedUpdateStrategy interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 	PrepareForUpdate(ctx context.Context, obj, old *apiv1.Widget)
 	ValidateUpdate(ctx context.Context, obj, old *apiv1.Widget) field.ErrorList
@@ -155,7 +155,7 @@ type updateDecisions interface {
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
 	strategy.DeclarativeValidation
-	decisions updateDecisions
+	typed typedUpdateStrategy
 }
 
 var _ interface {
@@ -180,32 +180,32 @@ func (s resourceStrategy) AllowCreateOnUpdate(ctx context.Context) bool {
 
 // AllowUnconditionalUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return s.decisions.AllowUnconditionalUpdate(ctx)
+	return s.typed.AllowUnconditionalUpdate(ctx)
 }
 
 // PrepareForUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	s.decisions.PrepareForUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget))
+	s.typed.PrepareForUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget))
 }
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.decisions.ValidateUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget)))
+	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return s.decisions.WarningsOnUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget))
+	return s.typed.WarningsOnUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget))
 }
 
 // Canonicalize implements rest.RESTUpdateStrategy.
 func (s updateStrategy) Canonicalize(obj runtime.Object) {
-	s.decisions.Canonicalize(obj.(*apiv1.Widget))
+	s.typed.Canonicalize(obj.(*apiv1.Widget))
 }
 
 // DeclarativeValidationConfig implements rest.DeclarativeValidationStrategy.
 func (s updateStrategy) DeclarativeValidationConfig(context.Context, runtime.Object, runtime.Object) rest.DeclarativeValidationConfig {
-	return s.decisions.DeclarativeValidationConfig()
+	return s.typed.DeclarativeValidationConfig()
 }
 
 // resetFields holds the fields that an endpoint resets, keyed by served version.
