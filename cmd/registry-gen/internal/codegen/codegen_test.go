@@ -20,6 +20,9 @@ import (
 // newModule extracts an archive in testdata into a module that depends on this checkout.
 func newModule(t *testing.T, name string) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("builds and runs the generators")
+	}
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
 	files, err := (&scaffold.Project{Module: "example.com/toys", Pinnace: root}).Files()

@@ -32,16 +32,25 @@ var loadOnce = sync.OnceValues(func() (*hub.Types, error) {
 	return hub.Load([]string{"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/generate/testdata/api/v1"})
 })
 
-// run runs the command and returns its output and exit code.
+// run runs the command and returns its output and exit code. With -short, it skips the test if the command loads types.
 func run(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	var out, err bytes.Buffer
-	code = command{stdout: &out, stderr: &err, types: func([]string) (*hub.Types, error) { return loadOnce() }}.main(args)
+	types := func([]string) (*hub.Types, error) {
+		if testing.Short() {
+			t.Skip("loads types")
+		}
+		return loadOnce()
+	}
+	code = command{stdout: &out, stderr: &err, types: types}.main(args)
 	return out.String(), err.String(), code
 }
 
 // This test uses Main, with the real type loader. It is not parallel, because concurrent calls to hub.Load are a data race.
 func TestGoldenFilesAreUpToDate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("loads types")
+	}
 	var out, err bytes.Buffer
 	if code := Main([]string{"--verify", toys}, &out, &err); code != 0 {
 		t.Errorf("exit code %d\n%s%s", code, &out, &err)

@@ -75,6 +75,9 @@ func TestGolden(t *testing.T) {
 }
 
 func TestUpToDate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("loads the types of k8s.io/api")
+	}
 	t.Parallel()
 	output, err := generate.Run(input(t, "pkg"))
 	require.NoError(t, err)
@@ -95,6 +98,9 @@ func TestUpToDate(t *testing.T) {
 
 // The generated code compiles, including its interface assertions. hack/verify-vet.sh also runs go vet on it.
 func TestGoldenCompiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs go build")
+	}
 	t.Parallel()
 	out, err := exec.CommandContext(t.Context(), "go", "build", "./testdata/minimal/...", "./testdata/full/...").CombinedOutput()
 	if err != nil {

@@ -6,6 +6,7 @@ package generate_test
 import (
 	"errors"
 	"maps"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -26,8 +27,11 @@ const testTypes = module + "/" + here + "/testdata/api/v1"
 // known are the type packages that the tests use. loadOnce shares them between tests, because loading takes seconds, and ten
 // times as long with the race detector.
 var (
-	known    = []string{testTypes, "k8s.io/api/apps/v1", "k8s.io/api/certificates/v1", "k8s.io/api/core/v1"}
-	loadOnce = sync.OnceValues(func() (*hub.Types, error) { return hub.Load(known) })
+	known    = []string{testTypes, module + "/" + here + "/testdata/api/v2"}
+	loadOnce = sync.OnceValues(func() (*hub.Types, error) {
+		defer debug.SetGCPercent(debug.SetGCPercent(400)) // garbage collection is a third of the loading time
+		return hub.Load(known)
+	})
 )
 
 // loading serializes calls to hub.Load, which is not safe for concurrent use.
@@ -702,6 +706,9 @@ func TestHandWrittenCodeProblems(t *testing.T) {
 
 // A missing type package must not hide the errors in other packages.
 func TestMissingTypePackage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("loads types twice more")
+	}
 	t.Parallel()
 	files := sources()
 	files[resourceFile] = declare(resourceMarker, scopeMarker, "+pinnace:selectableField=spec.colour")
