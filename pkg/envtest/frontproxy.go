@@ -36,7 +36,7 @@ func FrontProxy(dir string) (map[string]string, error) {
 		return nil, fmt.Errorf("front proxy: %w", err)
 	}
 	now := time.Now()
-	ca, err := pki.NewCA(pki.Terms{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(frontProxyLifetime)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(frontProxyLifetime)})
 	if err != nil {
 		return nil, err
 	}

@@ -113,7 +113,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*appsv1.DaemonSet)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*appsv1.DaemonSet)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -174,7 +174,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.O
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet)))
+	return strategy.TruncateErrors(s.typed.ValidateUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

@@ -124,7 +124,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*certificatesv1.CertificateSigningRequest)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*certificatesv1.CertificateSigningRequest)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -180,7 +180,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.O
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest)))
+	return strategy.TruncateErrors(s.typed.ValidateUpdate(ctx, obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

@@ -102,7 +102,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*certificatesv1.ClusterTrustBundle)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*certificatesv1.ClusterTrustBundle)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -132,7 +132,7 @@ func (s resourceStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s resourceStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.ValidateUpdate(ctx, obj.(*certificatesv1.ClusterTrustBundle), old.(*certificatesv1.ClusterTrustBundle)))
+	return strategy.TruncateErrors(s.strategy.ValidateUpdate(ctx, obj.(*certificatesv1.ClusterTrustBundle), old.(*certificatesv1.ClusterTrustBundle)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

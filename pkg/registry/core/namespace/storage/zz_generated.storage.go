@@ -124,7 +124,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*corev1.Namespace)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*corev1.Namespace)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -180,7 +180,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.O
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*corev1.Namespace), old.(*corev1.Namespace)))
+	return strategy.TruncateErrors(s.typed.ValidateUpdate(ctx, obj.(*corev1.Namespace), old.(*corev1.Namespace)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

@@ -95,7 +95,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*corev1.Secret)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*corev1.Secret)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -125,7 +125,7 @@ func (s resourceStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s resourceStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.ValidateUpdate(ctx, obj.(*corev1.Secret), old.(*corev1.Secret)))
+	return strategy.TruncateErrors(s.strategy.ValidateUpdate(ctx, obj.(*corev1.Secret), old.(*corev1.Secret)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

@@ -96,7 +96,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*pkiv1alpha1.CertificateRevocation)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*pkiv1alpha1.CertificateRevocation)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -131,7 +131,7 @@ func (s resourceStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s resourceStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.ValidateUpdate(ctx, obj.(*pkiv1alpha1.CertificateRevocation), old.(*pkiv1alpha1.CertificateRevocation)))
+	return strategy.TruncateErrors(s.strategy.ValidateUpdate(ctx, obj.(*pkiv1alpha1.CertificateRevocation), old.(*pkiv1alpha1.CertificateRevocation)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

@@ -123,7 +123,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*pkiv1alpha1.IssuedCertificate)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*pkiv1alpha1.IssuedCertificate)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -180,7 +180,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.O
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate)))
+	return strategy.TruncateErrors(s.typed.ValidateUpdate(ctx, obj.(*pkiv1alpha1.IssuedCertificate), old.(*pkiv1alpha1.IssuedCertificate)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

@@ -92,7 +92,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*rbacv1.ClusterRoleBinding)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*rbacv1.ClusterRoleBinding)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -122,7 +122,7 @@ func (s resourceStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s resourceStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.ValidateUpdate(ctx, obj.(*rbacv1.ClusterRoleBinding), old.(*rbacv1.ClusterRoleBinding)))
+	return strategy.TruncateErrors(s.strategy.ValidateUpdate(ctx, obj.(*rbacv1.ClusterRoleBinding), old.(*rbacv1.ClusterRoleBinding)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

@@ -112,7 +112,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*fleetv1.Ship)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*fleetv1.Ship)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -168,7 +168,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.O
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.decisions.ValidateUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship)))
+	return strategy.TruncateErrors(s.decisions.ValidateUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

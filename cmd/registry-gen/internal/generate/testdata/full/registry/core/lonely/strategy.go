@@ -18,7 +18,7 @@ import (
 
 // Strategy implements the review.
 type Strategy struct {
-	strategy.Question[*toysv1.Lonely]
+	strategy.ReviewBase[*toysv1.Lonely]
 }
 
 // NewStrategy returns the strategy.

@@ -60,7 +60,7 @@ func (*REST) GetSingularName() string { return "lonely" }
 // Create implements rest.Creater: it runs validation and admission, then evaluates the review.
 func (r *REST) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, _ *metav1.CreateOptions) (runtime.Object, error) {
 	review := obj.(*apiv1.Lonely)
-	errs := strategy.Foremost(r.config.Strategy.Validate(ctx, review))
+	errs := strategy.TruncateErrors(r.config.Strategy.Validate(ctx, review))
 	if len(errs) > 0 {
 		// The kind is empty, as in kube-apiserver, which reads it from an object without TypeMeta.
 		return nil, apierrors.NewInvalid(schema.GroupKind{Group: r.config.GroupVersion.Group}, "", errs)

@@ -123,7 +123,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*apiv1.Gadget)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*apiv1.Gadget)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -179,7 +179,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.O
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget)))
+	return strategy.TruncateErrors(s.typed.ValidateUpdate(ctx, obj.(*apiv1.Gadget), old.(*apiv1.Gadget)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

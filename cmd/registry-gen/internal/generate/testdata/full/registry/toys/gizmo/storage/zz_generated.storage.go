@@ -103,7 +103,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*apiv1.Gizmo)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*apiv1.Gizmo)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -133,7 +133,7 @@ func (s resourceStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s resourceStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.ValidateUpdate(ctx, obj.(*apiv1.Gizmo), old.(*apiv1.Gizmo)))
+	return strategy.TruncateErrors(s.strategy.ValidateUpdate(ctx, obj.(*apiv1.Gizmo), old.(*apiv1.Gizmo)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.

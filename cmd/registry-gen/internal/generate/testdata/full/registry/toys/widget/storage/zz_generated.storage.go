@@ -129,7 +129,7 @@ func (s resourceStrategy) PrepareForCreate(ctx context.Context, obj runtime.Obje
 
 // Validate implements rest.RESTCreateStrategy.
 func (s resourceStrategy) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.strategy.Validate(ctx, obj.(*apiv1.Widget)))
+	return strategy.TruncateErrors(s.strategy.Validate(ctx, obj.(*apiv1.Widget)))
 }
 
 // WarningsOnCreate implements rest.RESTCreateStrategy.
@@ -190,7 +190,7 @@ func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.O
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.Foremost(s.typed.ValidateUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget)))
+	return strategy.TruncateErrors(s.typed.ValidateUpdate(ctx, obj.(*apiv1.Widget), old.(*apiv1.Widget)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
