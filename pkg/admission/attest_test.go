@@ -23,7 +23,7 @@ import (
 
 type trustBundle = certificatesv1.ClusterTrustBundle
 
-// admitBundle asks about a create if old is nil, and otherwise about an update.
+// admitBundle runs the plugin for a create if old is nil, and otherwise for an update.
 func admitBundle(t *testing.T, plugin admission.ValidationInterface, group string, object, old runtime.Object) error {
 	t.Helper()
 	operation, gv := admission.Update, schema.GroupVersion{Group: group, Version: "v1"}
@@ -87,7 +87,7 @@ func TestAttestMatchesUpstream(t *testing.T) {
 func TestAttestIsAuthorizedInTheRenamedGroup(t *testing.T) {
 	t.Parallel()
 	plugin := clustertrustbundleattest.New()
-	plugin.SetUnconditionalAuthorizer(signers([]string{"attest a.io/b"})) // in certificates.k8s.io
+	plugin.SetUnconditionalAuthorizer(signers([]string{"attest a.io/b"})) // grants the permission only in certificates.k8s.io
 	bundle := &trustBundle{Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: "a.io/b"}}
 	const want = `clustertrustbundles.certificates.pinnace.dev "b" is forbidden: user not permitted to attest for signerName "a.io/b"`
 	if err := admitBundle(t, plugin, "certificates.pinnace.dev", bundle, nil); fmt.Sprint(err) != want {

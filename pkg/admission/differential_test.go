@@ -25,7 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesubjectrestriction"
 )
 
-// pair is a plugin of upstream and ours.
+// pair holds upstream's plugin and Pinnace's equivalent.
 type pair struct{ theirs, ours admission.ValidationInterface }
 
 func pairs() map[string]pair {
@@ -36,7 +36,7 @@ func pairs() map[string]pair {
 	}
 }
 
-// requests are objects that the plugins tell apart.
+// requests returns CSRs that cover the plugins' branches.
 func requests(t *testing.T) map[string]*certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	masters, devs := request(t, "devs", "system:masters"), request(t, "devs")
@@ -77,7 +77,7 @@ func internal(t *testing.T, c *certificatesv1.CertificateSigningRequest) runtime
 	return out
 }
 
-// target is where a request goes, with what its user may.
+// target is the resource and operation of a request, and its user's permissions.
 type target struct {
 	resource    schema.GroupVersionResource
 	subresource string
@@ -100,13 +100,13 @@ func targets() []target {
 	return out
 }
 
-func (to target) ask(t *testing.T, plugin admission.ValidationInterface, object, old runtime.Object) string {
+func (to target) admit(t *testing.T, plugin admission.ValidationInterface, object, old runtime.Object) string {
 	t.Helper()
 	if wants, ok := plugin.(initializer.WantsUnconditionalAuthorizer); ok {
 		wants.SetUnconditionalAuthorizer(signers(to.allowed))
 	}
 	if !plugin.Handles(to.operation) {
-		return "not asked"
+		return "not handled"
 	}
 	attributes := admission.NewAttributesRecord(object, old, certificatesv1.SchemeGroupVersion.WithKind("CertificateSigningRequest"), "", "c",
 		to.resource, to.subresource, to.operation, &metav1.UpdateOptions{}, false, &user.DefaultInfo{Name: "ada"})
@@ -116,8 +116,8 @@ func (to target) ask(t *testing.T, plugin admission.ValidationInterface, object,
 	return ""
 }
 
-// TestPluginsDecideAsUpstream asks both about every change of every object into every other, everywhere.
-func TestPluginsDecideAsUpstream(t *testing.T) {
+// Both implementations must agree on every pair of old and new objects, for every target.
+func TestPluginsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	objects := requests(t)
 	for plugin, both := range pairs() {
@@ -127,18 +127,18 @@ func TestPluginsDecideAsUpstream(t *testing.T) {
 			for before, old := range objects {
 				for after, object := range objects {
 					for _, to := range targets() {
-						want := to.ask(t, both.theirs, internal(t, object), internal(t, old))
-						if got := to.ask(t, both.ours, object, old); got != want {
+						want := to.admit(t, both.theirs, internal(t, object), internal(t, old))
+						if got := to.admit(t, both.ours, object, old); got != want {
 							t.Errorf("%q to %q, %+v: got %q, want %q", before, after, to, got, want)
 						}
-						if want != "" && want != "not asked" {
+						if want != "" && want != "not handled" {
 							refused++
 						}
 					}
 				}
 			}
 			if refused == 0 {
-				t.Error("nothing is refused: the test has lost its point")
+				t.Error("upstream rejected no test case")
 			}
 		})
 	}

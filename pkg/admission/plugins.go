@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission/podsecurity"
 )
 
-// Plugins returns the registry of the plugins of a server that stands alone. The webhook and policy plugins of the library
-// aren't in it: their configuration is an API that isn't served, and they would wait for it for ever.
+// Plugins returns the admission plugins of standalone mode. It omits the webhook and policy plugins of
+// k8s.io/apiserver, which would wait forever for configuration APIs that Pinnace does not serve.
 func Plugins() *admission.Plugins {
 	plugins := admission.NewPlugins()
 	lifecycle.Register(plugins)
@@ -34,8 +34,8 @@ func Plugins() *admission.Plugins {
 	return plugins
 }
 
-// ClusterPlugins returns the registry of the plugins of a server behind a kube-apiserver: those of the cluster that read their
-// rules from its API as well.
+// ClusterPlugins returns the admission plugins of aggregated mode: Plugins, plus the webhook and policy plugins, which
+// read their configuration from the host cluster.
 func ClusterPlugins() *admission.Plugins {
 	plugins := Plugins()
 	mutatingpolicy.Register(plugins)
@@ -45,13 +45,13 @@ func ClusterPlugins() *admission.Plugins {
 	return plugins
 }
 
-// ClusterOrder is Order for ClusterPlugins.
+// ClusterOrder is like Order, for ClusterPlugins.
 func ClusterOrder() []string {
 	return append(Order(), mutatingpolicy.PluginName, mutatingwebhook.PluginName, validatingpolicy.PluginName, validatingwebhook.PluginName)
 }
 
-// Order returns the names of all plugins in the order in which they are asked, which is kube-apiserver's
-// (pkg/kubeapiserver/options/plugins.go of k8s.io/kubernetes). All are on by default, but for DefaultOff.
+// Order returns the names of Plugins in the order in which kube-apiserver runs them
+// (pkg/kubeapiserver/options/plugins.go in k8s.io/kubernetes). All except DefaultOff are enabled by default.
 func Order() []string {
 	return []string{
 		lifecycle.PluginName,
@@ -64,6 +64,6 @@ func Order() []string {
 	}
 }
 
-// DefaultOff returns the names of those that are off by default in a server that stands alone, as they are in kube-apiserver. A cluster has them on as a
-// rule, since kubeadm turns them on.
+// DefaultOff returns the plugins that are disabled by default in standalone mode, as in kube-apiserver. Most clusters
+// enable them, because kubeadm does.
 func DefaultOff() []string { return []string{noderestriction.PluginName} }

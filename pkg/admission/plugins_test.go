@@ -36,12 +36,13 @@ func TestOrderNamesEveryPlugin(t *testing.T) {
 	}
 }
 
-// signers allows verbs on signers by "verb name", and fails for those in broken.
+// signers returns an authorizer that allows the "verb signerName" pairs in allowed, and returns an error for those in
+// broken.
 func signers(allowed []string, broken ...string) authorizer.UnconditionalAuthorizer {
 	return authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 		asked := a.GetVerb() + " " + a.GetName()
 		if a.GetResource() != "signers" || a.GetAPIGroup() != "certificates.k8s.io" || !a.IsResourceRequest() {
-			return authorizer.DecisionDeny, "", errors.New("it is asked about something else")
+			return authorizer.DecisionDeny, "", errors.New("unexpected authorization request")
 		}
 		if slices.Contains(broken, asked) {
 			return authorizer.DecisionNoOpinion, "", errors.New("broken")
@@ -115,31 +116,31 @@ func TestSignerPermissions(t *testing.T) {
 	const noApprove = prefix + `user not permitted to approve requests with signerName "a.io/b"`
 	const noSign = prefix + `user not permitted to sign requests with signerName "a.io/b"`
 	for name, test := range map[string]attempt{
-		"approval without permission":              {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), want: noApprove},
-		"approval with permission for the signer":  {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), allowed: []string{"approve a.io/b"}},
-		"approval with permission for the domain":  {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), allowed: []string{"approve a.io/*"}},
-		"approval with permission for another one": {plugin: approval(), subresource: "approval", object: csr("a.io/c"), old: csr("a.io/b"), allowed: []string{"approve a.io/c", "sign a.io/b"}, want: noApprove},
-		"approval when the first question fails":   {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), bad: []string{"approve a.io/b"}, allowed: []string{"approve a.io/*"}},
-		"approval when no question is answered":    {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), bad: []string{"approve a.io/b", "approve a.io/*"}, want: noApprove},
+		"approval without permission":                       {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), want: noApprove},
+		"approval with permission for the signer":           {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), allowed: []string{"approve a.io/b"}},
+		"approval with permission for the domain":           {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), allowed: []string{"approve a.io/*"}},
+		"approval with permission for another signer":       {plugin: approval(), subresource: "approval", object: csr("a.io/c"), old: csr("a.io/b"), allowed: []string{"approve a.io/c", "sign a.io/b"}, want: noApprove},
+		"approval when the first authorization check fails": {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), bad: []string{"approve a.io/b"}, allowed: []string{"approve a.io/*"}},
+		"approval when all authorization checks fail":       {plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b"), bad: []string{"approve a.io/b", "approve a.io/*"}, want: noApprove},
 		"approval of an object of another type": {
 			plugin: approval(), subresource: "approval", object: csr("a.io/b"), old: &metav1.Status{},
 			want: prefix + "expected type CertificateSigningRequest, got: *v1.Status",
 		},
-		"the approval plugin minds no other endpoint": {plugin: approval(), subresource: "status", object: csr("a.io/b"), old: csr("a.io/b")},
-		"the approval plugin minds no other resource": {plugin: approval(), resource: "others", subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b")},
+		"the approval plugin ignores other subresources": {plugin: approval(), subresource: "status", object: csr("a.io/b"), old: csr("a.io/b")},
+		"the approval plugin ignores other resources":    {plugin: approval(), resource: "others", subresource: "approval", object: csr("a.io/b"), old: csr("a.io/b")},
 
-		"a certificate without permission":            {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b"), want: noSign},
-		"a condition without permission":              {plugin: signing(), subresource: "status", object: csr("a.io/b", failed), old: csr("a.io/b"), want: noSign},
-		"taking a certificate away needs it as well":  {plugin: signing(), subresource: "status", object: csr("a.io/b"), old: csr("a.io/b", issued), want: noSign},
-		"a certificate with permission":               {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b"), allowed: []string{"sign a.io/b"}},
-		"a certificate with permission to approve":    {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b"), allowed: []string{"approve a.io/b"}, want: noSign},
-		"a status that stays as it was needs nothing": {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b", issued)},
-		"the signing plugin minds no other endpoint":  {plugin: signing(), subresource: "approval", object: csr("a.io/b", issued), old: csr("a.io/b")},
-		"signing of an object of another type": {
+		"a certificate without permission":              {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b"), want: noSign},
+		"a condition without permission":                {plugin: signing(), subresource: "status", object: csr("a.io/b", failed), old: csr("a.io/b"), want: noSign},
+		"removing a certificate without permission":     {plugin: signing(), subresource: "status", object: csr("a.io/b"), old: csr("a.io/b", issued), want: noSign},
+		"a certificate with permission":                 {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b"), allowed: []string{"sign a.io/b"}},
+		"a certificate with permission to approve":      {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b"), allowed: []string{"approve a.io/b"}, want: noSign},
+		"an unchanged status needs no permission":       {plugin: signing(), subresource: "status", object: csr("a.io/b", issued), old: csr("a.io/b", issued)},
+		"the signing plugin ignores other subresources": {plugin: signing(), subresource: "approval", object: csr("a.io/b", issued), old: csr("a.io/b")},
+		"signing with an old object of another type": {
 			plugin: signing(), subresource: "status", object: csr("a.io/b"), old: &metav1.Status{},
 			want: prefix + "expected type CertificateSigningRequest, got: *v1.Status",
 		},
-		"signing into an object of another type": {
+		"signing with a new object of another type": {
 			plugin: signing(), subresource: "status", object: &metav1.Status{}, old: csr("a.io/b"),
 			want: prefix + "expected type CertificateSigningRequest, got: *v1.Status",
 		},
@@ -152,7 +153,7 @@ func TestSignerPermissions(t *testing.T) {
 	}
 }
 
-// Requests of a renamed group have signers of their own.
+// Signer permissions are checked in the request's API group, which may be renamed.
 func TestSignersAreInTheGroupOfTheRequest(t *testing.T) {
 	t.Parallel()
 	resource := schema.GroupVersionResource{Group: "certificates.example", Version: "v1", Resource: "certificatesigningrequests"}
@@ -178,7 +179,7 @@ func TestPluginsNeedAnAuthorizer(t *testing.T) {
 	t.Parallel()
 	for name, plugin := range map[string]admission.InitializationValidator{"approval": certificateapproval.New(), "signing": certificatesigning.New()} {
 		if plugin.ValidateInitialization() == nil {
-			t.Errorf("the %s plugin starts without one", name)
+			t.Errorf("the %s plugin initialized without an authorizer", name)
 		}
 	}
 }
@@ -194,13 +195,13 @@ func TestSubjectRestriction(t *testing.T) {
 		"a client certificate of system:masters": {
 			object: csr(client, with(masters)), want: prefix + "use of kubernetes.io/kube-apiserver-client signer with system:masters group is not allowed",
 		},
-		"a client certificate of another group":       {object: csr(client, with(devs))},
-		"another signer may use the group as it will": {object: csr("a.io/b", with(masters))},
-		"another resource":                            {resource: "others", object: csr(client, with(masters))},
-		"a subresource":                               {subresource: "status", object: csr(client, with(masters))},
-		"an update changes nothing of it":             {operation: admission.Update, object: csr(client, with(masters)), old: csr(client)},
-		"no request":                                  {object: csr(client, with([]byte("x"))), want: prefix + "failed to parse CSR: PEM block type must be CERTIFICATE REQUEST"},
-		"an object of another type":                   {object: &metav1.Status{}, want: prefix + "expected type CertificateSigningRequest, got: *v1.Status"},
+		"a client certificate of another group": {object: csr(client, with(devs))},
+		"system:masters with another signer":    {object: csr("a.io/b", with(masters))},
+		"another resource":                      {resource: "others", object: csr(client, with(masters))},
+		"a subresource":                         {subresource: "status", object: csr(client, with(masters))},
+		"updates are ignored":                   {operation: admission.Update, object: csr(client, with(masters)), old: csr(client)},
+		"unparsable request":                    {object: csr(client, with([]byte("x"))), want: prefix + "failed to parse CSR: PEM block type must be CERTIFICATE REQUEST"},
+		"an object of another type":             {object: &metav1.Status{}, want: prefix + "expected type CertificateSigningRequest, got: *v1.Status"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
-// PluginName is how flags call the plugin.
+// PluginName is the plugin's name in flags.
 const PluginName = "CertificateApproval"
 
 // Register adds the plugin to a registry.
@@ -27,7 +27,7 @@ func Register(plugins *admission.Plugins) {
 	plugins.Register(PluginName, func(io.Reader) (admission.Interface, error) { return New(), nil })
 }
 
-// Plugin implements admission.ValidationInterface. It needs an authorizer before it is asked.
+// Plugin implements admission.ValidationInterface. It requires an authorizer.
 type Plugin struct {
 	*admission.Handler
 	authorizer authorizer.UnconditionalAuthorizer
@@ -52,8 +52,8 @@ func (p *Plugin) ValidateInitialization() error {
 	return nil
 }
 
-// Validate implements admission.ValidationInterface. The stored object says which signer it is about: the new one could
-// name another.
+// Validate implements admission.ValidationInterface. It takes the signer name from the stored CSR, because the client
+// controls the new object.
 func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	if a.GetResource().Resource != "certificatesigningrequests" || a.GetSubresource() != "approval" {
 		return nil

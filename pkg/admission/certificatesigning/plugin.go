@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
-// PluginName is how flags call the plugin.
+// PluginName is the plugin's name in flags.
 const PluginName = "CertificateSigning"
 
 // Register adds the plugin to a registry.
@@ -29,7 +29,7 @@ func Register(plugins *admission.Plugins) {
 	plugins.Register(PluginName, func(io.Reader) (admission.Interface, error) { return New(), nil })
 }
 
-// Plugin implements admission.ValidationInterface. It needs an authorizer before it is asked.
+// Plugin implements admission.ValidationInterface. It requires an authorizer.
 type Plugin struct {
 	*admission.Handler
 	authorizer authorizer.UnconditionalAuthorizer
@@ -54,8 +54,8 @@ func (p *Plugin) ValidateInitialization() error {
 	return nil
 }
 
-// Validate implements admission.ValidationInterface. The stored object says which signer it is about: the new one could
-// name another.
+// Validate implements admission.ValidationInterface. It takes the signer name from the stored CSR, because the client
+// controls the new object.
 func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	if a.GetResource().Resource != "certificatesigningrequests" || a.GetSubresource() != "status" {
 		return nil
@@ -68,7 +68,7 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	if !ok {
 		return admission.NewForbidden(a, fmt.Errorf("expected type CertificateSigningRequest, got: %T", a.GetObject()))
 	}
-	// An empty certificate and none are two things here, as in kube-apiserver; no conditions and an empty list are one.
+	// As in kube-apiserver, a nil certificate differs from an empty one, but nil and empty conditions are equal.
 	if reflect.DeepEqual(old.Status.Certificate, request.Status.Certificate) && apiequality.Semantic.DeepEqual(old.Status.Conditions, request.Status.Conditions) {
 		return nil
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
-// PluginName is how flags call the plugin.
+// PluginName is the plugin's name in flags.
 const PluginName = "CertificateSubjectRestriction"
 
 // Register adds the plugin to a registry.

@@ -76,7 +76,8 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	return nil
 }
 
-// sameContent ignores the fields that the garbage collector and storage migration write, because they cannot attest.
+// sameContent compares two bundles, ignoring the fields that the garbage collector and storage migration write. Those
+// controllers do not have the attest permission.
 func sameContent(bundle certificatesv1.ClusterTrustBundle, old *certificatesv1.ClusterTrustBundle) bool {
 	bundle.OwnerReferences, bundle.Finalizers, bundle.ManagedFields = old.OwnerReferences, old.Finalizers, old.ManagedFields
 	bundle.SetSelfLink(old.GetSelfLink())

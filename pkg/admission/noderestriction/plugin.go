@@ -22,18 +22,19 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
-// PluginName is how flags call the plugin.
+// PluginName is the plugin's name in flags.
 const PluginName = "NodeRestriction"
 
-// node is what the names of users begin with that are nodes, and those in their certificates.
-const node = "system:node:"
+// nodePrefix starts the user name of a node, and the common name of its certificates.
+const nodePrefix = "system:node:"
 
 // Register adds the plugin to a registry.
 func Register(plugins *admission.Plugins) {
 	plugins.Register(PluginName, func(io.Reader) (admission.Interface, error) { return New(), nil })
 }
 
-// Plugin implements admission.MutationInterface, since upstream's refuses before validation. It changes nothing.
+// Plugin implements admission.MutationInterface, so that it rejects requests before validation, as upstream's does. It
+// never modifies an object.
 type Plugin struct{ *admission.Handler }
 
 var _ admission.MutationInterface = &Plugin{}
@@ -45,7 +46,7 @@ func New() *Plugin {
 
 // Admit implements admission.MutationInterface.
 func (p *Plugin) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	name, isNode := strings.CutPrefix(a.GetUserInfo().GetName(), node)
+	name, isNode := strings.CutPrefix(a.GetUserInfo().GetName(), nodePrefix)
 	if !isNode || !slices.Contains(a.GetUserInfo().GetGroups(), user.NodesGroup) {
 		return nil
 	}
@@ -76,8 +77,8 @@ func checkRequest(a admission.Attributes, name string) error {
 	if err != nil {
 		return fmt.Errorf("unable to parse csr: %w", err)
 	}
-	if parsed.Subject.CommonName != node+name {
-		return fmt.Errorf("can only create a node CSR with CN=%s%s", node, name)
+	if parsed.Subject.CommonName != nodePrefix+name {
+		return fmt.Errorf("can only create a node CSR with CN=%s%s", nodePrefix, name)
 	}
 	return nil
 }

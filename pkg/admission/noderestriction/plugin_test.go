@@ -19,10 +19,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission/noderestriction"
 )
 
-// attempt is what a node does, called "a" if nobody else is named.
+// attempt is a request and its expected error. The user defaults to the node "a".
 type attempt struct {
 	user      user.Info
-	operation admission.Operation // a creation when empty
+	operation admission.Operation // defaults to Create
 	resource  schema.GroupVersionResource
 	namespace string
 	object    runtime.Object
@@ -42,33 +42,33 @@ func TestPlugin(t *testing.T) {
 	const noLease = `leases.coordination.k8s.io "x" is forbidden: `
 	const notItsOwn, namespace = noLease + "can only access node lease with the same name as the requesting node", "kube-node-lease"
 	for name, test := range map[string]attempt{
-		"a client certificate of its own":   {resource: csrs, object: gen.CSR("x", own, gen.WithSigner(kubelet))},
-		"a serving certificate of its own":  {resource: csrs, object: gen.CSR("x", own, gen.WithSigner(serving))},
-		"another node's client certificate": {resource: csrs, object: gen.CSR("x", others, gen.WithSigner(kubelet)), want: noRequest + "can only create a node CSR with CN=system:node:a"},
-		"another's serving certificate":     {resource: csrs, object: gen.CSR("x", others, gen.WithSigner(serving)), want: noRequest + "can only create a node CSR with CN=system:node:a"},
-		"one of another signer":             {resource: csrs, object: gen.CSR("x", others, gen.WithSigner("example.com/a"))},
-		"an update of a request":            {operation: admission.Update, resource: csrs, object: gen.CSR("x", others, gen.WithSigner(kubelet))},
-		"no request": {
+		"a client certificate of its own":    {resource: csrs, object: gen.CSR("x", own, gen.WithSigner(kubelet))},
+		"a serving certificate of its own":   {resource: csrs, object: gen.CSR("x", own, gen.WithSigner(serving))},
+		"another node's client certificate":  {resource: csrs, object: gen.CSR("x", others, gen.WithSigner(kubelet)), want: noRequest + "can only create a node CSR with CN=system:node:a"},
+		"another node's serving certificate": {resource: csrs, object: gen.CSR("x", others, gen.WithSigner(serving)), want: noRequest + "can only create a node CSR with CN=system:node:a"},
+		"a CSR for another signer":           {resource: csrs, object: gen.CSR("x", others, gen.WithSigner("example.com/a"))},
+		"an update of a request":             {operation: admission.Update, resource: csrs, object: gen.CSR("x", others, gen.WithSigner(kubelet))},
+		"unparsable request": {
 			resource: csrs, object: gen.CSR("x", gen.WithRequest([]byte("x")), gen.WithSigner(kubelet)),
 			want: noRequest + "unable to parse csr: PEM block type must be CERTIFICATE REQUEST",
 		},
 		"an object of another type": {resource: csrs, object: lease("a"), want: noRequest + "unexpected type *v1.Lease"},
-		"somebody who isn't in the group of nodes": {
+		"a node name without the nodes group": {
 			user: &user.DefaultInfo{Name: "system:node:a", Groups: []string{"system:masters"}}, resource: csrs, object: gen.CSR("x", others, gen.WithSigner(kubelet)),
 		},
-		"somebody of that group who is no node": {
+		"the nodes group without a node name": {
 			user: &user.DefaultInfo{Name: "a", Groups: []string{"system:nodes"}}, resource: csrs, object: gen.CSR("x", others, gen.WithSigner(kubelet)),
 		},
 		"a node without a name": {
 			user: &user.DefaultInfo{Name: "system:node:", Groups: []string{"system:nodes"}}, resource: csrs, object: gen.CSR("x", own, gen.WithSigner(kubelet)),
 			want: noRequest + `could not determine node from user "system:node:"`,
 		},
-		"its own Lease":                      {resource: leases, namespace: namespace, object: lease("a")},
-		"another's Lease":                    {resource: leases, namespace: namespace, object: lease("b"), want: notItsOwn},
-		"an update of another's Lease":       {operation: admission.Update, resource: leases, namespace: namespace, object: lease("a"), want: notItsOwn},
-		"a Lease elsewhere":                  {resource: leases, namespace: "default", object: lease("a"), want: noLease + `can only access leases in the "kube-node-lease" system namespace`},
-		"an object that is no Lease":         {resource: leases, namespace: namespace, object: gen.CSR("x"), want: noLease + "unexpected type *v1.CertificateSigningRequest"},
-		"a kind that doesn't concern a node": {resource: schema.GroupVersionResource{Resource: "namespaces"}, object: lease("b")},
+		"its own Lease":                     {resource: leases, namespace: namespace, object: lease("a")},
+		"another node's Lease":              {resource: leases, namespace: namespace, object: lease("b"), want: notItsOwn},
+		"an update of another node's Lease": {operation: admission.Update, resource: leases, namespace: namespace, object: lease("a"), want: notItsOwn},
+		"a Lease in another namespace":      {resource: leases, namespace: "default", object: lease("a"), want: noLease + `can only access leases in the "kube-node-lease" system namespace`},
+		"an object that is not a Lease":     {resource: leases, namespace: namespace, object: gen.CSR("x"), want: noLease + "unexpected type *v1.CertificateSigningRequest"},
+		"an unrestricted kind":              {resource: schema.GroupVersionResource{Resource: "namespaces"}, object: lease("b")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

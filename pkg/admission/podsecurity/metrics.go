@@ -14,17 +14,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// processMetrics are the metrics that /metrics shows.
+// globalMetrics registers the metrics for /metrics on first use.
 //
-//nolint:gochecknoglobals // the registry of metrics is the process's, and takes each name once
-var processMetrics = sync.OnceValue(func() metrics.Recorder {
+//nolint:gochecknoglobals // the metrics registry is global and rejects duplicate names
+var globalMetrics = sync.OnceValue(func() metrics.Recorder {
 	recorder := metrics.NewPrometheusRecorder(kubernetesVersion())
 	recorder.MustRegister(legacyregistry.MustRegister)
 	return recorder
 })
 
-// kubernetesVersion is the newest version that a policy can be of; the metrics call others "future". The library knows it
-// only where the linker was told it.
+// kubernetesVersion returns the newest known policy version; the metrics label later ones "future". api.GetAPIVersion
+// is only a fallback, because it depends on linker flags.
 func kubernetesVersion() api.Version {
 	parsed, err := utilversion.ParseSemantic(version.Get().Kubernetes)
 	if err != nil {

@@ -29,7 +29,7 @@ import (
 	"k8s.io/pod-security-admission/policy"
 )
 
-// PluginName is how flags call the plugin.
+// PluginName is the plugin's name in flags.
 const PluginName = "PodSecurity"
 
 // Register adds the plugin to a registry.
@@ -37,7 +37,7 @@ func Register(plugins *admission.Plugins) {
 	plugins.Register(PluginName, func(config io.Reader) (admission.Interface, error) { return New(config) })
 }
 
-// Plugin implements admission.ValidationInterface. It needs namespaces before it is asked.
+// Plugin implements admission.ValidationInterface. It requires a namespace informer and a client.
 type Plugin struct {
 	*admission.Handler
 	rules      *psa.Admission
@@ -51,9 +51,9 @@ var (
 	_ initializer.WantsExternalKubeClientSet       = &Plugin{}
 )
 
-// New returns the plugin with a PodSecurityConfiguration, nil for upstream's defaults: all is allowed where a namespace
-// doesn't say otherwise, and nobody is exempt.
-func New(config io.Reader) (*Plugin, error) { return newPlugin(config, processMetrics()) }
+// New returns the plugin for a PodSecurityConfiguration. A nil config selects upstream's defaults: the privileged
+// level for unlabeled namespaces, and no exemptions.
+func New(config io.Reader) (*Plugin, error) { return newPlugin(config, globalMetrics()) }
 
 func newPlugin(config io.Reader, recorder metrics.Recorder) (*Plugin, error) {
 	configuration, err := load.LoadFromReader(config)
@@ -72,7 +72,8 @@ func newPlugin(config io.Reader, recorder metrics.Recorder) (*Plugin, error) {
 	}, nil
 }
 
-// noPods lists the pods that are there when a namespace gets a new policy.
+// noPods is an empty PodLister. Upstream checks existing pods when a namespace's policy changes, but Pinnace serves
+// none.
 type noPods struct{}
 
 // ListPods implements psa.PodLister.
@@ -93,7 +94,7 @@ func (p *Plugin) ValidateInitialization() error {
 	if p.namespaces == nil || p.client == nil {
 		return fmt.Errorf("%s requires a namespace informer and a client", PluginName)
 	}
-	// The client is asked for what is too young for the informer.
+	// The client fetches namespaces that the informer has not seen yet.
 	p.rules.NamespaceGetter = psa.NamespaceGetterFromListerAndClient(p.namespaces, p.client)
 	if err := p.rules.CompleteConfiguration(); err != nil {
 		return fmt.Errorf("invalid %s configuration: %w", PluginName, err)
@@ -104,25 +105,26 @@ func (p *Plugin) ValidateInitialization() error {
 	return nil
 }
 
-// Validate implements admission.ValidationInterface. The group isn't looked at: it may be served under another name.
+// Validate implements admission.ValidationInterface. It ignores the API group, which may be renamed.
 func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	if resource := a.GetResource().Resource; resource != "namespaces" && resource != "daemonsets" {
 		return nil
 	}
-	answer := p.rules.Validate(ctx, attributes{a})
-	for _, text := range answer.Warnings {
+	response := p.rules.Validate(ctx, attributes{a})
+	for _, text := range response.Warnings {
 		warning.AddWarning(ctx, "", text)
 	}
-	for key, value := range answer.AuditAnnotations {
+	for key, value := range response.AuditAnnotations {
 		audit.AddAuditAnnotation(ctx, api.AuditAnnotationPrefix+key, value)
 	}
-	if answer.Allowed {
+	if response.Allowed {
 		return nil
 	}
-	return &apierrors.StatusError{ErrStatus: *answer.Result}
+	return &apierrors.StatusError{ErrStatus: *response.Result}
 }
 
-// attributes are those of a request as the rules want them. Objects of the hub are v1's already.
+// attributes adapts admission.Attributes for k8s.io/pod-security-admission. Hub objects are already v1, so they need
+// no conversion.
 type attributes struct{ admission.Attributes }
 
 var _ api.Attributes = attributes{}

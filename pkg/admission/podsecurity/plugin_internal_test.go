@@ -36,13 +36,13 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// Nothing in here may call New: upstream's plugin registers the same metrics with the process.
+// These tests must not call New, because upstream's plugin registers the same global metrics.
 
 const exemptions = `{"apiVersion":"pod-security.admission.config.k8s.io/v1","kind":"PodSecurityConfiguration",
 "defaults":{"enforce":"baseline","warn":"restricted","warn-version":"v1.30","audit":"baseline"},
 "exemptions":{"namespaces":["exempt"],"usernames":["eve"],"runtimeClasses":["vm"]}}`
 
-// labels are the namespaces that the plugins know of, by name.
+// labels returns the labels of the test namespaces, by name.
 func labels() map[string]map[string]string {
 	const prefix = "pod-security.kubernetes.io/"
 	return map[string]map[string]string{
@@ -82,7 +82,8 @@ func daemonSets() map[string]*appsv1.DaemonSet {
 	return out
 }
 
-// initialized gives a plugin the namespaces, and one more that only the client knows.
+// initialized initializes a plugin with the test namespaces in its informer, and the namespace "young" only in its
+// client.
 func initialized(t *testing.T, plugin admission.Interface) admission.ValidationInterface {
 	t.Helper()
 	client := fake.NewClientset(namespace("young", labels()["warn"]))
@@ -100,14 +101,14 @@ func initialized(t *testing.T, plugin admission.Interface) admission.ValidationI
 	return plugin.(admission.ValidationInterface)
 }
 
-// request is what a plugin is asked about.
+// request is the input of one admission call.
 type request struct {
 	resource, subresource, namespace, user string
 	operation                              admission.Operation
 	object, old                            runtime.Object
 }
 
-// requests are all changes of namespaces, and all DaemonSets in all of them.
+// requests returns every label change between the test namespaces, and every test DaemonSet in each of them.
 func requests() map[string]request {
 	out := map[string]request{}
 	for _, subresource := range []string{"", "status"} {
@@ -140,11 +141,11 @@ type warnings struct{ texts []string }
 
 func (w *warnings) AddWarning(_, text string) { w.texts = append(w.texts, text) }
 
-// ask returns all that the answer of a plugin consists of.
-func (r request) ask(t *testing.T, plugin admission.ValidationInterface, convert func(runtime.Object) runtime.Object) string {
+// admit returns the plugin's error, warnings and audit annotations as JSON.
+func (r request) admit(t *testing.T, plugin admission.ValidationInterface, convert func(runtime.Object) runtime.Object) string {
 	t.Helper()
-	said := &warnings{}
-	ctx := audit.WithAuditContext(warning.WithWarningRecorder(t.Context(), said))
+	recorded := &warnings{}
+	ctx := audit.WithAuditContext(warning.WithWarningRecorder(t.Context(), recorded))
 	if err := audit.AuditContextFrom(ctx).Init(audit.RequestAuditConfig{Level: auditinternal.LevelMetadata}, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -155,14 +156,14 @@ func (r request) ask(t *testing.T, plugin admission.ValidationInterface, convert
 	attributes := admission.NewAttributesRecord(convert(r.object), convert(r.old), kind, r.namespace, "x", resource, r.subresource,
 		r.operation, nil, false, &user.DefaultInfo{Name: r.user})
 	err := plugin.Validate(ctx, attributes, nil)
-	answer, marshalErr := json.Marshal([]any{err, said.texts, audit.AuditContextFrom(ctx).GetEventAnnotations()})
+	response, marshalErr := json.Marshal([]any{err, recorded.texts, audit.AuditContextFrom(ctx).GetEventAnnotations()})
 	if marshalErr != nil {
 		t.Fatal(marshalErr)
 	}
-	return string(answer)
+	return string(response)
 }
 
-// internal makes of an object what kube-apiserver shows its plugins.
+// internal returns a function that converts objects to the internal types that kube-apiserver passes to its plugins.
 func internal(t *testing.T) func(runtime.Object) runtime.Object {
 	return func(obj runtime.Object) runtime.Object {
 		var out runtime.Object
@@ -181,7 +182,7 @@ func internal(t *testing.T) func(runtime.Object) runtime.Object {
 	}
 }
 
-// counted are the metrics of the plugins in a registry.
+// counted returns the pod_security_ samples of a registry.
 func counted(t *testing.T, registry metrics.Gatherer) []string {
 	t.Helper()
 	families, err := registry.Gather()
@@ -199,13 +200,13 @@ func counted(t *testing.T, registry metrics.Gatherer) []string {
 	return out
 }
 
-func TestDecidesAsUpstream(t *testing.T) {
+func TestMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	registered := admission.NewPlugins()
 	upstream.Register(registered)
 	recorder, registry := psametrics.NewPrometheusRecorder(api.GetAPIVersion()), metrics.NewKubeRegistry()
 	recorder.MustRegister(registry.MustRegister)
-	spoken := 0
+	nonEmpty := 0
 	for _, config := range []string{"", exemptions} {
 		reader := func() io.Reader {
 			if config == "" {
@@ -223,17 +224,17 @@ func TestDecidesAsUpstream(t *testing.T) {
 			t.Fatal(err)
 		}
 		for name, request := range requests() {
-			want := request.ask(t, theirs.(admission.ValidationInterface), internal(t))
-			if diff := cmp.Diff(want, request.ask(t, ours, func(obj runtime.Object) runtime.Object { return obj })); diff != "" {
+			want := request.admit(t, theirs.(admission.ValidationInterface), internal(t))
+			if diff := cmp.Diff(want, request.admit(t, ours, func(obj runtime.Object) runtime.Object { return obj })); diff != "" {
 				t.Errorf("%s (-kube-apiserver +pinnace):\n%s", name, diff)
 			}
 			if want != "[null,null,null]" {
-				spoken++
+				nonEmpty++
 			}
 		}
 	}
-	if spoken == 0 {
-		t.Error("nothing is said: the test has lost its point")
+	if nonEmpty == 0 {
+		t.Error("no test case produced an error, a warning or an audit annotation")
 	}
 	if diff := cmp.Diff(counted(t, legacyregistry.DefaultGatherer), counted(t, registry)); diff != "" {
 		t.Errorf("metrics (-kube-apiserver +pinnace):\n%s", diff)
@@ -244,37 +245,36 @@ type initializerFunc func(admission.Interface)
 
 func (f initializerFunc) Initialize(plugin admission.Interface) { f(plugin) }
 
-// A group may be served under another name.
 func TestRenamedGroup(t *testing.T) {
 	t.Parallel()
 	plugin, err := newPlugin(nil, psametrics.NewPrometheusRecorder(api.GetAPIVersion()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := &warnings{}
+	recorded := &warnings{}
 	gv := schema.GroupVersion{Group: "apps.pinnace.dev", Version: "v1"}
 	attributes := admission.NewAttributesRecord(daemonSets()["plain"], nil, gv.WithKind("DaemonSet"), "warn", "x", gv.WithResource("daemonsets"), "",
 		admission.Create, nil, false, &user.DefaultInfo{Name: "ada"})
-	if err := initialized(t, plugin).Validate(warning.WithWarningRecorder(t.Context(), said), attributes, nil); err != nil {
+	if err := initialized(t, plugin).Validate(warning.WithWarningRecorder(t.Context(), recorded), attributes, nil); err != nil {
 		t.Fatal(err)
 	}
-	if len(said.texts) != 1 || !strings.HasPrefix(said.texts[0], `would violate PodSecurity "restricted:latest": `) {
-		t.Errorf("warnings are %q", said.texts)
+	if len(recorded.texts) != 1 || !strings.HasPrefix(recorded.texts[0], `would violate PodSecurity "restricted:latest": `) {
+		t.Errorf("warnings are %q", recorded.texts)
 	}
 }
 
-func TestPluginThatCannotBe(t *testing.T) {
+func TestInvalidConfiguration(t *testing.T) {
 	t.Parallel()
 	recorder := psametrics.NewPrometheusRecorder(api.GetAPIVersion())
 	if _, err := newPlugin(strings.NewReader("frob"), recorder); err == nil || !strings.Contains(err.Error(), PluginName) {
-		t.Errorf("with a configuration that is none the error is %v", err)
+		t.Errorf("invalid configuration: got error %v", err)
 	}
 	plugin, err := newPlugin(nil, recorder)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if plugin.ValidateInitialization() == nil {
-		t.Error("it starts without namespaces")
+		t.Error("the plugin initialized without a namespace informer")
 	}
 	plugin, err = newPlugin(strings.NewReader(strings.Replace(exemptions, `"baseline"`, `"bogus"`, 1)), recorder)
 	if err != nil {
@@ -284,7 +284,7 @@ func TestPluginThatCannotBe(t *testing.T) {
 	plugin.SetExternalKubeInformerFactory(factory)
 	plugin.SetExternalKubeClientSet(fake.NewClientset())
 	if err := plugin.ValidateInitialization(); err == nil || !strings.Contains(err.Error(), "must be one of") {
-		t.Errorf("with a level that is none the error is %v", err)
+		t.Errorf("invalid level: got error %v", err)
 	}
 }
 

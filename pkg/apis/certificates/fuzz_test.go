@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
-// seed adds the files of the parity corpus that clients may send as requests or certificates.
+// seed adds the matching fixtures of the parity corpus as seed inputs.
 func seed(f *testing.F, pattern string) {
 	f.Helper()
 	files, err := filepath.Glob("../../../internal/testing/parity/testdata/corpus/fixtures/" + pattern)
@@ -32,7 +32,7 @@ func seed(f *testing.F, pattern string) {
 	}
 }
 
-// FuzzRequest sends anything as a request: the answer is kube-apiserver's, word for word.
+// FuzzRequest checks that any spec.request gets the same errors as in kube-apiserver.
 func FuzzRequest(f *testing.F) {
 	seed(f, "*.csr.pem")
 	f.Fuzz(func(t *testing.T, request []byte) {
@@ -49,7 +49,7 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
-// FuzzCertificate has a signer write anything as a certificate.
+// FuzzCertificate checks that any status.certificate gets the same errors as in kube-apiserver.
 func FuzzCertificate(f *testing.F) {
 	seed(f, "*.cert.pem")
 	f.Fuzz(func(t *testing.T, certificate []byte) {

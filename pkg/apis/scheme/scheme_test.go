@@ -25,12 +25,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
-// groups are the declared groups.
 func groups() []resource.Group {
 	return []resource.Group{apps.Group(), certificates.Group(), core.Group(), rbac.Group()}
 }
 
-// newScheme returns a scheme that must be possible.
 func newScheme(t *testing.T, served []scheme.Served, options scheme.Options) *scheme.Scheme {
 	t.Helper()
 	s, err := scheme.New(served, options)
@@ -40,12 +38,12 @@ func newScheme(t *testing.T, served []scheme.Served, options scheme.Options) *sc
 	return s
 }
 
-// as serves group under another name.
+// as serves group under the given name.
 func as(group resource.Group, name string) scheme.Served {
 	return scheme.Served{Group: group, As: schema.GroupVersion{Group: name, Version: group.Version}}
 }
 
-// types are the known types of a scheme, "package.Type" by "group/version, Kind=kind".
+// types maps each registered GroupVersionKind of a scheme to the name of its Go type.
 func types(s *scheme.Scheme) map[string]string {
 	out := map[string]string{}
 	for gvk, t := range s.AllKnownTypes() {
@@ -54,8 +52,8 @@ func types(s *scheme.Scheme) map[string]string {
 	return out
 }
 
-// library are the types that every served version of a group needs, whatever the group holds.
-func library(gv schema.GroupVersion) map[string]string {
+// metaTypes returns the options and watch types that every served version has.
+func metaTypes(gv schema.GroupVersion) map[string]string {
 	out := map[string]string{}
 	for kind, goType := range map[string]string{
 		"CreateOptions": "v1.CreateOptions", "DeleteOptions": "v1.DeleteOptions", "GetOptions": "v1.GetOptions",
@@ -64,12 +62,12 @@ func library(gv schema.GroupVersion) map[string]string {
 	} {
 		out[gv.WithKind(kind).String()] = goType
 	}
-	// The decoder of watch events has the internal version of every group.
+	// WatchEvent is also registered in the internal version of every group.
 	out[schema.GroupVersionKind{Group: gv.Group, Version: runtime.APIVersionInternal, Kind: "WatchEvent"}.String()] = "v1.InternalEvent"
 	return out
 }
 
-// unversioned are the types that are the same in all versions of all groups.
+// unversioned returns the types that all groups share.
 func unversioned() map[string]string {
 	return map[string]string{
 		"/v1, Kind=Status": "v1.Status", "/v1, Kind=APIVersions": "v1.APIVersions", "/v1, Kind=APIGroup": "v1.APIGroup",
@@ -77,8 +75,8 @@ func unversioned() map[string]string {
 	}
 }
 
-// hubbed are Go types that are both the v1 and the internal version of a group.
-func hubbed(group string, goTypes map[string]string) map[string]string {
+// hubTypes lists each Go type under both v1 and the internal version of a group.
+func hubTypes(group string, goTypes map[string]string) map[string]string {
 	out := map[string]string{}
 	for _, version := range []string{"v1", runtime.APIVersionInternal} {
 		for kind, goType := range goTypes {
@@ -128,10 +126,10 @@ func TestKnownTypes(t *testing.T) {
 			served: scheme.Native(groups()),
 			want: merged(
 				unversioned(),
-				library(schema.GroupVersion{Group: "apps", Version: "v1"}), hubbed("apps", daemonSets),
-				library(schema.GroupVersion{Group: "certificates.k8s.io", Version: "v1"}), hubbed("certificates.k8s.io", requests),
-				library(schema.GroupVersion{Version: "v1"}), hubbed("", core),
-				library(schema.GroupVersion{Group: "rbac.authorization.k8s.io", Version: "v1"}), hubbed("rbac.authorization.k8s.io", roles), oldRoles,
+				metaTypes(schema.GroupVersion{Group: "apps", Version: "v1"}), hubTypes("apps", daemonSets),
+				metaTypes(schema.GroupVersion{Group: "certificates.k8s.io", Version: "v1"}), hubTypes("certificates.k8s.io", requests),
+				metaTypes(schema.GroupVersion{Version: "v1"}), hubTypes("", core),
+				metaTypes(schema.GroupVersion{Group: "rbac.authorization.k8s.io", Version: "v1"}), hubTypes("rbac.authorization.k8s.io", roles), oldRoles,
 				map[string]string{
 					"apps/v1beta2, Kind=DaemonSet":                                "v1.DaemonSet",
 					"extensions/v1beta1, Kind=DaemonSet":                          "v1beta1.DaemonSet",
@@ -144,12 +142,12 @@ func TestKnownTypes(t *testing.T) {
 				},
 			),
 		},
-		"a group under another name is known by that name alone": {
+		"a renamed group is registered only under its new name": {
 			served: []scheme.Served{as(certificates.Group(), "certificates.pinnace.dev")},
 			want: merged(
-				unversioned(), library(schema.GroupVersion{Version: "v1"}),
-				library(schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}),
-				hubbed("certificates.pinnace.dev", requests),
+				unversioned(), metaTypes(schema.GroupVersion{Version: "v1"}),
+				metaTypes(schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}),
+				hubTypes("certificates.pinnace.dev", requests),
 				map[string]string{
 					"certificates.pinnace.dev/v1beta1, Kind=CertificateSigningRequest": "v1beta1.CertificateSigningRequest",
 					"certificates.pinnace.dev/v1alpha1, Kind=ClusterTrustBundle":       "v1.ClusterTrustBundle",
@@ -157,8 +155,8 @@ func TestKnownTypes(t *testing.T) {
 				},
 			),
 		},
-		"no group: what every server needs": {
-			want: merged(unversioned(), library(schema.GroupVersion{Version: "v1"})),
+		"no groups": {
+			want: merged(unversioned(), metaTypes(schema.GroupVersion{Version: "v1"})),
 		},
 	}
 	for name, test := range tests {
@@ -171,8 +169,8 @@ func TestKnownTypes(t *testing.T) {
 	}
 }
 
-// The names say little about the packages that the types are of; the hub is the very type of k8s.io/api.
-func TestHubIsTheTypeOfTheAPI(t *testing.T) {
+// TestKnownTypes compares only type names. This test checks that the hub types are those of k8s.io/api.
+func TestHubTypesComeFromKubernetesAPI(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	for kind, want := range map[schema.GroupKind]runtime.Object{
@@ -221,7 +219,7 @@ func TestNewFails(t *testing.T) {
 			want:   `installing group "toys.pinnace.dev": broken`,
 			wraps:  broken,
 		},
-		"a version that clients can't ask for": {
+		"served as the internal version": {
 			served: []scheme.Served{{Group: installing(nil), As: schema.GroupVersion{Group: "toys.pinnace.dev", Version: runtime.APIVersionInternal}}},
 			want:   `setting the version priority of group "toys.pinnace.dev": internal versions cannot be prioritized: toys.pinnace.dev/__internal`,
 		},
@@ -234,7 +232,7 @@ func TestNewFails(t *testing.T) {
 				t.Errorf("error is %v, want %s", err, test.want)
 			}
 			if got != nil {
-				t.Error("a scheme comes with the error")
+				t.Error("got a scheme along with the error")
 			}
 		})
 	}
@@ -294,7 +292,7 @@ func TestTwoSchemesShareNothing(t *testing.T) {
 	}
 }
 
-// The kinds of a renamed group carry its name when they are written, since clients find the API by it.
+// Objects of a renamed group are encoded with the new name, which clients use to find the API.
 func TestRenamedGroupIsWrittenUnderItsName(t *testing.T) {
 	t.Parallel()
 	gv := schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// rawFields is a mapping of the file. Unlike a decoded struct, it tells a blank field from an omitted one. An unset template variable leaves
-// a field blank, and so does a list whose items are all commented out.
+// rawFields is an undecoded YAML mapping. Unlike a decoded struct, it distinguishes a blank field from an omitted one.
+// A field is blank if a template variable was unset, or if all items of a list are commented out.
 type rawFields map[string]json.RawMessage
 
 func (f rawFields) isBlank(name string) bool {
@@ -26,8 +26,9 @@ func (f rawFields) list(name string) []rawFields {
 	return items
 }
 
-// checkBlankFields warns about blank fields whose default may allow more than the author meant. Half of a kubelet approval is an error,
-// because the other half would approve nodes on its own.
+// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. A blank
+// expression or subresource in a kubelet approval rule is an error, because the remaining one would approve nodes by
+// itself.
 func checkBlankFields(document []byte) (warnings []string, err error) {
 	var root rawFields
 	_ = json.Unmarshal(document, &root) // checkSchema reports wrong types

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// leastDuration is the shortest that upstream gives, twice the time by which it backdates.
-	leastDuration = 10 * time.Minute
-	// usualDuration is upstream's --cluster-signing-duration.
-	usualDuration = 365 * 24 * time.Hour
+	// defaultMinDuration is upstream's minimum certificate lifetime, twice its 5-minute backdating.
+	defaultMinDuration = 10 * time.Minute
+	// defaultMaxDuration is the default of kube-controller-manager's --cluster-signing-duration.
+	defaultMaxDuration = 365 * 24 * time.Hour
 )
 
 // The signer for TLS servers in the Standalone configuration, and its generated CA.
@@ -27,8 +27,8 @@ const (
 	ServingAuthority  = "pinnace-serving"
 )
 
-// Standalone returns the configuration of a standalone server without a file: Default, and a signer for TLS servers
-// whose CA grants no login.
+// Standalone returns the configuration that standalone mode uses without --signers-config. It is Default plus a signer
+// for TLS servers, whose CA is not trusted for client authentication.
 func Standalone() *Configuration {
 	config := Default()
 	config.Authorities = []Authority{{Name: ServingAuthority}}
@@ -50,10 +50,10 @@ func Default() *Configuration {
 	return config
 }
 
-// IsKubernetes tells whether a name is in the domain of Kubernetes' own signers.
+// IsKubernetes reports whether a signer name is in the kubernetes.io domain.
 func IsKubernetes(signerName string) bool { return strings.HasPrefix(signerName, "kubernetes.io/") }
 
-// kubernetesSigners returns the signers that kube-controller-manager has.
+// kubernetesSigners returns the signers that kube-controller-manager implements.
 func kubernetesSigners() []string {
 	return []string{
 		certificatesv1.KubeAPIServerClientSignerName,
@@ -63,8 +63,8 @@ func kubernetesSigners() []string {
 	}
 }
 
-// WithDefaults returns a copy in which each field has a value that has a default. The retention of a signer stays as it is: what it lacks is the
-// matter of the whole configuration's.
+// WithDefaults returns a copy of config with defaults applied. A signer's retention is not defaulted, because its
+// unset fields fall back to the top-level retention.
 func WithDefaults(config *Configuration) *Configuration {
 	out := *config
 	out.Authorities = slices.Clone(config.Authorities)
@@ -101,17 +101,17 @@ func (a *Authority) setDefaults() {
 			a.KeySize = 3072
 		case ECDSA:
 			a.KeySize = 256
-		case Ed25519: // has one size
+		case Ed25519: // the key size is fixed
 		}
 	}
 }
 
 func (s *Signer) setDefaults() {
 	if s.MinDuration == nil {
-		s.MinDuration = duration(leastDuration)
+		s.MinDuration = duration(defaultMinDuration)
 	}
 	if s.MaxDuration == nil {
-		s.MaxDuration = duration(usualDuration)
+		s.MaxDuration = duration(defaultMaxDuration)
 	}
 	if s.Usages == nil && !IsKubernetes(s.SignerName) {
 		s.Usages = []certificatesv1.KeyUsage{
@@ -130,7 +130,7 @@ func (s *Signer) setDefaults() {
 	}
 }
 
-// DefaultKeys returns the keys that a signer takes whose configuration names none, and that a CA may have.
+// DefaultKeys returns the key types that a signer accepts by default. They are also the key types that a CA may have.
 func DefaultKeys() []Key {
 	keys := []Key{{Algorithm: RSA}, {Algorithm: ECDSA}, {Algorithm: Ed25519}}
 	for i := range keys {
@@ -140,29 +140,29 @@ func DefaultKeys() []Key {
 }
 
 func (k *Key) setDefaults() {
-	least, most := k.Algorithm.sizes()
+	lower, upper := k.Algorithm.sizes()
 	if k.MinSize == 0 {
-		k.MinSize = least
+		k.MinSize = lower
 	}
 	if k.MaxSize == 0 {
-		k.MaxSize = most
+		k.MaxSize = upper
 	}
 }
 
-// sizes returns the limits of what is worth signing: what is smaller can be broken, and what is bigger keeps others busy who check it (crypto/tls
-// refuses RSA keys beyond 8192 bits).
-func (a KeyAlgorithm) sizes() (least, most int) {
+// sizes returns the supported range of key sizes. Smaller keys are insecure, and larger ones are slow to verify
+// (crypto/tls rejects RSA keys over 8192 bits).
+func (a KeyAlgorithm) sizes() (lower, upper int) {
 	switch a {
 	case RSA:
 		return 2048, 8192
 	case ECDSA:
 		return 256, 521
-	case Ed25519: // has one size
+	case Ed25519: // the key size is fixed
 	}
 	return 0, 0
 }
 
-// Or returns a retention with what it lacks taken from another.
+// Or returns r with its unset fields taken from other.
 func (r Retention) Or(other Retention) Retention {
 	for _, pair := range [][2]**Duration{
 		{&r.Pending, &other.Pending}, {&r.Denied, &other.Denied}, {&r.Failed, &other.Failed}, {&r.Issued, &other.Issued}, {&r.Unissued, &other.Unissued},

@@ -1,8 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package signers defines the --signers-config file: CAs, signing policies, auto-approval rules and CSR retention.
-// See docs/reference/signers.md.
+// Package signers defines the --signers-config file: CAs, signing policies, auto-approval rules and CSR retention. See
+// docs/reference/signers.md.
 //
-// Decoding is strict, because a misspelled limit would otherwise be no limit. Package signing compiles the CEL expressions.
+// [Read] decodes a file, [WithDefaults] completes it, and [Validate] checks it. Decoding is strict, because a
+// misspelled limit would otherwise be ignored. Package signing compiles the CEL expressions.
 package signers

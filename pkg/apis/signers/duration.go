@@ -12,15 +12,15 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// Duration is a time.Duration that the file has as text, "90d" or "1h30m". Text that is none is kept for Validate, which knows the field's path;
-// a decoder doesn't.
+// Duration is a time.Duration written as a string, such as "90d" or "1h30m". An invalid value is kept for Validate to
+// report, because the decoder does not know the field's path.
 type Duration struct {
 	time.Duration
 
-	wrong string
+	invalid string
 }
 
-// UnmarshalJSON takes any value.
+// UnmarshalJSON accepts any value. Validate reports an invalid one.
 func (d *Duration) UnmarshalJSON(value []byte) error {
 	*d = Duration{}
 	var text string
@@ -29,15 +29,15 @@ func (d *Duration) UnmarshalJSON(value []byte) error {
 		d.Duration, err = userfile.ParseDuration(text)
 	}
 	if err != nil {
-		d.wrong = strings.Trim(string(value), `"`)
+		d.invalid = strings.Trim(string(value), `"`)
 	}
 	return nil
 }
 
-// MarshalJSON writes what UnmarshalJSON reads. Text that was no duration is an error.
+// MarshalJSON encodes the duration as a string. It fails if the decoded value was invalid.
 func (d Duration) MarshalJSON() ([]byte, error) {
-	if d.wrong != "" {
-		return nil, errors.New(d.wrong + " is not a duration")
+	if d.invalid != "" {
+		return nil, errors.New(d.invalid + " is not a duration")
 	}
 	return json.Marshal(d.String())
 }

@@ -77,7 +77,7 @@ retention: {pending: 2h}
 		t.Error(errs)
 	}
 	if after, err := yaml.Marshal(config); err != nil || string(after) != string(before) {
-		t.Errorf("defaults changed what was read: %v\n%s", err, after)
+		t.Errorf("WithDefaults modified its argument: %v\n%s", err, after)
 	}
 }
 
@@ -86,7 +86,7 @@ func TestReadErrors(t *testing.T) {
 	for name, tt := range map[string]struct{ content, want string }{
 		"not YAML": {"a: b: c", "line 1: invalid YAML: mapping values are not allowed in this context; if the value is text, quote it"},
 		"a list":   {"[]", "the file must be a mapping with apiVersion and kind"},
-		"unknown fields, and some given twice": {
+		"unknown and duplicate fields": {
 			header + "signer: []\nsigners:\n- authority: a\n  authority: b\n  maxduration: 1h\nkind: x\n",
 			"line 8: key \"kind\" already set in map\nline 6: key \"authority\" already set in map\n" +
 				"unknown field \"signer\"\nunknown field \"signers[0].maxduration\"",
@@ -94,7 +94,7 @@ func TestReadErrors(t *testing.T) {
 		"a field of another type": {header + "signers: {}", "signers: Invalid value: {}: must be a list"},
 		"a second document":       {header + "---\n" + header, "line 3: file has more than one YAML document; merge them or remove this one"},
 		"a comment at the end":    {header + "# the end\n", ""},
-		"the mark of a beginning": {"# ours\n---\n" + header, ""},
+		"a document start marker": {"# ours\n---\n" + header, ""},
 		"JSON":                    {`{"apiVersion":"pinnace.dev/v1alpha1","kind":"SignersConfiguration"}`, ""},
 		"JSON with a field twice": {`{"kind":"a","kind":"b"}`, `line 1: key "kind" already set in map`},
 	} {
@@ -109,7 +109,7 @@ func TestReadErrors(t *testing.T) {
 	}
 }
 
-// Each mistake is told with the path of its field, and all of a file at once.
+// Validate reports all errors at once, each with its field path.
 func TestValidate(t *testing.T) {
 	t.Parallel()
 	const signer = "signers:\n- signerName: example.com/a\n  authority: pinnace\n  "
@@ -158,13 +158,13 @@ signers[5].signerName: Unsupported value: "kubernetes.io/*": supported values: "
 		},
 		"authorities of signers": {header + "signers: [{signerName: a.b/a}, {signerName: a.b/b, authority: x}]", `signers[0].authority: Required value
 signers[1].authority: Unsupported value: "x": supported values: "pinnace"`},
-		"durations that are none": {header + signer + "minDuration: 1day\n  maxDuration: 5", `signers[0].minDuration: Invalid value: "1day": must be a duration such as 30d, 1y or 1h30m
+		"invalid durations": {header + signer + "minDuration: 1day\n  maxDuration: 5", `signers[0].minDuration: Invalid value: "1day": must be a duration such as 30d, 1y or 1h30m
 signers[0].maxDuration: Invalid value: "5": must be a duration such as 30d, 1y or 1h30m`},
 		"durations that are too short": {header + signer + "minDuration: 9m\n  maxDuration: -1h", `signers[0].minDuration: Invalid value: "9m0s": must be at least 10m0s
 signers[0].maxDuration: Invalid value: "-1h0m0s": must be at least 10m0s`},
-		"a least that is the most": {header + signer + "minDuration: 9000h", `signers[0].maxDuration: Invalid value: "8760h0m0s": must be at least minDuration, 9000h0m0s`},
-		"usages":                   {header + signer + "usages: [client auth, client auth, cert sign]", "signers[0].usages[1]: Duplicate value: \"client auth\"\nsigners[0].usages[2]: Forbidden: \"cert sign\" needs certificateAuthorities"},
-		"no usages, no keys":       {header + signer + "usages: []\n  keys: []", "signers[0].usages: Required value: must have at least one item\nsigners[0].keys: Required value: must have at least one item"},
+		"minDuration above maxDuration": {header + signer + "minDuration: 9000h", `signers[0].maxDuration: Invalid value: "8760h0m0s": must be at least minDuration, 9000h0m0s`},
+		"usages":                        {header + signer + "usages: [client auth, client auth, cert sign]", "signers[0].usages[1]: Duplicate value: \"client auth\"\nsigners[0].usages[2]: Forbidden: \"cert sign\" needs certificateAuthorities"},
+		"no usages, no keys":            {header + signer + "usages: []\n  keys: []", "signers[0].usages: Required value: must have at least one item\nsigners[0].keys: Required value: must have at least one item"},
 		"a CA without its usage": {header + signer + "usages: [client auth]\n  certificateAuthorities: true", `signers[0].usages: Required value: certificateAuthorities needs "cert sign"
 signers[0].certificateAuthorities: Forbidden: a subordinate of the server's own CA could authenticate as any user`},
 		"keys": {
@@ -180,7 +180,7 @@ signers[0].keys[4].minSize: Forbidden: Ed25519 keys have a fixed size`,
 signers[0].extensions[2]: Invalid value: "x": must be an object identifier such as "1.3.6.1.4.1.311.25.2"
 signers[0].extensions[3]: Invalid value: "1.02": must be an object identifier such as "1.3.6.1.4.1.311.25.2"
 signers[0].extensions[4]: Forbidden: the signer sets the subject alternative names`},
-		"what Kubernetes' own signers never do": {header + kubelet + "extensions: [1.2.3]\n  certificateAuthorities: true\n  usages: [cert sign]",
+		"options that kubernetes.io signers do not support": {header + kubelet + "extensions: [1.2.3]\n  certificateAuthorities: true\n  usages: [cert sign]",
 			"signers[0].extensions: Forbidden: not supported for kubernetes.io signers\nsigners[0].certificateAuthorities: Forbidden: not supported for kubernetes.io signers"},
 		"rules": {header + signer + "rules: [{}, {name: a, expression: x}, {name: a, expression: x}]", `signers[0].rules[0].name: Required value
 signers[0].rules[0].expression: Required value
@@ -217,7 +217,7 @@ func TestDefaultIsValid(t *testing.T) {
 	}
 }
 
-// FuzzRead reads anything. What is read can be completed and looked at, and is the same after it was written.
+// FuzzRead checks that no input panics, and that a valid configuration survives being written and read again.
 func FuzzRead(f *testing.F) {
 	f.Add([]byte(header))
 	f.Add([]byte(header + "signers: [{signerName: a.b/*, authority: pinnace, maxDuration: 1h, keys: [{algorithm: RSA}], rules: [{name: a, expression: 'true'}]}]"))

@@ -8,75 +8,76 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// What the file calls itself.
+// The apiVersion and kind of the file.
 const (
 	APIVersion = "pinnace.dev/v1alpha1"
 	Kind       = "SignersConfiguration"
 )
 
-// OwnAuthority is the name of the server's own CA, which no authority in the file can have.
+// OwnAuthority is the name of the server's own CA. It is reserved and cannot be used in authorities.
 const OwnAuthority = "pinnace"
 
-// Configuration is the whole file.
+// Configuration is the content of the --signers-config file.
 type Configuration struct {
 	metav1.TypeMeta `json:",inline"`
 
 	// Authorities are the CAs that signers use, besides the server's own.
 	Authorities []Authority `json:"authorities,omitempty"`
-	// Signers are who signs here. A request for another signer is left to whoever signs it elsewhere.
+	// Signers are the signers that this server implements. CSRs for other signer names are left to external signers.
 	Signers []Signer `json:"signers,omitempty"`
 	// PodSigners serve the host cluster's PodCertificateRequests, in aggregated mode.
 	PodSigners []PodSigner `json:"podSigners,omitempty"`
-	// Retention is how long requests are kept, whoever signs them. Default: as kube-controller-manager keeps them.
+	// Retention is how long CSRs are kept, for any signer name. Default: as in kube-controller-manager.
 	Retention Retention `json:"retention,omitzero"`
 }
 
-// Authority is a CA. One without files is made by the server, and kept in its data directory or, in aggregated mode, in a Secret.
+// Authority is a CA. If it names no files, the server generates it and keeps it in the data directory or, in
+// aggregated mode, in a Secret.
 type Authority struct {
-	// Name is what signers call it: a DNS label, not "pinnace". Required.
+	// Name identifies the CA in signers. It is a DNS label other than "pinnace". Required.
 	Name string `json:"name"`
 
-	// CertificateFile is the path of PEM certificates: the CA's own, then those that lead from it to a root. All but the root
-	// are appended to what it issues.
+	// CertificateFile is the path of a PEM chain that starts with the CA's certificate and leads to a root. The chain,
+	// without the root, is appended to issued certificates.
 	CertificateFile string `json:"certificateFile,omitempty"`
-	// KeyFile is the path of the CA's private key: PEM, in PKCS #8, PKCS #1 or SEC 1 form, not encrypted.
+	// KeyFile is the path of the CA's unencrypted PEM private key, in PKCS #8, PKCS #1 or SEC 1 form.
 	KeyFile string `json:"keyFile,omitempty"`
 
-	// KeyAlgorithm and KeySize are the key that the server makes; one that is there already stays.
-	// Default: ECDSA; with 256 bits, for RSA 3072.
+	// KeyAlgorithm and KeySize select the key of a generated CA, and do not affect an existing key. Default: ECDSA
+	// with 256 bits. The default size for RSA is 3072.
 	KeyAlgorithm KeyAlgorithm `json:"keyAlgorithm,omitempty"`
 	KeySize      int          `json:"keySize,omitempty"`
 }
 
-// KeyAlgorithm is what a key is for.
+// KeyAlgorithm is a public key algorithm.
 type KeyAlgorithm string
 
-// All algorithms.
+// The supported key algorithms.
 const (
 	RSA     KeyAlgorithm = "RSA"
 	ECDSA   KeyAlgorithm = "ECDSA"
 	Ed25519 KeyAlgorithm = "Ed25519"
 )
 
-// Signer is who signs the requests for a spec.signerName, and on what terms.
+// Signer defines the CA and the policy for one spec.signerName.
 //
-// Kubernetes' own signers (kubernetes.io/…) keep the rules that kube-controller-manager has for them, whatever the file says. They have no
-// default of Usages and Keys, since those rules leave keys open, and never give Extensions or the certificate of a CA.
+// The kubernetes.io signers always enforce kube-controller-manager's rules in addition to this policy. Usages and Keys
+// have no defaults for them, and they support neither Extensions nor CertificateAuthorities.
 type Signer struct {
-	// SignerName is the name, or "<domain>/*" for all of a domain that have no entry of their own. Required.
+	// SignerName is a signer name, or "<domain>/*" for every name in a domain that has no entry of its own. Required.
 	SignerName string `json:"signerName"`
 	// Authority is the name of the CA that signs. Required.
 	Authority string `json:"authority"`
 
-	// MinDuration and MaxDuration are the limits of spec.expirationSeconds; what is below or above them becomes the limit.
-	// MaxDuration is also what a request gets that asks for nothing. Default: 10m and 8760h, a year.
+	// MinDuration and MaxDuration clamp spec.expirationSeconds. MaxDuration also applies if a CSR does not set it.
+	// Default: 10m and 8760h (one year).
 	MinDuration *Duration `json:"minDuration,omitempty"`
 	MaxDuration *Duration `json:"maxDuration,omitempty"`
 
-	// Usages are those that spec.usages may have. Default: digital signature, key encipherment, client auth, server auth;
-	// with CertificateAuthorities cert sign and crl sign besides.
+	// Usages are the allowed values of spec.usages. Default: digital signature, key encipherment, client auth and
+	// server auth, plus cert sign and crl sign if CertificateAuthorities is set.
 	Usages []certificatesv1.KeyUsage `json:"usages,omitempty"`
-	// Keys are those that a request may have. Default: RSA from 2048 bits, ECDSA, Ed25519.
+	// Keys are the allowed key types. Default: RSA of at least 2048 bits, ECDSA and Ed25519.
 	Keys []Key `json:"keys,omitempty"`
 	// ExtraSubjectAttributes are the subject attributes that certificates keep besides CN, serialNumber, O, OU, C, ST, L, street and
 	// postalCode, by name ("DC", "UID", "emailAddress") or OID. Listing CN or serialNumber allows more than one of it.
@@ -84,77 +85,81 @@ type Signer struct {
 	// ExtraSANTypes are the subject alternative names that certificates keep besides DNS names, IP addresses, URIs and email addresses:
 	// "UPN", "directoryName", "registeredID", or the OID of an otherName.
 	ExtraSANTypes []string `json:"extraSANTypes,omitempty"`
-	// Extensions are the object identifiers ("1.2.840.…") of extensions that are taken over from the request as they are.
+	// Extensions are the OIDs of the extensions that are copied unchanged from the request to the certificate.
 	Extensions []string `json:"extensions,omitempty"`
-	// CertificateAuthorities allows requests for the certificate of a CA. It can't sign further CAs. Default: false.
+	// CertificateAuthorities allows requests for CA certificates. Such a CA cannot issue further CA certificates.
+	// Default: false.
 	CertificateAuthorities bool `json:"certificateAuthorities,omitempty"`
 	// CRLBaseURL adds the CRL distribution point "<CRLBaseURL>/<key ID of the CA>.crl" to certificates. The server's
 	// --crl-address serves these paths. Default: no distribution point.
 	CRLBaseURL string `json:"crlBaseURL,omitempty"`
 
-	// Rules must all be true of a request. The first that is not refuses it.
+	// Rules must all be true for a CSR to be signed. The first false rule fails it.
 	Rules []Rule `json:"rules,omitempty"`
 
-	// Approval are the rules of which one is enough to approve a request without a person. Default: a person approves.
+	// Approval lists the rules for automatic approval, of which one must match. Default: manual approval only.
 	Approval []Approval `json:"approval,omitempty"`
-	// Retention is how long requests for this signer are kept. Default: that of the whole file, field by field.
+	// Retention is how long CSRs for this signer are kept. Unset fields default to the top-level retention.
 	Retention Retention `json:"retention,omitzero"`
 }
 
-// Key is a sort of keys.
+// Key is an allowed key algorithm and its size range.
 type Key struct {
-	// Algorithm is what the key is for. Required.
+	// Algorithm is RSA, ECDSA or Ed25519. Required.
 	Algorithm KeyAlgorithm `json:"algorithm"`
-	// MinSize and MaxSize are limits in bits. For ECDSA the sizes are 256, 384 and 521, the curves P-256, P-384 and P-521.
-	// Default: 2048 and 8192 for RSA, 256 and 521 for ECDSA. Ed25519 has one size.
+	// MinSize and MaxSize are limits in bits. The ECDSA sizes are 256, 384 and 521, for the curves P-256, P-384 and
+	// P-521. Default: 2048 and 8192 for RSA, and 256 and 521 for ECDSA. Ed25519 keys have a fixed size.
 	MinSize int `json:"minSize,omitempty"`
 	MaxSize int `json:"maxSize,omitempty"`
 }
 
-// Rule is a condition in CEL.
+// Rule is a CEL condition that a request must satisfy.
 type Rule struct {
-	// Name is what the refusal calls it. Required, and unique among the signer's rules.
+	// Name identifies the rule in the failure message. Required, and unique among the signer's rules.
 	Name string `json:"name"`
-	// Expression is true of a request that may be signed. Required.
+	// Expression must evaluate to true for the request to be signed. Required.
 	Expression string `json:"expression"`
-	// Message is what the requestor is told if it is false. MessageExpression makes that text in CEL, and goes first.
-	// Default: the expression.
+	// Message is reported to the requestor if Expression is false. MessageExpression computes the message in CEL, and
+	// takes precedence. Default: the text of Expression.
 	Message           string `json:"message,omitempty"`
 	MessageExpression string `json:"messageExpression,omitempty"`
 }
 
-// Approval is a rule by which a request is approved. It needs an expression, a subresource, or both, which must then both hold.
+// Approval is a rule that approves CSRs automatically. It needs an expression, a subresource or both. If it has both,
+// both must match.
 type Approval struct {
-	// Name is what the condition of an approved request calls it. Required, and unique among the signer's rules for approval.
+	// Name identifies the rule in the Approved condition's message. Required, and unique among the signer's approval
+	// rules.
 	Name string `json:"name"`
-	// Expression is true, in CEL, of a request that is approved.
+	// Expression is a CEL expression that is true for the CSRs to approve.
 	Expression string `json:"expression,omitempty"`
-	// Subresource is one of upstream's rules for nodes, and only for the signer kubernetes.io/kube-apiserver-client-kubelet:
-	// the request is one of a kubelet, and the requestor may create certificatesigningrequests/<subresource>.
+	// Subresource selects one of kube-controller-manager's approval rules for nodes. It matches a kubelet's CSR if the
+	// requestor may create certificatesigningrequests/<subresource>. It is valid only for the signer
+	// kubernetes.io/kube-apiserver-client-kubelet.
 	Subresource Subresource `json:"subresource,omitempty"`
 }
 
-// Subresource is a right that stands for an approval.
+// Subresource is a virtual CSR subresource. Permission to create it grants automatic approval.
 type Subresource string
 
-// The rights that upstream knows (pkg/controller/certificates/approver/sarapprove.go).
+// The subresources that kube-controller-manager checks (pkg/controller/certificates/approver/sarapprove.go).
 const (
-	// NodeClient is the right to a certificate for any node.
+	// NodeClient allows a client certificate for any node.
 	NodeClient Subresource = "nodeclient"
-	// SelfNodeClient is a node's right to a certificate for itself.
+	// SelfNodeClient allows a node to get a client certificate for its own name.
 	SelfNodeClient Subresource = "selfnodeclient"
 )
 
-// Retention is how long a request is kept. A request whose certificate has expired is removed in any case.
+// Retention is how long a CSR is kept in each state. A CSR is also deleted when its certificate expires.
 type Retention struct {
-	// Pending counts from the creation of a request that nobody has decided on. Default: 24h.
+	// Pending applies to a CSR that is neither approved nor denied, from its creation. Default: 24h.
 	Pending *Duration `json:"pending,omitempty"`
-	// Denied counts from the refusal. Default: 1h.
+	// Denied applies to a denied CSR, from the denial. Default: 1h.
 	Denied *Duration `json:"denied,omitempty"`
-	// Failed counts from the signer's refusal. Default: 1h.
+	// Failed applies to a CSR with the Failed condition, from the failure. Default: 1h.
 	Failed *Duration `json:"failed,omitempty"`
-	// Issued counts from the approval of a request that has its certificate. Default: 1h.
+	// Issued applies to a CSR with a certificate, from its approval. Default: 1h.
 	Issued *Duration `json:"issued,omitempty"`
-	// Unissued counts from the approval of a request that has none. Default: 24h.
+	// Unissued applies to an approved CSR without a certificate, from its approval. Default: 24h.
 	Unissued *Duration `json:"unissued,omitempty"`
 }

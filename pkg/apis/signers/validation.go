@@ -20,10 +20,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
-// leastRetention gives who asked the time to fetch the answer.
-const leastRetention = time.Minute
+// minRetention gives the requestor time to fetch the result.
+const minRetention = time.Minute
 
-// Validate returns all that is wrong with a configuration that has its defaults, but for its files and expressions: signing.New looks into those.
+// Validate validates a configuration that has its defaults applied. signing.New checks the CA files and CEL
+// expressions.
 func Validate(config *Configuration) field.ErrorList {
 	var errs field.ErrorList
 	if config.APIVersion != APIVersion {
@@ -54,7 +55,7 @@ func Validate(config *Configuration) field.ErrorList {
 	return append(errs, config.Retention.validate(field.NewPath("retention"))...)
 }
 
-// validateName checks the name of a part of the file, and adds it to those that are taken.
+// validateName checks that name is a DNS label that is not in taken, and adds it to taken.
 func validateName(name string, taken sets.Set[string], path *field.Path) field.ErrorList {
 	if name == "" {
 		return field.ErrorList{field.Required(path, "")}
@@ -81,12 +82,12 @@ func (a Authority) validate(path *field.Path) field.ErrorList {
 	if a.KeyFile == "" {
 		errs = append(errs, field.Required(path.Child("keyFile"), "must be set together with certificateFile"))
 	}
-	const made = "may not be set together with keyFile"
+	const conflictsWithKeyFile = "may not be set together with keyFile"
 	if a.KeyAlgorithm != "" {
-		errs = append(errs, field.Forbidden(path.Child("keyAlgorithm"), made))
+		errs = append(errs, field.Forbidden(path.Child("keyAlgorithm"), conflictsWithKeyFile))
 	}
 	if a.KeySize != 0 {
-		errs = append(errs, field.Forbidden(path.Child("keySize"), made))
+		errs = append(errs, field.Forbidden(path.Child("keySize"), conflictsWithKeyFile))
 	}
 	return errs
 }
@@ -120,8 +121,8 @@ func validateSignerName(name string, path *field.Path) field.ErrorList {
 }
 
 func (s Signer) validate(path *field.Path) field.ErrorList {
-	errs := s.MinDuration.validate(leastDuration, path.Child("minDuration"))
-	errs = append(errs, s.MaxDuration.validate(leastDuration, path.Child("maxDuration"))...)
+	errs := s.MinDuration.validate(defaultMinDuration, path.Child("minDuration"))
+	errs = append(errs, s.MaxDuration.validate(defaultMinDuration, path.Child("maxDuration"))...)
 	if len(errs) == 0 && s.MaxDuration.Duration < s.MinDuration.Duration {
 		errs = append(errs, field.Invalid(path.Child("maxDuration"), s.MaxDuration.String(), "must be at least minDuration, "+s.MinDuration.String()))
 	}
@@ -224,7 +225,7 @@ func (k Key) validate(path *field.Path) field.ErrorList {
 		return field.ErrorList{field.NotSupported(path.Child("algorithm"), k.Algorithm, []KeyAlgorithm{RSA, ECDSA, Ed25519})}
 	}
 	var errs field.ErrorList
-	least, most := k.Algorithm.sizes()
+	lower, upper := k.Algorithm.sizes()
 	for _, limit := range []struct {
 		name string
 		size int
@@ -232,8 +233,8 @@ func (k Key) validate(path *field.Path) field.ErrorList {
 		switch {
 		case k.Algorithm == Ed25519 && limit.size != 0:
 			errs = append(errs, field.Forbidden(path.Child(limit.name), "Ed25519 keys have a fixed size"))
-		case limit.size < least || limit.size > most:
-			errs = append(errs, field.Invalid(path.Child(limit.name), limit.size, fmt.Sprintf("must be between %d and %d", least, most)))
+		case limit.size < lower || limit.size > upper:
+			errs = append(errs, field.Invalid(path.Child(limit.name), limit.size, fmt.Sprintf("must be between %d and %d", lower, upper)))
 		}
 	}
 	if len(errs) == 0 && k.MaxSize < k.MinSize {
@@ -242,16 +243,18 @@ func (k Key) validate(path *field.Path) field.ErrorList {
 	return errs
 }
 
-// decided are the extensions that a certificate has from its own fields (RFC 5280, section 4.2.1). A second one would make it invalid.
-func decided() map[string]string {
+// signerExtensions names the extensions that the signer always sets itself, by OID. A duplicate extension would make
+// the certificate invalid (RFC 5280, section 4.2).
+func signerExtensions() map[string]string {
 	return map[string]string{
 		"2.5.29.14": "subject key identifier", "2.5.29.15": "key usage", "2.5.29.17": "subject alternative names",
 		"2.5.29.19": "basic constraints", "2.5.29.35": "authority key identifier", "2.5.29.37": "extended key usage",
 	}
 }
 
-// IsDecided tells whether a certificate has an extension from its own fields, whatever is taken over from a request.
-func IsDecided(extension string) bool { return decided()[extension] != "" }
+// IsSetBySigner reports whether the signer sets the extension with this OID itself, and never copies it from a
+// request.
+func IsSetBySigner(extension string) bool { return signerExtensions()[extension] != "" }
 
 func (s Signer) validateExtensions(path *field.Path) field.ErrorList {
 	if len(s.Extensions) > 0 && IsKubernetes(s.SignerName) {
@@ -261,7 +264,7 @@ func (s Signer) validateExtensions(path *field.Path) field.ErrorList {
 	seen := sets.New[string]()
 	for i, extension := range s.Extensions {
 		oid, err := x509.ParseOID(extension)
-		switch name := decided()[extension]; {
+		switch name := signerExtensions()[extension]; {
 		case err != nil || oid.String() != extension:
 			errs = append(errs, field.Invalid(path.Index(i), extension, `must be an object identifier such as "1.3.6.1.4.1.311.25.2"`))
 		case name != "":
@@ -318,18 +321,18 @@ func (r Retention) validate(path *field.Path) field.ErrorList {
 		value *Duration
 	}{{"pending", r.Pending}, {"denied", r.Denied}, {"failed", r.Failed}, {"issued", r.Issued}, {"unissued", r.Unissued}} {
 		if state.value != nil {
-			errs = append(errs, state.value.validate(leastRetention, path.Child(state.name))...)
+			errs = append(errs, state.value.validate(minRetention, path.Child(state.name))...)
 		}
 	}
 	return errs
 }
 
-func (d *Duration) validate(least time.Duration, path *field.Path) field.ErrorList {
+func (d *Duration) validate(lower time.Duration, path *field.Path) field.ErrorList {
 	switch {
-	case d.wrong != "":
-		return field.ErrorList{field.Invalid(path, d.wrong, userfile.ErrDuration.Error())}
-	case d.Duration < least:
-		return field.ErrorList{field.Invalid(path, d.String(), "must be at least "+least.String())}
+	case d.invalid != "":
+		return field.ErrorList{field.Invalid(path, d.invalid, userfile.ErrDuration.Error())}
+	case d.Duration < lower:
+		return field.ErrorList{field.Invalid(path, d.String(), "must be at least "+lower.String())}
 	}
 	return nil
 }

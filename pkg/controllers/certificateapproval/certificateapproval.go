@@ -24,52 +24,54 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// Name is what kube-controller-manager calls the controller.
+// Name is the controller's name in kube-controller-manager.
 const Name = "certificatesigningrequest-approving-controller"
 
 const (
-	// reason is upstream's, in the condition and in the event.
+	// reason is upstream's reason for the condition. The Event uses it too.
 	reason = "AutoApproved"
 	// workers is the number of concurrent approvals. Each mostly waits for etcd, where concurrent writes share an fsync.
 	workers = 8
 )
 
-// Config says what the controller works with. All is required.
+// Config holds the controller's dependencies.
 type Config struct {
 	certificaterequests.Config
 
-	// Reviews asks what a requestor may do.
+	// Reviews checks the requestor's permissions. Required.
 	Reviews authorizationclient.SubjectAccessReviewInterface
 	// Group is the API group in which CSRs are served. It is optional and defaults to certificates.k8s.io.
 	Group string
 }
 
-// Controller approves requests.
+// Controller approves CSRs.
 type Controller struct{ config Config }
 
-// New returns a controller that does nothing until Run.
+// New returns a controller. Call Run to start it.
 func New(config Config) *Controller { return &Controller{config} }
 
-// Run works until ctx ends, and returns when nothing is left running. It may be called again then.
+// Run processes CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (c *Controller) Run(ctx context.Context) {
-	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: undecided, Handle: c.handle, Workers: workers, Again: c.config.Changed}
+	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: isPending, Handle: c.handle, Workers: workers, Again: c.config.Changed}
 	queue.Run(ctx)
 }
 
-func undecided(csr *certificatesv1.CertificateSigningRequest) bool {
+func isPending(csr *certificatesv1.CertificateSigningRequest) bool {
 	state, _ := certificaterequests.StateOf(csr)
 	return state == certificaterequests.Pending
 }
 
-// handle approves a request if a rule says so. If none does, an Event tells why: a person has to.
+// handle approves a CSR if a rule matches. Otherwise it emits an Event that explains why the CSR needs manual
+// approval.
 func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) (time.Duration, error) {
 	csr := work.CSR
 	signers := c.config.Signers()
 	signer := signers.Find(csr.Spec.SignerName)
 	if signer == nil {
-		// The signing controller reports this after approval, which never comes for a requestor who relies on a rule.
+		// The signing controller reports an unknown signer only after approval, so a requestor who expects automatic
+		// approval would never see that Event.
 		if hasApprovalRules(signers) {
-			c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForApproval",
+			c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForApproval",
 				"Signer %s is not configured; waiting for manual approval and an external signer", csr.Spec.SignerName)
 		}
 		return 0, nil
@@ -91,7 +93,7 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 				return 0, fmt.Errorf("checking authorization for %s: %w", rule.Subresource, err)
 			}
 			if !allowed {
-				// The right may be given later.
+				// Retry, because the permission may be granted later.
 				missing = fmt.Errorf("%w: %s may not create %s", certificaterequests.ErrNotYet, csr.Spec.Username, rule.Subresource)
 				fmt.Fprintf(&why, "; for rule %q, %s may not create certificatesigningrequests/%s", rule.Name, csr.Spec.Username, rule.Subresource)
 				continue
@@ -100,7 +102,7 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 		return 0, c.approve(ctx, csr, signer, rule)
 	}
 	if len(signer.Approvals()) > 0 {
-		c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForApproval", "No approval rule of signer %s matches; waiting for manual approval%s", signer.Name(), &why)
+		c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForApproval", "No approval rule of signer %s matches; waiting for manual approval%s", signer.Name(), &why)
 	}
 	return 0, missing
 }
@@ -114,7 +116,7 @@ func hasApprovalRules(signers *signing.Signers) bool {
 	return false
 }
 
-// mayCreate asks for a right that stands for an approval.
+// mayCreate reports whether the CSR's requestor may create the subresource.
 func (c *Controller) mayCreate(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, subresource apissigners.Subresource) (bool, error) {
 	extra := make(map[string]authorizationv1.ExtraValue, len(csr.Spec.Extra))
 	for key, value := range csr.Spec.Extra {
@@ -132,8 +134,8 @@ func (c *Controller) mayCreate(ctx context.Context, csr *certificatesv1.Certific
 	return review.Status.Allowed, nil
 }
 
-// approve writes the condition. The update has the UID and the version that were judged: another request that has come under the name since
-// is not approved, and neither is this one after a change.
+// approve adds the Approved condition. The update carries the UID and resourceVersion that were evaluated, so it fails
+// if the CSR has since been changed or recreated.
 func (c *Controller) approve(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, signer *signing.Signer, rule signing.Approval) error {
 	approved := csr.DeepCopy()
 	approved.Status.Conditions = append(approved.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
@@ -143,11 +145,12 @@ func (c *Controller) approve(ctx context.Context, csr *certificatesv1.Certificat
 		return fmt.Errorf("approving with rule %q: %w", rule.Name, err)
 	}
 	c.config.Metrics.Approved(signer, rule.Name)
-	c.config.Events.Tell(csr, corev1.EventTypeNormal, reason, "Approved by rule %q of signer %s", rule.Name, signer.Name())
+	c.config.Events.Eventf(csr, corev1.EventTypeNormal, reason, "Approved by rule %q of signer %s", rule.Name, signer.Name())
 	return nil
 }
 
-// message begins as upstream's does where upstream has the rule: programs look for that.
+// message returns the condition's message. For the node rules, it starts with upstream's text, which other programs
+// match.
 func message(rule signing.Approval) string {
 	what := "Auto approving"
 	switch rule.Subresource {

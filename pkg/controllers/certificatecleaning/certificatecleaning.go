@@ -30,33 +30,34 @@ import (
 )
 
 const (
-	// Name is what kube-controller-manager calls the controller.
+	// Name is the controller's name in kube-controller-manager.
 	Name = "certificatesigningrequest-cleaner-controller"
 
-	// DefaultLimit is the number of requests beyond which some go before their time. With its certificate a request takes some 3 KB, in etcd and
-	// several times in memory.
+	// DefaultLimit is the number of CSRs above which the cleaner deletes some early. An issued CSR takes about 3 KB in
+	// etcd, and several times that in memory.
 	DefaultLimit = 100_000
 
-	// skew is how far the clock of an approver or signer may be ahead. A time that is later yet is none.
-	skew = time.Hour
+	// maxClockSkew is how far ahead the clock of an approver or signer may be. Later timestamps are ignored.
+	maxClockSkew = time.Hour
 )
 
-// Config says what the controller works with. It tells of nothing.
+// Config holds the controller's dependencies. Events is not used.
 type Config struct {
 	certificaterequests.Config
 
-	// Limit is how many requests there may be. One of more than 10 KiB counts as several. Default: DefaultLimit.
+	// Limit is the maximum number of CSRs. A CSR counts once more for each full 10 KiB of its size. Default:
+	// DefaultLimit.
 	Limit int
 }
 
-// Controller removes requests.
+// Controller deletes CSRs.
 type Controller struct {
 	config Config
-	// number is how many requests there were when they were counted last.
-	number atomic.Int64
+	// lastCount is the most recent weighted count of CSRs.
+	lastCount atomic.Int64
 }
 
-// New returns a controller that does nothing until Run.
+// New returns a controller. Call Run to start it.
 func New(config Config) *Controller {
 	if config.Limit == 0 {
 		config.Limit = DefaultLimit
@@ -64,54 +65,57 @@ func New(config Config) *Controller {
 	return &Controller{config: config}
 }
 
-// Run works until ctx ends, and returns when nothing is left running. It may be called again then.
+// Run processes CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (c *Controller) Run(ctx context.Context) {
-	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: present, Handle: c.handle, Workers: 1, Again: c.config.Changed}
+	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: notTerminating, Handle: c.handle, Workers: 1, Again: c.config.Changed}
 	var working sync.WaitGroup
 	working.Go(func() { queue.Run(ctx) })
-	working.Go(func() { c.keepLimit(ctx) })
+	working.Go(func() { c.enforceLimit(ctx) })
 	working.Wait()
 }
 
-func present(csr *certificatesv1.CertificateSigningRequest) bool {
+func notTerminating(csr *certificatesv1.CertificateSigningRequest) bool {
 	return csr.DeletionTimestamp.IsZero()
 }
 
-// handle removes a request whose time has come, and tells when it will.
+// handle deletes a CSR whose retention has expired. Otherwise it returns when to check again.
 func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) (again time.Duration, err error) {
 	now := time.Now()
-	end, reason := endOf(work.CSR, c.config.Signers().Retention(work.CSR.Spec.SignerName), now)
+	end, reason := deletionTime(work.CSR, c.config.Signers().Retention(work.CSR.Spec.SignerName), now)
 	if left := end.Sub(now); left > 0 {
-		return min(left, longestWait), nil
+		return min(left, maxRequeueDelay), nil
 	}
 	if err := c.remove(ctx, work.CSR, reason); err != nil {
 		return 0, err
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(c.rest(time.Since(now))):
+	case <-time.After(c.pause(time.Since(now))):
 	}
 	return 0, nil
 }
 
-// expired is why a request is removed whose certificate has ended before its time.
-const expired = "expired"
+// reasonExpired is the metric label for a CSR that is deleted because its certificate expired.
+const reasonExpired = "expired"
 
-// longestWait is how long a request isn't looked at: the clock may be set, and a machine may sleep.
-const longestWait = time.Hour
+// maxRequeueDelay bounds the time between checks, because the clock may be changed or the machine suspended.
+const maxRequeueDelay = time.Hour
 
 const (
-	// backdated is how long before its issue a certificate may begin. Nothing tells when that was.
-	backdated = time.Hour
-	// prompt is how long before its issue one begins as a rule, and how long after the approval one may begin that hasn't come late.
-	prompt = 5 * time.Minute
+	// maxBackdate is the longest that a signer is assumed to backdate notBefore. A CSR does not record its time of
+	// issuance.
+	maxBackdate = time.Hour
+	// usualBackdate is how far most signers backdate notBefore. A notBefore more than this long after the approval
+	// indicates late issuance.
+	usualBackdate = 5 * time.Minute
 )
 
-// endOf returns when a request is due, and the reason: its state, or expired. A certificate may come long after the approval, and whoever waits for it
-// is to find it: its time counts from the issue then.
-func endOf(csr *certificatesv1.CertificateSigningRequest, retention signing.Retention, now time.Time) (time.Time, string) {
+// deletionTime returns when to delete a CSR, and the reason: its state, or reasonExpired. The retention of an issued
+// CSR starts at the estimated time of issuance, so that the requestor can still fetch a certificate that was issued
+// long after approval.
+func deletionTime(csr *certificatesv1.CertificateSigningRequest, retention signing.Retention, now time.Time) (time.Time, string) {
 	state, since := certificaterequests.StateOf(csr)
-	if since.After(now.Add(skew)) {
+	if since.After(now.Add(maxClockSkew)) {
 		since = csr.CreationTimestamp.Time
 	}
 	if isAwaited(csr) {
@@ -125,24 +129,25 @@ func endOf(csr *certificatesv1.CertificateSigningRequest, retention signing.Rete
 		return since.Add(kept[state]), string(state)
 	}
 	if len(csr.Status.Conditions) == 0 {
-		state = certificaterequests.Pending // nobody has decided on it, whatever it has
+		state = certificaterequests.Pending // never approved, so the pending retention applies
 	}
 	chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
 	if err != nil {
-		return since.Add(kept[state]), string(state) // it can't tell
+		return since.Add(kept[state]), string(state) // the time of issuance is unknown
 	}
-	since = came(chain[0], since, now)
+	since = estimateIssuance(chain[0], since, now)
 	end := since.Add(kept[state])
 	if end.After(now) && chain[0].NotAfter.Before(end) {
-		return chain[0].NotAfter, expired
+		return chain[0].NotAfter, reasonExpired
 	}
 	return end, string(state)
 }
 
-// awaitedRetention lets a monthly job collect its certificate.
+// awaitedRetention is long enough for a monthly job to fetch its certificate.
 const awaitedRetention = 32 * 24 * time.Hour
 
-// isAwaited is false after automatic approval, which is prompt. A requester alone therefore cannot extend the retention.
+// isAwaited reports whether a CSR has AwaitedAnnotation and was approved manually. Excluding automatic approval keeps
+// a requestor from extending the retention on its own.
 func isAwaited(csr *certificatesv1.CertificateSigningRequest) bool {
 	return csr.Annotations[certificaterequests.AwaitedAnnotation] == "true" &&
 		slices.ContainsFunc(csr.Status.Conditions, func(c certificatesv1.CertificateSigningRequestCondition) bool {
@@ -150,21 +155,21 @@ func isAwaited(csr *certificatesv1.CertificateSigningRequest) bool {
 		})
 }
 
-// came returns when a certificate had been issued at the latest: with the approval, or when those of most signers are that begin with it, unless it
-// begins long after the approval.
-func came(certificate *x509.Certificate, approved, now time.Time) time.Time {
+// estimateIssuance estimates the latest time at which a certificate was issued. That is notBefore plus usualBackdate,
+// but not before the approval. After late issuance, it allows for maxBackdate instead.
+func estimateIssuance(certificate *x509.Certificate, approved, now time.Time) time.Time {
 	begin := certificate.NotBefore
-	switch issued := begin.Add(prompt); {
-	case begin.After(now.Add(skew)), !issued.After(approved):
+	switch issued := begin.Add(usualBackdate); {
+	case begin.After(now.Add(maxClockSkew)), !issued.After(approved):
 		return approved
-	case begin.After(approved.Add(prompt)):
-		return begin.Add(backdated)
+	case begin.After(approved.Add(usualBackdate)):
+		return begin.Add(maxBackdate)
 	default:
 		return issued
 	}
 }
 
-// remove deletes a request, if it still is what was looked at.
+// remove deletes a CSR unless it has changed since it was cached.
 func (c *Controller) remove(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, reason string) error {
 	err := c.config.Requests.Delete(ctx, csr.Name, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &csr.UID, ResourceVersion: &csr.ResourceVersion}})
 	if err != nil {

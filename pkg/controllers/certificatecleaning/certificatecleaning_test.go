@@ -26,7 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// at sets when a request was made, and by whom.
+// at sets a CSR's creation time and requestor.
 func at(created time.Time, user string) gen.CSROption {
 	return func(csr *certificatesv1.CertificateSigningRequest) {
 		csr.CreationTimestamp, csr.Spec.Username = metav1.NewTime(created), user
@@ -37,7 +37,7 @@ func decided(kind certificatesv1.RequestConditionType, when time.Time) gen.CSROp
 	return gen.WithCondition(certificatesv1.CertificateSigningRequestCondition{Type: kind, Status: "True", LastUpdateTime: metav1.NewTime(when)})
 }
 
-func TestEndOf(t *testing.T) {
+func TestDeletionTime(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	retention := signing.Retention{Pending: time.Hour, Denied: 2 * time.Hour, Failed: 3 * time.Hour, Unissued: 4 * time.Hour, Issued: 5 * time.Hour}
@@ -67,22 +67,22 @@ func TestEndOf(t *testing.T) {
 		"awaited and approved automatically": {[]gen.CSROption{awaited, decided(approved, now), automatic, certificate}, retention, now.Add(5 * time.Hour), "issued"},
 		"awaited and expiring":               {[]gen.CSROption{awaited, decided(approved, now), late}, retention, now.Add(time.Minute), "expired"},
 
-		"a certificate that ends before": {
+		"certificate expires before the retention ends": {
 			[]gen.CSROption{decided(approved, now), certificate}, long, time.Date(2120, 1, 1, 0, 0, 0, 0, time.UTC), "expired",
 		},
-		"a certificate that came long after the approval": {[]gen.CSROption{decided(approved, now.AddDate(0, 0, -1)), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-time.Hour), now.AddDate(1, 0, 0)))}, retention, now.Add(5 * time.Hour), "issued"},
-		"one that came an hour after the approval":        {[]gen.CSROption{decided(approved, now.Add(-61*time.Minute)), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-5*time.Minute), now.AddDate(1, 0, 0)))}, retention, now.Add(55*time.Minute + 5*time.Hour), "issued"},
-		"one that came at once":                           {[]gen.CSROption{decided(approved, now), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-5*time.Minute), now.AddDate(1, 0, 0)))}, retention, now.Add(5 * time.Hour), "issued"},
-		"one that came some minutes later":                {[]gen.CSROption{decided(approved, now), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-2*time.Minute), now.AddDate(1, 0, 0)))}, retention, now.Add(5*time.Hour + 3*time.Minute), "issued"},
-		"one that ends before its time":                   {[]gen.CSROption{decided(approved, now.AddDate(0, 0, -1)), late}, retention, now.Add(time.Minute), "expired"},
-		"one that nobody has approved":                    {[]gen.CSROption{gen.WithCertificate(gen.CertificateBetween(t, now.AddDate(0, 0, -1), now.AddDate(1, 0, 0)))}, retention, now.Add(time.Hour), "pending"},
-		"a certificate that is none":                      {[]gen.CSROption{decided(approved, now), gen.WithCertificate([]byte("text"))}, retention, now.Add(5 * time.Hour), "issued"},
-		"by a clock that is ahead":                        {[]gen.CSROption{decided(approved, now.Add(10*time.Minute))}, retention, now.Add(4*time.Hour + 10*time.Minute), "unissued"},
-		"by one who wants to keep it for ever":            {[]gen.CSROption{decided(approved, now.AddDate(1000, 0, 0))}, retention, now.Add(4 * time.Hour), "unissued"},
+		"issued a day after approval":                {[]gen.CSROption{decided(approved, now.AddDate(0, 0, -1)), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-time.Hour), now.AddDate(1, 0, 0)))}, retention, now.Add(5 * time.Hour), "issued"},
+		"issued an hour after approval":              {[]gen.CSROption{decided(approved, now.Add(-61*time.Minute)), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-5*time.Minute), now.AddDate(1, 0, 0)))}, retention, now.Add(55*time.Minute + 5*time.Hour), "issued"},
+		"issued at once":                             {[]gen.CSROption{decided(approved, now), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-5*time.Minute), now.AddDate(1, 0, 0)))}, retention, now.Add(5 * time.Hour), "issued"},
+		"issued minutes after approval":              {[]gen.CSROption{decided(approved, now), gen.WithCertificate(gen.CertificateBetween(t, now.Add(-2*time.Minute), now.AddDate(1, 0, 0)))}, retention, now.Add(5*time.Hour + 3*time.Minute), "issued"},
+		"issued late and expiring early":             {[]gen.CSROption{decided(approved, now.AddDate(0, 0, -1)), late}, retention, now.Add(time.Minute), "expired"},
+		"issued without approval":                    {[]gen.CSROption{gen.WithCertificate(gen.CertificateBetween(t, now.AddDate(0, 0, -1), now.AddDate(1, 0, 0)))}, retention, now.Add(time.Hour), "pending"},
+		"unparsable certificate":                     {[]gen.CSROption{decided(approved, now), gen.WithCertificate([]byte("text"))}, retention, now.Add(5 * time.Hour), "issued"},
+		"approver's clock is ahead":                  {[]gen.CSROption{decided(approved, now.Add(10*time.Minute))}, retention, now.Add(4*time.Hour + 10*time.Minute), "unissued"},
+		"approval time in the far future is ignored": {[]gen.CSROption{decided(approved, now.AddDate(1000, 0, 0))}, retention, now.Add(4 * time.Hour), "unissued"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			end, reason := endOf(gen.CSR("robot", append(test.of, at(now, "ann"))...), test.retention, now)
+			end, reason := deletionTime(gen.CSR("robot", append(test.of, at(now, "ann"))...), test.retention, now)
 			if !end.Equal(test.end) || reason != test.reason {
 				t.Errorf("%s because of %s, want %s because of %s", end, reason, test.end, test.reason)
 			}
@@ -90,7 +90,7 @@ func TestEndOf(t *testing.T) {
 	}
 }
 
-func TestSparable(t *testing.T) {
+func TestEvictionOrder(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	minute := func(i int) time.Time { return begin.Add(time.Duration(i) * time.Minute) }
@@ -106,7 +106,7 @@ func TestSparable(t *testing.T) {
 		gen.CSR("issued-7", at(minute(0), "bob"), decided(certificatesv1.CertificateApproved, minute(7)), gen.WithCertificate(gen.RobotCertificate())),
 	}
 	var got []string
-	for _, csr := range sparable(requests, minute(10)) {
+	for _, csr := range evictionOrder(requests, minute(10)) {
 		got = append(got, csr.Name)
 	}
 	want := []string{"issued-7", "denied-8", "flood-2", "ann-1", "flood-3", "flood-4-approved", "bob-5", "ann-6", "just-issued"}
@@ -115,8 +115,8 @@ func TestSparable(t *testing.T) {
 	}
 }
 
-// A certificate that came long after the approval is kept for whoever waits for it, unless there is nothing else to remove.
-func TestFirst(t *testing.T) {
+// A CSR that was just issued, long after its approval, is evicted last.
+func TestSelectVictims(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	approved := decided(certificatesv1.CertificateApproved, now.AddDate(0, 0, -1))
@@ -127,16 +127,16 @@ func TestFirst(t *testing.T) {
 	}
 	for number, want := range [][]string{nil, {"came-at-once"}, {"came-at-once", "pending"}, {"came-at-once", "pending", "came-now"}} {
 		var got []string
-		for _, csr := range first(requests, number, now) {
+		for _, csr := range selectVictims(requests, number, now) {
 			got = append(got, csr.Name)
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("first %d (-want +got):\n%s", number, diff)
+			t.Errorf("evicting %d (-want +got):\n%s", number, diff)
 		}
 	}
 }
 
-// finalize has the client keep what has finalizers until they are gone, as a server does.
+// finalize makes the fake client honor finalizers on delete, as a server does.
 func finalize(client *fake.Clientset) {
 	resource := certificatesv1.SchemeGroupVersion.WithResource("certificatesigningrequests")
 	client.PrependReactor("delete", resource.Resource, func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -153,7 +153,7 @@ func finalize(client *fake.Clientset) {
 	})
 }
 
-// A flood is kept at the limit, and costs nobody else a request. Finalizers don't keep the cleaner from it.
+// A flood of CSRs is cut to the limit without evicting another user's CSR, even if the flood uses finalizers.
 func TestLimit(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"))
@@ -211,7 +211,7 @@ func TestLimit(t *testing.T) {
 			left := slices.DeleteFunc(list.Items, func(csr certificatesv1.CertificateSigningRequest) bool { return csr.DeletionTimestamp != nil })
 			if len(left) <= 100 {
 				if !slices.ContainsFunc(left, func(csr certificatesv1.CertificateSigningRequest) bool { return csr.Name == "ann" }) {
-					t.Error("the request of somebody else is gone")
+					t.Error("another user's CSR was evicted")
 				}
 				return
 			}
@@ -223,7 +223,7 @@ func TestLimit(t *testing.T) {
 	await()
 	flood(25)
 	await()
-	// One request can be as large as a hundred.
+	// A single 1 MiB CSR exceeds the limit of 100.
 	create("large", "eve")
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		if _, err := client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), "large", metav1.GetOptions{}); apierrors.IsNotFound(err) {

@@ -63,7 +63,7 @@ func TestLimitWithStaleCache(t *testing.T) {
 				}
 				New(Config{Limit: 1, Config: certificaterequests.Config{
 					Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: frozenInformer{informer, test.synced},
-				}}).keepLimit(ctx)
+				}}).enforceLimit(ctx)
 				if diff := cmp.Diff(test.want, got); diff != "" {
 					t.Errorf("preconditions of the deletes (-want +got):\n%s", diff)
 				}

@@ -10,17 +10,18 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// Config is what each controller of requests works with. All is required, but for Events where a controller tells of nothing.
+// Config holds the dependencies that the CSR controllers share. All fields are required, except that the cleaner does
+// not use Events.
 type Config struct {
-	// Requests writes decisions, certificates and refusals, and deletes requests.
+	// Requests updates and deletes CSRs.
 	Requests certificatesclient.CertificateSigningRequestInterface
-	// Informer has the requests. Its owner starts it.
+	// Informer caches the CSRs. The caller starts it.
 	Informer cache.SharedInformer
-	// Signers returns those of the configuration that holds now.
+	// Signers returns the signers of the current configuration.
 	Signers func() *signing.Signers
-	// Changed, when something is sent to it, tells that Signers are others. Each controller has its own.
+	// Changed receives a value when the result of Signers changes. Each controller needs its own channel.
 	Changed <-chan struct{}
-	// Events tells of what becomes of requests, and Metrics counts it.
+	// Events and Metrics report what happens to CSRs.
 	Events  *Events
 	Metrics *Metrics
 }

@@ -12,27 +12,28 @@ import (
 	"k8s.io/client-go/tools/record"
 )
 
-// eventRate is how many events there are in a second when there is much to tell, eventBurst how many at once. Conditions and metrics tell all of it;
-// events are for people, who don't read more, and each is an object that the server keeps for an hour.
+// eventRate and eventBurst limit Events per second and at once. Conditions and metrics remain complete when Events are
+// dropped, and each Event is an object that the server stores for an hour.
 const (
 	eventRate  = 10
 	eventBurst = 200
 )
 
-// Events tell people what becomes of their requests, where "kubectl describe csr" shows it.
+// Events emits rate-limited Events about CSRs, which "kubectl describe csr" shows.
 type Events struct {
 	recorder record.EventRecorder
 	// Warnings have their own limit, so that routine Events cannot crowd them out.
 	normal, warnings *rate.Limiter
 }
 
-// NewEvents returns events that go to a recorder.
+// NewEvents returns an Events that writes to recorder.
 func NewEvents(recorder record.EventRecorder) *Events {
 	return &Events{recorder: recorder, normal: rate.NewLimiter(eventRate, eventBurst), warnings: rate.NewLimiter(eventRate, eventBurst)}
 }
 
-// Tell makes an event of a type (corev1.EventTypeNormal, EventTypeWarning) about a request, unless there are too many. It doesn't wait for it.
-func (e *Events) Tell(csr *certificatesv1.CertificateSigningRequest, eventType, reason, format string, args ...any) {
+// Eventf emits an Event about a CSR, unless that exceeds the rate limit. eventType is corev1.EventTypeNormal or
+// corev1.EventTypeWarning. It does not block.
+func (e *Events) Eventf(csr *certificatesv1.CertificateSigningRequest, eventType, reason, format string, args ...any) {
 	limit := e.normal
 	if eventType == corev1.EventTypeWarning {
 		limit = e.warnings
@@ -42,7 +43,8 @@ func (e *Events) Tell(csr *certificatesv1.CertificateSigningRequest, eventType, 
 	}
 }
 
-// Sink leads events to a server until ctx ends. After that those which are left are dropped in silence: nobody is there to take them.
+// Sink forwards Events to next until ctx is canceled. It then drops them without an error, because the server may have
+// stopped.
 func Sink(ctx context.Context, next record.EventSink) record.EventSink {
 	return sink{ctx: ctx, next: next}
 }

@@ -19,37 +19,39 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// others is the label of requests for signers that aren't ours: anybody can name one, and each would be a series of its own.
-const others = "other"
+// otherSigners is the label for all unconfigured signers. Clients can choose any signer name, so using it would make
+// the cardinality unbounded.
+const otherSigners = "other"
 
-// failedOtherwise is the label of failures that may pass.
-const failedOtherwise = "Error"
+// reasonRetried is the label for signing failures that are retried.
+const reasonRetried = "Error"
 
-// Metrics are those of approving, signing and cleaning.
+// Metrics holds the metrics of the approving, signing and cleaning controllers.
 type Metrics struct {
 	approved, failures, removed, reloads *metrics.CounterVec
 	duration, lifetime                   *metrics.HistogramVec
 	latest                               *metrics.GaugeVec
-	present                              *present
+	stateCollector                       *stateCollector
 
-	// ends are the latest ends of what was issued, by signer.
-	lock sync.Mutex
-	ends map[string]time.Time
+	// lock guards latestExpiry, the latest notAfter that each signer has issued.
+	lock         sync.Mutex
+	latestExpiry map[string]time.Time
 }
 
-// Shown are the metrics that /metrics shows. They are the process's: of several servers the last one to start is seen.
-func Shown() *Metrics { return shown() }
+// GlobalMetrics returns the metrics that /metrics serves. They are process-wide: with several servers in one process,
+// the CSR and CA gauges describe the last one that started.
+func GlobalMetrics() *Metrics { return globalMetrics() }
 
-//nolint:gochecknoglobals // the registry of metrics is the process's, and takes each name once
-var shown = sync.OnceValue(func() *Metrics {
+//nolint:gochecknoglobals // the metrics registry is global and rejects duplicate names
+var globalMetrics = sync.OnceValue(func() *Metrics {
 	m := NewMetrics()
 	legacyregistry.MustRegister(m.registerables()...)
-	legacyregistry.CustomMustRegister(m.present)
-	prometheus.Unregister(m.present) // the library registers it twice, and etcd.Metrics looks there, too
+	legacyregistry.CustomMustRegister(m.stateCollector)
+	prometheus.Unregister(m.stateCollector) // component-base also registers it with Prometheus's default registry, which etcd.Metrics reads
 	return m
 })
 
-// NewMetrics returns metrics that nobody sees, for tests.
+// NewMetrics returns unregistered metrics, for tests.
 func NewMetrics() *Metrics {
 	const namespace = "pinnace"
 	counter := func(name, help string, labels ...string) *metrics.CounterVec {
@@ -76,8 +78,8 @@ func NewMetrics() *Metrics {
 			Help:           "Latest expiry of the certificates issued since startup, in seconds since the epoch, by signer",
 			StabilityLevel: metrics.ALPHA,
 		}, []string{"signer"}),
-		present: newPresent(),
-		ends:    map[string]time.Time{},
+		stateCollector: newStateCollector(),
+		latestExpiry:   map[string]time.Time{},
 	}
 }
 
@@ -85,37 +87,37 @@ func (m *Metrics) registerables() []metrics.Registerable {
 	return []metrics.Registerable{m.approved, m.failures, m.removed, m.reloads, m.duration, m.lifetime, m.latest}
 }
 
-// Expect shows zeros for what signers may do, from before they do it: a series that begins with a 1 has no increase, and the first failure would
-// not be seen.
-func (m *Metrics) Expect(signers *signing.Signers) {
+// InitSigners creates the zero-valued series of each signer. Otherwise a series would start at 1, and rate() would
+// miss the first failure.
+func (m *Metrics) InitSigners(signers *signing.Signers) {
 	for signer := range signers.All() {
 		m.duration.WithLabelValues(signer.Name())
-		for _, reason := range []string{signing.RefusalReason, failedOtherwise} {
+		for _, reason := range []string{signing.RefusalReason, reasonRetried} {
 			m.failures.WithLabelValues(signer.Name(), reason)
 		}
 	}
 }
 
-// Approved counts a request that a rule has approved.
+// Approved counts a CSR that a rule approved.
 func (m *Metrics) Approved(signer *signing.Signer, rule string) {
 	m.approved.WithLabelValues(signer.Name(), rule).Inc()
 }
 
-// Issued counts a certificate, and how long its request has waited.
+// Issued records an issued certificate, and how long its CSR waited.
 func (m *Metrics) Issued(signer *signing.Signer, certificate *x509.Certificate, waited time.Duration) {
 	m.duration.WithLabelValues(signer.Name()).Observe(waited.Seconds())
 	m.lifetime.WithLabelValues(signer.Name()).Observe(time.Until(certificate.NotAfter).Seconds())
 	m.lock.Lock()
 	defer m.lock.Unlock()
-	if certificate.NotAfter.After(m.ends[signer.Name()]) {
-		m.ends[signer.Name()] = certificate.NotAfter
+	if certificate.NotAfter.After(m.latestExpiry[signer.Name()]) {
+		m.latestExpiry[signer.Name()] = certificate.NotAfter
 		m.latest.WithLabelValues(signer.Name()).Set(float64(certificate.NotAfter.Unix()))
 	}
 }
 
-// Failed counts a request that the signer could not sign, or refused.
+// Failed counts a CSR that the signer refused or failed to sign.
 func (m *Metrics) Failed(signer *signing.Signer, err error) {
-	reason := failedOtherwise
+	reason := reasonRetried
 	var refusal *signing.Refusal
 	if errors.As(err, &refusal) {
 		reason = refusal.Reason
@@ -123,10 +125,10 @@ func (m *Metrics) Failed(signer *signing.Signer, err error) {
 	m.failures.WithLabelValues(signer.Name(), reason).Inc()
 }
 
-// Removed counts a request that was cleaned away, for a reason out of few.
+// Removed counts a deleted CSR. reason must come from a small, fixed set.
 func (m *Metrics) Removed(reason string) { m.removed.WithLabelValues(reason).Inc() }
 
-// Reloaded counts a change of the configuration, which was taken over unless there is an error.
+// Reloaded counts a reload of the signers configuration, which succeeded if err is nil.
 func (m *Metrics) Reloaded(err error) {
 	status := "success"
 	if err != nil {
@@ -135,32 +137,31 @@ func (m *Metrics) Reloaded(err error) {
 	m.reloads.WithLabelValues(status).Inc()
 }
 
-// Show has the metrics tell of the requests that an informer has, and of the CAs that sign, as they are whenever somebody asks. The function
-// that it returns ends that.
-func (m *Metrics) Show(requests cache.SharedInformer, signers func() *signing.Signers) (hide func()) {
+// SetSource makes each scrape report the CSRs in an informer and the expiry of the signers' CAs, until stop is called.
+func (m *Metrics) SetSource(requests cache.SharedInformer, signers func() *signing.Signers) (stop func()) {
 	source := &source{requests: requests, signers: signers}
-	m.present.source.Store(source)
-	return func() { m.present.source.CompareAndSwap(source, nil) }
+	m.stateCollector.source.Store(source)
+	return func() { m.stateCollector.source.CompareAndSwap(source, nil) }
 }
 
-// source is what there is to count.
+// source provides the data for stateCollector.
 type source struct {
 	requests cache.SharedInformer
 	signers  func() *signing.Signers
 }
 
-// present are the metrics that are counted when somebody asks.
-type present struct {
+// stateCollector computes the CSR and CA gauges at scrape time.
+type stateCollector struct {
 	metrics.BaseStableCollector
 	requests, age, authorities *metrics.Desc
 	source                     atomic.Pointer[source]
 }
 
-func newPresent() *present {
+func newStateCollector() *stateCollector {
 	desc := func(name, help string, labels ...string) *metrics.Desc {
 		return metrics.NewDesc("pinnace_"+name, help, labels, nil, metrics.ALPHA, "")
 	}
-	return &present{
+	return &stateCollector{
 		requests: desc("certificate_requests", "CertificateSigningRequests by signer and state: pending, denied, failed, unissued (approved, and without a certificate), issued",
 			"signer", "state"),
 		age: desc("certificate_requests_oldest_age_seconds", "Seconds that the oldest pending or unissued CertificateSigningRequest has been waiting, by signer; "+
@@ -171,20 +172,20 @@ func newPresent() *present {
 }
 
 // DescribeWithStability implements metrics.StableCollector.
-func (p *present) DescribeWithStability(ch chan<- *metrics.Desc) {
+func (p *stateCollector) DescribeWithStability(ch chan<- *metrics.Desc) {
 	ch <- p.requests
 	ch <- p.age
 	ch <- p.authorities
 }
 
-// group are the requests that are counted together.
+// group identifies one series of the CSR gauges.
 type group struct {
 	signer string
 	state  State
 }
 
 // CollectWithStability implements metrics.StableCollector.
-func (p *present) CollectWithStability(ch chan<- metrics.Metric) {
+func (p *stateCollector) CollectWithStability(ch chan<- metrics.Metric) {
 	source := p.source.Load()
 	if source == nil {
 		return
@@ -194,8 +195,8 @@ func (p *present) CollectWithStability(ch chan<- metrics.Metric) {
 		ch <- metrics.NewLazyConstMetric(p.authorities, metrics.GaugeValue, float64(authority.NotAfter.Unix()), authority.Name)
 	}
 	count, oldest := map[group]int{}, map[group]time.Time{}
-	// What there is none of is 0, not away: who looks at the last value that was seen would see the one before.
-	names := []string{others}
+	// Report 0 instead of omitting a series, because dashboards would keep showing its last value.
+	names := []string{otherSigners}
 	for signer := range signers.All() {
 		names = append(names, signer.Name())
 	}
@@ -210,7 +211,7 @@ func (p *present) CollectWithStability(ch chan<- metrics.Metric) {
 			continue
 		}
 		state, since := StateOf(csr)
-		in := group{signer: others, state: state}
+		in := group{signer: otherSigners, state: state}
 		if signer := signers.Find(csr.Spec.SignerName); signer != nil {
 			in.signer = signer.Name()
 		}

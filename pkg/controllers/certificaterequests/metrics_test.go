@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// A dashboard shows the last value that it has seen, and rates begin with the second one. So what there is none of has to be a 0.
+// Series must start at 0, because dashboards show the last value seen and a rate needs two samples.
 func TestMetricsBeginWithZeros(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration, authorities: [{name: own}], signers: [{signerName: example.com/device, authority: own}]}`))
@@ -35,10 +35,10 @@ func TestMetricsBeginWithZeros(t *testing.T) {
 	m := NewMetrics()
 	registry := metrics.NewKubeRegistry()
 	registry.MustRegister(m.failures, m.duration)
-	registry.CustomMustRegister(m.present)
+	registry.CustomMustRegister(m.stateCollector)
 	informer := cache.NewSharedIndexInformer(&cache.ListWatch{}, &certificatesv1.CertificateSigningRequest{}, 0, cache.Indexers{})
-	defer m.Show(informer, func() *signing.Signers { return made })()
-	m.Expect(made)
+	defer m.SetSource(informer, func() *signing.Signers { return made })()
+	m.InitSigners(made)
 
 	check := func(want string) {
 		t.Helper()
@@ -68,7 +68,7 @@ pinnace_certificate_signing_failures_total{reason="Error",signer="example.com/de
 pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",signer="example.com/device"} 0
 ` + requests + `pinnace_certificate_requests{signer="example.com/device",state="unissued"} 0
 `)
-	// samples are the values of a gauge, or the counts of a histogram, by their labels.
+	// samples returns the values of a gauge, or the counts of a histogram, by label values.
 	samples := func(metric string) map[string]float64 {
 		families, err := registry.Gather()
 		if err != nil {
@@ -96,7 +96,7 @@ pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",sign
 		t.Errorf("ages without requests (-want +got):\n%s", diff)
 	}
 
-	m.Failed(made.Find("example.com/device"), errors.New("away"))
+	m.Failed(made.Find("example.com/device"), errors.New("unavailable"))
 	approved := metav1.NewTime(time.Now().Add(-time.Hour))
 	if err := informer.GetStore().Add(&certificatesv1.CertificateSigningRequest{
 		ObjectMeta: metav1.ObjectMeta{Name: "robot"}, Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/device"},
@@ -112,6 +112,6 @@ pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",sign
 ` + requests + `pinnace_certificate_requests{signer="example.com/device",state="unissued"} 1
 `)
 	if ages := samples("requests_oldest_age_seconds"); ages["example.com/device unissued"] < 3600 || ages["example.com/device pending"] != 0 {
-		t.Errorf("ages with one that was approved an hour ago: %v", ages)
+		t.Errorf("ages with a CSR approved an hour ago: %v", ages)
 	}
 }

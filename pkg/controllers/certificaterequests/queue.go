@@ -19,60 +19,60 @@ import (
 )
 
 const (
-	// After a failure the next try comes soon, and then more and more rarely, as upstream has it.
+	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
 	firstRetry, lastRetry = 200 * time.Millisecond, 1000 * time.Second
-	// All repetitions together are limited as well, for the day on which everything fails.
+	// retryRate and retryBurst limit the retries of all CSRs together.
 	retryRate, retryBurst = 10, 100
 )
 
-// ErrNotYet marks that nothing is wrong with a request, but that it has to be looked at again: it's no error that anybody must hear of.
+// ErrNotYet makes a Queue retry a CSR with backoff, without logging an error.
 var ErrNotYet = errors.New("not yet")
 
-// Work is one request, and when it was noticed that there is something to do about it.
+// Work is a CSR to handle. Noticed is when it was queued; retries do not reset it.
 type Work struct {
-	// CSR belongs to the informer: copy it before you change it.
+	// CSR is shared with the informer cache, so copy it before modifying it.
 	CSR     *certificatesv1.CertificateSigningRequest
 	Noticed time.Time
 }
 
-// Queue leads requests to a controller: all that there are when it starts, and then those that change. All fields are required.
+// Queue calls a handler for existing and changed CSRs. All fields except Again are required.
 type Queue struct {
-	// Name is that of the controller, for the metrics of queues.
+	// Name is the controller's name, used in the workqueue metrics.
 	Name string
-	// Informer has the requests. Its owner starts it.
+	// Informer caches the CSRs. The caller starts it.
 	Informer cache.SharedInformer
-	// Concerns tells which requests there may be something to do about.
+	// Concerns selects the CSRs to handle.
 	Concerns func(*certificatesv1.CertificateSigningRequest) bool
-	// Handle does it. It returns when to look at the request again, zero for when it changes. After an error that is sooner, and then more and
-	// more rarely.
+	// Handle processes one CSR. It returns a delay after which to handle it again, or zero to wait for a change. An
+	// error is retried with exponential backoff.
 	Handle func(context.Context, Work) (again time.Duration, err error)
-	// Workers are how many requests are handled at the same time, each by one of them.
+	// Workers is the number of concurrent calls to Handle. A CSR is handled by one worker at a time.
 	Workers int
-	// Again, when something is sent to it, has all requests looked at anew.
+	// Again requeues all CSRs whenever it receives a value.
 	Again <-chan struct{}
 }
 
-// run is a queue at work.
+// run holds the state of one call to Queue.Run.
 type run struct {
 	*Queue
 	queue workqueue.TypedRateLimitingInterface[string]
 
 	mu sync.Mutex
-	// noticed are the times of requests that aren't done, by name.
+	// noticed is when each unfinished CSR was queued, by name.
 	noticed map[string]time.Time
 }
 
-// Run works until ctx ends, and returns when nothing is left running. It may be called again then.
+// Run handles CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (q *Queue) Run(ctx context.Context) {
 	r := &run{Queue: q, noticed: map[string]time.Time{}, queue: workqueue.NewTypedRateLimitingQueueWithConfig(workqueue.NewTypedMaxOfRateLimiter(
 		workqueue.NewTypedItemExponentialFailureRateLimiter[string](firstRetry, lastRetry),
 		&workqueue.TypedBucketRateLimiter[string]{Limiter: rate.NewLimiter(retryRate, retryBurst)},
 	), workqueue.TypedRateLimitingQueueConfig[string]{Name: q.Name})}
 	registration, err := q.Informer.AddEventHandlerWithResyncPeriod(cache.ResourceEventHandlerFuncs{
-		AddFunc: r.notice, UpdateFunc: func(_, now any) { r.notice(now) },
+		AddFunc: r.enqueue, UpdateFunc: func(_, now any) { r.enqueue(now) },
 	}, 0)
 	if err != nil {
-		// The informer has ended, and so will ctx.
+		// The informer has stopped, so ctx is about to be canceled.
 		klog.FromContext(ctx).V(2).Info("Informer has stopped; not processing CertificateSigningRequests", "reason", err)
 	} else {
 		defer func() { _ = q.Informer.RemoveEventHandler(registration) }()
@@ -89,7 +89,7 @@ func (q *Queue) Run(ctx context.Context) {
 		case <-ctx.Done():
 		case <-q.Again:
 			for _, object := range q.Informer.GetStore().List() {
-				r.notice(object)
+				r.enqueue(object)
 			}
 		}
 	}
@@ -97,7 +97,7 @@ func (q *Queue) Run(ctx context.Context) {
 	working.Wait()
 }
 
-func (r *run) notice(object any) {
+func (r *run) enqueue(object any) {
 	csr, ok := object.(*certificatesv1.CertificateSigningRequest)
 	if !ok || !r.Concerns(csr) {
 		return
@@ -110,7 +110,7 @@ func (r *run) notice(object any) {
 	r.queue.Add(csr.Name)
 }
 
-// forget ends the count of failures, and the time, of a request.
+// forget resets a CSR's backoff and its Noticed time.
 func (r *run) forget(name string) {
 	r.queue.Forget(name)
 	r.mu.Lock()
@@ -118,7 +118,7 @@ func (r *run) forget(name string) {
 	delete(r.noticed, name)
 }
 
-// work takes the next request. It returns false when there will be none.
+// work handles the next CSR. It returns false when the queue has shut down.
 func (r *run) work(ctx context.Context) bool {
 	name, ended := r.queue.Get()
 	if ended {
@@ -126,9 +126,9 @@ func (r *run) work(ctx context.Context) bool {
 	}
 	defer r.queue.Done(name)
 	if ctx.Err() != nil {
-		return true // the rest is for the next one to do
+		return true // drain the queue; the next Run lists the CSRs again
 	}
-	object, _, _ := r.Informer.GetStore().GetByKey(name) // a store of an informer has no errors
+	object, _, _ := r.Informer.GetStore().GetByKey(name) // an informer's store never fails
 	csr, ok := object.(*certificatesv1.CertificateSigningRequest)
 	if !ok || !r.Concerns(csr) {
 		r.forget(name)
@@ -148,7 +148,7 @@ func (r *run) work(ctx context.Context) bool {
 		}
 		return true
 	}
-	// A conflict is another writer's success, and the informer will tell of it.
+	// A conflict is expected when another writer wins, and the informer will deliver that change.
 	if !errors.Is(err, ErrNotYet) && !apierrors.IsConflict(err) && ctx.Err() == nil {
 		klog.FromContext(ctx).Error(err, "Failed to sync CertificateSigningRequest; retrying", "csr", name)
 	}
@@ -156,9 +156,9 @@ func (r *run) work(ctx context.Context) bool {
 	return true
 }
 
-// WithoutManagers is a transform for the informer: nobody here reads who has set which field, and that's a third of a request. The server keeps
-// what it has when an update comes without.
-func WithoutManagers(object any) (any, error) {
+// StripManagedFields is an informer transform that drops managedFields, which are a third of a CSR's size and unused
+// here. The server keeps the stored ones if an update omits them.
+func StripManagedFields(object any) (any, error) {
 	if accessor, ok := object.(metav1.Object); ok {
 		accessor.SetManagedFields(nil)
 	}

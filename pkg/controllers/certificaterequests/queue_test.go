@@ -17,13 +17,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
-// patience is how long a test waits for what has to happen.
 const patience = 30 * time.Second
 
-// started is a queue at work.
+// started is a running Queue.
 type started struct {
 	source *cachetesting.FakeControllerSource
-	// handled has each request that was handled, by its name; results are what comes of that, nil when there are none.
+	// handled receives each call to the handler. results supplies its return values; if it is empty, the handler
+	// succeeds.
 	handled chan certificaterequests.Work
 	results chan result
 	again   chan struct{}
@@ -35,7 +35,7 @@ type result struct {
 	err   error
 }
 
-// run starts a queue for requests that aren't for example.com/robot.
+// run starts a Queue that ignores CSRs for example.com/robot.
 func run(t *testing.T) *started {
 	t.Helper()
 	s := &started{
@@ -87,21 +87,21 @@ func TestQueue(t *testing.T) {
 	t.Parallel()
 	const signer = "example.com/person"
 	s := run(t)
-	s.source.Add(gen.CSR("robot")) // concerns nobody
+	s.source.Add(gen.CSR("robot")) // filtered out
 	s.results <- result{err: errors.New("broken")}
 	s.results <- result{err: certificaterequests.ErrNotYet}
 	s.results <- result{again: time.Millisecond}
 	s.source.Add(gen.CSR("a", gen.WithSigner(signer)))
 	first := s.next(t, "a")
 	if second, third := s.next(t, "a"), s.next(t, "a"); !second.Noticed.Equal(first.Noticed) || !third.Noticed.Equal(first.Noticed) {
-		t.Error("the time of a request begins anew with each try")
+		t.Error("Noticed changed between retries")
 	}
 	if fourth := s.next(t, "a"); !fourth.Noticed.After(first.Noticed) {
-		t.Error("the time of a request goes on when it is done")
+		t.Error("Noticed was not reset after a success")
 	}
 	s.source.Modify(gen.CSR("a", gen.WithSigner("example.com/other")))
 	if work := s.next(t, "a"); work.CSR.Spec.SignerName != "example.com/other" {
-		t.Error("it is not the request as it is now that is handled")
+		t.Error("the handler got a stale CSR")
 	}
 	s.again <- struct{}{}
 	s.next(t, "a")
@@ -111,7 +111,7 @@ func TestQueue(t *testing.T) {
 	s.stop()
 	select {
 	case work := <-s.handled:
-		t.Errorf("%s is handled after the end", work.CSR.Name)
+		t.Errorf("%s was handled after Run returned", work.CSR.Name)
 	default:
 	}
 }

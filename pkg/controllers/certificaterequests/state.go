@@ -14,25 +14,25 @@ import (
 // is approved manually, the cleaner keeps its certificate or failure for longer.
 const AwaitedAnnotation = "pinnace.dev/awaited"
 
-// State is how far a request has come.
+// State is the stage of a CSR's lifecycle.
 type State string
 
-// A request is in one of these. Denied comes before all others, as it does for upstream's signers.
+// The states of a CSR. Denied takes precedence over all others, as for upstream's signers.
 const (
-	// Pending requests wait for somebody to approve or deny them.
+	// Pending CSRs are neither approved nor denied.
 	Pending State = "pending"
-	// Denied requests get no certificate.
+	// Denied CSRs have the Denied condition.
 	Denied State = "denied"
-	// Failed requests have been refused by their signer.
+	// Failed CSRs were refused by their signer.
 	Failed State = "failed"
-	// Unissued requests are approved, and wait for their signer.
+	// Unissued CSRs are approved and have no certificate yet.
 	Unissued State = "unissued"
-	// Issued requests have their certificate.
+	// Issued CSRs have a certificate.
 	Issued State = "issued"
 )
 
-// StateOf returns the state of a request, and since when it is in that. Where the time isn't known, it's that of the creation. An approver or a
-// signer may have written any time, so it can be later than now.
+// StateOf returns a CSR's state and the lastUpdateTime of the condition that led to it, or else the creation time. For
+// Issued, that is the Approved condition. Clients can write any timestamp, so it may be in the future.
 func StateOf(csr *certificatesv1.CertificateSigningRequest) (State, time.Time) {
 	approved, denied, failed := condition(csr, certificatesv1.CertificateApproved), condition(csr, certificatesv1.CertificateDenied), condition(csr, certificatesv1.CertificateFailed)
 	state, reason := Pending, (*certificatesv1.CertificateSigningRequestCondition)(nil)
@@ -52,7 +52,8 @@ func StateOf(csr *certificatesv1.CertificateSigningRequest) (State, time.Time) {
 	return state, reason.LastUpdateTime.Time
 }
 
-// condition returns a condition that holds; nil if there is none. Those that are older than their field status have none.
+// condition returns the true condition of the given type, or nil. An empty status counts as true, because old objects
+// predate that field.
 func condition(csr *certificatesv1.CertificateSigningRequest, kind certificatesv1.RequestConditionType) *certificatesv1.CertificateSigningRequestCondition {
 	for i := range csr.Status.Conditions {
 		if c := &csr.Status.Conditions[i]; c.Type == kind && (c.Status == corev1.ConditionTrue || c.Status == "") {

@@ -31,22 +31,22 @@ func TestStateOf(t *testing.T) {
 	for name, test := range map[string]struct {
 		of    []gen.CSROption
 		state certificaterequests.State
-		// hours is since when, from the creation on.
+		// hours is the expected time of the state, in hours after creation.
 		hours int
 	}{
-		"a new one":                              {nil, certificaterequests.Pending, 0},
-		"one with a note":                        {[]gen.CSROption{at("example.com/Seen", yes, 1)}, certificaterequests.Pending, 0},
-		"denied":                                 {[]gen.CSROption{at(denied, yes, 1)}, certificaterequests.Denied, 1},
-		"approved":                               {[]gen.CSROption{at(approved, yes, 1)}, certificaterequests.Unissued, 1},
-		"approved, without a time":               {[]gen.CSROption{at(approved, yes, 0)}, certificaterequests.Unissued, 0},
-		"approved, by an old client":             {[]gen.CSROption{at(approved, "", 1)}, certificaterequests.Unissued, 1},
-		"approved, then refused":                 {[]gen.CSROption{at(approved, yes, 1), at(failed, yes, 2)}, certificaterequests.Failed, 2},
-		"refused, before anybody has decided":    {[]gen.CSROption{at(failed, yes, 2)}, certificaterequests.Failed, 2},
-		"a refusal that doesn't hold":            {[]gen.CSROption{at(approved, yes, 1), at(failed, corev1.ConditionFalse, 2)}, certificaterequests.Unissued, 1},
-		"issued":                                 {[]gen.CSROption{at(approved, yes, 1), certificate}, certificaterequests.Issued, 1},
-		"issued without an approval":             {[]gen.CSROption{certificate}, certificaterequests.Issued, 0},
-		"issued, then refused":                   {[]gen.CSROption{at(approved, yes, 1), at(failed, yes, 2), certificate}, certificaterequests.Issued, 1},
-		"approved and denied, as no client does": {[]gen.CSROption{at(approved, yes, 1), at(denied, yes, 2)}, certificaterequests.Denied, 2},
+		"new":                           {nil, certificaterequests.Pending, 0},
+		"unknown condition":             {[]gen.CSROption{at("example.com/Seen", yes, 1)}, certificaterequests.Pending, 0},
+		"denied":                        {[]gen.CSROption{at(denied, yes, 1)}, certificaterequests.Denied, 1},
+		"approved":                      {[]gen.CSROption{at(approved, yes, 1)}, certificaterequests.Unissued, 1},
+		"approved, without a time":      {[]gen.CSROption{at(approved, yes, 0)}, certificaterequests.Unissued, 0},
+		"approved with an empty status": {[]gen.CSROption{at(approved, "", 1)}, certificaterequests.Unissued, 1},
+		"approved, then failed":         {[]gen.CSROption{at(approved, yes, 1), at(failed, yes, 2)}, certificaterequests.Failed, 2},
+		"failed without approval":       {[]gen.CSROption{at(failed, yes, 2)}, certificaterequests.Failed, 2},
+		"Failed=False is ignored":       {[]gen.CSROption{at(approved, yes, 1), at(failed, corev1.ConditionFalse, 2)}, certificaterequests.Unissued, 1},
+		"issued":                        {[]gen.CSROption{at(approved, yes, 1), certificate}, certificaterequests.Issued, 1},
+		"issued without an approval":    {[]gen.CSROption{certificate}, certificaterequests.Issued, 0},
+		"issued, then failed":           {[]gen.CSROption{at(approved, yes, 1), at(failed, yes, 2), certificate}, certificaterequests.Issued, 1},
+		"approved and denied":           {[]gen.CSROption{at(approved, yes, 1), at(denied, yes, 2)}, certificaterequests.Denied, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

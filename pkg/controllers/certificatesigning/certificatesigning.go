@@ -21,19 +21,19 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// Name is what kube-controller-manager calls the controller.
+// Name is the controller's name in kube-controller-manager.
 const Name = "certificatesigningrequest-signing-controller"
 
 // workers is the number of CSRs that are signed concurrently. Each waits for two writes, which share an fsync with the others.
 const workers = 8
 
-// Controller signs requests.
+// Controller signs CSRs.
 type Controller struct{ config certificaterequests.Config }
 
-// New returns a controller that does nothing until Run.
+// New returns a controller. Call Run to start it.
 func New(config certificaterequests.Config) *Controller { return &Controller{config} }
 
-// Run works until ctx ends, and returns when nothing is left running. It may be called again then.
+// Run processes CSRs until ctx is canceled, and waits for its workers to stop. It can then be called again.
 func (c *Controller) Run(ctx context.Context) {
 	queue := certificaterequests.Queue{Name: Name, Informer: c.config.Informer, Concerns: unissued, Handle: c.handle, Workers: workers, Again: c.config.Changed}
 	queue.Run(ctx)
@@ -44,13 +44,13 @@ func unissued(csr *certificatesv1.CertificateSigningRequest) bool {
 	return state == certificaterequests.Unissued
 }
 
-// handle signs a request, or refuses to. What it writes holds for the version that was read: if a request is signed by somebody else at the same
-// time, one of the two certificates is never seen.
+// handle signs a CSR or marks it as failed. The update is conditional on the resourceVersion, so if two signers race,
+// only one certificate is ever published.
 func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) (time.Duration, error) {
 	csr := work.CSR
 	signer := c.config.Signers().Find(csr.Spec.SignerName)
 	if signer == nil {
-		c.config.Events.Tell(csr, corev1.EventTypeNormal, "WaitingForSigner", "Signer %s is not configured; waiting for an external signer", csr.Spec.SignerName)
+		c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForSigner", "Signer %s is not configured; waiting for an external signer", csr.Spec.SignerName)
 		return 0, nil
 	}
 	result, err := signer.Issue(csr)
@@ -60,7 +60,7 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 		return 0, c.refuse(ctx, csr, signer, refusal)
 	case err != nil:
 		c.config.Metrics.Failed(signer, err)
-		c.config.Events.Tell(csr, corev1.EventTypeWarning, "SigningFailed", "Signer %s failed and will retry: %v", signer.Name(), err)
+		c.config.Events.Eventf(csr, corev1.EventTypeWarning, "SigningFailed", "Signer %s failed and will retry: %v", signer.Name(), err)
 		return 0, fmt.Errorf("signing: %w", err)
 	}
 	return 0, c.issue(ctx, work, signer, result)
@@ -77,10 +77,10 @@ func (c *Controller) issue(ctx context.Context, work certificaterequests.Work, s
 		return fmt.Errorf("updating status.certificate: %w", err)
 	}
 	c.config.Metrics.Issued(signer, leaf, time.Since(work.Noticed))
-	c.config.Events.Tell(work.CSR, corev1.EventTypeNormal, "Issued", "CA %s issued certificate %x, which expires at %s",
+	c.config.Events.Eventf(work.CSR, corev1.EventTypeNormal, "Issued", "CA %s issued certificate %x, which expires at %s",
 		signer.Authority(), leaf.SerialNumber, leaf.NotAfter.UTC().Format(time.RFC3339))
 	if result.DroppedNames != "" {
-		c.config.Events.Tell(work.CSR, corev1.EventTypeWarning, "NamesDropped", "The certificate omits names that signer %s does not allow: %s", signer.Name(), result.DroppedNames)
+		c.config.Events.Eventf(work.CSR, corev1.EventTypeWarning, "NamesDropped", "The certificate omits names that signer %s does not allow: %s", signer.Name(), result.DroppedNames)
 	}
 	return nil
 }
@@ -102,6 +102,6 @@ func (c *Controller) refuse(ctx context.Context, csr *certificatesv1.Certificate
 		return fmt.Errorf("setting the Failed condition (%s): %w", refusal.Message, err)
 	}
 	c.config.Metrics.Failed(signer, refusal)
-	c.config.Events.Tell(csr, corev1.EventTypeWarning, refusal.Reason, "Signer %s refused the request: %s", signer.Name(), refusal.Message)
+	c.config.Events.Eventf(csr, corev1.EventTypeWarning, refusal.Reason, "Signer %s refused the request: %s", signer.Name(), refusal.Message)
 	return nil
 }

@@ -28,8 +28,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// A failure that may pass is tried again until it has: a CA that has expired, a server that doesn't answer, another writer.
-func TestTryingAgain(t *testing.T) {
+// Transient failures are retried: an expired CA, a connection error and a conflict.
+func TestRetries(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte(`{"apiVersion": "pinnace.dev/v1alpha1", "kind": "SignersConfiguration",
 		"authorities": [{"name": "robots"}], "signers": [{"signerName": "example.com/robot", "authority": "robots"}]}`))
@@ -51,9 +51,9 @@ func TestTryingAgain(t *testing.T) {
 	client.PrependReactor("update", "certificatesigningrequests", func(clienttesting.Action) (bool, runtime.Object, error) {
 		switch writes.Add(1) {
 		case 1:
-			return true, nil, errors.New("the connection is gone")
+			return true, nil, errors.New("connection lost")
 		case 2:
-			return true, nil, apierrors.NewConflict(certificatesv1.Resource("certificatesigningrequests"), "robot", errors.New("another was faster"))
+			return true, nil, apierrors.NewConflict(certificatesv1.Resource("certificatesigningrequests"), "robot", errors.New("modified"))
 		}
 		return false, nil, nil
 	})
@@ -64,11 +64,11 @@ func TestTryingAgain(t *testing.T) {
 	informer := factory.Certificates().V1().CertificateSigningRequests().Informer()
 	factory.StartWithContext(t.Context())
 	events := record.NewFakeRecorder(10)
-	var asked atomic.Int32
+	var calls atomic.Int32
 	controller := certificatesigning.New(certificaterequests.Config{
 		Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: informer,
 		Signers: func() *signing.Signers {
-			if asked.Add(1) == 1 {
+			if calls.Add(1) == 1 {
 				return expired
 			}
 			return good
@@ -83,16 +83,16 @@ func TestTryingAgain(t *testing.T) {
 	}()
 	defer func() { end(); <-ended }()
 
-	var told []string
-	for _, most := range []int{len("Warning SigningFailed"), len("Normal Issued")} {
+	var got []string
+	for _, length := range []int{len("Warning SigningFailed"), len("Normal Issued")} {
 		select {
 		case event := <-events.Events:
-			told = append(told, event[:most])
+			got = append(got, event[:length])
 		case <-time.After(time.Minute):
-			t.Fatalf("after a minute there is only %q", told)
+			t.Fatalf("timed out after the Events %q", got)
 		}
 	}
-	if diff := cmp.Diff([]string{"Warning SigningFailed", "Normal Issued"}, told); diff != "" {
+	if diff := cmp.Diff([]string{"Warning SigningFailed", "Normal Issued"}, got); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 	csr, err := client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), "robot", metav1.GetOptions{})

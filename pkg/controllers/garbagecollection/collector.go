@@ -38,26 +38,27 @@ import (
 )
 
 const (
-	// Name is what kube-controller-manager calls the controller.
+	// Name is the controller's name in kube-controller-manager.
 	Name = "garbage-collector-controller"
 
-	// manager owns the fields that are written: what users know it by, whatever our own program is called.
+	// manager is the field manager of the controller's writes. It matches upstream's, regardless of this binary's
+	// name.
 	manager = "kube-controller-manager"
 
-	// workers are how many objects are looked at at once.
+	// workers is the number of concurrent syncs.
 	workers = 4
 
 	// conflictRetries is the number of consecutive conflicts after which an object counts as contended.
 	conflictRetries = 10
 
-	// After a failure the next try comes soon, and then more and more rarely.
+	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
 	firstRetry, lastRetry = 5 * time.Millisecond, time.Minute
 
-	// discoveryPeriod is how often discovery is tried until it succeeds.
+	// discoveryPeriod is the interval between discovery attempts.
 	discoveryPeriod = 5 * time.Second
 )
 
-// Collector collects garbage.
+// Collector is the garbage collector.
 type Collector struct {
 	discovery discovery.ServerResourcesInterfaceWithContext
 	metadata  metadata.Interface
@@ -70,13 +71,13 @@ type Collector struct {
 	sources []*source
 }
 
-// New returns a collector that does nothing until Run. It looks at the kinds that discovery names when it starts, and at no others later. Its
-// Events tell of owners that an object names in vain, since they are in another namespace.
+// New returns a collector. Call Run to start it. It covers only the kinds that discovery reports at startup, and emits
+// an Event for a cross-namespace owner reference.
 func New(discovery discovery.ServerResourcesInterfaceWithContext, metadata metadata.Interface, events corev1client.EventsGetter) *Collector {
 	return &Collector{discovery: discovery, metadata: metadata, client: events}
 }
 
-// Run works until ctx ends, and returns when nothing is left running.
+// Run collects garbage until ctx is canceled, and waits for its goroutines to stop.
 func (c *Collector) Run(ctx context.Context) {
 	err := wait.PollUntilContextCancel(ctx, discoveryPeriod, true, func(ctx context.Context) (bool, error) {
 		var err error
@@ -86,7 +87,7 @@ func (c *Collector) Run(ctx context.Context) {
 		return err == nil, nil
 	})
 	if err != nil {
-		return // ctx has ended
+		return // ctx was canceled
 	}
 	broadcaster := record.NewBroadcaster(record.WithContext(ctx))
 	defer broadcaster.Shutdown()
@@ -114,7 +115,7 @@ func (c *Collector) Run(ctx context.Context) {
 	<-ctx.Done()
 }
 
-// watch starts to fill the graph.
+// watch starts a reflector for each watched kind.
 func (c *Collector) watch(ctx context.Context, working *sync.WaitGroup) {
 	for _, kind := range c.kinds {
 		if !kind.watched {
@@ -135,7 +136,7 @@ func (c *Collector) watch(ctx context.Context, working *sync.WaitGroup) {
 	}
 }
 
-// work takes the next object from the queue. It returns false when there will be none.
+// work processes the next object. It returns false when the queue has shut down.
 func (c *Collector) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[types.UID]) bool {
 	uid, ended := queue.Get()
 	if ended {
@@ -144,19 +145,19 @@ func (c *Collector) work(ctx context.Context, queue workqueue.TypedRateLimitingI
 	defer queue.Done(uid)
 	object := c.graph.get(uid)
 	if object == nil {
-		if owner := c.graph.stranger(uid); owner != nil && c.isThere(ctx, owner) {
+		if owner := c.graph.unwatchedOwner(uid); owner != nil && c.ownerMayExist(ctx, owner) {
 			queue.AddRateLimited(uid)
 			return true
 		}
 		queue.Forget(uid)
 		return true
 	}
-	err := c.attend(ctx, object)
+	err := c.process(ctx, object)
 	if err == nil {
 		queue.Forget(uid)
 		return true
 	}
-	// A conflict is another writer's success.
+	// A conflict is expected when another writer wins, so it is not logged.
 	if !apierrors.IsConflict(err) && ctx.Err() == nil {
 		klog.FromContext(ctx).Error(err, "Failed to garbage collect object; retrying", "kind", object.kind.Kind, "object", object, "uid", uid)
 	}

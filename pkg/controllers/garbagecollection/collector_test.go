@@ -33,19 +33,19 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// What is collected, test/integration/controllers tests. Here the way to the API is bad.
+// test/integration/controllers covers what is collected. These tests inject faults between the collector and the API
+// server.
 
-// patience is how long a test waits for what has to happen: the machine may be busy.
 const patience = 2 * time.Minute
 
-// server is one without controllers, and a collector that works on it by a way of its own.
+// server is a test server without built-in controllers, with a collector running against it.
 type server struct {
 	*testing.T
 	apps appsv1client.AppsV1Interface
 }
 
-// collect starts both. way is what lies between them.
-func collect(t *testing.T, way func(next http.RoundTripper) http.RoundTripper) server {
+// collect starts a server and a collector. wrap intercepts the collector's requests.
+func collect(t *testing.T, wrap func(next http.RoundTripper) http.RoundTripper) server {
 	t.Helper()
 	environment := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: patience}
 	config, err := environment.Start(t.Context())
@@ -53,7 +53,7 @@ func collect(t *testing.T, way func(next http.RoundTripper) http.RoundTripper) s
 		t.Fatal(err)
 	}
 	own := rest.CopyConfig(config)
-	own.Wrap(way)
+	own.Wrap(wrap)
 	collector := garbagecollection.New(discovery.ToServerResourcesInterfaceWithContext(kubernetes.NewForConfigOrDie(own).Discovery()), metadata.NewForConfigOrDie(own),
 		kubernetes.NewForConfigOrDie(own).CoreV1())
 	ended := make(chan struct{})
@@ -70,7 +70,7 @@ func collect(t *testing.T, way func(next http.RoundTripper) http.RoundTripper) s
 	return server{T: t, apps: kubernetes.NewForConfigOrDie(config).AppsV1()}
 }
 
-// create makes a ControllerRevision.
+// create creates a ControllerRevision.
 func (s server) create(name string, owners ...metav1.OwnerReference) *appsv1.ControllerRevision {
 	s.Helper()
 	revision := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: owners}, Revision: 1}
@@ -82,7 +82,7 @@ func (s server) create(name string, owners ...metav1.OwnerReference) *appsv1.Con
 	return made
 }
 
-// garbage makes one whose owner never was.
+// garbage creates a ControllerRevision whose owner does not exist.
 func (s server) garbage(name string) {
 	s.Helper()
 	s.create(name, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: "nobody", UID: "nobody"})
@@ -116,14 +116,13 @@ func (s server) await(get func() error) error {
 
 type roundTripper func(*http.Request) (*http.Response, error)
 
-// RoundTrip implements http.RoundTripper.
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 func refuse(r *http.Request) *http.Response {
-	return &http.Response{StatusCode: http.StatusInternalServerError, Header: http.Header{"Content-Type": {"text/plain"}}, Body: io.NopCloser(strings.NewReader("away")), Request: r}
+	return &http.Response{StatusCode: http.StatusInternalServerError, Header: http.Header{"Content-Type": {"text/plain"}}, Body: io.NopCloser(strings.NewReader("unavailable")), Request: r}
 }
 
-func TestNothingIsCollectedBeforeAllIsKnown(t *testing.T) {
+func TestNothingIsCollectedBeforeAllKindsAreListed(t *testing.T) {
 	t.Parallel()
 	const enough = 3
 	var refused, written atomic.Int64
@@ -134,7 +133,7 @@ func TestNothingIsCollectedBeforeAllIsKnown(t *testing.T) {
 			case strings.HasSuffix(r.URL.Path, "/daemonsets") && refused.Load() < enough:
 				if refused.Add(1) == enough {
 					if n := written.Load(); n > 0 {
-						t.Errorf("%d writes without knowing of DaemonSets", n)
+						t.Errorf("%d writes before DaemonSets were listed", n)
 					}
 					close(tried)
 				}
@@ -150,7 +149,7 @@ func TestNothingIsCollectedBeforeAllIsKnown(t *testing.T) {
 	s.gone("garbage")
 }
 
-func TestFailuresAreTriedAgain(t *testing.T) {
+func TestFailuresAreRetried(t *testing.T) {
 	t.Parallel()
 	var refused atomic.Int64
 	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
@@ -164,11 +163,11 @@ func TestFailuresAreTriedAgain(t *testing.T) {
 	s.garbage("garbage")
 	s.gone("garbage")
 	if refused.Load() <= 3 {
-		t.Errorf("%d requests to write", refused.Load())
+		t.Errorf("got %d write requests, want more than 3", refused.Load())
 	}
 }
 
-// Garbage that somebody writes all the time is another version by the time that it's deleted.
+// A constantly updated object fails every delete with a resourceVersion precondition, but must still be collected.
 func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 	t.Parallel()
 	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
@@ -194,21 +193,20 @@ func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 	s.gone("garbage")
 }
 
-// late is a body that is read while lock is free.
-type late struct {
+// pausedBody is a response body whose reads block while lock is held.
+type pausedBody struct {
 	io.ReadCloser
 	lock *sync.Mutex
 }
 
-// Read implements io.Reader.
-func (l late) Read(buffer []byte) (int, error) {
+func (l pausedBody) Read(buffer []byte) (int, error) {
 	n, err := l.ReadCloser.Read(buffer)
 	l.lock.Lock()
 	defer l.lock.Unlock()
 	return n, err
 }
 
-// Owners that are gone are taken out of an object, however many they are: the server refuses patches that cost it too much.
+// Removing thousands of references must not need a patch that the server rejects as too expensive.
 func TestThousandsOfOwnersAreGone(t *testing.T) {
 	t.Parallel()
 	s := collect(t, func(next http.RoundTripper) http.RoundTripper { return next })
@@ -234,8 +232,8 @@ func TestThousandsOfOwnersAreGone(t *testing.T) {
 	}
 }
 
-// Dependents that don't keep an owner from going are deleted all the same, and before it: it may be there for others' sake for long.
-func TestForegroundTakesAllDependents(t *testing.T) {
+// Foreground deletion also deletes non-blocking dependents, even while another finalizer keeps the owner.
+func TestForegroundDeletesNonBlockingDependents(t *testing.T) {
 	t.Parallel()
 	s := collect(t, func(next http.RoundTripper) http.RoundTripper { return next })
 	owner := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "owner", Finalizers: []string{"example.com/held"}}, Revision: 1}
@@ -258,15 +256,15 @@ func TestForegroundTakesAllDependents(t *testing.T) {
 	}
 }
 
-// TestOrphansAreNotForgotten has a dependent that the collector hears of after its owner has gone.
-func TestOrphansAreNotForgotten(t *testing.T) {
+// A dependent is orphaned even if the collector's watch delivers it only after the owner is gone.
+func TestUnobservedDependentIsOrphaned(t *testing.T) {
 	t.Parallel()
-	var news sync.Mutex
+	var watchPause sync.Mutex
 	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			response, err := next.RoundTrip(r)
 			if err == nil && r.URL.Query().Get("watch") != "" && strings.HasSuffix(r.URL.Path, "/controllerrevisions") {
-				response.Body = late{response.Body, &news}
+				response.Body = pausedBody{response.Body, &watchPause}
 			}
 			return response, err
 		})
@@ -274,7 +272,7 @@ func TestOrphansAreNotForgotten(t *testing.T) {
 	s.garbage("before")
 	s.gone("before")
 
-	news.Lock()
+	watchPause.Lock()
 	labels := map[string]string{"a": "b"}
 	owner, err := s.apps.DaemonSets("default").Create(t.Context(), &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "owner"}, Spec: appsv1.DaemonSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: labels},
@@ -291,7 +289,7 @@ func TestOrphansAreNotForgotten(t *testing.T) {
 			return err
 		})
 	}
-	news.Unlock()
+	watchPause.Unlock()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -300,6 +298,6 @@ func TestOrphansAreNotForgotten(t *testing.T) {
 	s.gone("after")
 	dependent, err := s.apps.ControllerRevisions("default").Get(t.Context(), "dependent", metav1.GetOptions{})
 	if err != nil || len(dependent.OwnerReferences) > 0 {
-		t.Errorf("the orphan is %v, %v", dependent, err)
+		t.Errorf("dependent = %v, %v; want it to exist without owners", dependent, err)
 	}
 }

@@ -16,17 +16,17 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// phase is how far an object's deletion is.
+// phase is an object's deletion state.
 type phase int
 
 const (
-	// alive is not deleted.
+	// alive has no deletionTimestamp.
 	alive phase = iota
-	// leaving is deleted, and waits for others than the collector.
-	leaving
-	// awaiting is deleted, and waits for its dependents.
-	awaiting
-	// orphaning is deleted, and waits until its dependents have lost it as their owner.
+	// terminating has a deletionTimestamp, but no garbage collection finalizer.
+	terminating
+	// deletingDependents is being deleted in the foreground, and waits for its dependents.
+	deletingDependents
+	// orphaning is being deleted, and waits for its dependents' references to it to be removed.
 	orphaning
 )
 
@@ -37,19 +37,19 @@ func phaseOf(m *metav1.PartialObjectMetadata) phase {
 	case slices.Contains(m.Finalizers, metav1.FinalizerOrphanDependents):
 		return orphaning
 	case slices.Contains(m.Finalizers, metav1.FinalizerDeleteDependents):
-		return awaiting
+		return deletingDependents
 	}
-	return leaving
+	return terminating
 }
 
-// object is what the graph knows of an object. It never changes: another one takes its place.
+// object is a node of the graph. It is immutable, and is replaced when the phase or the owners change.
 type object struct {
 	kind            *kind
 	namespace, name string
 	uid             types.UID
 	phase           phase
 	owners          []metav1.OwnerReference
-	// version is from when phase and owners became what they are, or later.
+	// version is a resourceVersion at which the object had this phase and these owners.
 	version string
 }
 
@@ -57,12 +57,12 @@ func newObject(k *kind, m *metav1.PartialObjectMetadata) *object {
 	return &object{kind: k, namespace: m.Namespace, name: m.Name, uid: m.UID, phase: phaseOf(m), owners: m.OwnerReferences, version: m.ResourceVersion}
 }
 
-// refersTo tells whether an object has a certain owner.
+// refersTo reports whether the object has a reference to owner.
 func (o *object) refersTo(owner types.UID) bool {
 	return slices.ContainsFunc(o.owners, func(r metav1.OwnerReference) bool { return r.UID == owner })
 }
 
-// blocks tells whether an owner that is deleted in the foreground waits for the object.
+// blocks reports whether the object has a reference to owner with blockOwnerDeletion.
 func (o *object) blocks(owner types.UID) bool {
 	return slices.ContainsFunc(o.owners, func(r metav1.OwnerReference) bool { return r.UID == owner && ptr.Deref(r.BlockOwnerDeletion, false) })
 }
@@ -75,24 +75,26 @@ func (o *object) String() string {
 	return o.namespace + "/" + o.name
 }
 
-// graph knows all objects, and who refers to whom. There is an entry in dependents for owners that nobody has seen, too.
+// graph holds all watched objects and their owner references. dependents also has entries for owners that were never
+// observed.
 type graph struct {
-	// look is called with each object that something may have to be done about.
-	look func(types.UID)
+	// enqueue is called for each object that may need processing.
+	enqueue func(types.UID)
 
-	// lock guards the rest.
+	// lock guards the fields below.
 	lock       sync.Mutex
 	objects    map[types.UID]*object
 	dependents map[types.UID]map[types.UID]struct{}
-	// strangers are owners of kinds that aren't watched, such as Events. They are asked after now and then.
-	strangers map[types.UID]*object
+	// unwatchedOwners are owners that are not in objects, such as Events, whose kind is not watched. They are polled
+	// instead.
+	unwatchedOwners map[types.UID]*object
 }
 
-func newGraph(look func(types.UID)) *graph {
-	return &graph{look: look, objects: map[types.UID]*object{}, dependents: map[types.UID]map[types.UID]struct{}{}, strangers: map[types.UID]*object{}}
+func newGraph(enqueue func(types.UID)) *graph {
+	return &graph{enqueue: enqueue, objects: map[types.UID]*object{}, dependents: map[types.UID]map[types.UID]struct{}{}, unwatchedOwners: map[types.UID]*object{}}
 }
 
-// get returns nil for an object that isn't there.
+// get returns an object, or nil if it is not in the graph.
 func (g *graph) get(uid types.UID) *object {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -110,7 +112,7 @@ func (g *graph) dependentsOf(uid types.UID) []*object {
 	return found
 }
 
-// count returns how many objects there are of a kind.
+// count returns the number of objects of a kind.
 func (g *graph) count(k *kind) int {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -123,7 +125,7 @@ func (g *graph) count(k *kind) int {
 	return n
 }
 
-// blocked tells whether an owner that is deleted in the foreground has to wait.
+// blocked reports whether any dependent blocks the foreground deletion of owner.
 func (g *graph) blocked(owner types.UID) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -135,18 +137,20 @@ func (g *graph) blocked(owner types.UID) bool {
 	return false
 }
 
-// owned tells whether an object needs no closer look: each of its owners is there as it is referred to, and doesn't wait for it.
+// owned reports whether the graph rules out collecting o: every owner is present, matches its reference, and is not
+// being deleted in the foreground.
 func (g *graph) owned(o *object) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
 	return !slices.ContainsFunc(o.owners, func(reference metav1.OwnerReference) bool {
 		owner := g.objects[reference.UID]
-		return owner == nil || owner.phase == awaiting || owner.name != reference.Name || owner.kind.Kind != reference.Kind ||
+		return owner == nil || owner.phase == deletingDependents || owner.name != reference.Name || owner.kind.Kind != reference.Kind ||
 			owner.kind.GroupVersion().String() != reference.APIVersion || owner.kind.namespaced && owner.namespace != o.namespace
 	})
 }
 
-// circular tells whether an object waits for itself, by way of others that wait. Only the last of them to be deleted has to find out.
+// circular reports whether o is in a cycle of blocking references between objects in foreground deletion. It is enough
+// that the last object to be deleted detects the cycle.
 func (g *graph) circular(o *object) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -154,7 +158,7 @@ func (g *graph) circular(o *object) bool {
 	for next := []*object{o}; len(next) > 0; next = next[1:] {
 		for _, reference := range next[0].owners {
 			owner := g.objects[reference.UID]
-			if owner == nil || owner.phase != awaiting || seen[owner.uid] || !next[0].blocks(owner.uid) {
+			if owner == nil || owner.phase != deletingDependents || seen[owner.uid] || !next[0].blocks(owner.uid) {
 				continue
 			}
 			if owner.uid == o.uid {
@@ -167,42 +171,43 @@ func (g *graph) circular(o *object) bool {
 	return false
 }
 
-// follow has an owner asked after that isn't in the graph: nobody would tell when it goes.
-func (g *graph) follow(owner *object) {
+// pollOwner starts polling an owner that is not in the graph, because no watch would report its deletion.
+func (g *graph) pollOwner(owner *object) {
 	g.lock.Lock()
 	defer g.lock.Unlock()
-	if g.objects[owner.uid] == nil && g.strangers[owner.uid] == nil {
-		g.strangers[owner.uid] = owner
-		g.look(owner.uid)
+	if g.objects[owner.uid] == nil && g.unwatchedOwners[owner.uid] == nil {
+		g.unwatchedOwners[owner.uid] = owner
+		g.enqueue(owner.uid)
 	}
 }
 
-// stranger returns an owner that is to be asked after, or nil when it's in the graph now or nobody refers to it any more.
-func (g *graph) stranger(uid types.UID) *object {
+// unwatchedOwner returns the owner to poll. It returns nil, and forgets the owner, if that is now in the graph or has
+// no dependents.
+func (g *graph) unwatchedOwner(uid types.UID) *object {
 	g.lock.Lock()
 	defer g.lock.Unlock()
 	if g.objects[uid] != nil || len(g.dependents[uid]) == 0 {
-		delete(g.strangers, uid)
+		delete(g.unwatchedOwners, uid)
 	}
-	return g.strangers[uid]
+	return g.unwatchedOwners[uid]
 }
 
-// lose takes in that an owner is gone which was asked after.
-func (g *graph) lose(uid types.UID) {
+// unwatchedOwnerGone forgets a polled owner that was deleted, and enqueues its dependents.
+func (g *graph) unwatchedOwnerGone(uid types.UID) {
 	g.lock.Lock()
 	defer g.lock.Unlock()
-	delete(g.strangers, uid)
-	g.lookAtDependents(uid)
+	delete(g.unwatchedOwners, uid)
+	g.enqueueDependents(uid)
 }
 
-// put takes in what is known of an object now.
+// put adds or replaces an object, and enqueues the objects that the change affects. The caller holds the lock.
 func (g *graph) put(now *object) {
 	before := g.objects[now.uid]
 	if before != nil && before.phase == now.phase && apiequality.Semantic.DeepEqual(before.owners, now.owners) {
 		return
 	}
 	g.objects[now.uid] = now
-	delete(g.strangers, now.uid)
+	delete(g.unwatchedOwners, now.uid)
 	if before != nil {
 		g.unlink(before)
 	}
@@ -212,53 +217,54 @@ func (g *graph) put(now *object) {
 		}
 		g.dependents[owner.UID][now.uid] = struct{}{}
 	}
-	if len(now.owners) > 0 || now.phase == awaiting || now.phase == orphaning {
-		g.look(now.uid)
+	if len(now.owners) > 0 || now.phase == deletingDependents || now.phase == orphaning {
+		g.enqueue(now.uid)
 	}
-	if now.phase == awaiting && (before == nil || before.phase != awaiting) {
-		g.lookAtDependents(now.uid)
+	if now.phase == deletingDependents && (before == nil || before.phase != deletingDependents) {
+		g.enqueueDependents(now.uid)
 	}
 }
 
-// remove takes in that an object is gone.
+// remove deletes an object and enqueues its dependents. The caller holds the lock.
 func (g *graph) remove(uid types.UID) {
 	if before := g.objects[uid]; before != nil {
 		delete(g.objects, uid)
 		g.unlink(before)
-		g.lookAtDependents(uid)
+		g.enqueueDependents(uid)
 	}
 }
 
-// unlink forgets an object's references. An owner that has waited for the object may be free now.
+// unlink removes an object's references, and enqueues the owners whose foreground deletion it may have blocked.
 func (g *graph) unlink(before *object) {
 	for _, owner := range before.owners {
 		delete(g.dependents[owner.UID], before.uid)
 		if len(g.dependents[owner.UID]) == 0 {
 			delete(g.dependents, owner.UID)
 		}
-		if known := g.objects[owner.UID]; known != nil && known.phase == awaiting {
-			g.look(owner.UID)
+		if known := g.objects[owner.UID]; known != nil && known.phase == deletingDependents {
+			g.enqueue(owner.UID)
 		}
 	}
 }
 
-func (g *graph) lookAtDependents(uid types.UID) {
+func (g *graph) enqueueDependents(uid types.UID) {
 	for dependent := range g.dependents[uid] {
-		g.look(dependent)
+		g.enqueue(dependent)
 	}
 }
 
-// source fills the graph with the objects of one kind. It is what a reflector takes for a store.
+// source is a reflector store that feeds the objects of one kind into the graph.
 type source struct {
 	graph *graph
 	kind  *kind
-	// listed is closed when the graph has all of them for the first time.
+	// listed is closed after the first complete list.
 	listed chan struct{}
-	// reflector knows how far the graph is.
+	// reflector provides the last observed resourceVersion.
 	reflector *cache.Reflector
 }
 
-// upTo tells whether the graph knows all that has become of the kind until a version of any object.
+// upTo reports whether the graph has all changes to this kind up to version, which can be the resourceVersion of any
+// kind.
 func (s *source) upTo(version string) bool {
 	order, err := resourceversion.CompareResourceVersion(s.reflector.LastSyncResourceVersion(), version)
 	return err == nil && order >= 0
@@ -266,7 +272,7 @@ func (s *source) upTo(version string) bool {
 
 var _ cache.TransformingStore = &source{}
 
-// Transformer keeps what the graph doesn't need out of a list while that is read.
+// Transformer drops the metadata that the graph does not need, to save memory during a list.
 func (s *source) Transformer() cache.TransformFunc {
 	return func(item any) (any, error) {
 		if m, ok := item.(*metav1.PartialObjectMetadata); ok {
@@ -303,9 +309,9 @@ func (s *source) Delete(item any) error {
 	return nil
 }
 
-// Replace implements cache.ReflectorStore. It finds out what has gone while nobody was watching.
+// Replace implements cache.ReflectorStore. It also removes the objects that were deleted while the watch was down.
 func (s *source) Replace(items []any, _ string) error {
-	there := make(map[types.UID]bool, len(items))
+	present := make(map[types.UID]bool, len(items))
 	s.graph.lock.Lock()
 	defer s.graph.lock.Unlock()
 	for _, item := range items {
@@ -313,18 +319,19 @@ func (s *source) Replace(items []any, _ string) error {
 		if err != nil {
 			return err
 		}
-		there[o.uid] = true
+		present[o.uid] = true
 		s.graph.put(o)
 	}
 	for uid, known := range s.graph.objects {
-		if known.kind == s.kind && !there[uid] {
+		if known.kind == s.kind && !present[uid] {
 			s.graph.remove(uid)
 		}
 	}
-	// An owner may have come and gone since. Only its dependents know of it.
+	// An owner may have been created and deleted while the watch was down, so recheck the dependents of every unknown
+	// owner.
 	for owner := range s.graph.dependents {
 		if s.graph.objects[owner] == nil {
-			s.graph.lookAtDependents(owner)
+			s.graph.enqueueDependents(owner)
 		}
 	}
 	select {

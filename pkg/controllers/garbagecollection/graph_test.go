@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// thing is an object whose uid is its name, in the namespace "here", with owners of the same kind. An owner with a ! is referred to by
-// another name.
+// thing returns an object in the namespace "here" whose UID is its name. Its owners have the same kind. An owner
+// prefixed with ! is referenced by the right UID and a wrong name.
 func thing(name string, finalizer string, owners ...string) *metav1.PartialObjectMetadata {
 	out := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: "here", Name: name, UID: types.UID(name)}}
 	if finalizer != "" {
@@ -30,11 +30,11 @@ func thing(name string, finalizer string, owners ...string) *metav1.PartialObjec
 	return out
 }
 
-// fill returns a source that has listed things, and the graph behind it.
-func fill(t *testing.T, look func(types.UID), things ...any) (*source, *graph) {
+// fill returns a source that has listed things, and its graph.
+func fill(t *testing.T, enqueue func(types.UID), things ...any) (*source, *graph) {
 	t.Helper()
 	version := schema.GroupVersion{Group: "example.com", Version: "v1"}
-	s := &source{graph: newGraph(look), kind: &kind{GroupVersionKind: version.WithKind("Thing"), namespaced: true}, listed: make(chan struct{})}
+	s := &source{graph: newGraph(enqueue), kind: &kind{GroupVersionKind: version.WithKind("Thing"), namespaced: true}, listed: make(chan struct{})}
 	if err := s.Replace(things, "1"); err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func fill(t *testing.T, look func(types.UID), things ...any) (*source, *graph) {
 	return s, s.graph
 }
 
-func TestWhatIsLookedAt(t *testing.T) {
+func TestWhatIsEnqueued(t *testing.T) {
 	t.Parallel()
 	const other = "example.com/other"
 	for name, test := range map[string]struct {
@@ -52,36 +52,36 @@ func TestWhatIsLookedAt(t *testing.T) {
 	}{
 		"nothing for an object without owners": {nil, func(s *source) error { return s.Add(thing("a", "")) }, nil},
 		"a dependent":                          {nil, func(s *source) error { return s.Add(thing("a", "", "b")) }, []types.UID{"a"}},
-		"nothing when all that matters is as before": {
+		"nothing for an irrelevant update": {
 			[]any{thing("a", "", "b"), thing("b", "")}, func(s *source) error { return s.Update(thing("a", "", "b")) }, nil,
 		},
-		"the dependents of one that has gone": {
+		"the dependents of a deleted owner": {
 			[]any{thing("a", "", "b"), thing("b", ""), thing("c", "", "b"), thing("d", "", "a")},
 			func(s *source) error { return s.Delete(thing("b", "")) }, []types.UID{"a", "c"},
 		},
-		"nothing for one that waits for others": {
+		"nothing for an owner with an unrelated finalizer": {
 			[]any{thing("a", "", "b"), thing("b", "")}, func(s *source) error { return s.Update(thing("b", other)) }, nil,
 		},
-		"one that waits for its dependents, and those": {
+		"an owner in foreground deletion and its dependents": {
 			[]any{thing("a", "", "b"), thing("b", "")}, func(s *source) error { return s.Update(thing("b", metav1.FinalizerDeleteDependents)) }, []types.UID{"a", "b"},
 		},
-		"one that orphans its dependents": {
+		"an orphaning owner": {
 			[]any{thing("a", "", "b"), thing("b", "")}, func(s *source) error { return s.Update(thing("b", metav1.FinalizerOrphanDependents)) }, []types.UID{"b"},
 		},
-		"one that waits, when a dependent goes": {
+		"an owner in foreground deletion when a dependent is deleted": {
 			[]any{thing("a", "", "b"), thing("b", metav1.FinalizerDeleteDependents)}, func(s *source) error { return s.Delete(thing("a", "", "b")) }, []types.UID{"b"},
 		},
-		"one that waits, when a dependent has another owner": {
+		"an owner in foreground deletion when a dependent changes owners": {
 			[]any{thing("a", "", "b"), thing("b", metav1.FinalizerDeleteDependents), thing("c", "")},
 			func(s *source) error { return s.Update(thing("a", "", "c")) }, []types.UID{"a", "b"},
 		},
-		"the dependents of one that went while nobody watched": {
+		"the dependents of an owner that is missing after a relist": {
 			[]any{thing("a", "", "b"), thing("b", ""), thing("c", "", "d"), thing("d", "")},
 			func(s *source) error {
 				return s.Replace([]any{thing("a", "", "b"), thing("c", "", "d"), thing("d", "")}, "2")
 			}, []types.UID{"a"},
 		},
-		"the dependents of one that came and went while nobody watched": {
+		"the dependents of an owner that was never observed": {
 			[]any{thing("a", "", "b")}, func(s *source) error { return s.Replace([]any{thing("a", "", "b")}, "2") }, []types.UID{"a"},
 		},
 	} {
@@ -95,7 +95,7 @@ func TestWhatIsLookedAt(t *testing.T) {
 			}
 			slices.Sort(got)
 			if diff := cmp.Diff(test.want, slices.Compact(got)); diff != "" {
-				t.Errorf("looked at (-want +got):\n%s", diff)
+				t.Errorf("enqueued (-want +got):\n%s", diff)
 			}
 		})
 	}
@@ -106,12 +106,12 @@ func TestOwned(t *testing.T) {
 	elsewhere := thing("elsewhere", "")
 	elsewhere.Namespace = "there"
 	_, graph := fill(t, func(types.UID) {}, thing("owner", ""), thing("waits", metav1.FinalizerDeleteDependents), thing("leaves", "example.com/other"), elsewhere,
-		thing("by nobody", ""), thing("by one who is there", "", "owner"), thing("by one who leaves", "", "leaves"),
-		thing("by one who waits", "", "owner", "waits"), thing("by a stranger", "", "owner", "stranger"), thing("by another name", "", "!owner"),
-		thing("from elsewhere", "", "elsewhere"))
+		thing("no owners", ""), thing("live owner", "", "owner"), thing("terminating owner", "", "leaves"),
+		thing("owner in foreground deletion", "", "owner", "waits"), thing("unknown owner", "", "owner", "stranger"), thing("owner with a different name", "", "!owner"),
+		thing("owner in another namespace", "", "elsewhere"))
 	for uid, want := range map[types.UID]bool{
-		"by nobody": true, "by one who is there": true, "by one who leaves": true,
-		"by one who waits": false, "by a stranger": false, "by another name": false, "from elsewhere": false,
+		"no owners": true, "live owner": true, "terminating owner": true,
+		"owner in foreground deletion": false, "unknown owner": false, "owner with a different name": false, "owner in another namespace": false,
 	} {
 		if got := graph.owned(graph.get(uid)); got != want {
 			t.Errorf("%s: owned is %t, want %t", uid, got, want)

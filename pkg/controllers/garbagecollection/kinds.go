@@ -15,19 +15,19 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// kind is one that is served.
+// kind is a served kind.
 type kind struct {
 	schema.GroupVersionKind
 	resource   schema.GroupVersionResource
 	namespaced bool
-	// watched tells whether its objects are in the graph.
+	// watched is true if the kind's objects are in the graph.
 	watched bool
 }
 
-// kinds are all that an owner reference can name with success.
+// kinds holds the kinds that an owner reference can resolve to.
 type kinds map[schema.GroupVersionKind]*kind
 
-// discover asks for what is served. Of a kind in several versions, the preferred one is watched.
+// discover returns the served kinds. Only the preferred version of each is watched.
 func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWithContext) (kinds, error) {
 	_, all, err := client.ServerGroupsAndResourcesWithContext(ctx)
 	if err != nil {
@@ -42,7 +42,7 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 		return nil, err
 	}
 	return found, each(preferred, func(k *kind, verbs metav1.Verbs) {
-		k.watched = k.resource.Resource != "events" && // they come and go by themselves, and there are many
+		k.watched = k.resource.Resource != "events" && // they are numerous and expire on their own
 			k.Group != pkiv1alpha1.GroupName && // the server deletes these, and there is a record for every certificate
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
 		found[k.GroupVersionKind] = k
@@ -64,7 +64,7 @@ func each(lists []*metav1.APIResourceList, do func(*kind, metav1.Verbs)) error {
 	return nil
 }
 
-// named returns the kind that an owner reference names, nil when that isn't served.
+// named returns the kind of an owner reference, or nil if it is not served.
 func (k kinds) named(reference metav1.OwnerReference) *kind {
 	return k[schema.FromAPIVersionAndKind(reference.APIVersion, reference.Kind)]
 }

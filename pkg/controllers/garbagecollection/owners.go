@@ -14,22 +14,23 @@ import (
 )
 
 const (
-	// fewOwners are looked up one by one. Who names thousands would keep the collector from others' garbage.
-	fewOwners = 20
-	// listed is how many objects a server lists in the time in which it reads one.
-	listed = 20
-	// unwatched is how many objects are taken for granted of a kind that isn't in the graph.
-	unwatched = 10_000
+	// maxOwnerGets is the number of owners that are always read individually. Reading thousands that way would starve
+	// other work.
+	maxOwnerGets = 20
+	// listedPerGet is roughly how many objects the server can list in the time of one GET.
+	listedPerGet = 20
+	// assumedUnwatchedCount is the assumed number of objects of an unwatched kind.
+	assumedUnwatchedCount = 10_000
 )
 
-// errNoAnswer means that nobody can say whether an owner is there.
-var errNoAnswer = errors.New("owner reference cannot be resolved")
+// errUnresolvable means that the existence of an owner cannot be determined.
+var errUnresolvable = errors.New("owner reference cannot be resolved")
 
-// owners looks up what one object refers to.
+// owners resolves the owner references of one object.
 type owners struct {
 	collector *Collector
 	dependent *metav1.PartialObjectMetadata
-	// lists are kinds that are listed rather than looked up one by one; nil for others.
+	// lists caches the objects of each listed kind. A nil entry means that the kind's owners are read individually.
 	lists map[*kind]map[types.UID]*metav1.PartialObjectMetadata
 }
 
@@ -37,11 +38,11 @@ func (c *Collector) newOwners(dependent *metav1.PartialObjectMetadata) *owners {
 	return &owners{collector: c, dependent: dependent, lists: map[*kind]map[types.UID]*metav1.PartialObjectMetadata{}}
 }
 
-// find returns an owner, or nil when it isn't there.
+// find returns an owner, or nil if it does not exist.
 func (o *owners) find(ctx context.Context, reference metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
 	kind, namespace := o.collector.kinds.named(reference), o.dependent.Namespace
 	if kind == nil || kind.namespaced && namespace == "" {
-		return nil, errNoAnswer
+		return nil, errUnresolvable
 	}
 	if !kind.namespaced {
 		namespace = ""
@@ -60,21 +61,21 @@ func (o *owners) find(ctx context.Context, reference metav1.OwnerReference) (*me
 	if found := list[reference.UID]; found != nil && found.Name == reference.Name {
 		return found, nil
 	}
-	return nil, nil //nolint:nilnil // as with one that is read
+	return nil, nil //nolint:nilnil // nil means that the owner does not exist
 }
 
-// list returns all objects of a kind, or nil when it's less work to look up some.
+// list returns all objects of a kind, or nil if reading the owners individually is cheaper.
 func (o *owners) list(ctx context.Context, kind *kind, namespace string) (map[types.UID]*metav1.PartialObjectMetadata, error) {
 	references := len(o.dependent.OwnerReferences)
-	if references <= fewOwners {
-		return nil, nil //nolint:nilnil // as above
+	if references <= maxOwnerGets {
+		return nil, nil //nolint:nilnil // nil means that listing is not worthwhile
 	}
-	there := unwatched
+	total := assumedUnwatchedCount
 	if kind.watched {
-		there = o.collector.graph.count(kind)
+		total = o.collector.graph.count(kind)
 	}
-	if there > references*listed {
-		return nil, nil //nolint:nilnil // as above
+	if total > references*listedPerGet {
+		return nil, nil //nolint:nilnil // nil means that listing is not worthwhile
 	}
 	list, err := metadatalist.List(ctx, o.collector.metadata.Resource(kind.resource).Namespace(namespace))
 	if err != nil {

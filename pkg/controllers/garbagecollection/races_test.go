@@ -89,7 +89,7 @@ func (f *raceFixture) observe(m *metav1.PartialObjectMetadata) {
 // sync processes one object. Conflicts only requeue it.
 func (f *raceFixture) sync(uid types.UID) {
 	f.t.Helper()
-	if err := f.attend(f.t.Context(), f.graph.get(uid)); !apierrors.IsConflict(err) {
+	if err := f.process(f.t.Context(), f.graph.get(uid)); !apierrors.IsConflict(err) {
 		require.NoError(f.t, err)
 	}
 }

@@ -21,24 +21,25 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
-// attend does what has to be done about an object now, which most often is nothing.
-func (c *Collector) attend(ctx context.Context, o *object) error {
+// process performs the action that an object needs, if any.
+func (c *Collector) process(ctx context.Context, o *object) error {
 	switch {
 	case o.phase == orphaning:
 		return c.orphan(ctx, o)
-	case o.phase == awaiting && c.graph.circular(o):
+	case o.phase == deletingDependents && c.graph.circular(o):
 		return c.unblock(ctx, o)
-	case o.phase == awaiting && !c.graph.blocked(o.uid):
-		return c.letGo(ctx, o)
+	case o.phase == deletingDependents && !c.graph.blocked(o.uid):
+		return c.finishForeground(ctx, o)
 	case o.phase != alive || c.graph.owned(o):
 		return nil
 	}
 	return c.collect(ctx, o)
 }
 
-// letGo lets a deleted owner go that waits for nobody any more. Its dependents are collected before: one that hasn't kept it would find an
-// owner that stays, if that has other finalizers.
-func (c *Collector) letGo(ctx context.Context, owner *object) error {
+// finishForeground removes the foregroundDeletion finalizer of an owner that no dependent blocks. It first collects
+// the non-blocking dependents. If the owner has other finalizers it outlives this one, and they would then no longer
+// be deleted.
+func (c *Collector) finishForeground(ctx context.Context, owner *object) error {
 	owner, err := c.confirm(ctx, owner)
 	if owner == nil || err != nil {
 		return err
@@ -62,7 +63,7 @@ func (c *Collector) letGo(ctx context.Context, owner *object) error {
 			klog.FromContext(ctx).Error(err, "Failed to delete a non-blocking dependent during foreground deletion", "kind", dependent.kind.Kind, "object", dependent)
 		}
 	}
-	return c.release(ctx, owner, metav1.FinalizerDeleteDependents)
+	return c.removeFinalizer(ctx, owner, metav1.FinalizerDeleteDependents)
 }
 
 // orphan removes a terminating owner from its dependents' ownerReferences, then removes its finalizer.
@@ -77,12 +78,12 @@ func (c *Collector) orphan(ctx context.Context, owner *object) error {
 	}
 	var errs []error
 	for _, dependent := range dependents {
-		errs = append(errs, c.disown(ctx, dependent, owner.uid))
+		errs = append(errs, c.removeOwner(ctx, dependent, owner.uid))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	return c.release(ctx, owner, metav1.FinalizerOrphanDependents)
+	return c.removeFinalizer(ctx, owner, metav1.FinalizerOrphanDependents)
 }
 
 // confirm rereads a terminating owner, because a second delete can change its propagation policy. It returns nil if
@@ -98,7 +99,7 @@ func (c *Collector) confirm(ctx context.Context, owner *object) (*object, error)
 	return newObject(owner.kind, live), nil
 }
 
-// staleGraphError is a conflict, so that the object is requeued without an error in the log.
+// staleGraphError returns a Conflict error, so that the object is requeued without logging.
 func staleGraphError(o *object) error {
 	return apierrors.NewConflict(o.kind.resource.GroupResource(), o.name, errors.New("the dependency graph is stale"))
 }
@@ -121,7 +122,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 			}
 		}
 	}
-	// The graph must be read last: upTo says nothing about what it held earlier.
+	// Read the graph last, because upTo guarantees only its content after that call.
 	for _, dependent := range c.graph.dependentsOf(owner.uid) {
 		if dependents[dependent.uid] == nil {
 			dependents[dependent.uid] = dependent
@@ -130,7 +131,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 	return dependents, nil
 }
 
-// collect deletes an object that has no owner left. It takes those that are gone out of one that has others.
+// collect deletes an object whose owners are all gone. If some remain, it removes the references to the others.
 func (c *Collector) collect(ctx context.Context, o *object) error {
 	for range conflictRetries {
 		if err := c.tryCollect(ctx, o, false); !apierrors.IsConflict(err) {
@@ -140,43 +141,44 @@ func (c *Collector) collect(ctx context.Context, o *object) error {
 	return c.tryCollect(ctx, o, true)
 }
 
-// tryCollect decides from a fresh read of the object and its owners. See delete for contended.
+// tryCollect is one attempt of collect, based on a fresh read of the object and its owners. delete explains contended.
 func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil || live.DeletionTimestamp != nil || len(live.OwnerReferences) == 0 {
 		return err
 	}
 	owners := c.newOwners(live)
-	var there []metav1.OwnerReference
-	waits, out := false, map[types.UID]bool{}
+	var remaining []metav1.OwnerReference
+	ownerWaits, dropped := false, map[types.UID]bool{}
 	for _, reference := range live.OwnerReferences {
 		owner, err := owners.find(ctx, reference)
 		switch {
-		case errors.Is(err, errNoAnswer):
-			c.tellIfElsewhere(o, reference)
+		case errors.Is(err, errUnresolvable):
+			c.reportCrossNamespaceOwner(o, reference)
 			klog.FromContext(ctx).V(2).Info("Skipped garbage collection of object", "reason", err, "kind", o.kind.Kind, "object", o, "owner", reference)
 			return nil
 		case err != nil:
 			return err
 		case owner == nil:
-			c.tellIfElsewhere(o, reference)
-			out[reference.UID] = true
-		case phaseOf(owner) == awaiting:
-			waits, out[reference.UID] = true, true
+			c.reportCrossNamespaceOwner(o, reference)
+			dropped[reference.UID] = true
+		case phaseOf(owner) == deletingDependents:
+			ownerWaits, dropped[reference.UID] = true, true
 		default:
-			there = append(there, reference)
-			c.graph.follow(newObject(c.kinds.named(reference), owner))
+			remaining = append(remaining, reference)
+			c.graph.pollOwner(newObject(c.kinds.named(reference), owner))
 		}
 	}
 	policy := metav1.DeletePropagationBackground
 	switch {
-	case len(there) > 0 && len(out) > 0:
-		// As upstream does, all references of one UID go together. A list of those to take out would cost the server as many comparisons as there are pairs.
-		there = slices.DeleteFunc(there, func(reference metav1.OwnerReference) bool { return out[reference.UID] })
-		return c.patch(ctx, o, types.MergePatchType, map[string]any{"resourceVersion": live.ResourceVersion, "ownerReferences": there})
-	case len(there) > 0:
+	case len(remaining) > 0 && len(dropped) > 0:
+		// As upstream, remove all references with the same UID. Replace the whole list, because a strategic merge
+		// patch of the removals would take the server quadratic time.
+		remaining = slices.DeleteFunc(remaining, func(reference metav1.OwnerReference) bool { return dropped[reference.UID] })
+		return c.patch(ctx, o, types.MergePatchType, map[string]any{"resourceVersion": live.ResourceVersion, "ownerReferences": remaining})
+	case len(remaining) > 0:
 		return nil
-	case waits && len(c.graph.dependentsOf(o.uid)) > 0:
+	case ownerWaits && len(c.graph.dependentsOf(o.uid)) > 0:
 		policy = metav1.DeletePropagationForeground
 	case slices.Contains(live.Finalizers, metav1.FinalizerOrphanDependents):
 		policy = metav1.DeletePropagationOrphan
@@ -186,18 +188,18 @@ func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) e
 	return c.delete(ctx, o, live, policy, contended)
 }
 
-// isThere asks whether an owner is there still that nobody watches. If not, its dependents will be looked at.
-func (c *Collector) isThere(ctx context.Context, owner *object) bool {
+// ownerMayExist polls an unwatched owner. If it is gone, it enqueues the dependents and returns false.
+func (c *Collector) ownerMayExist(ctx context.Context, owner *object) bool {
 	live, err := c.read(ctx, owner)
 	if live != nil || err != nil {
 		return true
 	}
-	c.graph.lose(owner.uid)
+	c.graph.unwatchedOwnerGone(owner.uid)
 	return false
 }
 
-// tellIfElsewhere tells people why an object hasn't an owner that they can see: it's in another namespace. Reason and message are upstream's.
-func (c *Collector) tellIfElsewhere(o *object, reference metav1.OwnerReference) {
+// reportCrossNamespaceOwner emits upstream's Event if the referenced owner exists in another namespace.
+func (c *Collector) reportCrossNamespaceOwner(o *object, reference metav1.OwnerReference) {
 	owner := c.graph.get(reference.UID)
 	if owner == nil || !owner.kind.namespaced || owner.namespace == o.namespace {
 		return
@@ -212,7 +214,7 @@ func (c *Collector) resource(o *object) metadata.ResourceInterface {
 	return c.metadata.Resource(o.kind.resource).Namespace(o.namespace)
 }
 
-// read returns an object as it is now, or nil when it is gone, even if another one has its name.
+// read fetches an object from the server. It returns nil if the object is gone or was recreated with another UID.
 func (c *Collector) read(ctx context.Context, o *object) (*metav1.PartialObjectMetadata, error) {
 	live, err := c.resource(o).Get(ctx, o.name, metav1.GetOptions{})
 	if err != nil || live.UID != o.uid {
@@ -245,8 +247,8 @@ func (c *Collector) delete(ctx context.Context, o *object, live *metav1.PartialO
 	return ignoreNotFound(err)
 }
 
-// release takes a finalizer out of a deleted object.
-func (c *Collector) release(ctx context.Context, o *object, finalizer string) error {
+// removeFinalizer removes a finalizer from a terminating object.
+func (c *Collector) removeFinalizer(ctx context.Context, o *object, finalizer string) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil || !slices.Contains(live.Finalizers, finalizer) {
 		return err
@@ -255,7 +257,7 @@ func (c *Collector) release(ctx context.Context, o *object, finalizer string) er
 	return c.patch(ctx, o, types.MergePatchType, map[string]any{"resourceVersion": live.ResourceVersion, "finalizers": left})
 }
 
-// unblock lets an object's owners go before it.
+// unblock clears blockOwnerDeletion on all of an object's references, to break a cycle.
 func (c *Collector) unblock(ctx context.Context, o *object) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil {
@@ -270,22 +272,22 @@ func (c *Collector) unblock(ctx context.Context, o *object) error {
 	return c.patch(ctx, o, types.MergePatchType, map[string]any{"resourceVersion": live.ResourceVersion, "ownerReferences": live.OwnerReferences})
 }
 
-// disown takes an owner out of an object, whatever else has changed in that.
-func (c *Collector) disown(ctx context.Context, o *object, owner types.UID) error {
+// removeOwner removes one owner reference, regardless of concurrent changes to the object.
+func (c *Collector) removeOwner(ctx context.Context, o *object, owner types.UID) error {
 	references := []map[string]any{{"$patch": "delete", "uid": owner}}
 	return c.patch(ctx, o, types.StrategicMergePatchType, map[string]any{"uid": o.uid, "ownerReferences": references})
 }
 
-func (c *Collector) patch(ctx context.Context, o *object, as types.PatchType, change map[string]any) error {
+func (c *Collector) patch(ctx context.Context, o *object, patchType types.PatchType, change map[string]any) error {
 	body, err := json.Marshal(map[string]any{"metadata": change})
 	if err != nil {
 		return err
 	}
-	_, err = c.resource(o).Patch(ctx, o.name, as, body, metav1.PatchOptions{FieldManager: manager})
+	_, err = c.resource(o).Patch(ctx, o.name, patchType, body, metav1.PatchOptions{FieldManager: manager})
 	return ignoreNotFound(err)
 }
 
-// ignoreNotFound leaves out that an object is gone: the graph will hear of it.
+// ignoreNotFound drops a NotFound error, because the watch will report the deletion.
 func ignoreNotFound(err error) error {
 	if apierrors.IsNotFound(err) {
 		return nil

@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/discovery"
 )
 
-// report writes the findings into the status of a deleted namespace and tells whether that has changed it.
-func (f *findings) report(status *corev1.NamespaceStatus) (changed bool) {
+// updateStatus writes the result into the status of a terminating namespace, and reports whether that changed it.
+func (f *deletionResult) updateStatus(status *corev1.NamespaceStatus) (changed bool) {
 	if status.Phase != corev1.NamespaceTerminating {
 		status.Phase, changed = corev1.NamespaceTerminating, true
 	}
@@ -37,8 +37,8 @@ func (f *findings) report(status *corev1.NamespaceStatus) (changed bool) {
 	return changed
 }
 
-// conditions are upstream's, with its reasons and messages. True is bad.
-func (f *findings) conditions() []corev1.NamespaceCondition {
+// conditions returns upstream's deletion conditions, with its reasons and messages. True indicates a problem.
+func (f *deletionResult) conditions() []corev1.NamespaceCondition {
 	condition := func(kind corev1.NamespaceConditionType, problem, bad, good, message string) corev1.NamespaceCondition {
 		if problem != "" {
 			return corev1.NamespaceCondition{Type: kind, Status: corev1.ConditionTrue, Reason: bad, Message: problem}
@@ -52,9 +52,9 @@ func (f *findings) conditions() []corev1.NamespaceCondition {
 			"GroupVersionParsingFailed", "ParsedGroupVersions", "All legacy kube types successfully parsed"),
 		condition(corev1.NamespaceDeletionContentFailure, deletionProblem(f.deletion),
 			"ContentDeletionFailed", "ContentDeleted", "All content successfully deleted, may be waiting on finalization"),
-		condition(corev1.NamespaceContentRemaining, counted("Some resources are remaining: ", "%s has %d resource instances", f.objects),
+		condition(corev1.NamespaceContentRemaining, formatCounts("Some resources are remaining: ", "%s has %d resource instances", f.objects),
 			"SomeResourcesRemain", "ContentRemoved", "All content successfully removed"),
-		condition(corev1.NamespaceFinalizersRemaining, counted("Some content in the namespace has finalizers remaining: ", "%s in %d resource instances", f.finalizers),
+		condition(corev1.NamespaceFinalizersRemaining, formatCounts("Some content in the namespace has finalizers remaining: ", "%s in %d resource instances", f.finalizers),
 			"SomeFinalizersRemain", "ContentHasNoFinalizers", "All content-preserving finalizers finished"),
 	}
 }
@@ -79,8 +79,8 @@ func deletionProblem(errs []error) string {
 	return fmt.Sprintf("Failed to delete all resource types, %d remaining: %s", len(errs), strings.Join(messages, ", "))
 }
 
-// counted lists counts in an order that doesn't change, after a title.
-func counted(title, format string, counts map[string]int) string {
+// formatCounts returns title followed by the sorted counts, or "" if there are none.
+func formatCounts(title, format string, counts map[string]int) string {
 	if len(counts) == 0 {
 		return ""
 	}

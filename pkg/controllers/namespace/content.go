@@ -18,30 +18,30 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
 )
 
-// findings are what came out of an attempt to empty a namespace.
-type findings struct {
-	// discovery and parsing say why some kinds aren't known, deletion what went wrong with those that are.
+// deletionResult is the outcome of one attempt to empty a namespace.
+type deletionResult struct {
+	// discovery and parsing are errors in finding the resources, and deletion holds the errors in deleting them.
 	discovery, parsing error
 	deletion           []error
-	// objects counts what is left by resource, finalizers by what holds it.
+	// objects counts the remaining objects by resource, and finalizers counts them by finalizer.
 	objects, finalizers map[string]int
 }
 
-// err returns all that went wrong. Nobody can say then that the namespace is empty.
-func (f *findings) err() error {
+// err joins all errors. If there are any, the namespace may not be empty.
+func (f *deletionResult) err() error {
 	return errors.Join(f.discovery, f.parsing, errors.Join(f.deletion...))
 }
 
-// empty deletes all that is in a namespace and counts what is left. A kind that makes trouble doesn't protect the others. (Upstream
-// begins with pods, and waits for them. Those aren't served here.)
-func (c *Controller) empty(ctx context.Context, namespace instance) *findings {
-	found := &findings{objects: map[string]int{}, finalizers: map[string]int{}}
+// empty deletes all objects in a namespace and counts those that remain. A failure for one resource does not stop the
+// others. Unlike upstream, it has no special handling for Pods, which Pinnace does not serve.
+func (c *Controller) empty(ctx context.Context, namespace instance) *deletionResult {
+	result := &deletionResult{objects: map[string]int{}, finalizers: map[string]int{}}
 	var lists []*metav1.APIResourceList
-	lists, found.discovery = c.config.Discovery.ServerPreferredNamespacedResourcesWithContext(ctx)
+	lists, result.discovery = c.config.Discovery.ServerPreferredNamespacedResourcesWithContext(ctx)
 	for _, list := range lists {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {
-			found.parsing = err
+			result.parsing = err
 			continue
 		}
 		for _, resource := range list.APIResources {
@@ -54,15 +54,15 @@ func (c *Controller) empty(ctx context.Context, namespace instance) *findings {
 				err = fmt.Errorf("unexpected items still remain in namespace: %s for gvr: %v", namespace.name, name)
 			}
 			if err != nil {
-				found.deletion = append(found.deletion, err)
+				result.deletion = append(result.deletion, err)
 			}
-			found.count(name.GroupResource(), left)
+			result.count(name.GroupResource(), left)
 		}
 	}
-	return found
+	return result
 }
 
-func (f *findings) count(resource schema.GroupResource, left []metav1.PartialObjectMetadata) {
+func (f *deletionResult) count(resource schema.GroupResource, left []metav1.PartialObjectMetadata) {
 	if len(left) > 0 {
 		f.objects[resource.Resource+"."+resource.Group] += len(left)
 	}

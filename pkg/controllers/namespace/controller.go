@@ -29,47 +29,48 @@ import (
 )
 
 const (
-	// Name is what kube-controller-manager calls the controller.
+	// Name is the controller's name in kube-controller-manager.
 	Name = "namespace-controller"
 
-	// DefaultGrace is kube-controller-manager's.
+	// DefaultGrace is kube-controller-manager's delay before it empties a namespace.
 	DefaultGrace = 5 * time.Second
 
-	// manager owns the fields that are written: what users know it by, whatever our own program is called.
+	// manager is the field manager of the controller's writes. It matches upstream's, regardless of this binary's
+	// name.
 	manager = "kube-controller-manager"
 
-	// workers are how many namespaces are emptied at once.
+	// workers is the number of namespaces that are emptied concurrently.
 	workers = 4
 
 	// concurrentDeletes is the number of deletes in flight per namespace.
 	concurrentDeletes = 8
 
-	// finalizersPeriod is how long objects get to lose their finalizers before somebody looks again.
+	// finalizersPeriod is the delay before a namespace is checked again while finalizers keep objects in it.
 	finalizersPeriod = 8 * time.Second
 
-	// After a failure the next try comes soon, and then more and more rarely.
+	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
 	firstRetry, lastRetry = 5 * time.Millisecond, time.Minute
 )
 
-// Config says what the controller works with. All but Grace and Settle is required.
+// Config holds the controller's dependencies. All fields except Grace and Settle are required.
 type Config struct {
 	// Namespaces reads and writes namespaces.
 	Namespaces corev1client.NamespaceInterface
-	// Informer tells which namespaces are deleted. Its owner starts it.
+	// Informer watches namespaces. The caller starts it.
 	Informer cache.SharedInformer
-	// Discovery says which kinds there are.
+	// Discovery lists the namespaced resources.
 	Discovery discovery.ServerResourcesInterfaceWithContext
 	// Metadata lists and deletes objects of any kind.
 	Metadata metadata.Interface
-	// Grace is how long a namespace is left alone after its deletion. Other servers may not have heard of that, and still let
-	// objects in. Zero means not at all.
+	// Grace is the delay between a namespace's deletion and the removal of its contents. Until other replicas observe
+	// the deletion, they may still admit new objects. Zero means no delay.
 	Grace time.Duration
-	// Settle returns when all writes have ended that had begun when it was called, or its context ends. With it Grace is only how long it may
-	// take. Default: none, where other servers may write.
+	// Settle, if set, waits until the writes in flight have finished or its context is canceled. It replaces the fixed
+	// delay, and Grace becomes its timeout. Leave it nil if other replicas can write.
 	Settle func(context.Context)
 }
 
-// instance identifies one namespace among those that have had its name.
+// instance identifies a namespace by name and UID, because it may be recreated.
 type instance struct {
 	name string
 	uid  types.UID
@@ -81,24 +82,24 @@ var errNamespaceGone = errors.New("the namespace no longer exists")
 // Controller empties namespaces.
 type Controller struct{ config Config }
 
-// New returns a controller that does nothing until Run.
+// New returns a controller. Call Run to start it.
 func New(config Config) *Controller { return &Controller{config} }
 
-// Run works until ctx ends, and returns when nothing is left running.
+// Run processes namespaces until ctx is canceled, and waits for its workers to stop.
 func (c *Controller) Run(ctx context.Context) {
 	queue := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[instance](firstRetry, lastRetry))
 	wait := c.config.Grace
 	if c.config.Settle != nil {
 		wait = 0
 	}
-	notice := func(object any) {
+	enqueue := func(object any) {
 		if namespace, ok := object.(*corev1.Namespace); ok && !namespace.DeletionTimestamp.IsZero() {
 			queue.AddAfter(instance{namespace.Name, namespace.UID}, wait)
 		}
 	}
-	registration, err := c.config.Informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: notice, UpdateFunc: func(_, now any) { notice(now) }})
+	registration, err := c.config.Informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: enqueue, UpdateFunc: func(_, now any) { enqueue(now) }})
 	if err != nil {
-		// The informer has ended, and so will ctx.
+		// The informer has stopped, so ctx is about to be canceled.
 		klog.FromContext(ctx).V(2).Info("Namespace controller did not start", "reason", err)
 	} else {
 		defer func() { _ = c.config.Informer.RemoveEventHandler(registration) }()
@@ -115,17 +116,17 @@ func (c *Controller) Run(ctx context.Context) {
 	working.Wait()
 }
 
-// work takes the next namespace from the queue. It returns false when there will be none.
+// work processes the next namespace. It returns false when the queue has shut down.
 func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimitingInterface[instance]) bool {
 	key, ended := queue.Get()
 	if ended {
 		return false
 	}
 	defer queue.Done(key)
-	again, err := c.advance(ctx, key)
+	again, err := c.reconcile(ctx, key)
 	switch {
 	case err != nil:
-		// A conflict is another writer's success.
+		// A conflict is expected when another writer wins, so it is not logged.
 		if !apierrors.IsConflict(err) && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete namespace contents; retrying", "namespace", key.name)
 		}
@@ -138,9 +139,9 @@ func (c *Controller) work(ctx context.Context, queue workqueue.TypedRateLimiting
 	return true
 }
 
-// advance takes a deleted namespace as far towards its end as it goes now. It returns when to look again, or zero when there is nothing
-// left to do.
-func (c *Controller) advance(ctx context.Context, key instance) (again time.Duration, err error) {
+// reconcile empties a terminating namespace, updates its status, and finalizes it if nothing remains. It returns when
+// to check again, or zero if it is done.
+func (c *Controller) reconcile(ctx context.Context, key instance) (again time.Duration, err error) {
 	namespace, err := c.get(ctx, key)
 	switch {
 	case errors.Is(err, errNamespaceGone):
@@ -155,26 +156,26 @@ func (c *Controller) advance(ctx context.Context, key instance) (again time.Dura
 		c.config.Settle(settling)
 		cancel()
 	}
-	found := c.empty(ctx, key)
+	result := c.empty(ctx, key)
 	if ctx.Err() != nil {
-		return 0, ctx.Err() // which is no finding
+		return 0, ctx.Err() // do not record the cancellation in the status
 	}
-	if errors.Is(found.err(), errNamespaceGone) {
+	if errors.Is(result.err(), errNamespaceGone) {
 		return 0, nil
 	}
-	if found.report(&namespace.Status) {
+	if result.updateStatus(&namespace.Status) {
 		namespace, err = c.config.Namespaces.UpdateStatus(ctx, namespace, metav1.UpdateOptions{FieldManager: manager})
 		if err != nil {
 			return 0, ignoreNotFound(err)
 		}
 	}
-	if err := found.err(); err != nil {
+	if err := result.err(); err != nil {
 		return 0, err
 	}
-	if len(found.objects) > 0 {
+	if len(result.objects) > 0 {
 		return finalizersPeriod, nil
 	}
-	slices.Sort(namespace.Spec.Finalizers) // as upstream leaves them
+	slices.Sort(namespace.Spec.Finalizers) // upstream also sorts them
 	namespace.Spec.Finalizers = slices.DeleteFunc(slices.Compact(namespace.Spec.Finalizers), func(f corev1.FinalizerName) bool { return f == corev1.FinalizerKubernetes })
 	_, err = c.config.Namespaces.Finalize(ctx, namespace, metav1.UpdateOptions{FieldManager: manager})
 	return 0, ignoreNotFound(err)
@@ -189,7 +190,7 @@ func (c *Controller) get(ctx context.Context, key instance) (*corev1.Namespace, 
 	return namespace, err
 }
 
-// ignoreNotFound leaves out that somebody else has finished the work.
+// ignoreNotFound drops a NotFound error, which means that another client completed the deletion.
 func ignoreNotFound(err error) error {
 	if apierrors.IsNotFound(err) {
 		return nil

@@ -32,46 +32,44 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// patience is how long a test waits for what has to happen: the machine may be busy.
 const patience = 2 * time.Minute
 
-// found changes what discovery finds.
-type found func([]*metav1.APIResourceList) ([]*metav1.APIResourceList, error)
+// discoveryFault modifies the result of discovery.
+type discoveryFault func([]*metav1.APIResourceList) ([]*metav1.APIResourceList, error)
 
-// answer replaces the answer to a request, unless it returns nil.
-type answer func(*http.Request) *http.Response
+// responseFault replaces the response to a request, unless it returns nil.
+type responseFault func(*http.Request) *http.Response
 
-// trouble is what a controller meets, until it is over.
-type trouble struct {
-	found  found
-	answer answer
-	over   atomic.Bool
-	settle func(context.Context) // is for ours, and may be nil
+// faults injects failures into a controller's discovery and requests until cleared is set.
+type faults struct {
+	discoveryFault discoveryFault
+	responseFault  responseFault
+	cleared        atomic.Bool
+	settle         func(context.Context) // Config.Settle; may be nil
 	discovery.DiscoveryInterface
 	next http.RoundTripper
 }
 
-// ServerPreferredNamespacedResources is how upstream asks.
-func (t *trouble) ServerPreferredNamespacedResources() ([]*metav1.APIResourceList, error) {
+// ServerPreferredNamespacedResources applies the discovery fault.
+func (t *faults) ServerPreferredNamespacedResources() ([]*metav1.APIResourceList, error) {
 	lists, err := t.DiscoveryInterface.ServerPreferredNamespacedResources()
-	if err != nil || t.found == nil || t.over.Load() {
+	if err != nil || t.discoveryFault == nil || t.cleared.Load() {
 		return lists, err
 	}
-	return t.found(lists)
+	return t.discoveryFault(lists)
 }
 
-// RoundTrip implements http.RoundTripper.
-func (t *trouble) RoundTrip(r *http.Request) (*http.Response, error) {
-	if t.answer != nil && !t.over.Load() {
-		if response := t.answer(r); response != nil {
+func (t *faults) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.responseFault != nil && !t.cleared.Load() {
+		if response := t.responseFault(r); response != nil {
 			return response, nil
 		}
 	}
 	return t.next.RoundTrip(r)
 }
 
-// deletes answers the deletion of DaemonSets.
-func deletes(code int, body string) answer {
+// deletes returns a fault that responds to DaemonSet deletes with the given code and body.
+func deletes(code int, body string) responseFault {
 	return func(r *http.Request) *http.Response {
 		if r.Method != http.MethodDelete || !strings.Contains(r.URL.Path, "/daemonsets") {
 			return nil
@@ -81,30 +79,31 @@ func deletes(code int, body string) answer {
 	}
 }
 
-// TestTrouble has a namespace say what upstream's controller has it say, and sees it go when the trouble is over.
-func TestTrouble(t *testing.T) {
+// Under each fault, the namespace gets the same conditions as with upstream's controller, and is deleted once the
+// fault clears.
+func TestFaultsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	config := start(t)
 	for name, test := range map[string]struct {
-		found  found
-		answer answer
-		// problem is the condition that is true for it. None: there is no problem.
+		discoveryFault discoveryFault
+		responseFault  responseFault
+		// problem is the condition that is expected to be True, if any.
 		problem corev1.NamespaceConditionType
 	}{
 		"none": {},
-		"some groups can't be discovered": {problem: corev1.NamespaceDeletionDiscoveryFailure, found: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
-			return lists, &discovery.ErrGroupDiscoveryFailed{Groups: map[schema.GroupVersion]error{{Group: "metrics.k8s.io", Version: "v1"}: errors.New("away")}}
+		"some groups can't be discovered": {problem: corev1.NamespaceDeletionDiscoveryFailure, discoveryFault: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
+			return lists, &discovery.ErrGroupDiscoveryFailed{Groups: map[schema.GroupVersion]error{{Group: "metrics.k8s.io", Version: "v1"}: errors.New("unavailable")}}
 		}},
-		"nothing can be discovered": {problem: corev1.NamespaceDeletionDiscoveryFailure, found: func([]*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
-			return nil, errors.New("away")
+		"nothing can be discovered": {problem: corev1.NamespaceDeletionDiscoveryFailure, discoveryFault: func([]*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
+			return nil, errors.New("unavailable")
 		}},
-		"a version has an odd name": {problem: corev1.NamespaceDeletionGVParsingFailure, found: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
+		"invalid group version": {problem: corev1.NamespaceDeletionGVParsingFailure, discoveryFault: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
 			return append(lists, &metav1.APIResourceList{GroupVersion: "a/b/c", APIResources: []metav1.APIResource{{Name: "odd", Verbs: metav1.Verbs{"delete"}}}}), nil
 		}},
-		"objects can't be deleted": {problem: corev1.NamespaceDeletionContentFailure, answer: deletes(http.StatusInternalServerError,
+		"objects can't be deleted": {problem: corev1.NamespaceDeletionContentFailure, responseFault: deletes(http.StatusInternalServerError,
 			`{"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": "the disk is full", "code": 500}`)},
-		"objects stay for no reason": {problem: corev1.NamespaceDeletionContentFailure, answer: deletes(http.StatusOK, `{"kind": "Status", "apiVersion": "v1", "status": "Success"}`)},
-		"objects can be deleted one by one only": {found: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
+		"deletes succeed but objects remain": {problem: corev1.NamespaceDeletionContentFailure, responseFault: deletes(http.StatusOK, `{"kind": "Status", "apiVersion": "v1", "status": "Success"}`)},
+		"deletecollection is not supported": {discoveryFault: func(lists []*metav1.APIResourceList) ([]*metav1.APIResourceList, error) {
 			for _, list := range lists {
 				for i := range list.APIResources {
 					verbs := &list.APIResources[i].Verbs
@@ -117,18 +116,18 @@ func TestTrouble(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var reports [2]string
-			for i, run := range []func(*testing.T, *rest.Config, *trouble, string) func(){runOurs, runUpstreams} {
-				met := &trouble{found: test.found, answer: test.answer}
-				troubled := rest.CopyConfig(config)
-				troubled.Wrap(func(next http.RoundTripper) http.RoundTripper { met.next = next; return met })
-				client := kubernetes.NewForConfigOrDie(troubled)
-				met.DiscoveryInterface = client.Discovery()
+			for i, run := range []func(*testing.T, *rest.Config, *faults, string) func(){runOurs, runUpstream} {
+				injected := &faults{discoveryFault: test.discoveryFault, responseFault: test.responseFault}
+				faulty := rest.CopyConfig(config)
+				faulty.Wrap(func(next http.RoundTripper) http.RoundTripper { injected.next = next; return injected })
+				client := kubernetes.NewForConfigOrDie(faulty)
+				injected.DiscoveryInterface = client.Discovery()
 				in := deleted(t, config)
-				again := run(t, troubled, met, in)
+				again := run(t, faulty, injected, in)
 				if test.problem != "" {
 					reports[i] = strings.ReplaceAll(report(t, config, in, test.problem, again), in, "NAMESPACE")
 				}
-				met.over.Store(true)
+				injected.cleared.Store(true)
 				gone(t, config, in, again)
 			}
 			if diff := cmp.Diff(reports[1], reports[0]); diff != "" {
@@ -138,22 +137,22 @@ func TestTrouble(t *testing.T) {
 	}
 }
 
-// TestItWaitsForWrites: what was let in before the deletion has to be stored before the rest is deleted.
-func TestItWaitsForWrites(t *testing.T) {
+// Writes that were admitted before the namespace's deletion must be stored before the controller empties it.
+func TestWaitsForWritesInFlight(t *testing.T) {
 	t.Parallel()
 	config := start(t)
 	client := kubernetes.NewForConfigOrDie(config)
 	asked, settled := make(chan struct{}), make(chan struct{})
 	ask := sync.OnceFunc(func() { close(asked) })
-	met := &trouble{DiscoveryInterface: client.Discovery(), settle: func(context.Context) {
+	injected := &faults{DiscoveryInterface: client.Discovery(), settle: func(context.Context) {
 		ask()
 		<-settled
 	}}
 	in := deleted(t, config)
-	again := runOurs(t, config, met, in)
+	again := runOurs(t, config, injected, in)
 	<-asked
 	if _, err := client.AppsV1().DaemonSets(in).Get(t.Context(), "a", metav1.GetOptions{}); err != nil {
-		t.Errorf("it hasn't waited: %v", err)
+		t.Errorf("the controller did not wait for Settle: %v", err)
 	}
 	close(settled)
 	gone(t, config, in, again)
@@ -175,7 +174,7 @@ func start(t *testing.T) *rest.Config {
 	return config
 }
 
-// deleted makes a namespace with two DaemonSets and a ControllerRevision, and deletes it.
+// deleted creates a namespace with two DaemonSets and a ControllerRevision, deletes it, and returns its name.
 func deleted(t *testing.T, config *rest.Config) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
@@ -204,17 +203,17 @@ func deleted(t *testing.T, config *rest.Config) string {
 	return made.Name
 }
 
-// runOurs runs our controller for one namespace. It tries again by itself.
-func runOurs(t *testing.T, config *rest.Config, met *trouble, name string) func() {
+// runOurs runs Pinnace's controller for one namespace. It retries on its own, so the returned function does nothing.
+func runOurs(t *testing.T, config *rest.Config, injected *faults, name string) func() {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
 	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithTweakListOptions(func(o *metav1.ListOptions) { o.FieldSelector = "metadata.name=" + name }))
 	controller := namespace.New(namespace.Config{
 		Namespaces: client.CoreV1().Namespaces(),
 		Informer:   factory.Core().V1().Namespaces().Informer(),
-		Discovery:  discovery.ToServerResourcesInterfaceWithContext(met),
+		Discovery:  discovery.ToServerResourcesInterfaceWithContext(injected),
 		Metadata:   metadata.NewForConfigOrDie(config),
-		Settle:     met.settle,
+		Settle:     injected.settle,
 	})
 	ended := make(chan struct{})
 	go func() {
@@ -229,14 +228,14 @@ func runOurs(t *testing.T, config *rest.Config, met *trouble, name string) func(
 	return func() {}
 }
 
-// runUpstreams returns what has upstream's code try once.
-func runUpstreams(t *testing.T, config *rest.Config, met *trouble, name string) func() {
+// runUpstream returns a function that runs one attempt of upstream's deleter.
+func runUpstream(t *testing.T, config *rest.Config, injected *faults, name string) func() {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
-	met.over.Store(true) // it looks around when it is made, and exits when it finds nothing
+	injected.cleared.Store(true) // the constructor runs discovery and exits the process if that finds nothing
 	deleter := deletion.NewNamespacedResourcesDeleter(t.Context(), client.CoreV1().Namespaces(), metadata.NewForConfigOrDie(config), client.CoreV1(),
-		met.ServerPreferredNamespacedResources, corev1.FinalizerKubernetes)
-	met.over.Store(false)
+		injected.ServerPreferredNamespacedResources, corev1.FinalizerKubernetes)
+	injected.cleared.Store(false)
 	return func() {
 		if err := deleter.Delete(t.Context(), name); err != nil {
 			t.Logf("upstream's: %v", err)
@@ -244,7 +243,7 @@ func runUpstreams(t *testing.T, config *rest.Config, met *trouble, name string) 
 	}
 }
 
-// report waits until a namespace has a problem, and returns all that it says.
+// report waits until a namespace's problem condition is True, and returns all its conditions.
 func report(t *testing.T, config *rest.Config, name string, problem corev1.NamespaceConditionType, again func()) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config).CoreV1().Namespaces()

@@ -11,6 +11,6 @@ import (
 
 // Sync runs one reconciliation of a terminating namespace.
 func (c *Controller) Sync(ctx context.Context, namespace *corev1.Namespace) error {
-	_, err := c.advance(ctx, instance{namespace.Name, namespace.UID})
+	_, err := c.reconcile(ctx, instance{namespace.Name, namespace.UID})
 	return err
 }

@@ -8,4 +8,4 @@ import (
 )
 
 // Sync runs one reconciliation of the cached ClusterRoles.
-func (c *Controller) Sync(ctx context.Context) error { return c.gatherAll(ctx) }
+func (c *Controller) Sync(ctx context.Context) error { return c.aggregateAll(ctx) }

@@ -33,7 +33,7 @@ func TestStaleCacheOverwritesNothing(t *testing.T) {
 	informer := informers.NewSharedInformerFactory(client, 0).Rbac().V1().ClusterRoles()
 	require.NoError(t, informer.Informer().GetStore().Add(role("source", "x", "secrets")))
 	for _, name := range []string{"unchanged", "deleted", "recreated", "updated"} {
-		created, err := roles.Create(ctx, gathering(role(name, ""), "x"), metav1.CreateOptions{})
+		created, err := roles.Create(ctx, aggregating(role(name, ""), "x"), metav1.CreateOptions{})
 		require.NoError(t, err)
 		require.NoError(t, informer.Informer().GetStore().Add(created))
 	}

@@ -27,14 +27,15 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Name is how kube-controller-manager calls the controller. It owns the gathered rules by this name, so that the two don't quarrel over
-// one etcd.
+// Name is the controller's name in kube-controller-manager. It is also the field manager of the aggregated rules, so
+// that both controllers can share an etcd without conflicts.
 const Name = "clusterrole-aggregation-controller"
 
-// A round that has failed is repeated soon, and then more and more rarely.
+// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
 const firstRetry, lastRetry = 5 * time.Second, 5 * time.Minute
 
-// Controller gathers rules whenever a ClusterRole changes. Several may run at the same time: they write the same.
+// Controller aggregates rules whenever a ClusterRole changes. It needs no leader election, because all replicas write
+// the same rules.
 type Controller struct {
 	client   rbacclient.ClusterRoleInterface
 	informer cache.SharedIndexInformer
@@ -47,22 +48,22 @@ func New(client rbacclient.ClusterRoleInterface, informer rbacinformers.ClusterR
 	return &Controller{client: client, informer: informer.Informer(), lister: informer.Lister(), changed: make(chan struct{}, 1)}
 }
 
-func (c *Controller) notice() {
+func (c *Controller) enqueue() {
 	select {
 	case c.changed <- struct{}{}:
-	default: // a round is due already
+	default: // a sync is already pending
 	}
 }
 
-// Run works until ctx ends.
+// Run aggregates rules until ctx is canceled.
 func (c *Controller) Run(ctx context.Context) {
 	registration, err := c.informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    func(any) { c.notice() },
-		UpdateFunc: func(any, any) { c.notice() },
-		DeleteFunc: func(any) { c.notice() },
+		AddFunc:    func(any) { c.enqueue() },
+		UpdateFunc: func(any, any) { c.enqueue() },
+		DeleteFunc: func(any) { c.enqueue() },
 	})
 	if err != nil {
-		return // the informer has ended already
+		return // the informer has stopped
 	}
 	if !cache.WaitForCacheSync(ctx.Done(), registration.HasSynced) {
 		return
@@ -70,7 +71,7 @@ func (c *Controller) Run(ctx context.Context) {
 	retry := firstRetry
 	for {
 		var again <-chan time.Time
-		if err := c.gatherAll(ctx); err == nil {
+		if err := c.aggregateAll(ctx); err == nil {
 			retry = firstRetry
 		} else if ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to aggregate ClusterRole rules; retrying", "after", retry)
@@ -86,7 +87,7 @@ func (c *Controller) Run(ctx context.Context) {
 	}
 }
 
-func (c *Controller) gatherAll(ctx context.Context) error {
+func (c *Controller) aggregateAll(ctx context.Context) error {
 	roles, err := c.lister.List(labels.Everything())
 	if err != nil {
 		return err
@@ -97,7 +98,7 @@ func (c *Controller) gatherAll(ctx context.Context) error {
 		if role.AggregationRule == nil {
 			continue
 		}
-		rules, err := gather(role, roles)
+		rules, err := aggregate(role, roles)
 		if err == nil && !apiequality.Semantic.DeepEqual(rules, role.Rules) {
 			err = c.apply(ctx, role, rules)
 		}
@@ -106,8 +107,8 @@ func (c *Controller) gatherAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// gather returns the rules of the roles that role selects, each once: selector by selector, in the order of names.
-func gather(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.PolicyRule, error) {
+// aggregate returns the distinct rules of the roles that role selects, ordered by selector and then as in roles.
+func aggregate(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.PolicyRule, error) {
 	var rules []rbacv1.PolicyRule
 	known := sets.New[string]()
 	for i := range role.AggregationRule.ClusterRoleSelectors {
@@ -120,7 +121,7 @@ func gather(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.Pol
 				continue
 			}
 			for _, rule := range other.Rules {
-				if text := written(rule); !known.Has(text) {
+				if text := ruleKey(rule); !known.Has(text) {
 					known.Insert(text)
 					rules = append(rules, rule)
 				}
@@ -130,8 +131,8 @@ func gather(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.Pol
 	return rules, nil
 }
 
-// written is a text that only equal rules share.
-func written(rule rbacv1.PolicyRule) string {
+// ruleKey returns a string that is equal for equal rules.
+func ruleKey(rule rbacv1.PolicyRule) string {
 	return fmt.Sprintf("%q", [][]string{rule.Verbs, rule.APIGroups, rule.Resources, rule.ResourceNames, rule.NonResourceURLs})
 }
 

@@ -34,7 +34,7 @@ func role(name, label string, resources ...string) *rbacv1.ClusterRole {
 	return r
 }
 
-func gathering(r *rbacv1.ClusterRole, labels ...string) *rbacv1.ClusterRole {
+func aggregating(r *rbacv1.ClusterRole, labels ...string) *rbacv1.ClusterRole {
 	r.AggregationRule = &rbacv1.AggregationRule{}
 	for _, label := range labels {
 		selector := metav1.LabelSelector{MatchLabels: map[string]string{"in": label}}
@@ -43,8 +43,8 @@ func gathering(r *rbacv1.ClusterRole, labels ...string) *rbacv1.ClusterRole {
 	return r
 }
 
-// become waits until a role allows to read resources in this order.
-func become(t *testing.T, client kubernetes.Interface, name string, want ...string) {
+// awaitRules waits until a role's rules list these resources, in order.
+func awaitRules(t *testing.T, client kubernetes.Interface, name string, want ...string) {
 	t.Helper()
 	var got []string
 	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
@@ -63,11 +63,11 @@ func become(t *testing.T, client kubernetes.Interface, name string, want ...stri
 	}
 }
 
-func TestRulesAreGathered(t *testing.T) {
+func TestRulesAreAggregated(t *testing.T) {
 	t.Parallel()
 	client := fake.NewClientset(
 		role("b", "x", "pods", "nodes"), role("a", "x", "secrets", "pods"), role("c", "y", "events"), role("d", "", "jobs"),
-		gathering(role("some", "x", "old"), "x", "y"), gathering(role("none", ""), "z"), gathering(role("outer", ""), "y"),
+		aggregating(role("some", "x", "old"), "x", "y"), aggregating(role("none", ""), "z"), aggregating(role("outer", ""), "y"),
 	)
 	failures := 0
 	client.PrependReactor("patch", "clusterroles", func(clienttesting.Action) (bool, runtime.Object, error) {
@@ -88,16 +88,16 @@ func TestRulesAreGathered(t *testing.T) {
 	defer factory.Shutdown()
 	defer func() { stop(); <-ended }()
 
-	// In the order of selectors, then of names, each once.
-	become(t, client, "some", "secrets", "pods", "nodes", "events")
-	become(t, client, "none")
-	become(t, client, "outer", "events")
+	// Rules are deduplicated, and ordered by selector and then by role name.
+	awaitRules(t, client, "some", "secrets", "pods", "nodes", "events")
+	awaitRules(t, client, "none")
+	awaitRules(t, client, "outer", "events")
 	if err := client.RbacV1().ClusterRoles().Delete(t.Context(), "a", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	become(t, client, "some", "pods", "nodes", "events")
+	awaitRules(t, client, "some", "pods", "nodes", "events")
 	if _, err := client.RbacV1().ClusterRoles().Create(t.Context(), role("e", "z", "leases"), metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	become(t, client, "none", "leases")
+	awaitRules(t, client, "none", "leases")
 }

@@ -20,20 +20,19 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// period is how often a namespace that somebody has removed past the server is made again.
+// period is how often missing namespaces are recreated, for example after one was deleted directly from etcd.
 const period = time.Minute
 
-// manager owns the fields of the namespaces: what kube-apiserver is called there, whatever our own program is called.
+// manager is the field manager of the namespaces. It matches upstream's, regardless of this binary's name.
 const manager = "kube-apiserver"
 
-// Names returns the namespaces, in the order in which they are made.
+// Names returns the system namespaces in creation order.
 func Names() []string {
 	return []string{metav1.NamespaceSystem, metav1.NamespacePublic, metav1.NamespaceDefault, corev1.NamespaceNodeLease}
 }
 
-// Run makes the namespaces that are missing, then looks again every minute in the background until ctx ends. The first
-// round is over when it returns; the error tells what that could not make, the next round tries again. What is there, existing
-// tells, whose informer the caller has waited for.
+// Run creates the missing namespaces and returns any errors. It then repeats that every minute in the background until
+// ctx is canceled. The informer behind existing must have synced.
 func Run(ctx context.Context, client corev1client.NamespaceInterface, existing corev1listers.NamespaceLister) error {
 	err := ensure(ctx, client, existing)
 	go wait.UntilWithContext(ctx, func(ctx context.Context) {
@@ -56,7 +55,7 @@ func ensure(ctx context.Context, client corev1client.NamespaceInterface, existin
 			continue
 		}
 		_, err := client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{FieldManager: manager})
-		// The lister may be a little behind.
+		// The lister may be stale.
 		if err != nil && !apierrors.IsAlreadyExists(err) {
 			errs = append(errs, fmt.Errorf("creating namespace %s: %w", name, err))
 		}

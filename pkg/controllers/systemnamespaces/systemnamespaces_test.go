@@ -20,25 +20,23 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 )
 
-// namespaces is a server with the namespaces in names, and the lister of an informer that has seen them; refused are those
-// that it makes for nobody. Its API can't be asked what there is.
+// namespaces is a fake client that supports only Create, which fails for the names in refused.
 type namespaces struct {
 	corev1client.NamespaceInterface
 	lock    sync.Mutex
 	names   []string
 	refused map[string]error
-	// raced are those that somebody else makes between the look and the creation.
+	// raced are the namespaces that another client creates after the lister was checked.
 	raced map[string]bool
 }
 
-// seen is the lister.
-type seen struct {
+// lister is a fake lister of the client's namespaces.
+type lister struct {
 	corev1listers.NamespaceLister
 	*namespaces
 }
 
-// Get implements corev1listers.NamespaceLister.
-func (n seen) Get(name string) (*corev1.Namespace, error) {
+func (n lister) Get(name string) (*corev1.Namespace, error) {
 	n.lock.Lock()
 	defer n.lock.Unlock()
 	for _, known := range n.names {
@@ -62,14 +60,12 @@ func (n *namespaces) Create(_ context.Context, namespace *corev1.Namespace, _ me
 	return namespace, nil
 }
 
-// set replaces what the server refuses and has.
 func (n *namespaces) set(names []string, refused map[string]error) {
 	n.lock.Lock()
 	defer n.lock.Unlock()
 	n.names, n.refused = names, refused
 }
 
-// all returns what is there.
 func (n *namespaces) all() []string {
 	n.lock.Lock()
 	defer n.lock.Unlock()
@@ -85,15 +81,15 @@ func TestFirstRound(t *testing.T) {
 		want    []string
 		err     string
 	}{
-		"an empty server gets all, in upstream's order": {want: []string{"kube-system", "kube-public", "default", "kube-node-lease"}},
-		"what is there stays": {
+		"all are created in upstream's order": {want: []string{"kube-system", "kube-public", "default", "kube-node-lease"}},
+		"existing namespaces are kept": {
 			names: []string{"default", "mine", "kube-public"},
 			want:  []string{"default", "mine", "kube-public", "kube-system", "kube-node-lease"},
 		},
-		"another server may be quicker": {
+		"AlreadyExists is ignored": {
 			raced: map[string]bool{"kube-public": true}, want: []string{"kube-system", "default", "kube-node-lease"},
 		},
-		"one that fails doesn't keep the others away": {
+		"one failure does not stop the others": {
 			refused: map[string]error{"kube-system": errors.New("full")},
 			want:    []string{"kube-public", "default", "kube-node-lease"}, err: "creating namespace kube-system: full",
 		},
@@ -102,7 +98,7 @@ func TestFirstRound(t *testing.T) {
 			t.Parallel()
 			server := &namespaces{names: test.names, refused: test.refused, raced: test.raced}
 			got := ""
-			if err := Run(t.Context(), server, seen{namespaces: server}); err != nil {
+			if err := Run(t.Context(), server, lister{namespaces: server}); err != nil {
 				got = err.Error()
 			}
 			if got != test.err {
@@ -120,15 +116,15 @@ func TestLaterRounds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		server := &namespaces{refused: map[string]error{"default": errors.New("full")}}
-		if err := Run(ctx, server, seen{namespaces: server}); err == nil {
-			t.Fatal("no error")
+		if err := Run(ctx, server, lister{namespaces: server}); err == nil {
+			t.Fatal("Run succeeded, want an error")
 		}
 		synctest.Wait()
 		server.set(nil, nil)
 		time.Sleep(period - time.Second)
 		synctest.Wait()
 		if early := server.all(); len(early) > 0 {
-			t.Errorf("made before its time: %v", early)
+			t.Errorf("created before the period elapsed: %v", early)
 		}
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
@@ -136,6 +132,6 @@ func TestLaterRounds(t *testing.T) {
 			t.Errorf("namespaces after a minute (-want +got):\n%s", diff)
 		}
 		cancel()
-		synctest.Wait() // the goroutine has ended: synctest.Test would fail otherwise
+		synctest.Wait() // synctest.Test fails if the goroutine is still running
 	})
 }

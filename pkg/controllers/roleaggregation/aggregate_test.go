@@ -12,8 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A role may have as many rules as fit into 3 MB. To compare each with all others would take minutes.
-func TestGatherManyRules(t *testing.T) {
+// A role can have up to 3 MB of rules. Comparing every pair would take minutes.
+func TestAggregateManyRules(t *testing.T) {
 	t.Parallel()
 	var want []rbacv1.PolicyRule
 	for i := range 50_000 {
@@ -24,9 +24,9 @@ func TestGatherManyRules(t *testing.T) {
 	}
 	all := role("all", nil)
 	all.AggregationRule = &rbacv1.AggregationRule{ClusterRoleSelectors: []metav1.LabelSelector{{}}}
-	// Those are the same rules: what isn't there may be empty, too.
+	// These are duplicates, because empty and nil lists are equal.
 	again := []rbacv1.PolicyRule{{Verbs: []string{"get"}, APIGroups: []string{}, Resources: []string{"7"}}, {Verbs: []string{"get"}, Resources: []string{"8"}}}
-	got, err := gather(all, []*rbacv1.ClusterRole{all, role("a", want), role("b", again)})
+	got, err := aggregate(all, []*rbacv1.ClusterRole{all, role("a", want), role("b", again)})
 	if err != nil || !cmp.Equal(want, got) {
 		t.Errorf("got %d rules and the error %v, want %d, each once", len(got), err, len(want))
 	}
