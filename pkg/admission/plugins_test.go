@@ -25,6 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesubjectrestriction"
+	"github.com/pinnace-io/pinnace/pkg/admission/clustertrustbundleattest"
 )
 
 func TestOrderNamesEveryPlugin(t *testing.T) {
@@ -177,7 +178,9 @@ func TestSignersAreInTheGroupOfTheRequest(t *testing.T) {
 
 func TestPluginsNeedAnAuthorizer(t *testing.T) {
 	t.Parallel()
-	for name, plugin := range map[string]admission.InitializationValidator{"approval": certificateapproval.New(), "signing": certificatesigning.New()} {
+	for name, plugin := range map[string]admission.InitializationValidator{
+		"approval": certificateapproval.New(), "signing": certificatesigning.New(), "attest": clustertrustbundleattest.New(),
+	} {
 		if plugin.ValidateInitialization() == nil {
 			t.Errorf("the %s plugin initialized without an authorizer", name)
 		}

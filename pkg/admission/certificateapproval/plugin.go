@@ -7,15 +7,13 @@ package certificateapproval
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apiserver/pkg/admission"
-	"k8s.io/apiserver/pkg/admission/initializer"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 
+	"github.com/pinnace-io/pinnace/pkg/admission/internal/signerauth"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
@@ -30,27 +28,13 @@ func Register(plugins *admission.Plugins) {
 // Plugin implements admission.ValidationInterface. It requires an authorizer.
 type Plugin struct {
 	*admission.Handler
-	authorizer authorizer.UnconditionalAuthorizer
+	signerauth.Base
 }
 
-var (
-	_ admission.ValidationInterface            = &Plugin{}
-	_ initializer.WantsUnconditionalAuthorizer = &Plugin{}
-)
+var _ admission.ValidationInterface = &Plugin{}
 
 // New returns the plugin.
 func New() *Plugin { return &Plugin{Handler: admission.NewHandler(admission.Update)} }
-
-// SetUnconditionalAuthorizer implements initializer.WantsUnconditionalAuthorizer.
-func (p *Plugin) SetUnconditionalAuthorizer(a authorizer.UnconditionalAuthorizer) { p.authorizer = a }
-
-// ValidateInitialization implements admission.InitializationValidator.
-func (p *Plugin) ValidateInitialization() error {
-	if p.authorizer == nil {
-		return errors.New(PluginName + " requires an authorizer")
-	}
-	return nil
-}
 
 // Validate implements admission.ValidationInterface. It takes the signer name from the stored CSR, because the client
 // controls the new object.
@@ -62,9 +46,5 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	if !ok {
 		return admission.NewForbidden(a, fmt.Errorf("expected type CertificateSigningRequest, got: %T", a.GetOldObject()))
 	}
-	signer := authz.Signer{Group: a.GetResource().Group, Name: old.Spec.SignerName}
-	if !authz.MayUseSigner(ctx, p.authorizer, a.GetUserInfo(), authz.VerbApprove, signer) {
-		return admission.NewForbidden(a, fmt.Errorf("user not permitted to approve requests with signerName %q", old.Spec.SignerName))
-	}
-	return nil
+	return signerauth.Require(ctx, p.Base, a, authz.VerbApprove, old.Spec.SignerName)
 }

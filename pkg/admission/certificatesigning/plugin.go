@@ -7,7 +7,6 @@ package certificatesigning
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"reflect"
@@ -15,9 +14,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apiserver/pkg/admission"
-	"k8s.io/apiserver/pkg/admission/initializer"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 
+	"github.com/pinnace-io/pinnace/pkg/admission/internal/signerauth"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
@@ -32,27 +30,13 @@ func Register(plugins *admission.Plugins) {
 // Plugin implements admission.ValidationInterface. It requires an authorizer.
 type Plugin struct {
 	*admission.Handler
-	authorizer authorizer.UnconditionalAuthorizer
+	signerauth.Base
 }
 
-var (
-	_ admission.ValidationInterface            = &Plugin{}
-	_ initializer.WantsUnconditionalAuthorizer = &Plugin{}
-)
+var _ admission.ValidationInterface = &Plugin{}
 
 // New returns the plugin.
 func New() *Plugin { return &Plugin{Handler: admission.NewHandler(admission.Update)} }
-
-// SetUnconditionalAuthorizer implements initializer.WantsUnconditionalAuthorizer.
-func (p *Plugin) SetUnconditionalAuthorizer(a authorizer.UnconditionalAuthorizer) { p.authorizer = a }
-
-// ValidateInitialization implements admission.InitializationValidator.
-func (p *Plugin) ValidateInitialization() error {
-	if p.authorizer == nil {
-		return errors.New(PluginName + " requires an authorizer")
-	}
-	return nil
-}
 
 // Validate implements admission.ValidationInterface. It takes the signer name from the stored CSR, because the client
 // controls the new object.
@@ -72,9 +56,5 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	if reflect.DeepEqual(old.Status.Certificate, request.Status.Certificate) && apiequality.Semantic.DeepEqual(old.Status.Conditions, request.Status.Conditions) {
 		return nil
 	}
-	signer := authz.Signer{Group: a.GetResource().Group, Name: old.Spec.SignerName}
-	if !authz.MayUseSigner(ctx, p.authorizer, a.GetUserInfo(), authz.VerbSign, signer) {
-		return admission.NewForbidden(a, fmt.Errorf("user not permitted to sign requests with signerName %q", old.Spec.SignerName))
-	}
-	return nil
+	return signerauth.Require(ctx, p.Base, a, authz.VerbSign, old.Spec.SignerName)
 }

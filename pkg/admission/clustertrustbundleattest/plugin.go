@@ -7,16 +7,14 @@ package clustertrustbundleattest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apiserver/pkg/admission"
-	"k8s.io/apiserver/pkg/admission/initializer"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 
+	"github.com/pinnace-io/pinnace/pkg/admission/internal/signerauth"
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
@@ -31,30 +29,16 @@ func Register(plugins *admission.Plugins) {
 // Plugin implements admission.ValidationInterface. It requires an authorizer.
 type Plugin struct {
 	*admission.Handler
-	authorizer authorizer.UnconditionalAuthorizer
+	signerauth.Base
 }
 
-var (
-	_ admission.ValidationInterface            = &Plugin{}
-	_ initializer.WantsUnconditionalAuthorizer = &Plugin{}
-)
+var _ admission.ValidationInterface = &Plugin{}
 
 // New returns the plugin.
 func New() *Plugin { return &Plugin{Handler: admission.NewHandler(admission.Create, admission.Update)} }
 
-// SetUnconditionalAuthorizer implements initializer.WantsUnconditionalAuthorizer.
-func (p *Plugin) SetUnconditionalAuthorizer(a authorizer.UnconditionalAuthorizer) { p.authorizer = a }
-
-// ValidateInitialization implements admission.InitializationValidator.
-func (p *Plugin) ValidateInitialization() error {
-	if p.authorizer == nil {
-		return errors.New(PluginName + " requires an authorizer")
-	}
-	return nil
-}
-
 // Validate implements admission.ValidationInterface. It can rely on the new object's signer name, because validation
-// rejects a change to it. The permission is checked in the request's API group, which may be renamed.
+// rejects a change to it.
 func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	if a.GetResource().Resource != "clustertrustbundles" {
 		return nil
@@ -69,11 +53,7 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, _ admissi
 	if old, ok := a.GetOldObject().(*certificatesv1.ClusterTrustBundle); ok && a.GetOperation() == admission.Update && sameContent(*bundle, old) {
 		return nil
 	}
-	signer := authz.Signer{Group: a.GetResource().Group, Name: bundle.Spec.SignerName}
-	if !authz.MayUseSigner(ctx, p.authorizer, a.GetUserInfo(), authz.VerbAttest, signer) {
-		return admission.NewForbidden(a, fmt.Errorf("user not permitted to attest for signerName %q", signer.Name))
-	}
-	return nil
+	return signerauth.Require(ctx, p.Base, a, authz.VerbAttest, bundle.Spec.SignerName)
 }
 
 // sameContent compares two bundles, ignoring the fields that the garbage collector and storage migration write. Those

@@ -1,0 +1,45 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package signerauth implements the permission check that the approval, signing and attestation plugins share.
+package signerauth
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+
+	"github.com/pinnace-io/pinnace/pkg/authz"
+)
+
+// Base receives the server's authorizer for the plugin that embeds it.
+type Base struct {
+	authorizer authorizer.UnconditionalAuthorizer
+}
+
+// SetUnconditionalAuthorizer implements initializer.WantsUnconditionalAuthorizer.
+func (b *Base) SetUnconditionalAuthorizer(a authorizer.UnconditionalAuthorizer) { b.authorizer = a }
+
+// ValidateInitialization implements admission.InitializationValidator.
+func (b *Base) ValidateInitialization() error {
+	if b.authorizer == nil {
+		return errors.New("the plugin requires an authorizer")
+	}
+	return nil
+}
+
+// Require returns a Forbidden error unless the request's user has verb on the signer. The permission is checked in the
+// request's API group, which may be renamed.
+func Require(ctx context.Context, b Base, a admission.Attributes, verb, signerName string) error {
+	if authz.MayUseSigner(ctx, b.authorizer, a.GetUserInfo(), verb, authz.Signer{Group: a.GetResource().Group, Name: signerName}) {
+		return nil
+	}
+	target := "requests with"
+	if verb == authz.VerbAttest {
+		target = "for"
+	}
+	return admission.NewForbidden(a, fmt.Errorf("user not permitted to %s %s signerName %q", verb, target, signerName))
+}
