@@ -18,6 +18,7 @@ import (
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/certificates/v1"
 	"k8s.io/kubernetes/plugin/pkg/admission/certificates/ctbattest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/admission/clustertrustbundleattest"
 )
 
@@ -41,9 +42,7 @@ func TestAttestMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	toInternal := func(bundle *trustBundle) runtime.Object {
 		out := &certificates.ClusterTrustBundle{}
-		if err := upstreamv1.Convert_v1_ClusterTrustBundle_To_certificates_ClusterTrustBundle(bundle, out, nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, upstreamv1.Convert_v1_ClusterTrustBundle_To_certificates_ClusterTrustBundle(bundle, out, nil))
 		return out
 	}
 	changes := map[string]func(*trustBundle){

@@ -20,6 +20,7 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/certificates/signing"
 	"k8s.io/kubernetes/plugin/pkg/admission/certificates/subjectrestriction"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesubjectrestriction"
@@ -71,9 +72,7 @@ func requests(t *testing.T) map[string]*certificatesv1.CertificateSigningRequest
 func internal(t *testing.T, c *certificatesv1.CertificateSigningRequest) runtime.Object {
 	t.Helper()
 	out := &certificates.CertificateSigningRequest{}
-	if err := upstreamv1.Convert_v1_CertificateSigningRequest_To_certificates_CertificateSigningRequest(c.DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_v1_CertificateSigningRequest_To_certificates_CertificateSigningRequest(c.DeepCopy(), out, nil))
 	return out
 }
 

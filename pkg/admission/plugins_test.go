@@ -21,6 +21,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesigning"
@@ -87,9 +88,7 @@ func (a attempt) run(t *testing.T) {
 		wants.SetUnconditionalAuthorizer(signers(a.allowed, a.bad...))
 	}
 	if validates, ok := a.plugin.(admission.InitializationValidator); ok {
-		if err := validates.ValidateInitialization(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, validates.ValidateInitialization())
 	}
 	resource := a.resource
 	if resource == "" {

@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -69,9 +70,7 @@ func TestResourcesAreWellFormed(t *testing.T) {
 		}
 		for name, newObject := range types {
 			kinds, _, err := s.ObjectKinds(newObject())
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if !slices.Contains(kinds, r.hub.WithKind(name)) {
 				t.Errorf("%s is not among the registered kinds %s", r.hub.WithKind(name), kinds)
 			}
@@ -84,9 +83,7 @@ func TestResourcesAreWellFormed(t *testing.T) {
 		}
 		if r.Stored() {
 			items, err := meta.GetItemsPtr(r.NewList())
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if got, want := reflect.TypeOf(items).Elem().Elem(), reflect.TypeOf(r.New()).Elem(); got != want {
 				t.Errorf("the list holds %s, want %s", got, want)
 			}
@@ -139,9 +136,7 @@ func TestStorageHasEveryDeclaredEndpoint(t *testing.T) {
 		t.Run(group.GroupVersion().String(), func(t *testing.T) {
 			t.Parallel()
 			endpoints, err := group.Storage(deps(t, group, nil))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			want := map[string]string{}
 			for _, r := range group.Resources {
 				want[r.Plural] = r.Kind
@@ -153,9 +148,7 @@ func TestStorageHasEveryDeclaredEndpoint(t *testing.T) {
 			got := map[string]string{}
 			for name, endpoint := range endpoints {
 				kinds, _, err := s.ObjectKinds(endpoint.New())
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				got[name] = kinds[0].Kind
 				endpoint.Destroy()
 			}

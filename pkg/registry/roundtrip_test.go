@@ -41,6 +41,7 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/rbac/install"
 	"sigs.k8s.io/randfill"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -93,9 +94,7 @@ func newScheme(t *testing.T) *scheme.Scheme {
 		groups = append(groups, group.Group)
 	}
 	s, err := scheme.New(scheme.Native(groups), scheme.Options{CBOR: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
@@ -121,9 +120,7 @@ func (r servedResource) external(t *testing.T, seed int64) runtime.Object {
 	}
 	fuzzerOf(seed).Fill(internal)
 	obj, err := legacyscheme.Scheme.ConvertToVersion(internal, r.gv)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	legacyscheme.Scheme.Default(obj)
 	return obj
 }
@@ -133,15 +130,11 @@ func (r servedResource) random(t *testing.T, seed int64) runtime.Object {
 	t.Helper()
 	obj := r.external(t, seed)
 	if r.Normalize != nil {
-		if err := r.Normalize(obj); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, r.Normalize(obj))
 	}
 	if reflect.TypeOf(obj) != reflect.TypeOf(r.New()) { // the served type differs from the hub type
 		hub, err := newScheme(t).ConvertToVersion(obj, r.hub)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		obj = hub
 	}
 	// Hub objects have an empty apiVersion and kind.
@@ -203,18 +196,12 @@ func TestRoundTripOfLists(t *testing.T) {
 		for seed := range int64(3) {
 			items = append(items, r.random(t, seed))
 		}
-		if err := meta.SetList(list, items); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, meta.SetList(list, items))
 		for _, mediaType := range r.mediaTypes() {
 			data, err := runtime.Encode(s.Codecs.EncoderForVersion(info(t, s.Codecs, mediaType).Serializer, r.gv), list)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			got, gvk, err := s.Codecs.DecoderToVersion(info(t, s.Codecs, mediaType).StrictSerializer, r.hub).Decode(data, nil, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if want := r.gv.WithKind(r.Kind + "List"); *gvk != want {
 				t.Errorf("type is %s, want %s", gvk, want)
 			}
@@ -235,9 +222,7 @@ func storageCodec(t *testing.T, r servedResource, codecs serializer.CodecFactory
 		MemoryVersion:     r.hub,
 		Config:            storagebackend.Config{},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return codec
 }
 
@@ -270,9 +255,7 @@ func TestStoredBytes(t *testing.T) {
 			want := r.random(t, seed)
 			replaceNilValues(want)
 			stored, err := runtime.Encode(ours, want)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if !bytes.HasPrefix(stored, []byte("k8s\x00")) {
 				t.Fatalf("seed %d: stored bytes have no protobuf envelope: %q", seed, stored[:min(len(stored), 40)])
 			}
@@ -281,16 +264,12 @@ func TestStoredBytes(t *testing.T) {
 				t.Fatalf("seed %d: kube-apiserver could not decode the stored bytes: %v", seed, err)
 			}
 			again, err := runtime.Encode(theirs, internal)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if !bytes.Equal(stored, again) {
 				t.Fatalf("seed %d: kube-apiserver would store different bytes (-ours +theirs):\n%s", seed, cmp.Diff(stored, again))
 			}
 			got, err := runtime.Decode(ours, again)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if !apiequality.Semantic.DeepEqual(want, got) {
 				t.Fatalf("seed %d: read from storage (-want +got):\n%s", seed, cmp.Diff(want, got))
 			}
@@ -339,15 +318,11 @@ func decodeAndEncode(t *testing.T, r servedResource, negotiated runtime.Negotiat
 	out := map[string]any{}
 	for _, mediaType := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {
 		data, err := runtime.Encode(negotiated.EncoderForVersion(info(t, negotiated, mediaType).Serializer, r.gv), obj)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		out[mediaType] = data
 		if mediaType == runtime.ContentTypeJSON {
 			var decoded map[string]any
-			if err := json.Unmarshal(data, &decoded); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, json.Unmarshal(data, &decoded))
 			out[mediaType] = decoded
 		}
 	}
@@ -358,13 +333,9 @@ func decodeAndEncode(t *testing.T, r servedResource, negotiated runtime.Negotiat
 func partialBody(t *testing.T, r servedResource, seed int64) []byte {
 	t.Helper()
 	data, err := runtime.Encode(legacyscheme.Codecs.LegacyCodec(r.gv), r.external(t, seed))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var body map[string]any
-	if err := json.Unmarshal(data, &body); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(data, &body))
 	source := rand.New(rand.NewSource(seed))
 	dropRandomFields(source, body)
 	metadata, ok := body["metadata"].(map[string]any)
@@ -380,9 +351,7 @@ func partialBody(t *testing.T, r servedResource, seed int64) []byte {
 	metadata["annotations"] = annotations
 	body["metadata"], body["apiVersion"], body["kind"] = metadata, r.gv.String(), r.Kind
 	out, err := json.Marshal(body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 

@@ -34,6 +34,8 @@ import (
 	"k8s.io/pod-security-admission/api"
 	psametrics "k8s.io/pod-security-admission/metrics"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // These tests must not call New, because upstream's plugin registers the same global metrics.
@@ -89,15 +91,11 @@ func initialized(t *testing.T, plugin admission.Interface) admission.ValidationI
 	client := fake.NewClientset(namespace("young", labels()["warn"]))
 	factory := informers.NewSharedInformerFactory(client, 0)
 	for name, set := range labels() {
-		if err := factory.Core().V1().Namespaces().Informer().GetIndexer().Add(namespace(name, set)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, factory.Core().V1().Namespaces().Informer().GetIndexer().Add(namespace(name, set)))
 	}
 	version := compatibility.NewEffectiveVersionFromString("1.37", "", "")
 	initializer.New(client, nil, factory, nil, nil, version, t.Context().Done(), nil).Initialize(plugin)
-	if err := admission.ValidateInitialization(plugin); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, admission.ValidateInitialization(plugin))
 	return plugin.(admission.ValidationInterface)
 }
 
@@ -146,9 +144,7 @@ func (r request) admit(t *testing.T, plugin admission.ValidationInterface, conve
 	t.Helper()
 	recorded := &warnings{}
 	ctx := audit.WithAuditContext(warning.WithWarningRecorder(t.Context(), recorded))
-	if err := audit.AuditContextFrom(ctx).Init(audit.RequestAuditConfig{Level: auditinternal.LevelMetadata}, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, audit.AuditContextFrom(ctx).Init(audit.RequestAuditConfig{Level: auditinternal.LevelMetadata}, nil))
 	kind, resource := appsv1.SchemeGroupVersion.WithKind("DaemonSet"), appsv1.SchemeGroupVersion.WithResource(r.resource)
 	if r.resource == "namespaces" {
 		kind, resource = corev1.SchemeGroupVersion.WithKind("Namespace"), corev1.SchemeGroupVersion.WithResource(r.resource)
@@ -186,9 +182,7 @@ func internal(t *testing.T) func(runtime.Object) runtime.Object {
 func counted(t *testing.T, registry metrics.Gatherer) []string {
 	t.Helper()
 	families, err := registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var out []string
 	for _, family := range families {
 		if strings.HasPrefix(family.GetName(), "pod_security_") {
@@ -215,14 +209,10 @@ func TestMatchesUpstream(t *testing.T) {
 			return strings.NewReader(config)
 		}
 		plugin, err := newPlugin(reader(), recorder)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		ours := initialized(t, plugin)
 		theirs, err := registered.InitPlugin(PluginName, reader(), admission.PluginInitializers{initializerFunc(func(p admission.Interface) { initialized(t, p) })})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for name, request := range requests() {
 			want := request.admit(t, theirs.(admission.ValidationInterface), internal(t))
 			if diff := cmp.Diff(want, request.admit(t, ours, func(obj runtime.Object) runtime.Object { return obj })); diff != "" {
@@ -248,16 +238,12 @@ func (f initializerFunc) Initialize(plugin admission.Interface) { f(plugin) }
 func TestRenamedGroup(t *testing.T) {
 	t.Parallel()
 	plugin, err := newPlugin(nil, psametrics.NewPrometheusRecorder(api.GetAPIVersion()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	recorded := &warnings{}
 	gv := schema.GroupVersion{Group: "apps.pinnace.dev", Version: "v1"}
 	attributes := admission.NewAttributesRecord(daemonSets()["plain"], nil, gv.WithKind("DaemonSet"), "warn", "x", gv.WithResource("daemonsets"), "",
 		admission.Create, nil, false, &user.DefaultInfo{Name: "ada"})
-	if err := initialized(t, plugin).Validate(warning.WithWarningRecorder(t.Context(), recorded), attributes, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, initialized(t, plugin).Validate(warning.WithWarningRecorder(t.Context(), recorded), attributes, nil))
 	if len(recorded.texts) != 1 || !strings.HasPrefix(recorded.texts[0], `would violate PodSecurity "restricted:latest": `) {
 		t.Errorf("warnings are %q", recorded.texts)
 	}
@@ -270,16 +256,12 @@ func TestInvalidConfiguration(t *testing.T) {
 		t.Errorf("invalid configuration: got error %v", err)
 	}
 	plugin, err := newPlugin(nil, recorder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if plugin.ValidateInitialization() == nil {
 		t.Error("the plugin initialized without a namespace informer")
 	}
 	plugin, err = newPlugin(strings.NewReader(strings.Replace(exemptions, `"baseline"`, `"bogus"`, 1)), recorder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	factory := informers.NewSharedInformerFactory(fake.NewClientset(), 0)
 	plugin.SetExternalKubeInformerFactory(factory)
 	plugin.SetExternalKubeClientSet(fake.NewClientset())

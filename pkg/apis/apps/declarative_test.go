@@ -16,6 +16,7 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	_ "k8s.io/kubernetes/pkg/apis/apps/install" // the oracle's scheme
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
@@ -24,9 +25,7 @@ func schemeWithValidations(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	scheme.AddKnownTypes(appsv1.SchemeGroupVersion, &appsv1.DaemonSet{}, &appsv1.ControllerRevision{})
-	if err := apps.RegisterValidations(scheme); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, apps.RegisterValidations(scheme))
 	return scheme
 }
 

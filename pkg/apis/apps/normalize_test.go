@@ -13,6 +13,7 @@ import (
 	upstream "k8s.io/kubernetes/pkg/apis/apps"
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/apps/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
@@ -107,9 +108,7 @@ func roundTrip(ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 func TestNormalizeDaemonSetOfBookmark(t *testing.T) {
 	t.Parallel()
 	got := &appsv1.DaemonSet{}
-	if err := apps.NormalizeDaemonSet(got); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, apps.NormalizeDaemonSet(got))
 	want := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Annotations: generation("0")}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("bookmark (-want +got):\n%s", diff)

@@ -20,6 +20,7 @@ import (
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/apps/validation"
 	_ "k8s.io/kubernetes/pkg/apis/core/install" // the oracle's scheme
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
@@ -28,9 +29,7 @@ func daemonSet(t *testing.T, change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	t.Helper()
 	ds := bare(change)
 	apps.SetDefaults_DaemonSet(ds)
-	if err := apps.NormalizeDaemonSet(ds); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, apps.NormalizeDaemonSet(ds))
 	return ds
 }
 
@@ -70,9 +69,7 @@ func generation(n string) map[string]string {
 func internal(t *testing.T, ds *appsv1.DaemonSet) *upstream.DaemonSet {
 	t.Helper()
 	out := &upstream.DaemonSet{}
-	if err := upstreamv1.Convert_v1_DaemonSet_To_apps_DaemonSet(ds.DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_v1_DaemonSet_To_apps_DaemonSet(ds.DeepCopy(), out, nil))
 	return out
 }
 

@@ -15,6 +15,7 @@ import (
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/apps/v1"
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/apps/validation"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
@@ -38,9 +39,7 @@ func raw(data string) func(*appsv1.ControllerRevision) {
 func internalRevision(t *testing.T, r *appsv1.ControllerRevision) *upstream.ControllerRevision {
 	t.Helper()
 	out := &upstream.ControllerRevision{}
-	if err := upstreamv1.Convert_v1_ControllerRevision_To_apps_ControllerRevision(r.DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_v1_ControllerRevision_To_apps_ControllerRevision(r.DeepCopy(), out, nil))
 	return out
 }
 
@@ -132,13 +131,9 @@ func TestControllerRevisionNeedsNoNormalization(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			want := &appsv1.ControllerRevision{}
-			if err := json.Unmarshal([]byte(body), want); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, json.Unmarshal([]byte(body), want))
 			got := &appsv1.ControllerRevision{}
-			if err := upstreamv1.Convert_apps_ControllerRevision_To_v1_ControllerRevision(internalRevision(t, want), got, nil); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, upstreamv1.Convert_apps_ControllerRevision_To_v1_ControllerRevision(internalRevision(t, want), got, nil))
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("upstream's round trip changed the object (-before +after):\n%s", diff)
 			}

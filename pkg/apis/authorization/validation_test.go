@@ -15,6 +15,7 @@ import (
 	upstream "k8s.io/kubernetes/pkg/apis/authorization/validation"
 	"sigs.k8s.io/randfill"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/authorization"
 )
 
@@ -52,9 +53,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 			conversion.Convert_v1_LocalSubjectAccessReview_To_authorization_LocalSubjectAccessReview(local, theirLocal, nil),
 			conversion.Convert_v1_SelfSubjectAccessReview_To_authorization_SelfSubjectAccessReview(self, theirSelf, nil),
 		} {
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 		}
 		want := [][]string{
 			texts(upstream.ValidateSubjectAccessReview(theirs)),

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
@@ -84,11 +85,7 @@ func TestRegisterValidations(t *testing.T) {
 func schemeWithRules(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := certificatesv1.AddToScheme(scheme); err != nil {
-		t.Fatal(err)
-	}
-	if err := certificates.RegisterValidations(scheme); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, certificatesv1.AddToScheme(scheme))
+	require.NoError(t, certificates.RegisterValidations(scheme))
 	return scheme
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -21,6 +20,8 @@ import (
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/certificates/validation"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
@@ -58,17 +59,17 @@ func validatorsOf(e endpoint) validators {
 func TestCreationIsValidatedAsUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := schemeWithRules(t)
-	seen, validation := newSeenErrors(), certificates.NewValidation()
+	seen, validation := strategytest.SeenErrors{}, certificates.NewValidation()
 	random := rand.New(rand.NewPCG(1, 1))
 
 	for i := range 1200 {
 		csr := gen.RandomCSR(random)
 		theirs := upstreamvalidation.ValidateCertificateSigningRequestCreate(internal(t, csr))
 		ours := validation.Create(csr.DeepCopy())
-		seen.add(theirs)
+		seen.Add(theirs)
 		theirsDeclarative := legacyscheme.Scheme.Validate(t.Context(), nil, csr.DeepCopy())
 		oursDeclarative := scheme.Validate(t.Context(), nil, csr.DeepCopy())
-		seen.add(theirsDeclarative)
+		seen.Add(theirsDeclarative)
 
 		if d := cmp.Diff(describe(theirs), describe(ours)); d != "" {
 			t.Fatalf("object %d (-upstream +ours):\n%s", i, d)
@@ -77,7 +78,7 @@ func TestCreationIsValidatedAsUpstream(t *testing.T) {
 			t.Fatalf("declarative validation of object %d (-upstream +ours):\n%s", i, d)
 		}
 	}
-	seen.require(t,
+	seen.Require(t,
 		"metadata.name: Required value", "metadata.namespace: Forbidden", "metadata.finalizers[0]: Invalid value",
 		"spec.request: Invalid value", "PEM block type", "asn1: ", "ECDSA verification failure",
 		"spec.usages: Required value", "spec.usages[1]: Unsupported value", "spec.usages[1]: Duplicate value",
@@ -96,7 +97,7 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 		t.Run(string(through), func(t *testing.T) {
 			t.Parallel()
 			validators := validatorsOf(through)
-			seen := newSeenErrors()
+			seen := strategytest.SeenErrors{}
 			random := rand.New(rand.NewPCG(2, uint64(seed)))
 
 			for i := range 1200 {
@@ -104,10 +105,10 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 				newCSR := gen.RandomCSRUpdate(random, oldCSR)
 				theirs := validators.theirs(internal(t, newCSR), internal(t, oldCSR))
 				ours := validators.ours(newCSR.DeepCopy(), oldCSR.DeepCopy())
-				seen.add(theirs)
+				seen.Add(theirs)
 				theirsDeclarative := legacyscheme.Scheme.ValidateUpdate(t.Context(), nil, newCSR.DeepCopy(), oldCSR.DeepCopy(), validators.subresources...)
 				oursDeclarative := scheme.ValidateUpdate(t.Context(), nil, newCSR.DeepCopy(), oldCSR.DeepCopy(), validators.subresources...)
-				seen.add(theirsDeclarative)
+				seen.Add(theirsDeclarative)
 
 				if d := cmp.Diff(describe(theirs), describe(ours)); d != "" {
 					t.Fatalf("update %d (-upstream +ours):\n%s", i, d)
@@ -117,17 +118,17 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 				}
 			}
 
-			seen.require(t, `may not remove a condition of type "Approved"`, `may not remove a condition of type "Denied"`,
+			seen.Require(t, `may not remove a condition of type "Approved"`, `may not remove a condition of type "Denied"`,
 				`may not remove a condition of type "Failed"`, "metadata.uid: Invalid value", "metadata.name: Invalid value",
 				"must specify at most one of")
 			if through != approvalEndpoint {
-				seen.require(t, `may not add a condition of type "Approved"`, `may not add a condition of type "Denied"`,
+				seen.Require(t, `may not add a condition of type "Approved"`, `may not add a condition of type "Denied"`,
 					`may not modify a condition of type "Approved"`, `may not modify a condition of type "Denied"`)
 			}
 			if through == statusEndpoint {
-				seen.require(t, "may not modify existing certificate content", "no PEM block headers")
+				seen.Require(t, "may not modify existing certificate content", "no PEM block headers")
 			} else {
-				seen.require(t, "may not set certificate content")
+				seen.Require(t, "may not set certificate content")
 			}
 		})
 	}
@@ -156,9 +157,7 @@ func TestEnforcedDeclarativeValidationMatchesUpstream(t *testing.T) {
 func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upstream.CertificateSigningRequest {
 	t.Helper()
 	converted := &upstream.CertificateSigningRequest{}
-	if err := legacyscheme.Scheme.Convert(csr.DeepCopy(), converted, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, legacyscheme.Scheme.Convert(csr.DeepCopy(), converted, nil))
 	return converted
 }
 
@@ -172,28 +171,4 @@ func describe(errs field.ErrorList) []string {
 			err.Type, address.ReplaceAllString(err.Error(), "0x…"), err.Origin, err.CoveredByDeclarative, err.IsAlpha(), err.IsBeta(), err.ShortCircuit))
 	}
 	return shown
-}
-
-// seenErrors records upstream's errors, so that a test can check that its random input triggers every rule.
-type seenErrors struct{ texts map[string]bool }
-
-func newSeenErrors() seenErrors { return seenErrors{texts: map[string]bool{}} }
-
-func (s seenErrors) add(errs field.ErrorList) {
-	for _, err := range errs {
-		s.texts[err.Error()] = true
-	}
-}
-
-func (s seenErrors) require(t *testing.T, fragments ...string) {
-	t.Helper()
-next:
-	for _, fragment := range fragments {
-		for text := range s.texts {
-			if strings.Contains(text, fragment) {
-				continue next
-			}
-		}
-		t.Errorf("no random input made upstream return %q", fragment)
-	}
 }

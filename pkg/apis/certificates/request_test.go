@@ -27,6 +27,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
@@ -36,9 +37,7 @@ func TestParseRequest(t *testing.T) {
 	t.Parallel()
 
 	request, err := certificates.ParseRequest(gen.RobotRequest())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got, want := request.Subject.String(), "CN=robot-17,O=dev-team"; got != want {
 		t.Errorf("subject %s, want %s", got, want)
 	}
@@ -199,27 +198,21 @@ func BenchmarkApproval(b *testing.B) {
 func ecdsaKey(t *testing.T, curve elliptic.Curve) crypto.Signer {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(curve, rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return key
 }
 
 func ed25519Key(t *testing.T) crypto.Signer {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return key
 }
 
 func rsaKey(t *testing.T, bits int) crypto.Signer {
 	t.Helper()
 	key, err := rsa.GenerateKey(rand.Reader, bits)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return key
 }
 
@@ -228,9 +221,7 @@ func sign(t *testing.T, key crypto.Signer) []byte {
 	t.Helper()
 	subject := pkix.Name{Organization: []string{"dev-team"}, CommonName: "robot-17"}
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return encode(der)
 }
 
@@ -240,9 +231,7 @@ func unsigned(t *testing.T, bits int) []byte {
 	t.Helper()
 	modulus := new(big.Int).Lsh(big.NewInt(1), uint(bits-1))
 	key, err := x509.MarshalPKIXPublicKey(&rsa.PublicKey{N: modulus.Add(modulus, big.NewInt(1)), E: 1<<31 - 1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	type information struct { // RFC 2986, section 4.1
 		Version    int
 		Subject    pkix.RDNSequence
@@ -258,18 +247,14 @@ func unsigned(t *testing.T, bits int) []byte {
 		pkix.AlgorithmIdentifier{Algorithm: asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 1, 11}, Parameters: asn1.NullRawValue}, // SHA-256 with RSA
 		asn1.BitString{Bytes: make([]byte, (bits+7)/8), BitLength: (bits + 7) / 8 * 8},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return encode(der)
 }
 
 func testdata(t *testing.T, name string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join("testdata", name))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return data
 }
 

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
@@ -137,9 +138,7 @@ func tooShort(seconds int32) string {
 func TestExpirationSecondsAsJSON(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
-	if err := certificatesv1.AddToScheme(scheme); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, certificatesv1.AddToScheme(scheme))
 	decoder := serializer.NewCodecFactory(scheme).UniversalDeserializer()
 
 	tests := map[string]struct {
@@ -169,9 +168,7 @@ func TestExpirationSecondsAsJSON(t *testing.T) {
 				}
 				return
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			got := obj.(*certificatesv1.CertificateSigningRequest).Spec.ExpirationSeconds
 			if d := cmp.Diff(tt.want, got); d != "" {
 				t.Errorf("expirationSeconds (-want +got):\n%s", d)

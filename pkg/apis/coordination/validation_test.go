@@ -19,15 +19,14 @@ import (
 	upstream "k8s.io/kubernetes/pkg/apis/coordination/validation"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/coordination"
 )
 
 func internal(t *testing.T, lease *coordinationv1.Lease) *internalcoordination.Lease {
 	t.Helper()
 	out := &internalcoordination.Lease{}
-	if err := upstreamv1.Convert_v1_Lease_To_coordination_Lease(lease.DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_v1_Lease_To_coordination_Lease(lease.DeepCopy(), out, nil))
 	return out
 }
 
@@ -62,9 +61,7 @@ func random(source *rand.Rand) *coordinationv1.Lease {
 func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
-	if err := coordination.Install(scheme, coordinationv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, coordination.Install(scheme, coordinationv1.SchemeGroupVersion))
 	source := rand.New(rand.NewPCG(1, 1))
 	validCases, invalidCases := 0, 0
 	for range 5000 {

@@ -12,18 +12,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/core/v1"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 )
 
 func schemes(t *testing.T) (ours, upstream *runtime.Scheme) {
 	t.Helper()
 	ours, upstream = runtime.NewScheme(), runtime.NewScheme()
-	if err := core.RegisterValidations(ours); err != nil {
-		t.Fatal(err)
-	}
-	if err := upstreamv1.RegisterValidations(upstream); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, core.RegisterValidations(ours))
+	require.NoError(t, upstreamv1.RegisterValidations(upstream))
 	return ours, upstream
 }
 

@@ -10,15 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	internalcore "k8s.io/kubernetes/pkg/apis/core"
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/core/v1"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // internal returns a namespace in kube-apiserver's internal type.
 func internal(t *testing.T, ns *corev1.Namespace) *internalcore.Namespace {
 	t.Helper()
 	out := &internalcore.Namespace{}
-	if err := upstreamv1.Convert_v1_Namespace_To_core_Namespace(ns.DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_v1_Namespace_To_core_Namespace(ns.DeepCopy(), out, nil))
 	return out
 }
 

@@ -15,6 +15,7 @@ import (
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/core/v1"
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/core/validation"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 )
 
@@ -48,9 +49,7 @@ func TestConfigMapValidationMatchesUpstream(t *testing.T) {
 		external := configMap.DeepCopy()
 		upstreamv1.SetObjectDefaults_ConfigMap(external)
 		theirs[name] = &internalcore.ConfigMap{}
-		if err := upstreamv1.Convert_v1_ConfigMap_To_core_ConfigMap(external, theirs[name], nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, upstreamv1.Convert_v1_ConfigMap_To_core_ConfigMap(external, theirs[name], nil))
 		core.SetObjectDefaults_ConfigMap(configMap)
 	}
 	for name, configMap := range ours {
@@ -103,13 +102,9 @@ func TestSecretValidationMatchesUpstream(t *testing.T) {
 		external := secret.DeepCopy()
 		upstreamv1.SetObjectDefaults_Secret(external)
 		theirs[name] = &internalcore.Secret{}
-		if err := upstreamv1.Convert_v1_Secret_To_core_Secret(external, theirs[name], nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, upstreamv1.Convert_v1_Secret_To_core_Secret(external, theirs[name], nil))
 		core.SetObjectDefaults_Secret(secret)
-		if err := core.NormalizeSecret(secret); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, core.NormalizeSecret(secret))
 	}
 	scheme, upstream := schemes(t)
 	for name, secret := range ours {
@@ -128,9 +123,7 @@ func TestNormalizeSecret(t *testing.T) {
 	t.Parallel()
 	shared := map[string][]byte{"kept": []byte("1"), "replaced": []byte("2")}
 	secret := &corev1.Secret{Data: shared, StringData: map[string]string{"replaced": "3", "added": "4"}}
-	if err := core.NormalizeSecret(secret); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, core.NormalizeSecret(secret))
 	want := &corev1.Secret{Data: map[string][]byte{"kept": []byte("1"), "replaced": []byte("3"), "added": []byte("4")}}
 	if diff := cmp.Diff(want, secret); diff != "" {
 		t.Errorf("Secret (-want +got):\n%s", diff)

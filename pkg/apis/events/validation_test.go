@@ -22,6 +22,7 @@ import (
 	upstream "k8s.io/kubernetes/pkg/apis/core/validation"
 	_ "k8s.io/kubernetes/pkg/apis/events/install" // the oracle's scheme
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 	"github.com/pinnace-io/pinnace/pkg/apis/events"
 )
@@ -33,9 +34,7 @@ func internal(t *testing.T, event *corev1.Event) *internalcore.Event {
 		return nil
 	}
 	out := &internalcore.Event{}
-	if err := upstreamv1.Convert_v1_Event_To_core_Event(event.DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_v1_Event_To_core_Event(event.DeepCopy(), out, nil))
 	return out
 }
 
@@ -154,9 +153,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 func TestDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
-	if err := events.Install(scheme, eventsv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, events.Install(scheme, eventsv1.SchemeGroupVersion))
 	bad := &eventsv1.Event{ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"a b": "c"}}}
 	good := &eventsv1.Event{ObjectMeta: metav1.ObjectMeta{Name: "n"}}
 	for name, check := range map[string]func(*runtime.Scheme) field.ErrorList{

@@ -9,7 +9,6 @@ import (
 	"math/rand"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -32,6 +31,8 @@ import (
 	corevalidation "k8s.io/kubernetes/pkg/apis/core/validation"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
@@ -59,10 +60,8 @@ func templates(t *testing.T) map[string]*corev1.PodTemplateSpec {
 	for i := range randomTemplates {
 		internal, v1 := &core.PodTemplateSpec{}, &corev1.PodTemplateSpec{}
 		filler.Fill(internal)
-		if err := upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internal, v1, nil); err != nil {
-			t.Fatal(err)
-		}
-		truncateMaps(reflect.ValueOf(v1))
+		require.NoError(t, upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internal, v1, nil))
+		strategytest.TruncateMaps(reflect.ValueOf(v1))
 		all[fmt.Sprintf("random template %d", i)] = v1
 	}
 	return all
@@ -140,38 +139,10 @@ func byHandDefaulted(all map[string]*corev1.PodTemplateSpec) map[string]*corev1.
 	return defaulted
 }
 
-// truncateMaps leaves at most one key in every map reachable from v.
-func truncateMaps(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		if !v.IsNil() {
-			truncateMaps(v.Elem())
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
-				truncateMaps(v.Field(i))
-			}
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			truncateMaps(v.Index(i))
-		}
-	case reflect.Map:
-		keys := v.MapKeys()
-		slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) })
-		for i := 1; i < len(keys); i++ {
-			v.SetMapIndex(keys[i], reflect.Value{})
-		}
-	}
-}
-
 func internalOf(t *testing.T, v1 *corev1.PodTemplateSpec) *core.PodTemplateSpec {
 	t.Helper()
 	internal := &core.PodTemplateSpec{}
-	if err := upstream.Convert_v1_PodTemplateSpec_To_core_PodTemplateSpec(v1, internal, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstream.Convert_v1_PodTemplateSpec_To_core_PodTemplateSpec(v1, internal, nil))
 	return internal
 }
 
@@ -204,9 +175,7 @@ func TestNormalize(t *testing.T) {
 		if err := podtemplate.Normalize(got); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if err := upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internalOf(t, template), want, nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internalOf(t, template), want, nil))
 		if !reflect.DeepEqual(want, got) {
 			t.Errorf("%s: not upstream's round trip (-want +got):\n%s", name, cmp.Diff(want, got))
 		}
@@ -259,9 +228,7 @@ func TestDropDisabledFields(t *testing.T) {
 		got, internal, want := template.DeepCopy(), internalOf(t, template.DeepCopy()), &corev1.PodTemplateSpec{}
 		podtemplate.Of(got).DropDisabledFields(view(old.DeepCopy()))
 		pod.DropDisabledTemplateFields(internal, internalOrNil(t, old))
-		if err := upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internal, want, nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(internal, want, nil))
 		if !reflect.DeepEqual(want, got) {
 			t.Errorf("%s: not what upstream drops (-want +got):\n%s", name, cmp.Diff(want, got))
 		}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 )
 
@@ -27,9 +28,7 @@ func declarative(t *testing.T, scheme *runtime.Scheme, obj, old runtime.Object, 
 func TestDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
-	if err := rbac.Install(scheme, rbacv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, rbac.Install(scheme, rbacv1.SchemeGroupVersion))
 	random(t, func(t *testing.T, obj, old runtime.Object) {
 		for _, subresources := range [][]string{nil, {"status"}} {
 			if diff := cmp.Diff(describe(declarative(t, legacyscheme.Scheme, obj, old, subresources...)), describe(declarative(t, scheme, obj, old, subresources...))); diff != "" {

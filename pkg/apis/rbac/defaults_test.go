@@ -11,15 +11,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 )
 
 func TestDefaults(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
-	if err := rbac.Install(scheme, rbacv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, rbac.Install(scheme, rbacv1.SchemeGroupVersion))
 	got := &rbacv1.RoleBinding{
 		RoleRef: rbacv1.RoleRef{Kind: "Role", Name: "r"},
 		Subjects: []rbacv1.Subject{

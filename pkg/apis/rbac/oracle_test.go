@@ -23,6 +23,7 @@ import (
 	"k8s.io/kubernetes/pkg/registry/rbac/rolebinding"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 )
 
@@ -30,9 +31,7 @@ import (
 func internal(t *testing.T, obj runtime.Object) runtime.Object {
 	t.Helper()
 	out, err := legacyscheme.Scheme.ConvertToVersion(obj, schema.GroupVersion{Group: rbacv1.GroupName, Version: runtime.APIVersionInternal})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 

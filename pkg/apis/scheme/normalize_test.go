@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
@@ -70,9 +71,7 @@ func serializer(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType
 func encoded(t *testing.T, s *scheme.Scheme, mediaType string, obj runtime.Object) []byte {
 	t.Helper()
 	data, err := runtime.Encode(serializer(t, s.Codecs, mediaType).Serializer, obj)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return data
 }
 
@@ -92,9 +91,7 @@ func TestRequestsAreNormalized(t *testing.T) {
 				data := encoded(t, s, mediaType, unnormalized())
 				decoder := test.negotiated.DecoderToVersion(serializer(t, test.negotiated, mediaType).Serializer, appsHub)
 				got, gvk, err := decoder.Decode(data, nil, nil)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				if summarize(got) != test.want {
 					t.Errorf("got %s, want %s", summarize(got), test.want)
 				}
@@ -104,9 +101,7 @@ func TestRequestsAreNormalized(t *testing.T) {
 
 				into := &appsv1.DaemonSet{}
 				got, _, err = decoder.Decode(data, nil, into)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				if got != runtime.Object(into) || summarize(into) != test.want {
 					t.Errorf("decoded into an object: got %s, want %s", summarize(into), test.want)
 				}
@@ -125,9 +120,7 @@ func TestConversionLeavesItsArgumentAsItIs(t *testing.T) {
 	for name, convertor := range map[string]runtime.ObjectConvertor{"safe": s.Convertor, "without": s.UnsafeConvertor} {
 		live := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "x"}}
 		converted, err := convertor.ConvertToVersion(live, appsV1)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if kind := converted.GetObjectKind().GroupVersionKind(); kind != appsV1.WithKind("DaemonSet") {
 			t.Errorf("%s: converted to %s", name, kind)
 		}
@@ -232,17 +225,13 @@ func TestOtherObjectsAreLeftAlone(t *testing.T) {
 	want := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "x"}}
 	hub := schema.GroupVersion{Version: runtime.APIVersionInternal}
 	got, err := s.Convertor.ConvertToVersion(want.DeepCopy(), hub)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if diff := cmp.Diff(runtime.Object(want), got); diff != "" {
 		t.Errorf("converted (-want +got):\n%s", diff)
 	}
 	decoder := s.Requests.DecoderToVersion(serializer(t, s.Requests, runtime.ContentTypeJSON).Serializer, hub)
 	got, _, err = decoder.Decode([]byte(`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"x"}}`), nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got.(*corev1.Namespace).Name != "x" {
 		t.Errorf("decoded %v", got)
 	}
@@ -265,9 +254,7 @@ func TestConvertorsNormalizeOnlyIntoTheHub(t *testing.T) {
 				t.Parallel()
 				in := unnormalized()
 				got, err := convertor.ConvertToVersion(in, test.gv)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				if summarize(got) != test.want {
 					t.Errorf("got %s, want %s", summarize(got), test.want)
 				}
@@ -307,9 +294,7 @@ func TestStoredObjects(t *testing.T) {
 					target = into
 				}
 				obj, gvk, err := decoder.Decode(encoded(t, s, mediaType, unnormalized()), nil, target)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				if kind := obj.GetObjectKind().GroupVersionKind(); !kind.Empty() {
 					t.Errorf("the decoded object has the kind %s, want none", kind)
 				}

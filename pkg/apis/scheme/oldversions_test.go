@@ -30,6 +30,7 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/extensions/install"   // the oracle's scheme
 	_ "k8s.io/kubernetes/pkg/apis/rbac/install"         // the oracle's scheme
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
@@ -68,9 +69,7 @@ func TestVersionsMatchUpstream(t *testing.T) {
 func decodedJSON(t *testing.T, s *runtime.Scheme, negotiated runtime.NegotiatedSerializer, kind schema.GroupKind, body string) string {
 	t.Helper()
 	into, err := s.New(kind.WithVersion(runtime.APIVersionInternal))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	json, v1 := serializer(t, negotiated, runtime.ContentTypeJSON), kind.WithVersion("v1")
 	hub := schema.GroupVersion{Group: kind.Group, Version: runtime.APIVersionInternal}
 	obj, gvk, err := negotiated.DecoderToVersion(json.StrictSerializer, hub).Decode([]byte(body), &v1, into)
@@ -238,9 +237,7 @@ func TestInternalVersionMatchesUpstream(t *testing.T) {
 func kubeletRequests(t *testing.T) map[string][]byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	node := pkix.Name{CommonName: "system:node:n", Organization: []string{"system:nodes"}}
 	requests := map[string][]byte{"no request": []byte("frob")}
 	for name, template := range map[string]x509.CertificateRequest{
@@ -256,9 +253,7 @@ func kubeletRequests(t *testing.T) map[string][]byte {
 		"nobody":                 {},
 	} {
 		der, err := x509.CreateCertificateRequest(rand.Reader, &template, key)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		requests[name] = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 	}
 	return requests

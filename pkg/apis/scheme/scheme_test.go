@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
@@ -32,9 +33,7 @@ func groups() []resource.Group {
 func newScheme(t *testing.T, served []scheme.Served, options scheme.Options) *scheme.Scheme {
 	t.Helper()
 	s, err := scheme.New(served, options)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
@@ -185,9 +184,7 @@ func TestHubTypesComeFromKubernetesAPI(t *testing.T) {
 	} {
 		for _, version := range []string{"v1", runtime.APIVersionInternal} {
 			got, err := s.New(kind.WithVersion(version))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if reflect.TypeOf(got) != reflect.TypeOf(want) {
 				t.Errorf("%s in version %s is a %T, want %T", kind, version, got, want)
 			}
@@ -298,9 +295,7 @@ func TestRenamedGroupIsWrittenUnderItsName(t *testing.T) {
 	gv := schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}
 	s := newScheme(t, []scheme.Served{as(certificates.Group(), gv.Group)}, scheme.Options{})
 	data, err := runtime.Encode(s.Codecs.LegacyCodec(gv), &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "x"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if want := `{"kind":"CertificateSigningRequest","apiVersion":"certificates.pinnace.dev/v1","metadata":{"name":"x"},"spec":{"request":null,"signerName":""},"status":{}}` + "\n"; string(data) != want {
 		t.Errorf("got %s, want %s", data, want)
 	}
@@ -336,9 +331,7 @@ func TestParameterCodec(t *testing.T) {
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	for _, gv := range []schema.GroupVersion{{Version: "v1"}, {Group: "apps", Version: "v1"}} {
 		var got metav1.ListOptions
-		if err := s.ParameterCodec.DecodeParameters(map[string][]string{"limit": {"7"}, "labelSelector": {"a=b"}}, gv, &got); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.ParameterCodec.DecodeParameters(map[string][]string{"limit": {"7"}, "labelSelector": {"a=b"}}, gv, &got))
 		if got.Limit != 7 || got.LabelSelector != "a=b" {
 			t.Errorf("decoded %+v", got)
 		}

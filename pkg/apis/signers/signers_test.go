@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -41,13 +42,9 @@ signers:
 - {signerName: kubernetes.io/kubelet-serving, authority: pinnace}
 retention: {pending: 2h}
 `))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	before, err := yaml.Marshal(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	usual := []certificatesv1.KeyUsage{"digital signature", "key encipherment", "client auth", "server auth"}
 	allKeys := []signers.Key{{Algorithm: "RSA", MinSize: 2048, MaxSize: 8192}, {Algorithm: "ECDSA", MinSize: 256, MaxSize: 521}, {Algorithm: "Ed25519"}}
 	want := &signers.Configuration{
@@ -196,9 +193,7 @@ retention.denied: Invalid value: "x": must be a duration such as 30d, 1y or 1h30
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			config, err := signers.Read([]byte(tt.content))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			var got []string
 			for _, err := range signers.Validate(signers.WithDefaults(config)) {
 				got = append(got, err.Error())
@@ -233,9 +228,7 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		written, err := yaml.Marshal(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		again, err := signers.Read(written)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, written)

@@ -21,6 +21,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -157,13 +158,9 @@ func finalize(client *fake.Clientset) {
 func TestLimit(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	made, err := signing.New(t.Context(), config, signing.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	client := fake.NewClientset()
 	finalize(client)
 	now := time.Now()
@@ -203,21 +200,15 @@ func TestLimit(t *testing.T) {
 	defer func() { end(); <-ended }()
 	await := func() {
 		t.Helper()
-		for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		var left []certificatesv1.CertificateSigningRequest
+		require.Until(t, "at most 100 CSRs", func() bool {
 			list, err := client.CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			left := slices.DeleteFunc(list.Items, func(csr certificatesv1.CertificateSigningRequest) bool { return csr.DeletionTimestamp != nil })
-			if len(left) <= 100 {
-				if !slices.ContainsFunc(left, func(csr certificatesv1.CertificateSigningRequest) bool { return csr.Name == "ann" }) {
-					t.Error("another user's CSR was evicted")
-				}
-				return
-			}
-			if time.Now().After(deadline) {
-				t.Fatalf("there are %d requests, want 100 at most", len(left))
-			}
+			require.NoError(t, err)
+			left = slices.DeleteFunc(list.Items, func(csr certificatesv1.CertificateSigningRequest) bool { return csr.DeletionTimestamp != nil })
+			return len(left) <= 100
+		})
+		if !slices.ContainsFunc(left, func(csr certificatesv1.CertificateSigningRequest) bool { return csr.Name == "ann" }) {
+			t.Error("another user's CSR was evicted")
 		}
 	}
 	await()
@@ -225,13 +216,9 @@ func TestLimit(t *testing.T) {
 	await()
 	// A single 1 MiB CSR exceeds the limit of 100.
 	create("large", "eve")
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		if _, err := client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), "large", metav1.GetOptions{}); apierrors.IsNotFound(err) {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("a request that takes the room of all is still there")
-		}
-	}
+	require.Until(t, "the eviction of the large CSR", func() bool {
+		_, err := client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), "large", metav1.GetOptions{})
+		return apierrors.IsNotFound(err)
+	})
 	await()
 }

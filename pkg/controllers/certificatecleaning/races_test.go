@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
@@ -57,9 +58,7 @@ func TestLimitWithStaleCache(t *testing.T) {
 				for i, name := range []string{"older", "newer"} {
 					csr := gen.CSR(name, at(time.Now().Add(time.Duration(i)*time.Second), "ann"))
 					csr.UID, csr.ResourceVersion = types.UID(name), "7"
-					if err := informer.GetStore().Add(csr); err != nil {
-						t.Fatal(err)
-					}
+					require.NoError(t, informer.GetStore().Add(csr))
 				}
 				New(Config{Limit: 1, Config: certificaterequests.Config{
 					Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: frozenInformer{informer, test.synced},

@@ -17,6 +17,7 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/testutil"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
@@ -25,13 +26,9 @@ import (
 func TestMetricsBeginWithZeros(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration, authorities: [{name: own}], signers: [{signerName: example.com/device, authority: own}]}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	made, err := signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	m := NewMetrics()
 	registry := metrics.NewKubeRegistry()
 	registry.MustRegister(m.failures, m.duration)
@@ -71,9 +68,7 @@ pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",sign
 	// samples returns the values of a gauge, or the counts of a histogram, by label values.
 	samples := func(metric string) map[string]float64 {
 		families, err := registry.Gather()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		values := map[string]float64{}
 		for _, family := range families {
 			for _, sample := range family.GetMetric() {

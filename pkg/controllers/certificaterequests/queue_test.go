@@ -14,10 +14,9 @@ import (
 	cachetesting "k8s.io/client-go/tools/cache/testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
-
-const patience = 30 * time.Second
 
 // started is a running Queue.
 type started struct {
@@ -77,7 +76,7 @@ func (s *started) next(t *testing.T, name string) certificaterequests.Work {
 			t.Fatalf("%s was handled, want %s", work.CSR.Name, name)
 		}
 		return work
-	case <-time.After(patience):
+	case <-time.After(require.Timeout):
 		t.Fatalf("%s was not handled", name)
 		return certificaterequests.Work{}
 	}

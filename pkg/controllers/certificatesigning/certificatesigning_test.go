@@ -22,6 +22,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
@@ -33,18 +34,12 @@ func TestRetries(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte(`{"apiVersion": "pinnace.dev/v1alpha1", "kind": "SignersConfiguration",
 		"authorities": [{"name": "robots"}], "signers": [{"signerName": "example.com/robot", "authority": "robots"}]}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := t.TempDir()
 	good, err := signing.New(t.Context(), config, signing.Options{Dir: dir})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	expired, err := signing.New(t.Context(), config, signing.Options{Dir: dir, Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(20, 0, 0))})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 
 	client := fake.NewClientset()
 	var writes atomic.Int32

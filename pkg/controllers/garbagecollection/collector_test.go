@@ -6,7 +6,6 @@ package garbagecollection_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"slices"
@@ -15,7 +14,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
@@ -29,14 +27,13 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
 // test/integration/controllers covers what is collected. These tests inject faults between the collector and the API
 // server.
-
-const patience = 2 * time.Minute
 
 // server is a test server without built-in controllers, with a collector running against it.
 type server struct {
@@ -47,11 +44,9 @@ type server struct {
 // collect starts a server and a collector. wrap intercepts the collector's requests.
 func collect(t *testing.T, wrap func(next http.RoundTripper) http.RoundTripper) server {
 	t.Helper()
-	environment := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: patience}
+	environment := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: require.Timeout}
 	config, err := environment.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	own := rest.CopyConfig(config)
 	own.Wrap(wrap)
 	collector := garbagecollection.New(discovery.ToServerResourcesInterfaceWithContext(kubernetes.NewForConfigOrDie(own).Discovery()), metadata.NewForConfigOrDie(own),
@@ -91,27 +86,22 @@ func (s server) garbage(name string) {
 // gone waits until a ControllerRevision is gone.
 func (s server) gone(name string) {
 	s.Helper()
-	if err := s.await(func() error {
+	s.awaitNotFound(name, func() error {
 		_, err := s.apps.ControllerRevisions("default").Get(s.Context(), name, metav1.GetOptions{})
 		return err
-	}); err != nil {
-		s.Fatalf("%s: %v", name, err)
-	}
+	})
 }
 
-// await waits until what get asks for isn't found.
-func (s server) await(get func() error) error {
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+// awaitNotFound waits until get returns NotFound. Any other error stops the test.
+func (s server) awaitNotFound(name string, get func() error) {
+	s.Helper()
+	require.Until(s.T, "the deletion of "+name, func() bool {
 		err := get()
-		switch {
-		case apierrors.IsNotFound(err):
-			return nil
-		case err != nil:
-			return err
-		case time.Now().After(deadline):
-			return errors.New("still there")
+		if !apierrors.IsNotFound(err) {
+			require.NoError(s.T, err)
 		}
-	}
+		return err != nil
+	})
 }
 
 type roundTripper func(*http.Request) (*http.Response, error)
@@ -218,18 +208,11 @@ func TestThousandsOfOwnersAreGone(t *testing.T) {
 		all = append(all, metav1.OwnerReference{APIVersion: "apps/v1", Kind: kind, Name: "nobody", UID: types.UID("nobody-" + strconv.Itoa(i))})
 	}
 	s.create("dependent", all...)
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	require.Until(t, "the removal of the missing owners", func() bool {
 		found, err := s.apps.ControllerRevisions("default").Get(t.Context(), "dependent", metav1.GetOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if cmp.Equal(left, found.OwnerReferences) {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("it still has %d owners", len(found.OwnerReferences))
-		}
-	}
+		require.NoError(t, err)
+		return cmp.Equal(left, found.OwnerReferences)
+	})
 }
 
 // Foreground deletion also deletes non-blocking dependents, even while another finalizer keeps the owner.
@@ -239,18 +222,14 @@ func TestForegroundDeletesNonBlockingDependents(t *testing.T) {
 	owner := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "owner", Finalizers: []string{"example.com/held"}}, Revision: 1}
 	owner.Data.Raw = []byte(`{}`)
 	owner, err := s.apps.ControllerRevisions("default").Create(t.Context(), owner, metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var dependents []string
 	for i := range 20 {
 		name := "dependent-" + strconv.Itoa(i)
 		s.create(name, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "ControllerRevision", Name: owner.Name, UID: owner.UID})
 		dependents = append(dependents, name)
 	}
-	if err := s.apps.ControllerRevisions("default").Delete(t.Context(), owner.Name, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationForeground)}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.apps.ControllerRevisions("default").Delete(t.Context(), owner.Name, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationForeground)}))
 	for _, name := range dependents {
 		s.gone(name)
 	}
@@ -273,26 +252,21 @@ func TestUnobservedDependentIsOrphaned(t *testing.T) {
 	s.gone("before")
 
 	watchPause.Lock()
+	resume := sync.OnceFunc(watchPause.Unlock)
+	defer resume()
 	labels := map[string]string{"a": "b"}
 	owner, err := s.apps.DaemonSets("default").Create(t.Context(), &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "owner"}, Spec: appsv1.DaemonSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "i"}}}},
 	}}, metav1.CreateOptions{})
-	if err == nil {
-		s.create("dependent", metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: owner.Name, UID: owner.UID})
-		orphan := metav1.DeletePropagationOrphan
-		err = s.apps.DaemonSets("default").Delete(t.Context(), owner.Name, metav1.DeleteOptions{PropagationPolicy: &orphan})
-	}
-	if err == nil {
-		err = s.await(func() error {
-			_, err := s.apps.DaemonSets("default").Get(t.Context(), owner.Name, metav1.GetOptions{})
-			return err
-		})
-	}
-	watchPause.Unlock()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	s.create("dependent", metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: owner.Name, UID: owner.UID})
+	require.NoError(t, s.apps.DaemonSets("default").Delete(t.Context(), owner.Name, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationOrphan)}))
+	s.awaitNotFound(owner.Name, func() error {
+		_, err := s.apps.DaemonSets("default").Get(t.Context(), owner.Name, metav1.GetOptions{})
+		return err
+	})
+	resume()
 
 	s.garbage("after")
 	s.gone("after")

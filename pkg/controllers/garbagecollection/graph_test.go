@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // thing returns an object in the namespace "here" whose UID is its name. Its owners have the same kind. An owner
@@ -35,9 +37,7 @@ func fill(t *testing.T, enqueue func(types.UID), things ...any) (*source, *graph
 	t.Helper()
 	version := schema.GroupVersion{Group: "example.com", Version: "v1"}
 	s := &source{graph: newGraph(enqueue), kind: &kind{GroupVersionKind: version.WithKind("Thing"), namespaced: true}, listed: make(chan struct{})}
-	if err := s.Replace(things, "1"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Replace(things, "1"))
 	<-s.listed
 	return s, s.graph
 }
@@ -90,9 +90,7 @@ func TestWhatIsEnqueued(t *testing.T) {
 			var got []types.UID
 			s, _ := fill(t, func(uid types.UID) { got = append(got, uid) }, test.before...)
 			got = nil
-			if err := test.change(s); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, test.change(s))
 			slices.Sort(got)
 			if diff := cmp.Diff(test.want, slices.Compact(got)); diff != "" {
 				t.Errorf("enqueued (-want +got):\n%s", diff)

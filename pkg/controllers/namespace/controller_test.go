@@ -6,6 +6,7 @@ package namespace_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -13,7 +14,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
@@ -28,11 +28,10 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/kubernetes/pkg/controller/namespace/deletion"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
-
-const patience = 2 * time.Minute
 
 // discoveryFault modifies the result of discovery.
 type discoveryFault func([]*metav1.APIResourceList) ([]*metav1.APIResourceList, error)
@@ -161,11 +160,9 @@ func TestWaitsForWritesInFlight(t *testing.T) {
 // start starts a server without controllers.
 func start(t *testing.T) *rest.Config {
 	t.Helper()
-	server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: patience}
+	server := &envtest.Environment{Args: []string{"--controllers="}, StartTimeout: require.Timeout}
 	config, err := server.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := server.Stop(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
@@ -179,27 +176,21 @@ func deleted(t *testing.T, config *rest.Config) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
 	made, err := client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "trouble-"}}, metav1.CreateOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	labels := map[string]string{"a": "b"}
 	for _, name := range []string{"a", "b"} {
 		_, err = client.AppsV1().DaemonSets(made.Name).Create(t.Context(), &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "i"}}}},
 		}}, metav1.CreateOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	revision := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Revision: 1}
 	revision.Data.Raw = []byte(`{}`)
 	if _, err := client.AppsV1().ControllerRevisions(made.Name).Create(t.Context(), revision, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := client.CoreV1().Namespaces().Delete(t.Context(), made.Name, metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, client.CoreV1().Namespaces().Delete(t.Context(), made.Name, metav1.DeleteOptions{}))
 	return made.Name
 }
 
@@ -247,39 +238,31 @@ func runUpstream(t *testing.T, config *rest.Config, injected *faults, name strin
 func report(t *testing.T, config *rest.Config, name string, problem corev1.NamespaceConditionType, again func()) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config).CoreV1().Namespaces()
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	var conditions []corev1.NamespaceCondition
+	require.Until(t, "the condition "+string(problem), func() bool {
 		again()
 		got, err := client.Get(t.Context(), name, metav1.GetOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		var text strings.Builder
-		told := false
-		for _, c := range got.Status.Conditions {
-			text.WriteString(string(c.Type) + " " + string(c.Status) + " " + c.Reason + ": " + c.Message + "\n")
-			told = told || c.Type == problem && c.Status == corev1.ConditionTrue
-		}
-		if told {
-			return text.String()
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s isn't told after %s: %s", problem, patience, text.String())
-		}
+		require.NoError(t, err)
+		conditions = got.Status.Conditions
+		return slices.ContainsFunc(conditions, func(c corev1.NamespaceCondition) bool { return c.Type == problem && c.Status == corev1.ConditionTrue })
+	})
+	var text strings.Builder
+	for _, c := range conditions {
+		fmt.Fprintf(&text, "%s %s %s: %s\n", c.Type, c.Status, c.Reason, c.Message)
 	}
+	return text.String()
 }
 
 // gone waits until a namespace is gone.
 func gone(t *testing.T, config *rest.Config, name string, again func()) {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config).CoreV1().Namespaces()
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	require.Until(t, "the deletion of namespace "+name, func() bool {
 		again()
-		got, err := client.Get(t.Context(), name, metav1.GetOptions{})
-		if apierrors.IsNotFound(err) {
-			return
+		_, err := client.Get(t.Context(), name, metav1.GetOptions{})
+		if !apierrors.IsNotFound(err) {
+			require.NoError(t, err)
 		}
-		if err != nil || time.Now().After(deadline) {
-			t.Fatalf("still there: %v, %v", got, err)
-		}
-	}
+		return err != nil
+	})
 }

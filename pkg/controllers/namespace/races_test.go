@@ -69,7 +69,7 @@ func recreate(ctx context.Context, client kubernetes.Interface, name string) err
 	}
 	const manifest = `{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: %s}, spec: {selector: {matchLabels: {a: b}},
   template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: new}]}}}}`
-	return wait.PollUntilContextTimeout(ctx, 10*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+	return wait.PollUntilContextTimeout(ctx, 10*time.Millisecond, require.Timeout, true, func(ctx context.Context) (bool, error) {
 		for _, name := range []string{"a", "b", "c"} {
 			_, err := daemonSets.Patch(ctx, name, types.ApplyPatchType, fmt.Appendf(nil, manifest, name), metav1.PatchOptions{FieldManager: "test", Force: new(true)})
 			if apierrors.IsForbidden(err) {

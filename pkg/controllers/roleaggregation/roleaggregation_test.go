@@ -7,19 +7,18 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
 )
 
@@ -46,21 +45,15 @@ func aggregating(r *rbacv1.ClusterRole, labels ...string) *rbacv1.ClusterRole {
 // awaitRules waits until a role's rules list these resources, in order.
 func awaitRules(t *testing.T, client kubernetes.Interface, name string, want ...string) {
 	t.Helper()
-	var got []string
-	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
-		found, err := client.RbacV1().ClusterRoles().Get(ctx, name, metav1.GetOptions{})
-		if err != nil {
-			return false, err
-		}
-		got = nil
+	require.Poll(t, func() string {
+		found, err := client.RbacV1().ClusterRoles().Get(t.Context(), name, metav1.GetOptions{})
+		require.NoError(t, err)
+		var got []string
 		for _, rule := range found.Rules {
 			got = append(got, rule.Resources...)
 		}
-		return cmp.Equal(want, got), nil
+		return cmp.Diff(want, got)
 	})
-	if err != nil {
-		t.Errorf("%s: %v (-want +got):\n%s", name, err, cmp.Diff(want, got))
-	}
 }
 
 func TestRulesAreAggregated(t *testing.T) {
@@ -92,9 +85,7 @@ func TestRulesAreAggregated(t *testing.T) {
 	awaitRules(t, client, "some", "secrets", "pods", "nodes", "events")
 	awaitRules(t, client, "none")
 	awaitRules(t, client, "outer", "events")
-	if err := client.RbacV1().ClusterRoles().Delete(t.Context(), "a", metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, client.RbacV1().ClusterRoles().Delete(t.Context(), "a", metav1.DeleteOptions{}))
 	awaitRules(t, client, "some", "pods", "nodes", "events")
 	if _, err := client.RbacV1().ClusterRoles().Create(t.Context(), role("e", "z", "leases"), metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)

@@ -14,7 +14,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -23,6 +22,7 @@ import (
 	etcd3testing "k8s.io/apiserver/pkg/storage/etcd3/testing"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/daemonset"
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/daemonset/storage"
@@ -35,9 +35,7 @@ func newStorage(t *testing.T) *storage.Storage {
 	server, config := etcd3testing.NewUnsecuredEtcd3TestClientServer(t)
 	t.Cleanup(func() { server.Terminate(t) })
 	scheme := runtime.NewScheme()
-	if err := apps.Install(scheme, appsv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, apps.Install(scheme, appsv1.SchemeGroupVersion))
 	resource := appsv1.Resource("daemonsets")
 	config.EventsHistoryWindow = 75 * time.Second // the minimum that the watch cache accepts
 	forResource := config.ForResource(resource)
@@ -51,16 +49,9 @@ func newStorage(t *testing.T) *storage.Storage {
 		Scheme: scheme, GroupVersion: appsv1.SchemeGroupVersion, Strategy: strategy,
 		Status: daemonset.NewStatusStrategy(strategy), Columns: columns,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(s.DaemonSet.Destroy)
-	err = wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, 30*time.Second, true, func(context.Context) (bool, error) {
-		return s.DaemonSet.ReadinessCheck() == nil, nil
-	})
-	if err != nil {
-		t.Fatalf("the watch cache was not ready within 30 s: %v", err)
-	}
+	require.Eventually(t, s.DaemonSet.ReadinessCheck)
 	return s
 }
 
@@ -112,19 +103,13 @@ func TestStore(t *testing.T) {
 func checkAllVerbs(ctx context.Context, t *testing.T, s *storage.Storage, name string, viewed bool) {
 	must := func(obj runtime.Object, err error) runtime.Object {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return obj
 	}
 	selector, err := selecting(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	watching, err := s.DaemonSet.Watch(ctx, selector)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer watching.Stop()
 
 	check(t, "create", must(s.DaemonSet.Create(ctx, newDaemonSet(name), rest.ValidateAllObjectFunc, &metav1.CreateOptions{})), viewed)

@@ -20,6 +20,7 @@ import (
 	printerstorage "k8s.io/kubernetes/pkg/printers/storage"
 	testingclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
@@ -74,9 +75,7 @@ func internal(t *testing.T, obj runtime.Object) runtime.Object {
 	default:
 		t.Fatalf("no conversion for %T", obj)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
@@ -102,13 +101,9 @@ func TestConvertorMatchesUpstream(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got, err := table.NewConvertor(namespaceColumns{}).ConvertToTable(t.Context(), tc.obj, tc.options)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			want, err := upstream().ConvertToTable(t.Context(), internal(t, tc.obj), tc.options)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for i := range got.Rows {
 				if _, ok := got.Rows[i].Object.Object.(*corev1.Namespace); !ok {
 					t.Errorf("row %d holds a %T", i, got.Rows[i].Object.Object)
@@ -133,9 +128,7 @@ func asJSON(t *testing.T, in *metav1.Table) string {
 		out.Rows[i].Object = runtime.RawExtension{Raw: []byte(`"` + ns.GetName() + `"`)}
 	}
 	text, err := json.MarshalIndent(out, "", " ")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(text)
 }
 
@@ -194,9 +187,7 @@ func TestConvertorOfKindWithoutMetadata(t *testing.T) {
 	t.Parallel()
 	group := &metav1.APIGroup{Name: "apps"}
 	got, err := table.NewConvertor(groupColumns{}).ConvertToTable(t.Context(), group, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := &metav1.Table{Rows: []metav1.TableRow{{Cells: []any{"apps"}, Object: runtime.RawExtension{Object: group}}}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("table (-want +got):\n%s", diff)
@@ -224,9 +215,7 @@ func TestMetadataView(t *testing.T) {
 			t.Parallel()
 			for _, obj := range []runtime.Object{&one, &corev1.NamespaceList{Items: []corev1.Namespace{one}}} {
 				got, err := table.NewConvertor(tc.columns).ConvertToTable(t.Context(), obj, tc.options)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				row := got.Rows[0].Object.Object.(*corev1.Namespace)
 				if diff := cmp.Diff(tc.want, row.Annotations); diff != "" {
 					t.Errorf("%T: annotations (-want +got):\n%s", obj, diff)

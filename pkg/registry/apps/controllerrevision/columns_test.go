@@ -16,6 +16,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/controllerrevision"
 )
 
@@ -25,9 +26,7 @@ func TestColumns(t *testing.T) {
 	columns := controllerrevision.NewColumns(clocktesting.NewFakePassiveClock(now))
 
 	table, err := printers.NewTableGenerator().With(internalversion.AddHandlers).GenerateTable(&upstreamapps.ControllerRevision{}, printers.GenerateOptions{Wide: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if diff := cmp.Diff(table.ColumnDefinitions, columns.Definitions()); diff != "" {
 		t.Errorf("definitions (-upstream +got):\n%s", diff)
 	}

@@ -4,7 +4,6 @@
 package controllerrevision_test
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,10 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	genericapirequest "k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
-	"k8s.io/apiserver/pkg/storage/names"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	upstreamapps "k8s.io/kubernetes/pkg/apis/apps"
@@ -36,61 +33,28 @@ import (
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/controllerrevision"
 )
 
-// adapter wraps the typed strategy in the rest interfaces, as the generated storage package does.
-type adapter struct {
-	rest.DeclarativeValidation
-	controllerrevision.Strategy
-}
-
-func (adapter) NamespaceScoped() bool           { return true }
-func (adapter) GenerateName(base string) string { return names.SimpleNameGenerator.GenerateName(base) }
-func (a adapter) Canonicalize(obj runtime.Object) {
-	a.Strategy.Canonicalize(obj.(*appsv1.ControllerRevision))
-}
-func (a adapter) PrepareForCreate(ctx context.Context, obj runtime.Object) {
-	a.Strategy.PrepareForCreate(ctx, obj.(*appsv1.ControllerRevision))
-}
-func (a adapter) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return a.Strategy.Validate(ctx, obj.(*appsv1.ControllerRevision))
-}
-func (a adapter) WarningsOnCreate(ctx context.Context, obj runtime.Object) []string {
-	return a.Strategy.WarningsOnCreate(ctx, obj.(*appsv1.ControllerRevision))
-}
-func (a adapter) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	a.Strategy.PrepareForUpdate(ctx, obj.(*appsv1.ControllerRevision), old.(*appsv1.ControllerRevision))
-}
-func (a adapter) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return a.Strategy.ValidateUpdate(ctx, obj.(*appsv1.ControllerRevision), old.(*appsv1.ControllerRevision))
-}
-func (a adapter) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return a.Strategy.WarningsOnUpdate(ctx, obj.(*appsv1.ControllerRevision), old.(*appsv1.ControllerRevision))
-}
-
 // server runs the steps between a request body and storage, with either Pinnace's code or upstream's.
 type server struct {
 	decoder  runtime.Decoder
-	strategy interface {
-		rest.RESTCreateStrategy
-		rest.RESTUpdateStrategy
-	}
-	encode func(runtime.Object) (*appsv1.ControllerRevision, error)
-	cells  func(runtime.Object) ([]any, error)
+	strategy strategytest.Strategy
+	encode   func(runtime.Object) (*appsv1.ControllerRevision, error)
+	cells    func(runtime.Object) ([]any, error)
 }
 
 func ours(t *testing.T) server {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := apps.Install(scheme, appsv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, apps.Install(scheme, appsv1.SchemeGroupVersion))
 	hub := schema.GroupVersion{Group: "apps", Version: runtime.APIVersionInternal}
 	return server{
 		decoder:  serializer.NewCodecFactory(scheme).UniversalDecoder(hub),
-		strategy: adapter{DeclarativeValidation: rest.DeclarativeValidation{Scheme: scheme}, Strategy: controllerrevision.NewStrategy()},
+		strategy: strategytest.Adapt(scheme, true, controllerrevision.NewStrategy()),
 		encode: func(obj runtime.Object) (*appsv1.ControllerRevision, error) {
 			return obj.(*appsv1.ControllerRevision), nil
 		},
@@ -174,13 +138,9 @@ func (s server) toResponse(t *testing.T, obj runtime.Object, failure error) resp
 		return got
 	}
 	revision, err := s.encode(obj)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	text, err := json.Marshal(revision)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	got.JSON = string(text)
 	if got.Stored, err = revision.Marshal(); err != nil {
 		t.Fatal(err)
@@ -224,9 +184,7 @@ func TestCreate(t *testing.T) {
 			}
 			var parsed struct{ Data json.RawMessage }
 			if got.JSON != "" {
-				if err := json.Unmarshal([]byte(got.JSON), &parsed); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, json.Unmarshal([]byte(got.JSON), &parsed))
 			}
 			if string(parsed.Data) != test.wantData {
 				t.Errorf("data is %s, want %s", parsed.Data, test.wantData)
@@ -299,9 +257,7 @@ func TestLikeUpstream(t *testing.T) {
 	}
 	encoded := func(revision *appsv1.ControllerRevision) []byte {
 		text, err := json.Marshal(revision)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return text
 	}
 	accepted := 0

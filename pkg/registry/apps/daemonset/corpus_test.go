@@ -25,6 +25,9 @@ import (
 	corefuzzer "k8s.io/kubernetes/pkg/apis/core/fuzzer"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/randfill"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 )
 
 // minimal returns the smallest valid DaemonSet, without defaults.
@@ -83,18 +86,18 @@ func validSpecMutations() []mutation {
 			ds.Spec.UpdateStrategy = appsv1.DaemonSetUpdateStrategy{Type: "OnDelete"}
 		},
 		func(ds *appsv1.DaemonSet, n int) {
-			strategy(ds, "OnDelete", intOrPercent(n), intOrPercent(n/7))
+			setStrategy(ds, "OnDelete", intOrPercent(n), intOrPercent(n/7))
 		},
-		func(ds *appsv1.DaemonSet, _ int) { strategy(ds, "OnDelete", nil, nil) },
-		func(ds *appsv1.DaemonSet, _ int) { strategy(ds, "RollingUpdate", nil, nil) },
+		func(ds *appsv1.DaemonSet, _ int) { setStrategy(ds, "OnDelete", nil, nil) },
+		func(ds *appsv1.DaemonSet, _ int) { setStrategy(ds, "RollingUpdate", nil, nil) },
 		func(ds *appsv1.DaemonSet, n int) {
-			strategy(ds, "RollingUpdate", ptr.To(intstr.FromInt32(int32(1+n%5))), nil)
+			setStrategy(ds, "RollingUpdate", ptr.To(intstr.FromInt32(int32(1+n%5))), nil)
 		},
 		func(ds *appsv1.DaemonSet, _ int) {
-			strategy(ds, "RollingUpdate", ptr.To(intstr.FromString("0%")), ptr.To(intstr.FromString("25%")))
+			setStrategy(ds, "RollingUpdate", ptr.To(intstr.FromString("0%")), ptr.To(intstr.FromString("25%")))
 		},
 		func(ds *appsv1.DaemonSet, _ int) {
-			strategy(ds, "", ptr.To(intstr.FromInt32(0)), ptr.To(intstr.FromInt32(2)))
+			setStrategy(ds, "", ptr.To(intstr.FromInt32(0)), ptr.To(intstr.FromInt32(2)))
 		},
 	}
 }
@@ -190,9 +193,11 @@ func invalidObjectMutations() []mutation {
 
 func invalidStrategyMutations() []mutation {
 	return []mutation{
-		func(ds *appsv1.DaemonSet, n int) { strategy(ds, "RollingUpdate", intOrPercent(n), intOrPercent(n/7)) },
-		func(ds *appsv1.DaemonSet, n int) { strategy(ds, "RollingUpdate", nil, intOrPercent(n)) },
-		func(ds *appsv1.DaemonSet, n int) { strategy(ds, "Sometimes", intOrPercent(n), nil) },
+		func(ds *appsv1.DaemonSet, n int) {
+			setStrategy(ds, "RollingUpdate", intOrPercent(n), intOrPercent(n/7))
+		},
+		func(ds *appsv1.DaemonSet, n int) { setStrategy(ds, "RollingUpdate", nil, intOrPercent(n)) },
+		func(ds *appsv1.DaemonSet, n int) { setStrategy(ds, "Sometimes", intOrPercent(n), nil) },
 		func(ds *appsv1.DaemonSet, _ int) {
 			ds.Spec.UpdateStrategy = appsv1.DaemonSetUpdateStrategy{Type: "Sometimes"}
 		},
@@ -252,7 +257,7 @@ func annotate(ds *appsv1.DaemonSet, templateGeneration string) {
 	ds.Annotations[appsv1.DeprecatedTemplateGeneration] = templateGeneration
 }
 
-func strategy(ds *appsv1.DaemonSet, kind appsv1.DaemonSetUpdateStrategyType, maxUnavailable, maxSurge *intstr.IntOrString) {
+func setStrategy(ds *appsv1.DaemonSet, kind appsv1.DaemonSetUpdateStrategyType, maxUnavailable, maxSurge *intstr.IntOrString) {
 	ds.Spec.UpdateStrategy = appsv1.DaemonSetUpdateStrategy{
 		Type: kind, RollingUpdate: &appsv1.RollingUpdateDaemonSet{MaxUnavailable: maxUnavailable, MaxSurge: maxSurge},
 	}
@@ -288,48 +293,18 @@ func (f fuzzedDaemonSets) next(t testing.TB) *appsv1.DaemonSet {
 	t.Helper()
 	internal := &upstreamapps.DaemonSet{}
 	f.filler.Fill(internal)
-	truncateMaps(reflect.ValueOf(internal))
+	strategytest.TruncateMaps(reflect.ValueOf(internal))
 	v1, err := legacyscheme.Scheme.ConvertToVersion(internal, appsv1.SchemeGroupVersion)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ds := v1.(*appsv1.DaemonSet)
 	ds.Namespace, ds.ResourceVersion = namespace, "1"
 	ds.DeletionTimestamp, ds.DeletionGracePeriodSeconds = nil, nil
 	return ds
 }
 
-// truncateMaps leaves at most one key in every map reachable from v.
-func truncateMaps(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		if !v.IsNil() {
-			truncateMaps(v.Elem())
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
-				truncateMaps(v.Field(i))
-			}
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			truncateMaps(v.Index(i))
-		}
-	case reflect.Map:
-		keys := v.MapKeys()
-		slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) })
-		for i := 1; i < len(keys); i++ {
-			v.SetMapIndex(keys[i], reflect.Value{})
-		}
-	}
-}
-
 func body(t testing.TB, ds *appsv1.DaemonSet) []byte {
 	t.Helper()
 	text, err := json.Marshal(ds)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return text
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
@@ -159,9 +160,7 @@ func TestUpdateLeavesOldObjectAlone(t *testing.T) {
 	for i := range 100 {
 		decoded := func(seed int64) runtime.Object {
 			obj, err := us.decode(body(t, mutated(rand.New(rand.NewSource(seed)), minimal(), 4, validMutations())))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			fillSystemFields(obj)
 			return obj
 		}
@@ -185,13 +184,9 @@ func TestMetadataLikeUpstream(t *testing.T) {
 	for i := range 50 {
 		data := body(t, fuzz.next(t))
 		got, err := us.decode(data)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		want, err := them.decode(data)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if diff := cmp.Diff(upstreamMeta(want), apps.WithoutTemplateGeneration(v1(got)).ObjectMeta); diff != "" {
 			t.Errorf("object %d: metadata (-upstream +got):\n%s", i, diff)
 		}

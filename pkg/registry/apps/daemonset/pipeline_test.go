@@ -16,10 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	genericapirequest "k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
-	"k8s.io/apiserver/pkg/storage/names"
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
@@ -31,6 +29,8 @@ import (
 	upstream "k8s.io/kubernetes/pkg/registry/apps/daemonset"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/daemonset"
 )
@@ -59,9 +59,7 @@ type ours struct {
 func newOurs(t testing.TB) ours {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := apps.Install(scheme, appsv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, apps.Install(scheme, appsv1.SchemeGroupVersion))
 	return ours{scheme: scheme, codecs: serializer.NewCodecFactory(scheme)}
 }
 
@@ -74,16 +72,15 @@ func (s ours) decode(body []byte) (runtime.Object, error) {
 }
 
 func (s ours) create(ctx context.Context, obj runtime.Object) error {
-	return rest.BeforeCreate(adapter{DeclarativeValidation: rest.DeclarativeValidation{Scheme: s.scheme}, typedStrategy: daemonset.NewStrategy()}, ctx, obj)
+	return rest.BeforeCreate(strategytest.Adapt(s.scheme, true, daemonset.NewStrategy()), ctx, obj)
 }
 
 func (s ours) update(ctx context.Context, subresource string, obj, old runtime.Object) error {
 	main := daemonset.NewStrategy()
-	a := adapter{DeclarativeValidation: rest.DeclarativeValidation{Scheme: s.scheme}, typedStrategy: main}
 	if subresource == "status" {
-		a.typedStrategy = daemonset.NewStatusStrategy(main)
+		return rest.BeforeUpdate(strategytest.Adapt(s.scheme, true, daemonset.NewStatusStrategy(main)), ctx, obj, old)
 	}
-	return rest.BeforeUpdate(a, ctx, obj, old)
+	return rest.BeforeUpdate(strategytest.Adapt(s.scheme, true, main), ctx, obj, old)
 }
 
 func (ours) encode(obj runtime.Object) (*appsv1.DaemonSet, error) {
@@ -92,49 +89,6 @@ func (ours) encode(obj runtime.Object) (*appsv1.DaemonSet, error) {
 
 func (ours) cells(obj runtime.Object) ([]any, error) {
 	return daemonset.NewColumns(clock.RealClock{}).Cells(obj.(*appsv1.DaemonSet)), nil
-}
-
-// typedStrategy is implemented by the main strategy and the status strategy.
-type typedStrategy interface {
-	PrepareForCreate(ctx context.Context, ds *appsv1.DaemonSet)
-	Validate(ctx context.Context, ds *appsv1.DaemonSet) field.ErrorList
-	WarningsOnCreate(ctx context.Context, ds *appsv1.DaemonSet) []string
-	Canonicalize(ds *appsv1.DaemonSet)
-	PrepareForUpdate(ctx context.Context, ds, old *appsv1.DaemonSet)
-	ValidateUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) field.ErrorList
-	WarningsOnUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) []string
-	AllowCreateOnUpdate(ctx context.Context) bool
-	AllowUnconditionalUpdate(ctx context.Context) bool
-}
-
-// adapter wraps a typed strategy in the rest interfaces, as the generated storage package does.
-type adapter struct {
-	rest.DeclarativeValidation
-	typedStrategy
-}
-
-func (adapter) NamespaceScoped() bool           { return true }
-func (adapter) GenerateName(base string) string { return names.SimpleNameGenerator.GenerateName(base) }
-func (a adapter) Canonicalize(obj runtime.Object) {
-	a.typedStrategy.Canonicalize(obj.(*appsv1.DaemonSet))
-}
-func (a adapter) PrepareForCreate(ctx context.Context, obj runtime.Object) {
-	a.typedStrategy.PrepareForCreate(ctx, obj.(*appsv1.DaemonSet))
-}
-func (a adapter) Validate(ctx context.Context, obj runtime.Object) field.ErrorList {
-	return a.typedStrategy.Validate(ctx, obj.(*appsv1.DaemonSet))
-}
-func (a adapter) WarningsOnCreate(ctx context.Context, obj runtime.Object) []string {
-	return a.typedStrategy.WarningsOnCreate(ctx, obj.(*appsv1.DaemonSet))
-}
-func (a adapter) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	a.typedStrategy.PrepareForUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
-}
-func (a adapter) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return a.typedStrategy.ValidateUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
-}
-func (a adapter) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return a.typedStrategy.WarningsOnUpdate(ctx, obj.(*appsv1.DaemonSet), old.(*appsv1.DaemonSet))
 }
 
 // oracle implements server with kube-apiserver's strategies.
@@ -240,13 +194,9 @@ func toResponse(t testing.TB, s server, obj runtime.Object, failure error, warni
 		return got
 	}
 	ds, err := s.encode(obj)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	text, err := json.Marshal(ds)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	got.JSON = string(text)
 	if got.Stored, err = ds.Marshal(); err != nil {
 		t.Fatal(err)

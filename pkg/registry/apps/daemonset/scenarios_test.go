@@ -12,6 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // The scenarios in this file come from reported Kubernetes API server issues. Each runs against Pinnace's strategies
@@ -372,18 +374,14 @@ func (s step) handle(t *testing.T, at string, server server, stored *appsv1.Daem
 		return stored
 	}
 	var document any
-	if err := json.Unmarshal([]byte(got.JSON), &document); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal([]byte(got.JSON), &document))
 	for path, want := range s.want {
 		if found := lookUp(t, document, path); found != want {
 			t.Errorf("%s: %s is %s, want %s", at, path, found, want)
 		}
 	}
 	result := &appsv1.DaemonSet{}
-	if err := json.Unmarshal([]byte(got.JSON), result); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal([]byte(got.JSON), result))
 	result.TypeMeta = minimal().TypeMeta
 	return result
 }
@@ -402,9 +400,7 @@ func (s step) request(t *testing.T, stored *appsv1.DaemonSet) request {
 		return request{body: mergePatch(t, old, s.statusMerge), old: old, subresource: "status"}
 	}
 	patched, err := strategicpatch.StrategicMergePatch(old, []byte(s.strategic), &appsv1.DaemonSet{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return request{body: patched, old: old}
 }
 
@@ -418,9 +414,7 @@ func mergePatch(t *testing.T, document []byte, patch string) []byte {
 		}
 	}
 	merged, err := json.Marshal(merge(target, change))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return merged
 }
 
@@ -468,8 +462,6 @@ func lookUp(t *testing.T, document any, path string) string {
 		}
 	}
 	text, err := json.Marshal(document)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(text)
 }

@@ -20,13 +20,15 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/daemonset"
+	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
 func TestUpdatePolicies(t *testing.T) {
 	t.Parallel()
-	for name, s := range map[string]typedStrategy{"main": daemonset.NewStrategy(), "status": daemonset.NewStatusStrategy(daemonset.NewStrategy())} {
+	for name, s := range map[string]strategy.Interface[*appsv1.DaemonSet]{"main": daemonset.NewStrategy(), "status": daemonset.NewStatusStrategy(daemonset.NewStrategy())} {
 		if got, want := s.AllowCreateOnUpdate(t.Context()), upstream.Strategy.AllowCreateOnUpdate(t.Context()); got != want {
 			t.Errorf("%s: AllowCreateOnUpdate = %t, want %t", name, got, want)
 		}
@@ -45,9 +47,7 @@ func normalized(t *testing.T, change func(*appsv1.DaemonSet)) *appsv1.DaemonSet 
 		change(ds)
 	}
 	apps.SetDefaults_DaemonSet(ds)
-	if err := apps.NormalizeDaemonSet(ds); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, apps.NormalizeDaemonSet(ds))
 	return ds
 }
 
@@ -213,9 +213,7 @@ func TestColumns(t *testing.T) {
 	columns := daemonset.NewColumns(clocktesting.NewFakePassiveClock(now))
 
 	table, err := newOracle().tables.GenerateTable(&upstreamapps.DaemonSet{}, printers.GenerateOptions{Wide: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if diff := cmp.Diff(table.ColumnDefinitions, columns.Definitions()); diff != "" {
 		t.Errorf("definitions (-upstream +got):\n%s", diff)
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apiserver/pkg/apis/apiserver"
 	"k8s.io/apiserver/pkg/authentication/request/anonymous"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/authentication/tokenreview"
 )
 
@@ -20,9 +21,7 @@ func TestBlankTokenIsNotAuthenticatedAsAnonymous(t *testing.T) {
 	open := anonymous.NewAuthenticator([]apiserver.AnonymousAuthCondition{{Path: "/livez"}})
 	review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: " "}}
 	response, err := tokenreview.NewStrategy(open, nil).Review(t.Context(), review)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if response.Status.Authenticated {
 		t.Errorf("a blank token was authenticated: %+v", response.Status)
 	}

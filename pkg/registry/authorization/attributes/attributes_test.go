@@ -20,6 +20,7 @@ import (
 	upstream "k8s.io/kubernetes/pkg/registry/authorization/util"
 	"sigs.k8s.io/randfill"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/authorization/attributes"
 )
 
@@ -53,9 +54,7 @@ func TestAttributesMatchUpstream(t *testing.T) {
 	for seed := range int64(2000) {
 		spec := random(seed)
 		var theirs internal.SubjectAccessReviewSpec
-		if err := conversion.Convert_v1_SubjectAccessReviewSpec_To_authorization_SubjectAccessReviewSpec(spec, &theirs, nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, conversion.Convert_v1_SubjectAccessReviewSpec_To_authorization_SubjectAccessReviewSpec(spec, &theirs, nil))
 		failure := errors.New("webhook unavailable")
 		record := upstream.AuthorizationAttributesFrom(theirs)
 		want := describe(record)

@@ -25,6 +25,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
@@ -99,13 +100,9 @@ const upstreamColumns = 6
 func requestFor(t *testing.T, template *x509.CertificateRequest) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	der, err := x509.CreateCertificateRequest(nil, template, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return gen.CSR("x", func(csr *certificatesv1.CertificateSigningRequest) {
 		csr.Spec.Request = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
 	})
@@ -114,9 +111,7 @@ func requestFor(t *testing.T, template *x509.CertificateRequest) *certificatesv1
 func TestWideCells(t *testing.T) {
 	t.Parallel()
 	uri, err := url.Parse("spiffe://example.com/x")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	tests := map[string]struct {
 		csr  *certificatesv1.CertificateSigningRequest
 		want []any
@@ -172,9 +167,7 @@ func TestWideCells(t *testing.T) {
 func robotExpiry(t *testing.T) string {
 	t.Helper()
 	certificates, err := cert.ParseCertsPEM(gen.RobotCertificate())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return certificates[0].NotAfter.UTC().Format("2006-01-02T15:04:05Z")
 }
 
@@ -198,9 +191,7 @@ func TestTableMatchesUpstream(t *testing.T) {
 				csr.CreationTimestamp = metav1.NewTime(now().Add(-time.Duration(random.Int64N(int64(5 * 365 * 24 * time.Hour)))))
 			}
 			theirs, err := generator.GenerateTable(internal(t, csr), printers.GenerateOptions{Wide: true})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			cells := columns.Cells(csr)[:upstreamColumns]
 			conditions[fmt.Sprint(cells[len(cells)-1])] = true
 

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +24,8 @@ import (
 	upstreamregistry "k8s.io/kubernetes/pkg/registry/certificates/certificates"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 )
 
 // rounds is the number of random updates per endpoint. Creation is faster and uses twice as many objects.
@@ -36,7 +37,7 @@ func TestCreateMatchesUpstream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		requireBubbleAt(t, now())
 		ours := newEndpoint(t, "")
-		seen := newSeenErrors()
+		seen := strategytest.SeenErrors{}
 		random := rand.New(rand.NewPCG(1, 1))
 
 		for i := range 2 * rounds {
@@ -46,7 +47,7 @@ func TestCreateMatchesUpstream(t *testing.T) {
 			their, our := internal(t, sent), sent.DeepCopy()
 			theirErr := rest.BeforeCreate(upstreamregistry.Strategy, ctx, their)
 			ourErr := rest.BeforeCreate(ours, ctx, our)
-			seen.add(theirErr)
+			seen[fmt.Sprint(theirErr)] = true
 			compare(t, i, outcome{external(t, their), theirErr}, outcome{our, ourErr})
 
 			their, our = internal(t, sent), sent.DeepCopy()
@@ -54,7 +55,7 @@ func TestCreateMatchesUpstream(t *testing.T) {
 			ours.PrepareForCreate(ctx, our)
 			compareErrors(t, i, rest.ValidateCreate(ctx, their, upstreamregistry.Strategy), rest.ValidateCreate(ctx, our, ours))
 		}
-		seen.require(t, noError, "Required value: name or generateName", "may not contain '/'", "may not contain '%'", "may not be '.'",
+		seen.Require(t, noError, "Required value: name or generateName", "may not contain '/'", "may not contain '%'", "may not be '.'",
 			"spec.request: Invalid value", "ECDSA verification failure", "legacy signerName", "spec.usages: Required value", "Duplicate value",
 			"spec.expirationSeconds: Invalid value", "metadata.labels: Invalid value", "metadata.ownerReferences[0]")
 	})
@@ -94,7 +95,7 @@ func TestUpdatesMatchUpstream(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				requireBubbleAt(t, now())
 				ours := newEndpoint(t, subresource)
-				seen := newSeenErrors()
+				seen := strategytest.SeenErrors{}
 				random := rand.New(rand.NewPCG(tt.seed, 1))
 
 				for i := range rounds {
@@ -105,7 +106,7 @@ func TestUpdatesMatchUpstream(t *testing.T) {
 					their, our := internal(t, sent), sent.DeepCopy()
 					theirErr := rest.BeforeUpdate(tt.theirs, ctx, their, internal(t, oldCSR))
 					ourErr := rest.BeforeUpdate(ours, ctx, our, oldCSR.DeepCopy())
-					seen.add(theirErr)
+					seen[fmt.Sprint(theirErr)] = true
 					compare(t, i, outcome{external(t, their), theirErr}, outcome{our, ourErr})
 
 					their, our = internal(t, sent), sent.DeepCopy()
@@ -117,7 +118,7 @@ func TestUpdatesMatchUpstream(t *testing.T) {
 						t.Fatalf("update %d changed the stored object:\n%s", i, d)
 					}
 				}
-				seen.require(t, append(tt.want, noError)...)
+				seen.Require(t, append(tt.want, noError)...)
 			})
 		})
 	}
@@ -191,9 +192,7 @@ func requireBubbleAt(t *testing.T, moment time.Time) {
 func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upstream.CertificateSigningRequest {
 	t.Helper()
 	converted := &upstream.CertificateSigningRequest{}
-	if err := legacyscheme.Scheme.Convert(csr.DeepCopy(), converted, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, legacyscheme.Scheme.Convert(csr.DeepCopy(), converted, nil))
 	return converted
 }
 
@@ -201,37 +200,9 @@ func internal(t *testing.T, csr *certificatesv1.CertificateSigningRequest) *upst
 func external(t *testing.T, csr *upstream.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	converted := &certificatesv1.CertificateSigningRequest{}
-	if err := legacyscheme.Scheme.Convert(csr, converted, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, legacyscheme.Scheme.Convert(csr, converted, nil))
 	return converted
 }
 
-// noError is recorded for an accepted request.
-const noError = "accepted"
-
-// seenErrors records upstream's errors, so that a test can check that its random input triggers every rule.
-type seenErrors struct{ texts map[string]bool }
-
-func newSeenErrors() seenErrors { return seenErrors{texts: map[string]bool{}} }
-
-func (s seenErrors) add(err error) {
-	if err == nil {
-		s.texts[noError] = true
-		return
-	}
-	s.texts[err.Error()] = true
-}
-
-func (s seenErrors) require(t *testing.T, fragments ...string) {
-	t.Helper()
-next:
-	for _, fragment := range fragments {
-		for text := range s.texts {
-			if strings.Contains(text, fragment) {
-				continue next
-			}
-		}
-		t.Errorf("no random input made upstream return %q", fragment)
-	}
-}
+// noError is how fmt prints the nil error of an accepted request.
+const noError = "<nil>"

@@ -24,6 +24,7 @@ import (
 	"k8s.io/component-base/metrics/testutil"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // status is a fake endpoint that updates old to obj.
@@ -40,15 +41,11 @@ func (s status) Update(ctx context.Context, _ string, _ rest.UpdatedObjectInfo, 
 func certificateOf(t *testing.T, duration time.Duration) []byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	begin := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: begin, NotAfter: begin.Add(duration)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
@@ -134,8 +131,6 @@ func registered() issuedMetrics {
 func value(t *testing.T, counter *metrics.CounterVec, signer string) float64 {
 	t.Helper()
 	got, err := testutil.GetCounterMetricValue(counter.WithLabelValues(signer))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return got
 }

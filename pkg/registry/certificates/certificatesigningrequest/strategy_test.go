@@ -15,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
@@ -72,9 +73,7 @@ func TestCreateRequestor(t *testing.T) {
 
 			created := tt.sent.DeepCopy()
 			rest.FillObjectMetaSystemFields(created)
-			if err := rest.BeforeCreate(newEndpoint(t, ""), requestContext(t.Context(), "", tt.requestor), created); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, rest.BeforeCreate(newEndpoint(t, ""), requestContext(t.Context(), "", tt.requestor), created))
 
 			if d := cmp.Diff(want, created.Spec); d != "" {
 				t.Errorf("spec (-want +got):\n%s", d)
@@ -164,9 +163,7 @@ func TestCreateWithGeneratedName(t *testing.T) {
 	csr.Name = e.GenerateName(csr.GenerateName)
 	rest.FillObjectMetaSystemFields(csr)
 
-	if err := rest.BeforeCreate(e, requestContext(t.Context(), "", nil), csr); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, rest.BeforeCreate(e, requestContext(t.Context(), "", nil), csr))
 	if suffix, ok := strings.CutPrefix(csr.Name, "Node CSR_"); !ok || len(suffix) != 5 {
 		t.Errorf("name %q, want Node CSR_ and five characters", csr.Name)
 	}
@@ -206,9 +203,7 @@ func TestUpdateThroughMainEndpoint(t *testing.T) {
 			t.Parallel()
 			oldCSR, updated := stored(tt.old), stored(tt.sent)
 
-			if err := rest.BeforeUpdate(newEndpoint(t, ""), requestContext(t.Context(), "", nil), updated, oldCSR); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, rest.BeforeUpdate(newEndpoint(t, ""), requestContext(t.Context(), "", nil), updated, oldCSR))
 
 			if d := cmp.Diff(stored(tt.want), updated); d != "" {
 				t.Errorf("object (-want +got):\n%s", d)

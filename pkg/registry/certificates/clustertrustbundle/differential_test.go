@@ -26,6 +26,7 @@ import (
 	upstreamregistry "k8s.io/kubernetes/pkg/registry/certificates/clustertrustbundle"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/clustertrustbundle"
 )
@@ -83,22 +84,16 @@ func corpus(t *testing.T) []*bundle {
 func newCA(t *testing.T) string {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ca, err := certutil.NewSelfSignedCACert(certutil.Config{CommonName: "other"}, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(pem.EncodeToMemory(&pem.Block{Type: certutil.CertificateBlockType, Bytes: ca.Raw}))
 }
 
 func internal(t *testing.T, b *bundle) *upstream.ClusterTrustBundle {
 	t.Helper()
 	out := &upstream.ClusterTrustBundle{}
-	if err := legacyscheme.Scheme.Convert(b, out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, legacyscheme.Scheme.Convert(b, out, nil))
 	return out
 }
 
@@ -115,9 +110,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	ctx, ours, theirs := t.Context(), clustertrustbundle.NewStrategy(), upstreamregistry.Strategy
 	scheme := runtime.NewScheme()
-	if err := certificates.RegisterValidations(scheme); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, certificates.RegisterValidations(scheme))
 	seen := map[string]bool{}
 	compare := func(what string, want, got field.ErrorList) {
 		t.Helper()
@@ -169,9 +162,7 @@ func TestColumnsMatchUpstream(t *testing.T) {
 	generator, ours := printers.NewTableGenerator().With(internalversion.AddHandlers), clustertrustbundle.NewColumns()
 	for _, b := range []*bundle{newBundle("x", "", ""), newBundle("a.io:b:x", "a.io/b", "")} {
 		want, err := generator.GenerateTable(internal(t, b), printers.GenerateOptions{Wide: true})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if diff := cmp.Diff(want.ColumnDefinitions, ours.Definitions()) + cmp.Diff(want.Rows[0].Cells, ours.Cells(b)); diff != "" {
 			t.Errorf("table of %s (-upstream +ours):\n%s", b.Name, diff)
 		}

@@ -22,6 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/registry/rest"
 	apistorage "k8s.io/apiserver/pkg/storage"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // deletionTime is the time of the fake clock.
@@ -426,16 +428,12 @@ func TestUpdateCompletesDeletionAsUpstream(t *testing.T) {
 			}
 			ctx := requestContext(t, tc.finalize)
 			_, _, err := update(ctx, "x", rest.DefaultUpdatedObjectInfo(next.DeepCopy()), rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			left, getErr := b.ours.Namespace.Get(t.Context(), "x", &metav1.GetOptions{})
 			got := newOutcome(t, nil, false, nil, left, getErr, asIs)
 
 			_, _, err = upstreamUpdate(ctx, "x", rest.DefaultUpdatedObjectInfo(internal(t, next)), rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			left, getErr = b.upstream.Get(t.Context(), "x", &metav1.GetOptions{})
 			want := newOutcome(t, nil, false, nil, left, getErr, versioned)
 

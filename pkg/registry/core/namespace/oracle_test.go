@@ -22,6 +22,7 @@ import (
 	upstreamstorage "k8s.io/kubernetes/pkg/registry/core/namespace/storage"
 	testingclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
 	"github.com/pinnace-io/pinnace/pkg/registry/core/namespace"
 	"github.com/pinnace-io/pinnace/pkg/registry/core/namespace/storage"
@@ -31,9 +32,7 @@ import (
 func internal(t testing.TB, ns *corev1.Namespace) *internalcore.Namespace {
 	t.Helper()
 	out := &internalcore.Namespace{}
-	if err := upstreamv1.Convert_v1_Namespace_To_core_Namespace(ns.DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_v1_Namespace_To_core_Namespace(ns.DeepCopy(), out, nil))
 	return out
 }
 
@@ -44,9 +43,7 @@ func versioned(t testing.TB, obj runtime.Object) *corev1.Namespace {
 		return nil
 	}
 	out := &corev1.Namespace{}
-	if err := upstreamv1.Convert_core_Namespace_To_v1_Namespace(obj.(*internalcore.Namespace).DeepCopy(), out, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, upstreamv1.Convert_core_Namespace_To_v1_Namespace(obj.(*internalcore.Namespace).DeepCopy(), out, nil))
 	return out
 }
 
@@ -66,9 +63,7 @@ func newBackends(t *testing.T) backends {
 	t.Cleanup(func() { server.Terminate(t) })
 
 	scheme := runtime.NewScheme()
-	if err := core.Install(scheme, corev1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, core.Install(scheme, corev1.SchemeGroupVersion))
 	codecs := serializer.NewCodecFactory(scheme)
 	ourOptions := restOptions(config, "/ours", codecs.LegacyCodec(corev1.SchemeGroupVersion))
 	upstreamOptions := restOptions(config, "/upstream", legacyscheme.Codecs.LegacyCodec(corev1.SchemeGroupVersion))
@@ -80,14 +75,10 @@ func newBackends(t *testing.T) backends {
 		Scheme: scheme, GroupVersion: corev1.SchemeGroupVersion, Clock: clock, Columns: namespace.NewColumns(clock),
 		Strategy: main, Status: namespace.NewStatusStrategy(main), Finalize: namespace.NewFinalizeStrategy(main),
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(b.ours.Namespace.Destroy)
 	b.upstream, _, b.upstreamFinalize, err = upstreamstorage.NewREST(upstreamOptions)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(b.upstream.Destroy)
 	b.ourRaw = rawStorage(t, ourOptions, b.ours.Namespace)
 	b.upstreamRaw = rawStorage(t, upstreamOptions, b.upstream)
@@ -101,9 +92,7 @@ func rawStorage(t *testing.T, options generic.RESTOptions, endpoint interface {
 ) apistorage.Interface {
 	t.Helper()
 	raw, destroy, err := generic.NewRawStorage(options.StorageConfig, endpoint.New, endpoint.NewList, "/namespaces")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(destroy)
 	return raw
 }
@@ -123,12 +112,8 @@ func restOptions(config *storagebackend.Config, prefix string, codec runtime.Cod
 func (b backends) put(t *testing.T, ns *corev1.Namespace) {
 	t.Helper()
 	key := "/namespaces/" + ns.Name
-	if err := b.ourRaw.Create(t.Context(), key, ns.DeepCopy(), nil, 0); err != nil {
-		t.Fatal(err)
-	}
-	if err := b.upstreamRaw.Create(t.Context(), key, internal(t, ns), nil, 0); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, b.ourRaw.Create(t.Context(), key, ns.DeepCopy(), nil, 0))
+	require.NoError(t, b.upstreamRaw.Create(t.Context(), key, internal(t, ns), nil, 0))
 }
 
 // requestContext returns the context of a request for the namespace x. As in the server, its request namespace is also

@@ -4,7 +4,6 @@
 package namespace_test
 
 import (
-	"context"
 	"testing"
 	"time"
 
@@ -21,7 +20,9 @@ import (
 	"k8s.io/utils/clock"
 	testingclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/core/namespace"
+	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
@@ -118,24 +119,14 @@ func TestCreateAsUpstream(t *testing.T) {
 	}
 }
 
-// updateStrategy is implemented by the strategies of all three endpoints.
-type updateStrategy interface {
-	PrepareForUpdate(ctx context.Context, ns, old *corev1.Namespace)
-	ValidateUpdate(ctx context.Context, ns, old *corev1.Namespace) field.ErrorList
-	WarningsOnUpdate(ctx context.Context, ns, old *corev1.Namespace) []string
-	AllowCreateOnUpdate(ctx context.Context) bool
-	AllowUnconditionalUpdate(ctx context.Context) bool
-	Canonicalize(ns *corev1.Namespace)
-}
-
 // endpoints returns Pinnace's and upstream's strategy for each endpoint.
 func endpoints() map[string]struct {
-	ours     updateStrategy
+	ours     strategy.Interface[*corev1.Namespace]
 	upstream rest.RESTUpdateStrategy
 } {
 	main := namespace.NewStrategy()
 	return map[string]struct {
-		ours     updateStrategy
+		ours     strategy.Interface[*corev1.Namespace]
 		upstream rest.RESTUpdateStrategy
 	}{
 		"main":     {main, upstream.Strategy},
@@ -272,13 +263,9 @@ func TestColumnsAsUpstream(t *testing.T) {
 			t.Parallel()
 			convertor := printerstorage.TableConvertor{TableGenerator: printers.NewTableGenerator().With(printersinternal.AddHandlers)}
 			theirs, err := convertor.ConvertToTable(t.Context(), internal(t, tc.ns), nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			ours, err := table.NewConvertor(namespace.NewColumns(clock.RealClock{})).ConvertToTable(t.Context(), tc.ns, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if diff := cmp.Diff(tc.want, ours.Rows[0].Cells); diff != "" {
 				t.Errorf("cells (-want +got):\n%s", diff)
 			}

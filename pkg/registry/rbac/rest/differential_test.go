@@ -37,6 +37,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 	rbacrest "github.com/pinnace-io/pinnace/pkg/registry/rbac/rest"
 )
@@ -64,14 +65,10 @@ func options(codec runtime.Codec) generic.RESTOptions {
 func ours(t *testing.T) map[string]store {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := rbac.Install(scheme, rbacv1.SchemeGroupVersion); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, rbac.Install(scheme, rbacv1.SchemeGroupVersion))
 	provider := rbacrest.Provider{Scheme: scheme, GroupVersion: rbacv1.SchemeGroupVersion, Clock: clock.RealClock{}}
 	endpoints, err := provider.Storage(options(legacyscheme.Codecs.LegacyCodec(rbacv1.SchemeGroupVersion)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	stores := map[string]store{}
 	for _, kind := range gen.RBACKinds() {
 		endpoint := reflect.ValueOf(endpoints[strings.ToLower(kind)+"s"]).Elem()
@@ -88,9 +85,7 @@ func upstream(t *testing.T) map[string]store {
 	roleBindings, err2 := rolebindingstorage.NewREST(options)
 	clusterRoles, err3 := clusterrolestorage.NewREST(options)
 	clusterRoleBindings, err4 := clusterrolebindingstorage.NewREST(options)
-	if err := errors.Join(err1, err2, err3, err4); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err1, err2, err3, err4))
 	return map[string]store{
 		"Role": {roles.Store, legacyscheme.Scheme}, "RoleBinding": {roleBindings.Store, legacyscheme.Scheme},
 		"ClusterRole": {clusterRoles.Store, legacyscheme.Scheme}, "ClusterRoleBinding": {clusterRoleBindings.Store, legacyscheme.Scheme},
@@ -147,9 +142,7 @@ func (s store) internal(t *testing.T, obj runtime.Object) runtime.Object {
 		return nil
 	}
 	out, err := s.scheme.ConvertToVersion(obj.DeepCopyObject(), schema.GroupVersion{Group: rbacv1.GroupName, Version: runtime.APIVersionInternal})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
