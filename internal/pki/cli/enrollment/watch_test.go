@@ -5,6 +5,7 @@ package enrollment
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
@@ -46,6 +48,67 @@ func TestWatchEndsWhenTheLoginIsRejected(t *testing.T) {
 			if apierrors.IsUnauthorized(err) != test.ends {
 				t.Errorf("%s: the error after %d attempts is %v", name, attempts, err)
 			}
+		})
+	}
+}
+
+func TestWatch(t *testing.T) {
+	t.Parallel()
+	// watch runs until an error or the timeout. It returns the time of each reported change, truncated to minutes.
+	watch := func(s *fakeServer, renewal *Renewal, timeout time.Duration) (changes []time.Duration, _ error) {
+		ctx, cancel := context.WithTimeout(s.t.Context(), timeout)
+		defer cancel()
+		start := time.Now()
+		err := renewal.Watch(ctx, s.connect, func(Result) { changes = append(changes, time.Since(start).Truncate(time.Minute)) })
+		return changes, err
+	}
+	withServer(t, "renews each time the certificate is due", func(t *testing.T, s *fakeServer) {
+		s.tamper = func(c *x509.Certificate) { c.NotAfter = time.Now().Add(18 * time.Minute) }
+		s.succeeds(s.request())
+		changes, err := watch(s, s.renewal(), 30*time.Minute)
+		require.NoError(t, err)
+		wantEqual(t, "changes", changes, []time.Duration{0, 12 * time.Minute, 24 * time.Minute})
+	})
+	withServer(t, "writes a new root at once", func(t *testing.T, s *fakeServer) {
+		s.succeeds(s.request())
+		next := newCA(t, "web-ca-2")
+		time.AfterFunc(time.Minute, func() { s.publish(s.ca.Root(), next.Root()) })
+		changes, err := watch(s, s.renewal(), 3*time.Minute)
+		require.NoError(t, err)
+		wantEqual(t, "changes", changes, []time.Duration{0, time.Minute})
+		s.wantRoots("web-ca", "web-ca-2")
+	})
+	withServer(t, "fails within the recheck period after a revocation", func(t *testing.T, s *fakeServer) {
+		serial := s.succeeds(s.request()).SerialNumber
+		time.AfterFunc(time.Minute, func() { s.update(func() { s.revoked = []string{serial} }) })
+		_, err := watch(s, s.renewal(), 6*time.Minute)
+		wantError(t, err, serial+" was revoked")
+	})
+	withServer(t, "resumes one CSR while it waits for approval", func(t *testing.T, s *fakeServer) {
+		s.succeeds(s.request())
+		renewal := s.renewal()
+		renewal.Force, renewal.Approve = true, false
+		_, err := watch(s, renewal, 12*time.Minute)
+		require.NoError(t, err)
+		s.wantMessage("Resuming CSR web-")
+		wantEqual(t, "CSRs", s.created, 2)
+	})
+	for name, prepare := range map[string]func(*fakeServer, *Renewal){
+		"backs off after a denial": func(s *fakeServer, r *Renewal) {
+			s.refusal, r.Approve = &certificatesv1.CertificateSigningRequestCondition{Type: certificatesv1.CertificateDenied}, false
+		},
+		"backs off if the new certificate is already due": func(s *fakeServer, _ *Renewal) {
+			s.tamper = func(c *x509.Certificate) { c.NotBefore = time.Now().Add(-1000 * time.Hour) }
+		},
+	} {
+		withServer(t, name, func(t *testing.T, s *fakeServer) {
+			s.succeeds(s.request())
+			renewal := s.renewal()
+			renewal.Force, renewal.Duration = true, time.Hour
+			prepare(s, renewal)
+			_, err := watch(s, renewal, 12*time.Minute)
+			require.NoError(t, err)
+			wantEqual(t, "renewal attempts in 12 minutes", s.created-1, 3)
 		})
 	}
 }

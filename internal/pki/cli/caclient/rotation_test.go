@@ -1,0 +1,84 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// fakeAuthority serves the CA "web" with the keys "old" and "current". It acts on each update immediately.
+func fakeAuthority(t *testing.T, generated bool) *Authorities {
+	var mu sync.Mutex
+	var ca pkiv1alpha1.CertificateAuthority
+	ca.Name, ca.Status.Generated = "web", generated
+	ca.Status.Keys = []pkiv1alpha1.AuthorityKey{{ID: "old", Phase: pkiv1alpha1.KeyRetiring}, {ID: "current", Phase: pkiv1alpha1.KeyActive}}
+	config := fakeServer(t, "certificates.k8s.io pki.pinnace.dev", func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		if r.Method == http.MethodPut {
+			ca = pkiv1alpha1.CertificateAuthority{}
+			_ = json.NewDecoder(r.Body).Decode(&ca)
+			ca.Status.Keys = slices.DeleteFunc(ca.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool {
+				return slices.Contains(slices.Concat(ca.Spec.RetireKeyIDs, ca.Spec.ReplaceKeyIDs), key.ID)
+			})
+			if len(ca.Status.Keys) == 0 {
+				ca.Status.Keys = []pkiv1alpha1.AuthorityKey{{ID: "new", Phase: pkiv1alpha1.KeyActive}}
+			} else if ca.Spec.RotateKeyID == "current" {
+				ca.Status.Keys = append(ca.Status.Keys, pkiv1alpha1.AuthorityKey{ID: "new", Phase: pkiv1alpha1.KeyPending})
+			}
+		}
+		_ = json.NewEncoder(w).Encode(ca)
+	})
+	client, err := New(t.Context(), config, "", t.Logf)
+	require.NoError(t, err)
+	authorities, err := client.Authorities()
+	require.NoError(t, err)
+	return &authorities
+}
+
+func TestKeyChanges(t *testing.T) {
+	t.Parallel()
+	check := func(what string, ca *pkiv1alpha1.CertificateAuthority, err error, want ...string) {
+		t.Helper()
+		require.NoError(t, err)
+		var got []string
+		for _, key := range ca.Status.Keys {
+			got = append(got, fmt.Sprintf("%s %s", key.ID, key.Phase))
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("keys after %s (-want +got):\n%s", what, diff)
+		}
+	}
+	a := fakeAuthority(t, true)
+	removal, err := a.Retire(t.Context(), "web")
+	check("Retire", removal.CertificateAuthority, err, "current Active")
+	ca, err := a.Rotate(t.Context(), "web", nil)
+	check("Rotate", ca, err, "current Active", "new Pending")
+	if _, err := a.Retire(t.Context(), "web"); err == nil || !strings.Contains(err.Error(), "still signs") {
+		t.Errorf("Retire before the switch returned %v", err)
+	}
+
+	a = fakeAuthority(t, true)
+	ca, err = a.Refresh(t.Context(), "web")
+	check("Refresh", ca, err, "old Retiring", "current Active")
+	removals, err := a.Replace(t.Context(), []*pkiv1alpha1.CertificateAuthority{ca})
+	require.NoError(t, err)
+	removal, err = a.AwaitRemoval(t.Context(), removals[0])
+	check("Replace", removal.CertificateAuthority, err, "new Active")
+
+	if _, err := fakeAuthority(t, false).Rotate(t.Context(), "web", nil); err == nil || !strings.Contains(err.Error(), "comes from files") {
+		t.Errorf("Rotate of a user-provided CA returned %v", err)
+	}
+}

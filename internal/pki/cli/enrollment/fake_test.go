@@ -1,0 +1,313 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enrollment
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	authenticationv1 "k8s.io/api/authentication/v1"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// fakeServer is an in-memory API server that signs approved CSRs for any signer. It is also an http.RoundTripper, so
+// that it can be used with synctest's fake clock.
+type fakeServer struct {
+	t     *testing.T
+	files certfiles.Set
+
+	mu sync.Mutex
+	ca certgen.CA
+	// roots is the trust bundle of DefaultSigner. rootsChanged is closed when it changes.
+	roots        []*x509.Certificate
+	rootsChanged chan struct{}
+	csrs         map[string]*certificatesv1.CertificateSigningRequest
+	created      int
+	records      []pkiv1alpha1.IssuedCertificate
+	revoked      []string
+	// refusal, if set, is added to each new CSR.
+	refusal *certificatesv1.CertificateSigningRequestCondition
+	// tamper, if set, modifies each certificate before it is signed.
+	tamper func(*x509.Certificate)
+	// loginAs, if set, overrides the user name in a SelfSubjectReview.
+	loginAs  string
+	messages []string
+}
+
+func newFakeServer(t *testing.T) *fakeServer {
+	s := &fakeServer{
+		t: t, files: certfiles.Set(filepath.Join(t.TempDir(), "web")), ca: newCA(t, "web-ca"),
+		csrs: map[string]*certificatesv1.CertificateSigningRequest{}, rootsChanged: make(chan struct{}),
+	}
+	s.roots = s.ca.Chain
+	return s
+}
+
+// withServer runs a parallel subtest with a fake server and a fake clock.
+func withServer(t *testing.T, name string, test func(*testing.T, *fakeServer)) {
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		synctest.Test(t, func(t *testing.T) { test(t, newFakeServer(t)) })
+	})
+}
+
+func newCA(t *testing.T, name string) certgen.CA {
+	key, err := certgen.GenerateKey()
+	require.NoError(t, err)
+	ca, err := certgen.NewRoot(certgen.DefaultRoot(name, time.Now(), 0), key)
+	require.NoError(t, err)
+	return ca
+}
+
+func (s *fakeServer) connect(ctx context.Context) (*caclient.Client, error) {
+	return caclient.New(ctx, &rest.Config{Host: "https://server.test", Transport: s}, "", s.report)
+}
+
+func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
+	// Block the informer for CSRs, so that the client polls.
+	if r.Method == http.MethodGet && path.Base(r.URL.Path) == "certificatesigningrequests" {
+		<-r.Context().Done()
+	}
+	if err := r.Context().Err(); err != nil {
+		return nil, err
+	}
+	recorder := httptest.NewRecorder()
+	s.ServeHTTP(recorder, r)
+	response := recorder.Result()
+	if r.URL.Query().Has("watch") {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		changed := s.rootsChanged
+		body, events := io.Pipe()
+		response.Body = body
+		go func() {
+			defer events.Close()
+			select {
+			case <-changed:
+			case <-r.Context().Done():
+			}
+		}()
+	}
+	return response, nil
+}
+
+func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	object := s.handle(r)
+	if object == nil {
+		w.WriteHeader(http.StatusNotFound)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(object)
+}
+
+// handle returns the response body, or nil for 404.
+func (s *fakeServer) handle(r *http.Request) any {
+	parent, name := path.Base(path.Dir(r.URL.Path)), path.Base(r.URL.Path)
+	switch {
+	case name == "apis":
+		return metav1.APIGroupList{Groups: []metav1.APIGroup{{Name: certificatesv1.GroupName}, {Name: pkiv1alpha1.GroupName}}}
+	case name == "clustertrustbundles":
+		list := certificatesv1.ClusterTrustBundleList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}
+		if len(s.roots) > 0 {
+			spec := certificatesv1.ClusterTrustBundleSpec{SignerName: DefaultSigner, TrustBundle: string(userfile.EncodeCertificates(s.roots...))}
+			list.Items = []certificatesv1.ClusterTrustBundle{{Spec: spec}}
+		}
+		return list
+	case name == "certificatesigningrequests" && r.Method == http.MethodPost:
+		csr := &certificatesv1.CertificateSigningRequest{}
+		s.check(json.NewDecoder(r.Body).Decode(csr))
+		s.created++
+		csr.UID, s.csrs[csr.Name] = types.UID(fmt.Sprint(s.created)), csr
+		if s.refusal != nil {
+			csr.Status.Conditions = append(csr.Status.Conditions, *s.refusal)
+		}
+		return csr
+	case name == "approval":
+		return s.sign(s.csrs[parent])
+	case parent == "certificatesigningrequests" && s.csrs[name] != nil:
+		return s.csrs[name]
+	case name == "issuedcertificates":
+		return pkiv1alpha1.IssuedCertificateList{Items: s.records}
+	case parent == "issuedcertificates":
+		if i := slices.IndexFunc(s.records, func(record pkiv1alpha1.IssuedCertificate) bool { return record.Name == name }); i >= 0 {
+			return s.records[i]
+		}
+	case parent == "certificaterevocations" && slices.Contains(s.revoked, strings.Split(name, ".")[0]):
+		return pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+	case name == "certificateauthorities":
+		return pkiv1alpha1.CertificateAuthorityList{}
+	case name == "selfsubjectreviews":
+		review := authenticationv1.SelfSubjectReview{}
+		if review.Status.UserInfo.Username = s.loginAs; s.loginAs == "" {
+			review.Status.UserInfo.Username = r.TLS.PeerCertificates[0].Subject.CommonName
+		}
+		return review
+	}
+	return nil
+}
+
+// check is for goroutines that must not stop the test.
+func (s *fakeServer) check(err error) {
+	if err != nil {
+		s.t.Error(err)
+	}
+}
+
+// sign approves a CSR and issues its certificate, which is valid for 30 hours by default.
+func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
+	request, err := userfile.CertificateRequest(csr.Spec.Request)
+	s.check(err)
+	lifetime := time.Duration(ptr.Deref(csr.Spec.ExpirationSeconds, 30*3600)) * time.Second
+	template := &x509.Certificate{
+		RawSubject: request.RawSubject, DNSNames: request.DNSNames, IPAddresses: request.IPAddresses,
+		NotBefore: time.Now(), NotAfter: time.Now().Add(lifetime), PublicKey: request.PublicKey,
+	}
+	for _, usage := range csr.Spec.Usages {
+		if bit := slices.Index(keyUsages(), usage); bit >= 0 {
+			template.KeyUsage |= 1 << bit
+		} else {
+			template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsage(slices.Index(extendedUsages(), usage)))
+		}
+	}
+	if s.tamper != nil {
+		s.tamper(template)
+	}
+	certificate, err := s.ca.Issue(template, template.PublicKey, nil)
+	s.check(err)
+	csr.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: "True"}}
+	csr.Status.Certificate = userfile.EncodeCertificates(certificate)
+	record := pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: certid.RecordNames(certificate)[0]}}
+	record.Spec.SignerName, record.Spec.Certificate, record.Spec.Request.UID = csr.Spec.SignerName, certificate.Raw, csr.UID
+	s.records = append(s.records, record)
+	return csr
+}
+
+// update changes the server while a command may be running.
+func (s *fakeServer) update(change func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change()
+}
+
+// publish replaces the trust bundle, and ends the watches on it.
+func (s *fakeServer) publish(roots ...*x509.Certificate) {
+	s.update(func() {
+		close(s.rootsChanged)
+		s.roots, s.rootsChanged = roots, make(chan struct{})
+	})
+}
+
+func (s *fakeServer) revokeInstalled() {
+	serial := certid.Serial(s.installed().SerialNumber)
+	s.update(func() { s.revoked = append(s.revoked, serial) })
+}
+
+func (s *fakeServer) report(format string, args ...any) {
+	s.update(func() { s.messages = append(s.messages, fmt.Sprintf(format, args...)) })
+}
+
+func (s *fakeServer) options() Options {
+	return Options{Approve: true, Program: "pinnace", Report: s.report}
+}
+
+// request returns a self-approved request for web.test.
+func (s *fakeServer) request() Request {
+	template, err := Names{DNS: []string{"web.test"}}.Template()
+	require.NoError(s.t, err)
+	return Request{Options: s.options(), Files: s.files, Template: template}
+}
+
+func (s *fakeServer) renewal() *Renewal { return &Renewal{Options: s.options(), Files: s.files} }
+
+// command is a Request or a *Renewal.
+type command interface {
+	Run(context.Context, Connector) (Result, error)
+}
+
+func (s *fakeServer) succeeds(c command) Result {
+	s.t.Helper()
+	result, err := c.Run(s.t.Context(), s.connect)
+	require.NoError(s.t, err)
+	return result
+}
+
+// fails runs a command with a timeout of one minute, and checks its error.
+func (s *fakeServer) fails(c command, want string) {
+	s.t.Helper()
+	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
+	defer cancel()
+	_, err := c.Run(ctx, s.connect)
+	wantError(s.t, err, want)
+}
+
+// installed returns the certificate in the files, and checks that it matches the key.
+func (s *fakeServer) installed() *x509.Certificate {
+	s.t.Helper()
+	pair, err := userfile.ReadKeyPair(s.files.Certificate(), s.files.Key())
+	require.NoError(s.t, err)
+	return pair.Leaf
+}
+
+func (s *fakeServer) wantRoots(want ...string) {
+	s.t.Helper()
+	roots, err := certfiles.ReadCertificates(s.files.Roots())
+	require.NoError(s.t, err)
+	var got []string
+	for _, root := range roots {
+		got = append(got, root.Subject.CommonName)
+	}
+	wantEqual(s.t, "roots", got, want)
+}
+
+func (s *fakeServer) wantMessage(want string) {
+	s.t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if got := strings.Join(s.messages, "\n"); !strings.Contains(got, want) {
+		s.t.Errorf("the messages lack %q:\n%s", want, got)
+	}
+}
+
+func wantError(t *testing.T, err error, want string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v, want one with %q", err, want)
+	}
+}
+
+func wantEqual[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", what, diff)
+	}
+}
