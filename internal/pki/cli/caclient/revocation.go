@@ -7,6 +7,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,6 +22,9 @@ import (
 func Revoke(ctx context.Context, pki pkiclient.Interface, spec pkiv1alpha1.CertificateRevocationSpec) (revocation *pkiv1alpha1.CertificateRevocation, created bool, err error) {
 	revocation, err = pki.CertificateRevocations().Create(ctx, &pkiv1alpha1.CertificateRevocation{Spec: spec}, metav1.CreateOptions{})
 	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if ok && apierrors.IsInvalid(err) && status.ErrStatus.Details != nil && len(status.ErrStatus.Details.Causes) == 1 {
+		return nil, false, explainInvalid(spec, status.ErrStatus.Details.Causes[0])
+	}
 	if !ok || !apierrors.IsAlreadyExists(err) {
 		return revocation, err == nil, err
 	}
@@ -28,4 +33,13 @@ func Revoke(ctx context.Context, pki pkiclient.Interface, spec pkiv1alpha1.Certi
 		revocation = &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	}
 	return revocation, false, nil
+}
+
+// explainInvalid reports a validation error without the kind and field path, which the user of the command never typed.
+func explainInvalid(spec pkiv1alpha1.CertificateRevocationSpec, cause metav1.StatusCause) error {
+	reason := strings.TrimPrefix(strings.TrimPrefix(cause.Message, "Invalid value: "), `"`+spec.SerialNumber+`": `)
+	if cause.Type == metav1.CauseTypeFieldValueNotFound && cause.Field == "spec.authority" {
+		reason = fmt.Sprintf("CA %q not found", spec.Authority)
+	}
+	return fmt.Errorf("cannot revoke %s: %s", cmp.Or(spec.SerialNumber, "the certificate"), reason)
 }
