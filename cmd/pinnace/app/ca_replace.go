@@ -170,8 +170,10 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 	for _, authority := range replaced {
 		if authority.Name == signers.OwnAuthority {
 			write(`- Replace all copies of admin.kubeconfig, and reissue every other kubeconfig with "pinnace kubeconfig create".`)
-			write("- Copy ca.crt, ca.key and rotation.json in <data-dir>/pki to any replica that is not running.")
-			write("- Stop any replica of a release without this command now: it still trusts the discarded keys. Upgrade it, and copy those files to it.")
+			// The API does not show whether the server uses embedded etcd, which has no other replicas.
+			write("- Only with external etcd and several replicas:")
+			write("  - Copy ca.crt, ca.key and rotation.json in <data-dir>/pki to any replica that is not running.")
+			write("  - Stop any replica of a release without this command now: it still trusts the discarded keys. Upgrade it, and copy those files to it.")
 		}
 		write(`- Give the clients of CA %s its new root from "pinnace ca bundle %[1]s", and remove the previous ones.`, authority.Name)
 		if len(authority.Status.SignerNames) > 0 {
