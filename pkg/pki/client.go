@@ -4,12 +4,8 @@
 package pki
 
 import (
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"errors"
 	"fmt"
 	"path/filepath"
-	"time"
 
 	"k8s.io/utils/clock"
 )
@@ -33,53 +29,4 @@ func LoadCA(dir string) (KeyPair, error) {
 		return KeyPair{}, fmt.Errorf("%s is missing", found.certFile)
 	}
 	return found.KeyPair, nil
-}
-
-// IssueClient generates a key and a Kubernetes client certificate, with name as the common name and groups as the
-// organizations. The certificate expires after life, or with the CA if that is sooner. It writes no files.
-func (ca KeyPair) IssueClient(name string, groups []string, life time.Duration) (KeyPair, error) {
-	if name == "" {
-		return KeyPair{}, errors.New("a client certificate needs a name")
-	}
-	return ca.issueClient(realEnv(clock.RealClock{}), pkix.Name{CommonName: name, Organization: groups}, life)
-}
-
-func (ca KeyPair) issueClient(env env, subject pkix.Name, life time.Duration) (_ KeyPair, err error) {
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("issuing a certificate for %q: %w", subject.CommonName, err)
-		}
-	}()
-	key, err := env.generateKey()
-	if err != nil {
-		return KeyPair{}, err
-	}
-	out := KeyPair{Key: key}
-	if out.KeyPEM, err = encodeKey(key); err != nil {
-		return KeyPair{}, err
-	}
-	now := env.now()
-	template := &x509.Certificate{
-		Subject:               subject,
-		NotBefore:             now.Add(-backdate),
-		NotAfter:              now.Add(life),
-		KeyUsage:              x509.KeyUsageDigitalSignature,
-		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
-		BasicConstraintsValid: true,
-	}
-	if ca.Certificate.NotAfter.Before(template.NotAfter) {
-		template.NotAfter = ca.Certificate.NotAfter
-	}
-	if template.SerialNumber, err = SerialNumber(env.random); err != nil {
-		return KeyPair{}, err
-	}
-	der, err := env.createCertificate(template, ca.Certificate, key.Public(), ca.Key)
-	if err != nil {
-		return KeyPair{}, err
-	}
-	if out.Certificate, err = x509.ParseCertificate(der); err != nil {
-		return KeyPair{}, err
-	}
-	out.CertPEM = encodeCertificate(der)
-	return out, nil
 }

@@ -4,18 +4,19 @@
 package pki
 
 import (
+	"crypto"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"errors"
 	"fmt"
 	"io"
+	"math/big"
 	"net"
 	"strings"
 	"time"
 
-	"k8s.io/utils/clock"
-
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 // CertificateConfig describes a certificate to create.
@@ -32,16 +33,13 @@ type CertificateConfig struct {
 
 // NewCA generates a key and a self-signed CA that cannot sign other CAs. It writes no files.
 func NewCA(config CertificateConfig) (KeyPair, error) {
-	return config.issue(nil, &x509.Certificate{
-		KeyUsage:       x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
-		IsCA:           true,
-		MaxPathLenZero: true,
-	})
+	root := certgen.RootConfig{CommonName: config.Name, NotBefore: config.NotBefore, NotAfter: config.NotAfter, MaxPathLen: 0, Random: config.Random}
+	return generateKeyPair(config.Name, selfSigner(root))
 }
 
 // IssueServing generates a key and a serving certificate that expires no later than the CA. It writes no files.
 func (ca KeyPair) IssueServing(config CertificateConfig) (KeyPair, error) {
-	template := &x509.Certificate{KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
+	template := leafTemplate(pkix.Name{CommonName: config.Name}, x509.ExtKeyUsageServerAuth, config.NotBefore, config.NotAfter)
 	for _, name := range config.Names {
 		if ip := net.ParseIP(name); ip != nil {
 			template.IPAddresses = append(template.IPAddresses, ip)
@@ -52,53 +50,65 @@ func (ca KeyPair) IssueServing(config CertificateConfig) (KeyPair, error) {
 		}
 		template.DNSNames = append(template.DNSNames, name)
 	}
-	if ca.Certificate.NotAfter.Before(config.NotAfter) {
-		config.NotAfter = ca.Certificate.NotAfter
-	}
-	return config.issue(&ca, template)
+	return generateKeyPair(config.Name, ca.certifier(template, config.Random))
 }
 
-// issue completes a template. ca is nil for a certificate that signs itself.
-func (t CertificateConfig) issue(ca *KeyPair, template *x509.Certificate) (_ KeyPair, err error) {
-	defer func() {
+// IssueClient generates a key and a Kubernetes client certificate, with name as the common name and groups as the
+// organizations. The certificate expires after life, or with the CA if that is sooner. It writes no files.
+func (ca KeyPair) IssueClient(name string, groups []string, life time.Duration) (KeyPair, error) {
+	if name == "" {
+		return KeyPair{}, errors.New("a client certificate needs a name")
+	}
+	now := time.Now()
+	template := leafTemplate(pkix.Name{CommonName: name, Organization: groups}, x509.ExtKeyUsageClientAuth, now.Add(-certgen.Backdate), now.Add(life))
+	return generateKeyPair(name, ca.certifier(template, nil))
+}
+
+// SerialNumber returns a random positive number of up to 128 bits (RFC 5280, 4.1.2.2 allows 160).
+func SerialNumber(random io.Reader) (*big.Int, error) { return certgen.SerialNumber(random) }
+
+func leafTemplate(subject pkix.Name, usage x509.ExtKeyUsage, notBefore, notAfter time.Time) *x509.Certificate {
+	return &x509.Certificate{
+		Subject: subject, NotBefore: notBefore, NotAfter: notAfter,
+		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{usage},
+	}
+}
+
+// certifier creates the certificate for a key.
+type certifier func(key crypto.Signer) (*x509.Certificate, error)
+
+func selfSigner(config certgen.RootConfig) certifier {
+	return func(key crypto.Signer) (*x509.Certificate, error) {
+		ca, err := certgen.NewRoot(config, key)
 		if err != nil {
-			err = fmt.Errorf("issuing a certificate for %q: %w", t.Name, err)
+			return nil, err
 		}
-	}()
-	if t.Name == "" {
-		return KeyPair{}, errors.New("a common name is required")
+		return ca.Certificate(), nil
 	}
-	env := realEnv(clock.RealClock{})
-	if t.Random != nil {
-		env.random = t.Random
+}
+
+func (ca KeyPair) certifier(template *x509.Certificate, random io.Reader) certifier {
+	return func(key crypto.Signer) (*x509.Certificate, error) {
+		return certgen.CA{Chain: []*x509.Certificate{ca.Certificate}, Signer: ca.Key}.Issue(template, key.Public(), random)
 	}
-	key, err := env.generateKey()
-	if err != nil {
-		return KeyPair{}, err
+}
+
+func generateKeyPair(commonName string, certify certifier) (out KeyPair, err error) {
+	fail := func(err error) (KeyPair, error) {
+		return KeyPair{}, fmt.Errorf("issuing a certificate for %q: %w", commonName, err)
 	}
-	out := KeyPair{Key: key}
-	if out.KeyPEM, err = encodeKey(key); err != nil {
-		return KeyPair{}, err
+	if commonName == "" {
+		return fail(errors.New("a common name is required"))
 	}
-	template.Subject = pkix.Name{CommonName: t.Name}
-	template.NotBefore, template.NotAfter = t.NotBefore, t.NotAfter
-	template.BasicConstraintsValid = true
-	if template.SerialNumber, err = SerialNumber(env.random); err != nil {
-		return KeyPair{}, err
+	if out.Key, err = certgen.GenerateKey(); err != nil {
+		return fail(err)
 	}
-	if template.SubjectKeyId, err = certid.SubjectKeyID(key.Public()); err != nil {
-		return KeyPair{}, err
+	if out.KeyPEM, err = certgen.EncodeKey(out.Key, keyFormat); err != nil {
+		return fail(err)
 	}
-	if ca == nil {
-		ca = &KeyPair{Certificate: template, Key: key}
+	if out.Certificate, err = certify(out.Key); err != nil {
+		return fail(err)
 	}
-	der, err := env.createCertificate(template, ca.Certificate, key.Public(), ca.Key)
-	if err != nil {
-		return KeyPair{}, err
-	}
-	if out.Certificate, err = x509.ParseCertificate(der); err != nil {
-		return KeyPair{}, err
-	}
-	out.CertPEM = encodeCertificate(der)
+	out.CertPEM = userfile.EncodeCertificates(out.Certificate)
 	return out, nil
 }

@@ -26,10 +26,6 @@ const commonName = "pinnace"
 // embeds the certificates and the key, and has mode 0600. trusted are PEM certificates to trust in addition to the
 // bundle's CA, such as a user-provided serving certificate.
 func (b *Bundle) WriteKubeconfig(path, serverURL string, trusted ...[]byte) error {
-	return b.writeKubeconfig(realEnv(clock.RealClock{}), path, serverURL, trusted...)
-}
-
-func (b *Bundle) writeKubeconfig(env env, path, serverURL string, trusted ...[]byte) error {
 	if err := validateServer(serverURL); err != nil {
 		return fmt.Errorf("kubeconfig %s: server %q: %w", path, serverURL, err)
 	}
@@ -57,7 +53,7 @@ func (b *Bundle) writeKubeconfig(env env, path, serverURL string, trusted ...[]b
 	if isUpToDate(path, content) {
 		return nil // skip the write, which would fail on a full disk
 	}
-	return env.writeFile(path, content, keyMode)
+	return realEnv(clock.RealClock{}).write(path, content, keyMode)
 }
 
 // currentContext returns the current context of a kubeconfig, or "" if there is no readable one.

@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,17 +20,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
 const (
-	// caLife and leafLifetime are how long certificates are valid.
-	caLife       = 10 * 365 * 24 * time.Hour
 	leafLifetime = 365 * 24 * time.Hour
-
-	// backdate makes up for clocks that are behind ours.
-	backdate = 5 * time.Minute
 
 	// Certificate subjects. The admin user has kubeadm's name, so that audit logs and role bindings look familiar.
 	caName      = "pinnace-ca"
@@ -199,7 +195,9 @@ func (s *store) ensureCA() (pair, error) {
 		return pair{}, fmt.Errorf("%s is missing, but its key and %s exist: restore it, or remove %s to generate a new CA, which clients must then be configured to trust",
 			found.certFile, other, found.keyFile)
 	}
-	return s.createCA(found)
+	root := certgen.DefaultRoot(caName, s.env.now(), 0)
+	root.Random = s.env.random
+	return s.issue(found, selfSigner(root))
 }
 
 const newCA = "restore the file, or remove ca.crt and ca.key to generate a new CA, which clients must then be configured to trust"
@@ -238,20 +236,6 @@ func (s *store) loadAuthority() (pair, error) {
 	return found, nil
 }
 
-// createCA makes the CA's certificate, and its key if the pair has none.
-func (s *store) createCA(found pair) (pair, error) {
-	now := s.env.now()
-	return s.issue("ca", found, nil, &x509.Certificate{
-		Subject:   pkix.Name{CommonName: caName},
-		NotBefore: now.Add(-backdate),
-		NotAfter:  now.Add(caLife),
-		KeyUsage:  x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
-		IsCA:      true,
-		// It signs no other CA.
-		MaxPathLenZero: true,
-	})
-}
-
 // leaf describes the desired serving or admin certificate.
 type leaf struct {
 	file    string // without its extension
@@ -277,19 +261,9 @@ func (s *store) ensureLeaf(ca pair, want leaf) (pair, error) {
 		}
 	}
 	now := s.env.now()
-	end := now.Add(leafLifetime)
-	if ca.Certificate.NotAfter.Before(end) {
-		end = ca.Certificate.NotAfter
-	}
-	return s.issue(want.file, found, &ca, &x509.Certificate{
-		Subject:     want.subject,
-		NotBefore:   now.Add(-backdate),
-		NotAfter:    end,
-		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{want.usage},
-		DNSNames:    want.names,
-		IPAddresses: want.ips,
-	})
+	template := leafTemplate(want.subject, want.usage, now.Add(-certgen.Backdate), now.Add(leafLifetime))
+	template.DNSNames, template.IPAddresses = want.names, want.ips
+	return s.issue(found, ca.certifier(template, s.env.random))
 }
 
 // isCurrent reports whether cert needs no renewal: ca signed it, it matches want, and more than a third of its lifetime
@@ -306,45 +280,26 @@ func (s *store) isCurrent(ca pair, cert *x509.Certificate, want leaf) bool {
 		!now.Before(cert.NotBefore) && left > life/3
 }
 
-// issue makes a certificate for the pair's key, or for a new one, and writes what it made. The key is written first: alone
-// it does no harm. parent is nil for a certificate that signs itself.
-func (s *store) issue(file string, found pair, parent *pair, template *x509.Certificate) (pair, error) {
+// issue writes a new certificate for the pair, and a new key if it has none. The key is written first, because the
+// next run can recover from a key without a certificate.
+func (s *store) issue(found pair, certify certifier) (_ pair, err error) {
 	fail := func(err error) (pair, error) { return pair{}, fmt.Errorf("creating %s: %w", found.certFile, err) }
 	if found.Key == nil {
-		key, err := s.env.generateKey()
-		if err != nil {
+		if found.Key, err = s.env.generateKey(); err != nil {
 			return fail(err)
 		}
-		if found.KeyPEM, err = encodeKey(key); err != nil {
+		if found.KeyPEM, err = certgen.EncodeKey(found.Key, keyFormat); err != nil {
 			return fail(err)
 		}
-		if err := s.write(file+".key", found.KeyPEM, keyMode); err != nil {
+		if err := s.env.write(found.keyFile, found.KeyPEM, keyMode); err != nil {
 			return fail(err)
 		}
-		found.Key = key
 	}
-	public := found.Key.Public()
-	var err error
-	if template.SerialNumber, err = SerialNumber(s.env.random); err != nil {
+	if found.Certificate, err = certify(found.Key); err != nil {
 		return fail(err)
 	}
-	if template.SubjectKeyId, err = certid.SubjectKeyID(public); err != nil {
-		return fail(err)
-	}
-	template.BasicConstraintsValid = true
-	issuer, signer := template, found.Key
-	if parent != nil {
-		issuer, signer = parent.Certificate, parent.Key
-	}
-	der, err := s.env.createCertificate(template, issuer, public, signer)
-	if err != nil {
-		return fail(err)
-	}
-	if found.Certificate, err = x509.ParseCertificate(der); err != nil {
-		return fail(err)
-	}
-	found.CertPEM = encodeCertificate(der)
-	if err := s.write(file+".crt", found.CertPEM, certMode); err != nil {
+	found.CertPEM = userfile.EncodeCertificates(found.Certificate)
+	if err := s.env.write(found.certFile, found.CertPEM, certMode); err != nil {
 		return fail(err)
 	}
 	return found, nil
@@ -355,14 +310,9 @@ func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 // firstExisting returns the path of the first named file that exists, or "".
 func (s *store) firstExisting(names ...string) string {
 	for _, name := range names {
-		if path := filepath.Join(s.dir, name); exists(path) {
+		if path := filepath.Join(s.dir, name); datadir.Exists(path) {
 			return path
 		}
 	}
 	return ""
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
 }

@@ -39,6 +39,7 @@ import (
 	"k8s.io/klog/v2"
 	testclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -120,7 +121,8 @@ func TestEnsureCreatesAllFiles(t *testing.T) {
 		if name != "ca" && !bytes.Equal(cert.AuthorityKeyId, bundle.CA.Certificate.SubjectKeyId) {
 			t.Errorf("%s: authority key identifier %x, want %x", name, cert.AuthorityKeyId, bundle.CA.Certificate.SubjectKeyId)
 		}
-		if key, ok := tt.pair.Key.(*ecdsa.PrivateKey); !ok || key.Curve != elliptic.P256() || !key.PublicKey.Equal(cert.PublicKey) {
+		if key, ok := tt.pair.Key.(*ecdsa.PrivateKey); !ok || !bytes.HasPrefix(tt.pair.KeyPEM, []byte("-----BEGIN EC PRIVATE KEY")) ||
+			key.Curve != elliptic.P256() || !key.PublicKey.Equal(cert.PublicKey) {
 			t.Errorf("%s: key %T", name, tt.pair.Key)
 		}
 		for file, want := range map[string]struct {
@@ -308,10 +310,8 @@ func otherAdmin(t *testing.T, f *fixture) {
 	require.NoError(t, err)
 	admin, err := store.load("admin")
 	require.NoError(t, err)
-	_, err = store.issue("admin", admin, &ca, &x509.Certificate{
-		Subject: pkix.Name{CommonName: "somebody"}, NotBefore: start.Add(-time.Minute), NotAfter: start.Add(time.Hour * 5000),
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
-	})
+	template := leafTemplate(pkix.Name{CommonName: "somebody"}, x509.ExtKeyUsageClientAuth, start.Add(-time.Minute), start.Add(5000*time.Hour))
+	_, err = store.issue(admin, ca.certifier(template, nil))
 	require.NoError(t, errors.Join(err, store.close()))
 }
 
@@ -344,35 +344,28 @@ func TestEnsureAfterAKill(t *testing.T) {
 		t.Run(fmt.Sprintf("after %d files", n), func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			killed, renamed := errors.New("killed"), 0
-			var order []string
-			rename := f.env.rename
-			f.env.rename = func(from, to string) error {
-				if renamed == n {
+			killed := errors.New("killed")
+			order := []string{}
+			f.env.writeFile = func(path string, content []byte, mode os.FileMode) error {
+				if len(order) == n {
 					return killed
 				}
-				renamed++
-				order = append(order, filepath.Base(to))
-				return rename(from, to)
+				order = append(order, filepath.Base(path))
+				return atomicfile.Write(path, content, mode)
 			}
 			if _, err := ensure(t.Context(), f.config, f.env); !errors.Is(err, killed) {
 				t.Fatalf("error: %v", err)
 			}
-			if diff := cmp.Diff(files[:n], order, cmpEmpty()); diff != "" {
+			if diff := cmp.Diff(files[:n], order); diff != "" {
 				t.Error(diff)
 			}
-			f.env.rename = rename
+			f.env.writeFile = atomicfile.Write
 			bundle := f.ensure(t)
 			for _, pair := range []KeyPair{bundle.Serving, bundle.Admin} {
 				require.NoError(t, pair.Certificate.CheckSignatureFrom(bundle.CA.Certificate))
 			}
 		})
 	}
-}
-
-// cmpEmpty treats nil and empty slices as equal.
-func cmpEmpty() cmp.Option {
-	return cmp.Transformer("len0", func(s []string) string { return strings.Join(s, " ") })
 }
 
 func TestEnsureErrors(t *testing.T) {
@@ -491,14 +484,9 @@ func twice(name string) func(*testing.T, *fixture) {
 // foreign replaces a key pair with one from an unrelated issuer.
 func foreign(name string) func(*testing.T, *fixture) {
 	return func(t *testing.T, f *fixture) {
-		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+		other, err := NewCA(CertificateConfig{Name: "somebody", NotBefore: start, NotAfter: start.Add(time.Hour)})
 		require.NoError(t, err)
-		template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "somebody"}, NotBefore: start, NotAfter: start.Add(time.Hour)}
-		der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-		require.NoError(t, err)
-		keyPEM, err := encodeKey(key)
-		require.NoError(t, err)
-		require.NoError(t, errors.Join(os.WriteFile(f.path(name+".crt"), encodeCertificate(der), 0o600), os.WriteFile(f.path(name+".key"), keyPEM, 0o600)))
+		require.NoError(t, errors.Join(os.WriteFile(f.path(name+".crt"), other.CertPEM, 0o600), os.WriteFile(f.path(name+".key"), other.KeyPEM, 0o600)))
 	}
 }
 
@@ -608,34 +596,18 @@ func ecdhKey(t *testing.T) ([]byte, error) {
 	return x509.MarshalPKCS8PrivateKey(key)
 }
 
-// brokenFile is a temporary file whose operations fail by name.
-type brokenFile struct {
-	*os.File
-	broken string
-}
-
 var errBroken = errors.New("the disk is broken")
-
-func (f brokenFile) fail(operation string, err error) error {
-	if f.broken == operation {
-		return errBroken
-	}
-	return err
-}
-
-func (f brokenFile) Write(p []byte) (int, error) { return len(p), f.fail("write", nil) }
-func (f brokenFile) Chmod(m os.FileMode) error   { return f.fail("chmod", f.File.Chmod(m)) }
-func (f brokenFile) Sync() error                 { return f.fail("sync", f.File.Sync()) }
-func (f brokenFile) Close() error                { return f.fail("close", f.File.Close()) }
 
 // TestEnsureFailures injects a failure into each dependency, and checks that the next run recovers.
 func TestEnsureFailures(t *testing.T) {
 	t.Parallel()
-	breakFile := func(operation string) func(*env) {
+	failWrite := func(name string, err error) func(*env) {
 		return func(e *env) {
-			e.createTemp = func(dir, pattern string) (tempFile, error) {
-				file, err := os.CreateTemp(dir, pattern)
-				return brokenFile{file, operation}, err
+			e.writeFile = func(path string, content []byte, mode os.FileMode) error {
+				if filepath.Base(path) == name {
+					return err
+				}
+				return atomicfile.Write(path, content, mode)
 			}
 		}
 	}
@@ -653,34 +625,9 @@ func TestEnsureFailures(t *testing.T) {
 		}, "creating DIR/ca.crt: x509: unknown elliptic curve"},
 		"no serial number":                {func(e *env) { e.random = iotest.ErrReader(errors.New("no entropy")) }, "creating DIR/ca.crt: serial number: no entropy"},
 		"short read of the serial number": {func(e *env) { e.random = io.LimitReader(rand.Reader, 3) }, "creating DIR/ca.crt: serial number: unexpected EOF"},
-		"no signature": {func(e *env) {
-			e.createCertificate = func(*x509.Certificate, *x509.Certificate, crypto.PublicKey, crypto.Signer) ([]byte, error) {
-				return nil, errors.New("no signature")
-			}
-		}, "creating DIR/ca.crt: no signature"},
-		"no certificate": {func(e *env) {
-			e.createCertificate = func(*x509.Certificate, *x509.Certificate, crypto.PublicKey, crypto.Signer) ([]byte, error) {
-				return []byte("x"), nil
-			}
-		}, "creating DIR/ca.crt: x509: malformed certificate"},
-		"no file":  {func(e *env) { e.createTemp = func(string, string) (tempFile, error) { return nil, errBroken } }, "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no write": {breakFile("write"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no mode":  {breakFile("chmod"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no sync":  {breakFile("sync"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no close": {breakFile("close"), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no rename": {func(e *env) {
-			e.rename = func(from, to string) error { return &os.LinkError{Op: "rename", Old: from, New: to, Err: errBroken} }
-		}, "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no sync of the directory": {func(e *env) { e.syncDir = func(string) error { return errBroken } }, "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
-		"no third write": {func(e *env) {
-			rename, n := e.rename, 0
-			e.rename = func(from, to string) error {
-				if n++; n == 4 {
-					return errBroken
-				}
-				return rename(from, to)
-			}
-		}, "creating DIR/serving.crt: DIR/serving.crt cannot be written: the disk is broken"},
+		"write fails":                     {failWrite("ca.key", &os.PathError{Op: "write", Path: "temp", Err: errBroken}), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		"rename fails":                    {failWrite("ca.key", &os.LinkError{Op: "rename", Err: errBroken}), "creating DIR/ca.crt: DIR/ca.key cannot be written: the disk is broken"},
+		"later write fails":               {failWrite("serving.crt", errBroken), "creating DIR/serving.crt: DIR/serving.crt cannot be written: the disk is broken"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -6,11 +6,11 @@ package pki
 import (
 	"context"
 	"crypto"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"errors"
 
 	"k8s.io/utils/clock"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // AuthorityConfig configures EnsureAuthority.
@@ -53,14 +53,7 @@ func EnsureAuthority(ctx context.Context, config AuthorityConfig) (_ KeyPair, er
 	if found.Certificate != nil {
 		return found.KeyPair, nil
 	}
-	now := env.now()
-	made, err := store.issue("ca", found, nil, &x509.Certificate{
-		Subject:    pkix.Name{CommonName: config.Name},
-		NotBefore:  now.Add(-backdate),
-		NotAfter:   now.Add(caLife),
-		KeyUsage:   x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
-		IsCA:       true,
-		MaxPathLen: 1,
-	})
-	return made.KeyPair, err
+	root := certgen.DefaultRoot(config.Name, env.now(), 1)
+	created, err := store.issue(found, selfSigner(root))
+	return created.KeyPair, err
 }

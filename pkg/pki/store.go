@@ -18,6 +18,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
@@ -26,7 +27,7 @@ const (
 	keyMode  = 0o600
 	certMode = 0o644
 
-	lockName   = "LOCK"
+	// tempPrefix starts the names of the temporary files of atomicfile.Write.
 	tempPrefix = ".tmp-"
 
 	// lockTimeout bounds the wait for another process, which needs the lock for milliseconds.
@@ -54,9 +55,9 @@ func openStore(ctx context.Context, dir string, env env) (*store, error) {
 	if err := restrictDir(dir); err != nil {
 		return nil, err
 	}
-	lock, err := os.OpenFile(filepath.Join(dir, lockName), os.O_RDWR|os.O_CREATE, keyMode)
+	lock, err := os.OpenFile(filepath.Join(dir, datadir.LockName), os.O_RDWR|os.O_CREATE, keyMode)
 	if err != nil {
-		return nil, fmt.Errorf("directory %s cannot be written: %s: %w", dir, lockName, cause(err))
+		return nil, fmt.Errorf("directory %s cannot be written: %s: %w", dir, datadir.LockName, cause(err))
 	}
 	if err := flock(ctx, lock, env.lockTimeout); err != nil {
 		return nil, errors.Join(err, lock.Close())
@@ -175,7 +176,7 @@ func (s *store) load(name string) (pair, error) {
 			return pair{}, fmt.Errorf("%s is invalid: %w: %s", found.keyFile, err, remedy)
 		}
 		if _, unreadable := keyutil.ParsePrivateKeyPEM(found.KeyPEM); unreadable != nil {
-			if found.KeyPEM, err = encodeKey(found.Key); err != nil {
+			if found.KeyPEM, err = certgen.EncodeKey(found.Key, keyFormat); err != nil {
 				return pair{}, fmt.Errorf("%s: %w", found.keyFile, err)
 			}
 		}
@@ -209,7 +210,7 @@ func (s *store) load(name string) (pair, error) {
 	case len(chain) > 1:
 		found.Issuers = chain[1:]
 	}
-	found.Certificate, found.CertPEM = chain[0], encodeCertificate(chain[0].Raw)
+	found.Certificate, found.CertPEM = chain[0], userfile.EncodeCertificates(chain[0])
 	return found, nil
 }
 
@@ -236,52 +237,6 @@ func readFile(path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s cannot be read: %w", path, cause(err))
 	}
 	return content, nil
-}
-
-func (s *store) write(name string, content []byte, mode os.FileMode) error {
-	return s.env.writeFile(filepath.Join(s.dir, name), content, mode)
-}
-
-// writeFile puts a file in its place as a whole: whoever reads it, and whenever the power goes, there is the old one or the
-// new one.
-func (e env) writeFile(path string, content []byte, mode os.FileMode) (err error) {
-	dir := filepath.Dir(path)
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("%s cannot be written: %w", path, cause(err))
-		}
-	}()
-	temp, err := e.createTemp(dir, tempPrefix+filepath.Base(path)+"-")
-	if err != nil {
-		return err
-	}
-	_, err = temp.Write(content)
-	if err == nil {
-		err = temp.Chmod(mode)
-	}
-	if err == nil {
-		err = temp.Sync()
-	}
-	if closeErr := temp.Close(); err == nil {
-		err = closeErr
-	}
-	if err == nil {
-		err = e.rename(temp.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(temp.Name()) // the error is told already
-		return err
-	}
-	return e.syncDir(dir)
-}
-
-// syncDir makes the names in a directory durable.
-func syncDir(dir string) error {
-	file, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(file.Sync(), file.Close())
 }
 
 // cause strips the operation and paths from err, because the caller's message already has them.

@@ -6,20 +6,27 @@ package pki
 import (
 	"bytes"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestUserProvidedCA(t *testing.T) {
 	t.Parallel()
 	newCA := func(name string, parent *KeyPair) KeyPair {
-		ca, err := CertificateConfig{Name: name, NotAfter: time.Now().Add(time.Hour)}.issue(parent, &x509.Certificate{IsCA: true})
-		if err != nil {
-			t.Fatal(err)
+		template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: time.Now().Add(time.Hour), IsCA: true}
+		certify := selfSigner(certgen.DefaultRoot(name, time.Now(), -1))
+		if parent != nil {
+			certify = parent.certifier(template, nil)
 		}
+		ca, err := generateKeyPair(name, certify)
+		require.NoError(t, err)
 		return ca
 	}
 	root := newCA("root", nil)

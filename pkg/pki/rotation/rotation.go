@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -112,7 +113,7 @@ func (t *transition) adopt() {
 		// An invalid bundle is treated as empty.
 		trusted, _ := cert.ParseCertsPEM(bundle)
 		for _, ca := range trusted {
-			if ca.IsCA && ca.Subject.CommonName == caName && !t.expired(ca) && !bytes.Contains(t.Bundle(), encode(ca)) {
+			if ca.IsCA && ca.Subject.CommonName == caName && !t.expired(ca) && !bytes.Contains(t.Bundle(), userfile.EncodeCertificates(ca)) {
 				t.FormerCAs = append(t.FormerCAs, ca)
 				t.record(FormerCAAdopted)
 			}

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"crypto"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/client-go/util/keyutil"
 
+	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
@@ -51,15 +51,7 @@ type State struct {
 
 // Bundle returns the certificates that clients must trust, as PEM: the caBundle of an APIService.
 func (s State) Bundle() []byte {
-	var out []byte
-	for _, former := range s.FormerCAs {
-		out = append(out, encode(former)...)
-	}
-	return slices.Concat(out, s.CA.CertPEM, s.NextCA.CertPEM)
-}
-
-func encode(certificate *x509.Certificate) []byte {
-	return pem.EncodeToMemory(&pem.Block{Type: cert.CertificateBlockType, Bytes: certificate.Raw})
+	return slices.Concat(userfile.EncodeCertificates(s.FormerCAs...), s.CA.CertPEM, s.NextCA.CertPEM)
 }
 
 // Store writes the state into the data of a Secret.
@@ -127,7 +119,7 @@ func (s *State) extractCA(data map[string][]byte, name string) (pki.KeyPair, err
 	}
 	certificate := s.FormerCAs[n]
 	s.FormerCAs = slices.Delete(s.FormerCAs, n, n+1)
-	return pki.KeyPair{CertPEM: encode(certificate), KeyPEM: data[name], Certificate: certificate, Key: key}, nil
+	return pki.KeyPair{CertPEM: userfile.EncodeCertificates(certificate), KeyPEM: data[name], Certificate: certificate, Key: key}, nil
 }
 
 // loadServing reads the serving certificate, which may be missing.

@@ -7,15 +7,14 @@ import (
 	"bytes"
 	"context"
 	"crypto"
-	"crypto/rand"
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -27,10 +26,8 @@ const maxChainBytes = 256 << 10
 
 // authority is a validated CA. It applies no policy; Signer and PodSigner do that.
 type authority struct {
+	certgen.CA
 	name string
-	key  crypto.Signer
-	// certificates are the CA's own and those that lead from it towards a root.
-	certificates []*x509.Certificate
 	// names are the subjects and issuers in the chain.
 	names []x509name.DN
 	// intermediatesPEM holds the chain without the root, as PEM. It is appended to each issued certificate.
@@ -49,10 +46,10 @@ func newAuthority(name string, certificates []*x509.Certificate, key crypto.Sign
 	if !ok || !public.Equal(ca.PublicKey) {
 		return nil, userfile.ErrKeyMismatch
 	}
-	if good := signers.DefaultKeys(); !keyOf(ca.PublicKey).in(good) {
-		return nil, fmt.Errorf("the CA key is %s, but must be one of: %s", keyOf(ca.PublicKey), describe(good))
+	if good := signers.DefaultKeys(); !isAllowed(certgen.KeyTypeOf(ca.PublicKey), good) {
+		return nil, fmt.Errorf("the CA key is %s, but must be one of: %s", certgen.KeyTypeOf(ca.PublicKey), describe(good))
 	}
-	a := &authority{name: name, key: key, certificates: certificates, maxPathLen: -1}
+	a := &authority{CA: certgen.CA{Chain: certificates, Signer: key}, name: name, maxPathLen: -1}
 	for i, certificate := range certificates {
 		if err := a.add(i, certificate); err != nil {
 			return nil, err
@@ -73,7 +70,7 @@ func (a *authority) add(i int, certificate *x509.Certificate) error {
 		return fmt.Errorf("%s has critical extensions that Go does not support (%s), so clients would reject its certificates", subject, unhandled)
 	}
 	if i > 0 {
-		child := a.certificates[i-1]
+		child := a.Chain[i-1]
 		err := child.CheckSignatureFrom(certificate)
 		if err == nil && !bytes.Equal(child.RawIssuer, certificate.RawSubject) {
 			err = errors.New("the issuer name differs")
@@ -122,15 +119,10 @@ func subjectOf(certificate *x509.Certificate) string {
 	return quoted(certificate.Subject.String())
 }
 
-// notAfter returns the earliest expiry in the chain.
-func (a *authority) notAfter() time.Time {
-	return slices.MinFunc(a.certificates, func(x, y *x509.Certificate) int { return x.NotAfter.Compare(y.NotAfter) }).NotAfter
-}
-
 // valid returns an error if a certificate in the chain is expired or not yet valid. The error is temporary: correcting
 // the clock or renewing the CA resolves it.
 func (a *authority) valid(now time.Time) error {
-	for _, certificate := range a.certificates {
+	for _, certificate := range a.Chain {
 		switch {
 		case now.Before(certificate.NotBefore):
 			return fmt.Errorf("CA %q cannot sign: certificate %s is not valid before %s", a.name, subjectOf(certificate), formatTime(certificate.NotBefore))
@@ -151,7 +143,7 @@ func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 		logger.Error(err, "CA cannot sign")
 		return
 	}
-	for _, certificate := range a.certificates {
+	for _, certificate := range a.Chain {
 		if life := certificate.NotAfter.Sub(certificate.NotBefore); certificate.NotAfter.Sub(now) < life/10 {
 			logger.Error(nil, "CA certificate expires soon", "subject", certificate.Subject.String(), "notAfter", certificate.NotAfter)
 		}
@@ -161,12 +153,7 @@ func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 // issue signs a template for a public key, and returns the PEM chain. The CA's key is in memory and already validated,
 // so any error is caused by the request and is a *Refusal. With strict, the certificate must also pass verifyStrictly.
 func (a *authority) issue(template *x509.Certificate, public crypto.PublicKey, now time.Time, strict bool) ([]byte, error) {
-	der, err := x509.CreateCertificate(rand.Reader, template, a.certificates[0], public, a.key)
-	if err != nil {
-		return nil, refuse("the request cannot be encoded as a certificate: %v", err)
-	}
-	// What can't be read again, the API server would refuse as well.
-	certificate, err := x509.ParseCertificate(der)
+	certificate, err := a.Sign(template, public)
 	if err != nil {
 		return nil, refuse("the request cannot be encoded as a certificate: %v", err)
 	}

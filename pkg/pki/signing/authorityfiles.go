@@ -14,6 +14,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
@@ -57,10 +58,7 @@ func readPEM[T any](ctx context.Context, file string, parse func([]byte) (T, use
 
 // ensureAuthority loads a CA from the store or the data directory, and generates it on first use.
 func ensureAuthority(ctx context.Context, config signers.Authority, o Options, path *field.Path) (*authority, field.ErrorList) {
-	wanted := key{config.KeyAlgorithm, config.KeySize}
-	if wanted.algorithm == signers.Ed25519 {
-		wanted.size = 256
-	}
+	wanted := configuredKeyType(config)
 	if o.Store != nil {
 		a, err := loadStoredAuthority(ctx, config.Name, wanted, o)
 		if err != nil {
@@ -72,12 +70,12 @@ func ensureAuthority(ctx context.Context, config signers.Authority, o Options, p
 		return nil, field.ErrorList{field.Required(path.Child("certificateFile"), "this server has no data directory for a generated CA")}
 	}
 	pair, err := pki.EnsureAuthority(ctx, pki.AuthorityConfig{
-		Dir: filepath.Join(o.Dir, config.Name), Name: config.Name + "-ca", GenerateKey: wanted.generate, Clock: o.Clock,
+		Dir: filepath.Join(o.Dir, config.Name), Name: config.Name + "-ca", GenerateKey: wanted.Generate, Clock: o.Clock,
 	})
 	if err != nil {
 		return nil, field.ErrorList{field.Invalid(path.Child("name"), config.Name, err.Error())}
 	}
-	if found := keyOf(pair.Certificate.PublicKey); found != wanted {
+	if found := certgen.KeyTypeOf(pair.Certificate.PublicKey); found != wanted {
 		return nil, field.ErrorList{field.Invalid(path.Child("keyAlgorithm"), config.KeyAlgorithm, fmt.Sprintf(
 			"the key in %s is %s, not %s: set keyAlgorithm and keySize to match, or remove ca.crt and ca.key to generate a new CA, which clients must then trust",
 			filepath.Join(o.Dir, config.Name), found, wanted))}

@@ -5,20 +5,14 @@ package signing
 
 import (
 	"context"
-	"crypto/rand"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
-
-// generatedCALifetime matches that of pki.EnsureAuthority.
-const generatedCALifetime = 10 * 365 * 24 * time.Hour
 
 // StoredCA is the certificate chain and private key of a CA, as PEM.
 type StoredCA struct{ Certificate, Key []byte }
@@ -30,7 +24,7 @@ type CAStore interface {
 	Load(ctx context.Context, name string, generate func() (StoredCA, error), use func(StoredCA) error) error
 }
 
-func loadStoredAuthority(ctx context.Context, name string, wanted key, o Options) (*authority, error) {
+func loadStoredAuthority(ctx context.Context, name string, wanted certgen.KeyType, o Options) (*authority, error) {
 	var a *authority
 	generate := func() (StoredCA, error) { return generateCA(name, wanted, o.Clock.Now()) }
 	err := o.Store.Load(ctx, name, generate, func(stored StoredCA) (err error) {
@@ -40,7 +34,7 @@ func loadStoredAuthority(ctx context.Context, name string, wanted key, o Options
 	return a, err
 }
 
-func parseStoredCA(name string, stored StoredCA, wanted key) (*authority, error) {
+func parseStoredCA(name string, stored StoredCA, wanted certgen.KeyType) (*authority, error) {
 	certificates, skipped, err := userfile.Certificates(stored.Certificate)
 	if err != nil {
 		return nil, fmt.Errorf("certificate: %w", err)
@@ -56,34 +50,22 @@ func parseStoredCA(name string, stored StoredCA, wanted key) (*authority, error)
 	if err != nil {
 		return nil, err
 	}
-	if found := keyOf(private.Public()); found != wanted {
+	if found := certgen.KeyTypeOf(private.Public()); found != wanted {
 		return nil, fmt.Errorf("the key is %s, but keyAlgorithm and keySize ask for %s", found, wanted)
 	}
 	return newAuthority(name, slices.Concat(chain, others), private)
 }
 
 // generateCA returns a root with the same profile as that of pki.EnsureAuthority.
-func generateCA(name string, kind key, now time.Time) (StoredCA, error) {
-	private, err := kind.generate()
+func generateCA(name string, keyType certgen.KeyType, now time.Time) (StoredCA, error) {
+	key, err := keyType.Generate()
 	if err != nil {
 		return StoredCA{}, err
 	}
-	template := &x509.Certificate{
-		Subject:   pkix.Name{CommonName: name + "-ca"},
-		NotBefore: now.Add(-backdate), NotAfter: now.Add(generatedCALifetime),
-		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageCRLSign | x509.KeyUsageDigitalSignature,
-		BasicConstraintsValid: true, IsCA: true, MaxPathLen: 1,
-	}
-	certificate, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
+	ca, err := certgen.NewRoot(certgen.DefaultRoot(name+"-ca", now, 1), key)
 	if err != nil {
 		return StoredCA{}, err
 	}
-	pkcs8, err := x509.MarshalPKCS8PrivateKey(private)
-	if err != nil {
-		return StoredCA{}, err
-	}
-	return StoredCA{
-		Certificate: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}),
-		Key:         pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8}),
-	}, nil
+	keyPEM, err := ca.PrivateKeyPEM()
+	return StoredCA{Certificate: userfile.EncodeCertificates(ca.Chain...), Key: keyPEM}, err
 }

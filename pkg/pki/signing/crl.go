@@ -7,20 +7,18 @@ import (
 	"crypto/x509"
 	"fmt"
 	"strings"
-
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // setCRLDistributionPoint names the CRL of the signing key, so that the URL stays correct when the CA is rotated.
 func (s *Signer) setCRLDistributionPoint(template *x509.Certificate) {
 	if base := s.config.CRLBaseURL; base != "" {
-		template.CRLDistributionPoints = []string{strings.TrimSuffix(base, "/") + "/" + certid.Key(s.authority.certificates[0]) + ".crl"}
+		template.CRLDistributionPoints = []string{strings.TrimSuffix(base, "/") + "/" + s.authority.ID() + ".crl"}
 	}
 }
 
 // checkSignsCRLs returns an error if clients would reject the CA's CRLs.
 func (a *authority) checkSignsCRLs() error {
-	if usage := a.certificates[0].KeyUsage; usage != 0 && usage&x509.KeyUsageCRLSign == 0 {
+	if usage := a.Certificate().KeyUsage; usage != 0 && usage&x509.KeyUsageCRLSign == 0 {
 		return fmt.Errorf("the certificate of CA %q lacks the cRLSign key usage", a.name)
 	}
 	return nil

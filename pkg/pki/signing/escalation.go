@@ -39,16 +39,16 @@ func (a *authority) chainsTo(roots []*x509.Certificate, now time.Time) bool {
 	for _, root := range roots {
 		trusted.AddCert(root)
 		// Another certificate for the same key trusts the same signatures.
-		if slices.ContainsFunc(a.certificates, func(c *x509.Certificate) bool {
+		if slices.ContainsFunc(a.Chain, func(c *x509.Certificate) bool {
 			return bytes.Equal(c.RawSubjectPublicKeyInfo, root.RawSubjectPublicKeyInfo)
 		}) {
 			return true
 		}
 	}
-	for _, certificate := range a.certificates {
+	for _, certificate := range a.Chain {
 		between.AddCert(certificate)
 	}
-	_, err := a.certificates[0].Verify(x509.VerifyOptions{
+	_, err := a.Certificate().Verify(x509.VerifyOptions{
 		Roots: trusted, Intermediates: between, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
 	})
 	return err == nil
@@ -56,8 +56,8 @@ func (a *authority) chainsTo(roots []*x509.Certificate, now time.Time) bool {
 
 // mayChainTo reports whether unknown intermediates, which a client can present, could link the CA to roots.
 func (a *authority) mayChainTo(roots []*x509.Certificate) bool {
-	between := len(a.certificates) + 1
-	return !isRoot(a.certificates[len(a.certificates)-1]) &&
+	between := len(a.Chain) + 1
+	return !isRoot(a.Root()) &&
 		slices.ContainsFunc(roots, func(root *x509.Certificate) bool {
 			// Go applies no path length to a root without basic constraints.
 			return !root.BasicConstraintsValid || root.MaxPathLen < 0 || root.MaxPathLen >= between

@@ -4,52 +4,41 @@
 package signing
 
 import (
-	"crypto"
-	"crypto/ecdsa"
-	"crypto/ed25519"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/rsa"
+	"crypto/x509"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// key is what there is to say of a public key.
-type key struct {
-	algorithm signers.KeyAlgorithm
-	size      int // in bits
+// algorithmOf returns the name of a key's algorithm in the signers configuration, or "" if it is not supported.
+func algorithmOf(key certgen.KeyType) signers.KeyAlgorithm {
+	if key.Algorithm == x509.UnknownPublicKeyAlgorithm {
+		return ""
+	}
+	return signers.KeyAlgorithm(key.Algorithm.String())
 }
 
-// keyOf describes a public key; one of an algorithm that nobody here signs for is the zero key.
-func keyOf(public crypto.PublicKey) key {
-	switch public := public.(type) {
-	case *rsa.PublicKey:
-		return key{signers.RSA, public.N.BitLen()}
-	case *ecdsa.PublicKey:
-		return key{signers.ECDSA, public.Curve.Params().BitSize}
-	case ed25519.PublicKey:
-		return key{signers.Ed25519, 8 * ed25519.PublicKeySize}
+// configuredKeyType returns the key type of a generated CA.
+func configuredKeyType(config signers.Authority) certgen.KeyType {
+	switch config.KeyAlgorithm {
+	case signers.RSA:
+		return certgen.KeyType{Algorithm: x509.RSA, Bits: config.KeySize}
+	case signers.ECDSA:
+		return certgen.KeyType{Algorithm: x509.ECDSA, Bits: config.KeySize}
+	case signers.Ed25519:
+		return certgen.KeyType{Algorithm: x509.Ed25519, Bits: 256}
 	}
-	return key{}
+	return certgen.KeyType{}
 }
 
-func (k key) String() string {
-	if k.algorithm == "" {
-		return "of an unknown algorithm"
-	}
-	return fmt.Sprintf("%s with %d bits", k.algorithm, k.size)
-}
-
-// in reports whether k matches one of the allowed algorithms and sizes.
-func (k key) in(allowed []signers.Key) bool {
-	for _, entry := range allowed {
-		if k.algorithm == entry.Algorithm && (k.algorithm == signers.Ed25519 || entry.MinSize <= k.size && k.size <= entry.MaxSize) {
-			return true
-		}
-	}
-	return false
+// isAllowed reports whether key matches one of the allowed algorithms and sizes.
+func isAllowed(key certgen.KeyType, allowed []signers.Key) bool {
+	return slices.ContainsFunc(allowed, func(entry signers.Key) bool {
+		return algorithmOf(key) == entry.Algorithm && (entry.Algorithm == signers.Ed25519 || entry.MinSize <= key.Bits && key.Bits <= entry.MaxSize)
+	})
 }
 
 // describe lists the allowed key types for an error message.
@@ -66,22 +55,4 @@ func describe(allowed []signers.Key) string {
 		}
 	}
 	return strings.Join(words, ", ")
-}
-
-// generate makes a private key of a size that signers.Validate has let pass.
-func (k key) generate() (crypto.Signer, error) {
-	switch k.algorithm {
-	case signers.RSA:
-		return rsa.GenerateKey(rand.Reader, k.size)
-	case signers.Ed25519:
-		_, private, err := ed25519.GenerateKey(rand.Reader)
-		return private, err
-	case signers.ECDSA:
-		for _, curve := range []elliptic.Curve{elliptic.P256(), elliptic.P384(), elliptic.P521()} {
-			if curve.Params().BitSize == k.size {
-				return ecdsa.GenerateKey(curve, rand.Reader)
-			}
-		}
-	}
-	return nil, fmt.Errorf("unsupported key: %s", k)
 }

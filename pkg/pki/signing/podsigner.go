@@ -6,7 +6,6 @@ package signing
 import (
 	"cmp"
 	"crypto"
-	"crypto/rand"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -20,9 +19,9 @@ import (
 	apiservercel "k8s.io/apiserver/pkg/cel"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const (
@@ -85,11 +84,7 @@ func (s *PodSigner) Name() string { return s.config.SignerName }
 func (s *PodSigner) Authority() string { return s.config.Authority }
 
 // TrustBundle returns the certificate that peers must trust, as PEM: the top of the CA's chain.
-func (s *PodSigner) TrustBundle() []byte { return userfile.EncodeCertificates(s.trustAnchor()) }
-
-func (s *PodSigner) trustAnchor() *x509.Certificate {
-	return s.authority.certificates[len(s.authority.certificates)-1]
-}
+func (s *PodSigner) TrustBundle() []byte { return userfile.EncodeCertificates(s.authority.Root()) }
 
 // checkNotClientCA rejects a CA that the cluster trusts for clients or front proxies: nobody approves pod certificates.
 func (s *PodSigner) checkNotClientCA() error {
@@ -133,7 +128,7 @@ func (s *PodSigner) checkDistrusts(signer string, ca *authority) error {
 	if ca == nil {
 		return nil
 	}
-	switch roots := []*x509.Certificate{s.trustAnchor()}; {
+	switch roots := []*x509.Certificate{s.authority.Root()}; {
 	case ca.chainsTo(roots, s.clock.Now()):
 		return fmt.Errorf("signer %q has the same root CA, so it could issue these pods' identities; give the pod signer its own CA", signer)
 	case ca.mayChainTo(roots):
@@ -166,7 +161,7 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	if err := s.authority.setKeyIdentifiers(template, public); err != nil {
 		return PodCertificate{}, err
 	}
-	if template.SerialNumber, err = pki.SerialNumber(rand.Reader); err != nil {
+	if template.SerialNumber, err = certgen.SerialNumber(nil); err != nil {
 		return PodCertificate{}, err
 	}
 	chain, err := s.authority.issue(template, public, now, true)
@@ -204,7 +199,7 @@ func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto
 	if err != nil {
 		return nil, refuse("invalid spec.stubPKCS10Request: %v", err)
 	}
-	if key := keyOf(stub.PublicKey); !key.in(s.config.Keys) {
+	if key := certgen.KeyTypeOf(stub.PublicKey); !isAllowed(key, s.config.Keys) {
 		refusal := refuse("the volume's keyType is %s, but this signer allows only %s", key, describe(s.config.Keys))
 		refusal.Reason = certificatesv1.PodCertificateRequestConditionUnsupportedKeyType
 		return nil, refusal
@@ -215,9 +210,9 @@ func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto
 // setValidity uses whole seconds, because the times in the status must equal those in the certificate.
 func (s *PodSigner) setValidity(template *x509.Certificate, maxSeconds *int32, now time.Time) error {
 	template.NotBefore = now.Add(-podBackdate).Truncate(time.Second)
-	remaining := s.authority.notAfter().Sub(template.NotBefore)
+	remaining := s.authority.NotAfter().Sub(template.NotBefore)
 	if remaining < minPodLifetime {
-		return fmt.Errorf("CA %q cannot sign for %s: its chain expires at %s; renew it", s.authority.name, minPodLifetime, formatTime(s.authority.notAfter()))
+		return fmt.Errorf("CA %q cannot sign for %s: its chain expires at %s; renew it", s.authority.name, minPodLifetime, formatTime(s.authority.NotAfter()))
 	}
 	lifetime := min(s.config.MaxDuration.Truncate(time.Second), remaining)
 	if maxSeconds != nil {

@@ -5,11 +5,7 @@ package signing_test
 
 import (
 	"crypto"
-	"crypto/ecdsa"
-	"crypto/ed25519"
-	"crypto/elliptic"
 	"crypto/rand"
-	"crypto/rsa"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/asn1"
@@ -25,6 +21,7 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/pki"
@@ -33,28 +30,23 @@ import (
 
 // keys are generated once, because RSA key generation is slow.
 var keys = map[string]func() crypto.Signer{
-	"RSA 1024":    sync.OnceValue(func() crypto.Signer { return rsaKey(1024) }),
-	"RSA 2048":    sync.OnceValue(func() crypto.Signer { return rsaKey(2048) }),
-	"ECDSA P-224": sync.OnceValue(func() crypto.Signer { return ecdsaKey(elliptic.P224()) }),
-	"ECDSA P-256": sync.OnceValue(func() crypto.Signer { return ecdsaKey(elliptic.P256()) }),
-	"ECDSA P-384": sync.OnceValue(func() crypto.Signer { return ecdsaKey(elliptic.P384()) }),
-	"ECDSA P-521": sync.OnceValue(func() crypto.Signer { return ecdsaKey(elliptic.P521()) }),
-	"Ed25519": sync.OnceValue(func() crypto.Signer {
-		_, key, err := ed25519.GenerateKey(rand.Reader)
-		return mustKey(key, err)
-	}),
+	"RSA 1024":    cachedKey(x509.RSA, 1024),
+	"RSA 2048":    cachedKey(x509.RSA, 2048),
+	"ECDSA P-224": cachedKey(x509.ECDSA, 224),
+	"ECDSA P-256": cachedKey(x509.ECDSA, 256),
+	"ECDSA P-384": cachedKey(x509.ECDSA, 384),
+	"ECDSA P-521": cachedKey(x509.ECDSA, 521),
+	"Ed25519":     cachedKey(x509.Ed25519, 256),
 }
 
-func rsaKey(bits int) crypto.Signer { return mustKey(rsa.GenerateKey(rand.Reader, bits)) }
-func ecdsaKey(curve elliptic.Curve) crypto.Signer {
-	return mustKey(ecdsa.GenerateKey(curve, rand.Reader))
-}
-
-func mustKey[T crypto.Signer](key T, err error) crypto.Signer {
-	if err != nil {
-		panic(err)
-	}
-	return key
+func cachedKey(algorithm x509.PublicKeyAlgorithm, bits int) func() crypto.Signer {
+	return sync.OnceValue(func() crypto.Signer {
+		key, err := certgen.KeyType{Algorithm: algorithm, Bits: bits}.Generate()
+		if err != nil {
+			panic(err)
+		}
+		return key
+	})
 }
 
 // request describes a CSR. The zero value requests a client certificate from example.com/robots.

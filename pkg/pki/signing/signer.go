@@ -4,7 +4,6 @@
 package signing
 
 import (
-	"crypto/rand"
 	"crypto/x509"
 	"fmt"
 
@@ -13,9 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/csrsignature"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // Signer signs the CSRs for one signer name, or for all signer names in a domain.
@@ -106,7 +105,7 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 	if err := s.setValidity(template, csr.Spec.ExpirationSeconds, now); err != nil {
 		return Result{}, err
 	}
-	if template.SerialNumber, err = pki.SerialNumber(rand.Reader); err != nil {
+	if template.SerialNumber, err = certgen.SerialNumber(nil); err != nil {
 		return Result{}, err
 	}
 	chain, err := s.authority.issue(template, request.PublicKey, now, !signers.IsKubernetes(s.config.SignerName))

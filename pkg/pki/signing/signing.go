@@ -220,7 +220,7 @@ type Retention struct {
 func (s *Signers) Authorities() []Authority {
 	var all []Authority
 	for _, a := range s.authorities {
-		all = append(all, Authority{Name: a.name, Certificate: a.certificates[0], NotAfter: a.notAfter()})
+		all = append(all, Authority{Name: a.name, Certificate: a.Certificate(), NotAfter: a.NotAfter()})
 	}
 	return all
 }
@@ -228,7 +228,7 @@ func (s *Signers) Authorities() []Authority {
 // AuthorityKey returns the certificate chain and the key of one of Authorities, or nil for another name.
 func (s *Signers) AuthorityKey(name string) ([]*x509.Certificate, crypto.Signer) {
 	if a := s.authority(name); a != nil {
-		return slices.Clone(a.certificates), a.key
+		return slices.Clone(a.Chain), a.Signer
 	}
 	return nil, nil
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -25,7 +26,7 @@ const (
 // template returns the certificate for a request, without serial number and validity, or a *Refusal.
 func (s *Signer) template(csr *parsedCSR) (*x509.Certificate, error) {
 	requested, unknown := newUsages(csr.spec.Usages)
-	switch key := keyOf(csr.request.PublicKey); {
+	switch key := certgen.KeyTypeOf(csr.request.PublicKey); {
 	case len(unknown) > 0:
 		return nil, refuse("unrecognized usage values: %q", unknown)
 	case s.config.Usages != nil && !s.usages.includes(requested):
@@ -33,7 +34,7 @@ func (s *Signer) template(csr *parsedCSR) (*x509.Certificate, error) {
 	case s.config.Usages != nil && requested.isUnrestricted() && !s.usages.extended[x509.ExtKeyUsageAny]:
 		return nil, refuse(`usages: the request needs an extended key usage such as "client auth" or "server auth": without one the certificate ` +
 			`is valid for any purpose, and this signer does not allow "any"`)
-	case s.config.Keys != nil && !key.in(s.config.Keys):
+	case s.config.Keys != nil && !isAllowed(key, s.config.Keys):
 		return nil, refuse("keys: the request's key is %s, but this signer allows only %s", key, describe(s.config.Keys))
 	case signers.IsKubernetes(s.config.SignerName):
 		return kubernetesTemplate(csr.request, requested), nil
@@ -79,7 +80,7 @@ func (s *Signer) customTemplate(csr *parsedCSR, requested usages) (*x509.Certifi
 	if template.ExtKeyUsage, err = s.grantExtendedUsages(requested); err != nil {
 		return nil, err
 	}
-	if template.KeyUsage, err = s.grantKeyUsages(requested, keyOf(csr.request.PublicKey).algorithm); err != nil {
+	if template.KeyUsage, err = s.grantKeyUsages(requested, algorithmOf(certgen.KeyTypeOf(csr.request.PublicKey))); err != nil {
 		return nil, err
 	}
 	if err := s.authority.setKeyIdentifiers(template, csr.request.PublicKey); err != nil {
@@ -106,7 +107,7 @@ func (a *authority) setKeyIdentifiers(template *x509.Certificate, public crypto.
 	if template.SubjectKeyId, err = certid.SubjectKeyID(public); err != nil {
 		return err
 	}
-	if ca := a.certificates[0]; len(ca.SubjectKeyId) == 0 { // otherwise crypto/x509 copies it
+	if ca := a.Certificate(); len(ca.SubjectKeyId) == 0 { // otherwise crypto/x509 copies it
 		template.AuthorityKeyId, err = certid.SubjectKeyID(ca.PublicKey)
 	}
 	return err
@@ -122,7 +123,7 @@ func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now tim
 		duration -= backdate
 	}
 	template.NotBefore, template.NotAfter = now.Add(-backdate), now.Add(duration)
-	if expiry := s.authority.notAfter(); expiry.Before(template.NotAfter) {
+	if expiry := s.authority.NotAfter(); expiry.Before(template.NotAfter) {
 		template.NotAfter = expiry
 		if minimum := s.config.MinDuration.Duration; !signers.IsKubernetes(s.config.SignerName) && expiry.Sub(now) < minimum {
 			return fmt.Errorf("CA %q cannot sign for %s, the minDuration of signer %q: its chain expires at %s; renew it",

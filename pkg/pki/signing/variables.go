@@ -12,6 +12,7 @@ import (
 	apiservercel "k8s.io/apiserver/pkg/cel"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
@@ -85,7 +86,7 @@ func (s *Signer) usageVariables(csr *parsedCSR) (spec, certificate []string) {
 	requested, _ := newUsages(csr.spec.Usages)
 	granted := usages{key: requested.key, extended: maps.Clone(requested.extended)}
 	if !s.names.kubernetes { // Issue reports the refusals
-		granted.key, _ = s.grantKeyUsages(requested, keyOf(csr.request.PublicKey).algorithm)
+		granted.key, _ = s.grantKeyUsages(requested, algorithmOf(certgen.KeyTypeOf(csr.request.PublicKey)))
 		purposes, _ := s.grantExtendedUsages(requested)
 		for _, purpose := range purposes {
 			granted.extended[purpose] = true
@@ -109,7 +110,7 @@ func (s *Signer) csrVariable(csr *parsedCSR, usages []string) map[string]any {
 			extensionValues[oid] = hex.EncodeToString(extension.Value)
 		}
 	}
-	subject, sans, key := csr.identity.subject.Values(), s.names.sanValues(csr.request, csr.identity), keyOf(csr.request.PublicKey)
+	subject, sans, key := csr.identity.subject.Values(), s.names.sanValues(csr.request, csr.identity), certgen.KeyTypeOf(csr.request.PublicKey)
 	extraSANs := maps.Clone(sans)
 	maps.DeleteFunc(extraSANs, func(sanType string, _ []string) bool { return !s.names.extraSANTypes.Has(sanType) })
 	isCA, _ := requestsCA(csr.request) // malformed constraints never yield a CA certificate
@@ -121,7 +122,7 @@ func (s *Signer) csrVariable(csr *parsedCSR, usages []string) map[string]any {
 		},
 		"dnsNames": sans[x509name.DNS], "ipAddresses": sans[x509name.IP], "uris": sans[x509name.URI], "emailAddresses": sans[x509name.Email],
 		"extraSANs": extraSANs, "extensions": extensions, "extensionValues": extensionValues,
-		"key": map[string]any{"algorithm": string(key.algorithm), "size": int64(key.size)}, "isCA": isCA, "usages": usages,
+		"key": map[string]any{"algorithm": string(algorithmOf(key)), "size": int64(key.Bits)}, "isCA": isCA, "usages": usages,
 	}
 }
 

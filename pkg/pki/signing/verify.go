@@ -25,9 +25,9 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 		return nil
 	}
 	roots, intermediates := x509.NewCertPool(), x509.NewCertPool()
-	last := len(a.certificates) - 1
-	roots.AddCert(a.certificates[last])
-	for _, certificate := range a.certificates[:last] {
+	last := len(a.Chain) - 1
+	roots.AddCert(a.Chain[last])
+	for _, certificate := range a.Chain[:last] {
 		intermediates.AddCert(certificate)
 	}
 	usages := certificate.ExtKeyUsage
@@ -41,8 +41,8 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 		}
 	}
 	// Verify ignores the policy constraints of its anchor, which is an intermediate for clients if the file omits the root.
-	top := a.certificates[last]
-	requiresPolicy := top.RequireExplicitPolicyZero || 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.certificates)
+	top := a.Chain[last]
+	requiresPolicy := top.RequireExplicitPolicyZero || 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.Chain)
 	if requiresPolicy && len(certificate.Policies) == 0 && !isRoot(top) {
 		return fmt.Errorf("%s requires a certificate policy", subjectOf(top))
 	}
@@ -64,14 +64,14 @@ func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 		return errors.New("the subject is that of a CA in the chain")
 	}
 	// Loading checked the signatures of all other CAs.
-	switch top := a.certificates[len(a.certificates)-1]; top.SignatureAlgorithm {
+	switch top := a.Root(); top.SignatureAlgorithm {
 	case x509.UnknownSignatureAlgorithm, x509.MD5WithRSA, x509.SHA1WithRSA, x509.ECDSAWithSHA1, x509.DSAWithSHA1, x509.DSAWithSHA256:
 		if !bytes.Equal(top.RawSubject, top.RawIssuer) {
 			return fmt.Errorf("%s is signed with an insecure or unsupported algorithm (%v)", subjectOf(top), top.SignatureAlgorithm)
 		}
 	}
 	below := []*x509.Certificate{leaf}
-	for _, ca := range a.certificates {
+	for _, ca := range a.Chain {
 		child := below[len(below)-1]
 		if !identifiesIssuer(child, ca) {
 			return fmt.Errorf("the authority key identifier of %s does not match %s", subjectOf(child), subjectOf(ca))
@@ -132,7 +132,7 @@ func checkNameConstraints(ca *x509.Certificate, below []*x509.Certificate) error
 
 // checkPurpose returns an error if a CA in the chain has extended key usages that omit purpose. OpenSSL does not accept "any" in its place.
 func (a *authority) checkPurpose(purpose x509.ExtKeyUsage) error {
-	for _, ca := range a.certificates {
+	for _, ca := range a.Chain {
 		if findExtension(ca.Extensions, oidExtendedKeyUsage) != nil && !slices.Contains(ca.ExtKeyUsage, purpose) {
 			return fmt.Errorf("the extended key usages of %s do not include %v", subjectOf(ca), purpose)
 		}
