@@ -4,7 +4,6 @@
 package keyring
 
 import (
-	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
@@ -22,14 +22,11 @@ import (
 // newRing returns the ring of a new CA named test-ca.
 func newRing(t *testing.T) Ring {
 	t.Helper()
-	public, private, err := ed25519.GenerateKey(nil)
+	key, err := certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
 	require.NoError(t, err)
-	template := &x509.Certificate{Subject: pkix.Name{CommonName: "test-ca"}, NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	ca, err := certgen.NewRoot(certgen.DefaultRoot("test-ca", time.Now(), 1), key)
 	require.NoError(t, err)
-	certificate, err := x509.ParseCertificate(der)
-	require.NoError(t, err)
-	ring, err := New([]*x509.Certificate{certificate}, private)
+	ring, err := New(ca.Chain, key)
 	require.NoError(t, err)
 	return ring
 }
@@ -143,7 +140,7 @@ func TestIsGenerated(t *testing.T) {
 	}{
 		"the generated profile": {func(*x509.Certificate) {}, true},
 		"name constraints":      {func(c *x509.Certificate) { c.PermittedDNSDomains = []string{"example.test"} }, false},
-		"exactly 3650 days":     {func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(lifetime) }, false},
+		"exactly 3650 days":     {func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(certgen.RootLifetime) }, false},
 		"other key usages":      {func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCertSign }, false},
 	} {
 		template := *generated.Certificate()

@@ -7,7 +7,6 @@ import (
 	"crypto"
 	"crypto/x509"
 	"encoding/json"
-	"encoding/pem"
 	"errors"
 	"fmt"
 
@@ -52,12 +51,6 @@ func (r Ring) marshal(withActiveKey bool) ([]byte, error) {
 		stored.StoredKeys = append(stored.StoredKeys, entry)
 	}
 	return json.MarshalIndent(stored, "", "  ")
-}
-
-// PrivateKeyPEM returns the private key in PKCS #8 form.
-func (k Key) PrivateKeyPEM() ([]byte, error) {
-	der, err := x509.MarshalPKCS8PrivateKey(k.Signer)
-	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
 }
 
 // Unmarshal decodes the output of Marshal or MarshalState. In the latter case, the Active key has no Signer.

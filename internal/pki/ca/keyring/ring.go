@@ -17,7 +17,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // MaxStaleness is how long a replica trusts the keys of the server's own CA without confirming them in etcd.
@@ -36,11 +36,9 @@ const (
 	Retiring Phase = "Retiring"
 )
 
-// Key is a CA key and its certificate.
+// Key is one generation of a CA, and its state in the rotation.
 type Key struct {
-	// Chain is the key's certificate, followed by its issuers.
-	Chain  []*x509.Certificate `json:"-"`
-	Signer crypto.Signer       `json:"-"`
+	certgen.CA `json:"-"`
 
 	Phase Phase `json:"phase"`
 	// PublishedAt is when all trust bundles first had the root of a Pending key.
@@ -51,20 +49,6 @@ type Key struct {
 	// the key is still valid.
 	RetireAt time.Time `json:"retireAt,omitzero"`
 	Forced   bool      `json:"forced,omitempty"`
-}
-
-// Certificate returns the key's own certificate.
-func (k Key) Certificate() *x509.Certificate { return k.Chain[0] }
-
-// Root returns the certificate that clients must trust.
-func (k Key) Root() *x509.Certificate { return k.Chain[len(k.Chain)-1] }
-
-// ID identifies the key.
-func (k Key) ID() string { return certid.Key(k.Certificate()) }
-
-// NotAfter returns the earliest expiry in the chain.
-func (k Key) NotAfter() time.Time {
-	return slices.MinFunc(k.Chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 }
 
 // Ring is the state of one CA. Its methods never modify it.
@@ -88,15 +72,15 @@ type Ring struct {
 
 // New returns the ring of a CA that has never been rotated.
 func New(chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
-	der, err := x509.MarshalPKCS8PrivateKey(signer)
+	encoded, err := certgen.MarshalKey(signer, certgen.PKCS8)
 	if err != nil {
 		return Ring{}, err
 	}
-	sharingKey, err := hkdf.Key(sha256.New, der, nil, "pinnace keyring sharing", 32)
+	sharingKey, err := hkdf.Key(sha256.New, encoded.Bytes, nil, "pinnace keyring sharing", 32)
 	origin := sha256.Sum256(chain[0].RawSubjectPublicKeyInfo)
 	return Ring{
 		Origin: hex.EncodeToString(origin[:16]), SharingKey: sharingKey,
-		Keys: []Key{{Chain: chain, Signer: signer, Phase: Active}},
+		Keys: []Key{{CA: certgen.CA{Chain: chain, Signer: signer}, Phase: Active}},
 	}, err
 }
 
