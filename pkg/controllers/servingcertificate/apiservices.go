@@ -5,7 +5,6 @@ package servingcertificate
 
 import (
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,25 +12,19 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/util/cert"
+	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 )
 
-// apiService holds the fields of an existing APIService. version is its resourceVersion, or empty if it could not be
-// read.
-type apiService struct {
-	name, version string
-	bundle        []byte
-}
-
-func bundles(services []apiService) [][]byte {
+func bundles(services []apiregistrationv1.APIService) [][]byte {
 	var out [][]byte
 	for _, service := range services {
-		out = append(out, service.bundle)
+		out = append(out, service.Spec.CABundle)
 	}
 	return out
 }
@@ -41,10 +34,15 @@ func (c *Controller) apiServices() dynamic.ResourceInterface {
 }
 
 // getAPIServices reads the APIServices. Problems are logged rather than returned, because they must not prevent serving.
-func (c *Controller) getAPIServices(ctx context.Context) []apiService {
-	var out []apiService
+// An APIService that cannot be read is returned with only its name, which blocks a CA rotation.
+func (c *Controller) getAPIServices(ctx context.Context) []apiregistrationv1.APIService {
+	var out []apiregistrationv1.APIService
 	for _, name := range c.config.APIServices {
+		var service apiregistrationv1.APIService
 		object, err := c.apiServices().Get(ctx, name, metav1.GetOptions{})
+		if err == nil {
+			err = runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &service)
+		}
 		switch {
 		case apierrors.IsNotFound(err):
 			c.reportAPIService(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
@@ -52,14 +50,11 @@ func (c *Controller) getAPIServices(ctx context.Context) []apiService {
 			c.report(ctx, "APIService "+name, fmt.Errorf("clients cannot reach this API group: apply this release's manifests: %w", err))
 		case err != nil:
 			c.reportAPIService(ctx, name, err)
-			out = append(out, apiService{name: name})
-		case !c.refersToService(object):
+			out = append(out, apiregistrationv1.APIService{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		case !c.refersToService(service.Spec.Service):
 			c.reportAPIService(ctx, name, errors.New("spec.service does not refer to this server's Service: kube-apiserver routes requests elsewhere, and the caBundle is not updated"))
 		default:
-			encoded, _, _ := unstructured.NestedString(object.Object, "spec", "caBundle")
-			// kube-apiserver has already validated the base64 encoding.
-			bundle, _ := base64.StdEncoding.DecodeString(encoded)
-			out = append(out, apiService{name: name, version: object.GetResourceVersion(), bundle: bundle})
+			out = append(out, service)
 		}
 	}
 	return out
@@ -67,37 +62,35 @@ func (c *Controller) getAPIServices(ctx context.Context) []apiService {
 
 // refersToService reports whether an APIService refers to this server's Service. spec.service is empty if kube-apiserver
 // serves the group itself.
-func (c *Controller) refersToService(object *unstructured.Unstructured) bool {
-	namespace, _, _ := unstructured.NestedString(object.Object, "spec", "service", "namespace")
-	name, _, _ := unstructured.NestedString(object.Object, "spec", "service", "name")
-	return namespace == c.config.Namespace && name == c.config.Service
+func (c *Controller) refersToService(service *apiregistrationv1.ServiceReference) bool {
+	return service != nil && service.Namespace == c.config.Namespace && service.Name == c.config.Service
 }
 
 // publish updates the caBundle of each APIService that does not have the current CAs.
-func (c *Controller) publish(ctx context.Context, services []apiService) error {
+func (c *Controller) publish(ctx context.Context, services []apiregistrationv1.APIService) error {
 	bundle := c.state.Bundle()
 	for _, service := range services {
-		if service.version == "" {
+		if service.ResourceVersion == "" {
 			continue
 		}
-		if !certificatesIn(service.bundle).Equal(certificatesIn(bundle)) {
+		if !certificatesIn(service.Spec.CABundle).Equal(certificatesIn(bundle)) {
 			patch, err := json.Marshal(map[string]any{
-				"metadata": map[string]any{"resourceVersion": service.version},
+				"metadata": map[string]any{"resourceVersion": service.ResourceVersion},
 				"spec":     map[string]any{"caBundle": bundle},
 			})
 			if err != nil {
 				return err
 			}
-			_, err = c.apiServices().Patch(ctx, service.name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager})
+			_, err = c.apiServices().Patch(ctx, service.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager})
 			if apierrors.IsConflict(err) {
-				return fmt.Errorf("writing the caBundle of the APIService %s: %w: %w", service.name, errConflict, err)
+				return fmt.Errorf("writing the caBundle of the APIService %s: %w: %w", service.Name, errConflict, err)
 			}
 			if err != nil {
-				c.reportAPIService(ctx, service.name, err)
+				c.reportAPIService(ctx, service.Name, err)
 				continue
 			}
 		}
-		c.reportAPIService(ctx, service.name, nil)
+		c.reportAPIService(ctx, service.Name, nil)
 	}
 	return nil
 }

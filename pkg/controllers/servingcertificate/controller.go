@@ -31,6 +31,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/klog/v2"
+	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/pkg/pki/expiry"
@@ -242,7 +243,7 @@ func (c *Controller) reconcile(ctx context.Context) error {
 }
 
 // reconcileSecret reads the Secret, updates it if necessary, and starts serving its certificate.
-func (c *Controller) reconcileSecret(ctx context.Context, services []apiService) error {
+func (c *Controller) reconcileSecret(ctx context.Context, services []apiregistrationv1.APIService) error {
 	secret, err := c.secrets.Get(ctx, c.config.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		secret, err = c.create(ctx)
