@@ -20,12 +20,15 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// page returns the text of docs/reference/signers.md and its configuration examples.
+// page returns the text of the reference pages on signers, and their configuration examples.
 func page(t *testing.T) (text string, examples []string) {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", "signers.md"))
-	require.NoError(t, err)
-	for _, match := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(content), -1) {
+	for _, name := range []string{"signers.md", "pod-certificates.md"} {
+		content, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", name))
+		require.NoError(t, err)
+		text += string(content)
+	}
+	for _, match := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(text, -1) {
 		if !strings.HasPrefix(match[1], "volumes:") { // part of a pod
 			examples = append(examples, match[1])
 		}
@@ -33,7 +36,7 @@ func page(t *testing.T) (text string, examples []string) {
 	if len(examples) < 4 {
 		t.Fatalf("the page has %d examples", len(examples))
 	}
-	return string(content), examples
+	return text, examples
 }
 
 // Every example must be a valid signers configuration.
