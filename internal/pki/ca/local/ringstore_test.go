@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -24,11 +25,14 @@ import (
 // memoryKV is a fake etcd that supports the operations that sharedRings uses.
 type memoryKV struct {
 	clientv3.KV
+	mu       sync.Mutex
 	values   map[string]*mvccpb.KeyValue
 	revision int64
 }
 
 func (m *memoryKV) Get(_ context.Context, key string, _ ...clientv3.OpOption) (*clientv3.GetResponse, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	if value := m.values[key]; value != nil {
 		return &clientv3.GetResponse{Kvs: []*mvccpb.KeyValue{value}}, nil
 	}
@@ -55,6 +59,8 @@ func (t *memoryTxn) Then(operations ...clientv3.Op) clientv3.Txn {
 }
 
 func (t *memoryTxn) Commit() (*clientv3.TxnResponse, error) {
+	t.kv.mu.Lock()
+	defer t.kv.mu.Unlock()
 	key := string(t.put.KeyBytes())
 	if t.kv.values[key].GetModRevision() != t.revision {
 		return &clientv3.TxnResponse{}, nil
