@@ -50,6 +50,9 @@ type simulation struct {
 	now     time.Time
 	secret  map[string][]byte // nil when there is none
 	version int
+	// parsed caches Load(secret) for parsedVersion, because parsing the keys is slow.
+	parsed        State
+	parsedVersion int
 	// deletion is when the Secret will next be deleted.
 	deletion time.Time
 	clients  []client
@@ -109,10 +112,14 @@ func (r *replica) read() {
 		trusted, versions = append(trusted, c.bundle), append(versions, c.version)
 	}
 	version := w.version
-	state, err := Load(w.secret)
-	if err != nil {
-		w.t.Fatal(err)
+	if w.parsedVersion != version {
+		var err error
+		if w.parsed, err = Load(w.secret); err != nil {
+			w.t.Fatal(err)
+		}
+		w.parsedVersion = version
 	}
+	state := w.parsed
 	if w.secret == nil {
 		state = r.state
 	}
