@@ -15,14 +15,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
 )
 
 type revocationList []*pkiv1alpha1.CertificateRevocation
 
-func (revocationList) Lookup(*x509.Certificate) *pkiv1alpha1.CertificateRevocation { return nil }
-func (l revocationList) All() []*pkiv1alpha1.CertificateRevocation                 { return l }
+func (l revocationList) Lookup(*x509.Certificate) *pkiv1alpha1.CertificateRevocation { return l[0] }
+func (l revocationList) All() []*pkiv1alpha1.CertificateRevocation                   { return l }
 
 // wallClock is ahead of the real time by an offset.
 type wallClock struct{ offset atomic.Int64 }
@@ -72,5 +73,26 @@ func TestCleanerKeepsRevocations(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestCleanerDeletesExpiredRecordsAndMarksRevokedOnes(t *testing.T) {
+	c, _ := newClient()
+	ca := newCA(t)
+	for serial, lifetime := range map[int64]time.Duration{1: time.Hour, 2: time.Hour, 3: -time.Minute, 4: -2 * time.Hour} {
+		issue(t, c, ca, ca, serial, lifetime)
+	}
+	revocation := &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+	revocation.Status.SerialNumber = "02"
+	_, err := Cleaner{Records: c, Revocations: revocationList{revocation}}.clean(t.Context(), time.Now().Add(-time.Hour), false)
+	require.NoError(t, err)
+	list, err := c.API.List(t.Context(), metav1.ListOptions{})
+	require.NoError(t, err)
+	revoked := map[string]bool{}
+	for _, record := range list.Items {
+		revoked[record.Spec.SerialNumber] = record.Status.RevocationTime != nil
+	}
+	if diff := cmp.Diff(map[string]bool{"01": false, "02": true, "03": false}, revoked); diff != "" {
+		t.Errorf("remaining records and whether they are revoked (-want +got):\n%s", diff)
 	}
 }

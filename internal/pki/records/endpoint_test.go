@@ -7,33 +7,67 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"strings"
 	"testing"
-	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/rest"
+	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
-func TestKeyCompromisedWhileSigning(t *testing.T) {
-	ca, err := pki.NewCA(pki.Terms{Name: "test", NotBefore: time.Now(), NotAfter: time.Now().Add(time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	csr := &certificatesv1.CertificateSigningRequest{Status: certificatesv1.CertificateSigningRequestStatus{Certificate: ca.CertPEM}}
-	for signer, wantRecords := range map[string]int{user.APIServerUser: 0, "external": 1} {
-		api := fake.NewSimpleClientset().PKIV1alpha1().IssuedCertificates()
-		endpoint := recordingEndpoint{records: Client{API: api}, checkKey: func(context.Context, *x509.Certificate) error { return errors.New("compromised") }}
-		err := endpoint.record(request.WithUser(t.Context(), &user.DefaultInfo{Name: signer}), csr)
-		if withheld := err != nil; withheld != (wantRecords == 0) {
-			t.Errorf("signer %s: got error %v", signer, err)
+// validatingEndpoint only calls validateUpdate, as the store does before it writes.
+type validatingEndpoint struct {
+	certificatesigningrequest.StatusEndpoint
+	csr, old *certificatesv1.CertificateSigningRequest
+}
+
+func (e validatingEndpoint) Update(
+	ctx context.Context, _ string, _ rest.UpdatedObjectInfo, _ rest.ValidateObjectFunc, validate rest.ValidateObjectUpdateFunc, _ bool, _ *metav1.UpdateOptions,
+) (runtime.Object, bool, error) {
+	return e.csr, false, validate(ctx, e.csr, e.old)
+}
+
+func TestWithRecording(t *testing.T) {
+	issued, failure := userfile.EncodeCertificates(newCA(t).Chain...), errors.New("failure")
+	for name, test := range map[string]struct {
+		certificate, old              []byte
+		signer                        string
+		dryRun                        []string
+		admissionErr, keyErr, etcdErr error
+		wantRecords                   int
+		wantError                     string
+	}{
+		"issued":                           {certificate: issued, signer: user.APIServerUser, wantRecords: 1},
+		"no certificate":                   {},
+		"issued earlier":                   {certificate: issued, old: issued},
+		"dry run":                          {certificate: issued, dryRun: []string{metav1.DryRunAll}},
+		"rejected by admission":            {certificate: issued, admissionErr: failure, wantError: "failure"},
+		"not a certificate":                {certificate: []byte("text"), wantError: "does not start with a certificate"},
+		"record cannot be written":         {certificate: issued, etcdErr: failure, wantError: "could not be recorded"},
+		"compromised key, built-in signer": {certificate: issued, signer: user.APIServerUser, keyErr: failure, wantError: "was not stored"},
+		"compromised key, external signer": {certificate: issued, signer: "external", keyErr: failure, wantRecords: 1},
+	} {
+		c, clientset := newClient()
+		clientset.PrependReactor("create", "*", func(clienttesting.Action) (bool, runtime.Object, error) {
+			return test.etcdErr != nil, nil, test.etcdErr
+		})
+		status := validatingEndpoint{csr: &certificatesv1.CertificateSigningRequest{}, old: &certificatesv1.CertificateSigningRequest{}}
+		status.csr.Status.Certificate, status.old.Status.Certificate = test.certificate, test.old
+		_, _, err := WithRecording(status, c, func(context.Context, *x509.Certificate) error { return test.keyErr }).Update(
+			request.WithUser(t.Context(), &user.DefaultInfo{Name: test.signer}), "", nil, nil,
+			func(context.Context, runtime.Object, runtime.Object) error { return test.admissionErr }, false, &metav1.UpdateOptions{DryRun: test.dryRun})
+		if (err == nil) != (test.wantError == "") || err != nil && !strings.Contains(err.Error(), test.wantError) {
+			t.Errorf("%s: got error %v, want %q", name, err, test.wantError)
 		}
-		if list, err := api.List(t.Context(), metav1.ListOptions{}); err != nil || len(list.Items) != wantRecords {
-			t.Errorf("signer %s: got %v, %v; want %d records", signer, list, err, wantRecords)
+		if list, err := c.API.List(t.Context(), metav1.ListOptions{}); err != nil || len(list.Items) != test.wantRecords {
+			t.Errorf("%s: got %v, %v; want %d records", name, list, err, test.wantRecords)
 		}
 	}
 }

@@ -1,0 +1,141 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package records
+
+import (
+	"crypto/sha1"
+	"crypto/sha256"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"math/big"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
+)
+
+func newCA(t *testing.T) certgen.CA {
+	t.Helper()
+	key, err := certgen.GenerateKey()
+	require.NoError(t, err)
+	ca, err := certgen.NewRoot(certgen.DefaultRoot("ca", time.Now(), 0), key)
+	require.NoError(t, err)
+	return ca
+}
+
+func newClient() (Client, *fake.Clientset) {
+	clientset := fake.NewSimpleClientset()
+	return Client{API: clientset.PKIV1alpha1().IssuedCertificates()}, clientset
+}
+
+// issue signs and records a certificate for the public key of keyOf.
+func issue(t *testing.T, c Client, ca, keyOf certgen.CA, serial int64, lifetime time.Duration) *x509.Certificate {
+	t.Helper()
+	certificate, err := ca.Sign(&x509.Certificate{
+		SerialNumber: big.NewInt(serial), Subject: pkix.Name{CommonName: "ann"}, DNSNames: []string{"a.example"}, NotAfter: time.Now().Add(lifetime),
+	}, keyOf.Signer.Public())
+	require.NoError(t, err)
+	require.NoError(t, c.create(t.Context(), certificate, &certificatesv1.CertificateSigningRequest{}, "signer"))
+	return certificate
+}
+
+func TestNewRecord(t *testing.T) {
+	c, _ := newClient()
+	ca := newCA(t)
+	certificate := issue(t, c, ca, ca, 0xabc, time.Hour)
+	certificate.NotAfter = time.Date(10000, time.January, 1, 0, 0, 0, 0, time.UTC)
+	certificate.NotBefore = time.Time{}.Add(-time.Hour)
+	csr := &certificatesv1.CertificateSigningRequest{
+		ObjectMeta: metav1.ObjectMeta{Name: "web", UID: "1"},
+		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/web", Username: "a" + strings.Repeat("é", maxTextBytes)},
+	}
+	if diff := cmp.Diff(pkiv1alpha1.IssuedCertificateSpec{
+		SerialNumber: "0abc", Subject: "CN=ann", Issuer: "CN=ca", SubjectAltNames: []string{"DNS:a.example"}, Certificate: certificate.Raw,
+		NotAfter: metav1.NewTime(certificate.NotAfter.Add(-time.Second)), SignerName: "example.com/web", IssuedBy: "signer",
+		Requester: "a" + strings.Repeat("é", maxTextBytes/2-1), Request: pkiv1alpha1.RequestReference{Name: "web", UID: "1"},
+	}, newRecord(certificate, csr, "signer").Spec); diff != "" {
+		t.Errorf("record (-want +got):\n%s", diff)
+	}
+}
+
+func TestSerialNumberCollision(t *testing.T) {
+	const serial = 0x1122334455667788
+	c, _ := newClient()
+	ca := newCA(t)
+	for i, certificate := range []*x509.Certificate{issue(t, c, ca, ca, serial, time.Hour), issue(t, c, newCA(t), ca, serial, time.Hour)} {
+		require.NoError(t, c.create(t.Context(), certificate, &certificatesv1.CertificateSigningRequest{}, "second signer"))
+		record, err := c.Find(t.Context(), certificate)
+		if err != nil || record.Name != certid.RecordNames(certificate)[i] || record.Spec.IssuedBy != "signer" {
+			t.Errorf("certificate %d: got %v, %v; want its first record, under name %d", i, record, err, i)
+		}
+	}
+	for serial, want := range map[string]int{"1122334455667788": 1, "1122334455667799": 0} {
+		if found, err := c.FindSerial(t.Context(), serial); err != nil || len(found) != want {
+			t.Errorf("FindSerial(%s) = %v, %v; want %d records", serial, found, err, want)
+		}
+	}
+}
+
+func TestSearches(t *testing.T) {
+	ctx, ca, forger := t.Context(), newCA(t), newCA(t)
+	c, _ := newClient()
+	first, sameKey := issue(t, c, ca, ca, 1, time.Hour), issue(t, c, ca, ca, 2, 2*time.Hour)
+	issue(t, c, ca, ca, 3, -time.Hour)
+	issue(t, c, forger, forger, 4, 4*time.Hour) // has the same issuer name
+	revoked := issue(t, c, ca, forger, 5, 5*time.Hour)
+	require.NoError(t, c.MarkRevoked(ctx, certid.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}))
+
+	if others, err := c.FindSameKey(ctx, first, time.Now()); err != nil || len(others) != 1 || !others[0].Equal(sameKey) {
+		t.Errorf("FindSameKey returned %d certificates and %v, want only serial number 2", len(others), err)
+	}
+	if last, err := c.LastExpiry(ctx, ca.Certificate()); err != nil || !last.Equal(sameKey.NotAfter) {
+		t.Errorf("LastExpiry = %s, %v; want %s", last, err, sameKey.NotAfter)
+	}
+	short, long := sha1.Sum(sameKey.Raw), sha256.Sum256(sameKey.Raw)
+	for sum, want := range map[string]bool{string(short[:]): true, string(long[:]): true, "other": false} {
+		record, err := c.FindFingerprint(ctx, certid.Serial(new(big.Int).SetBytes([]byte(sum))))
+		if err != nil || (record != nil) != want || want && record.Spec.SerialNumber != "02" {
+			t.Errorf("FindFingerprint(%x) = %v, %v; want found = %t", sum, record, err, want)
+		}
+	}
+}
+
+func TestScanContinuesAfterCompaction(t *testing.T) {
+	c, clientset := newClient()
+	page := func(name, next string) *pkiv1alpha1.IssuedCertificateList {
+		return &pkiv1alpha1.IssuedCertificateList{ListMeta: metav1.ListMeta{Continue: next}, Items: []pkiv1alpha1.IssuedCertificate{{ObjectMeta: metav1.ObjectMeta{Name: name}}}}
+	}
+	clientset.PrependReactor("list", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
+		switch options := action.(clienttesting.ListActionImpl).ListOptions; {
+		case options.FieldSelector != "spec.serialNumber=01":
+			return true, nil, errors.New("unavailable")
+		case options.Continue == "":
+			return true, page("a", "compacted"), nil
+		case options.Continue == "fresh":
+			return true, page("b", ""), nil
+		}
+		expired := apierrors.NewResourceExpired("compacted")
+		expired.ErrStatus.Continue = "fresh"
+		return true, nil, expired
+	})
+	if found, err := c.FindSerial(t.Context(), "01"); err != nil || len(found) != 2 || found[0].Name != "a" || found[1].Name != "b" {
+		t.Errorf("got %v, %v; want records a and b", found, err)
+	}
+	if _, err := c.FindSerial(t.Context(), "02"); err == nil {
+		t.Error("a failed list returned no error")
+	}
+}

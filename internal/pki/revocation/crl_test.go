@@ -1,0 +1,97 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"math/big"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apiserver/pkg/registry/rest"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+)
+
+// getCRL requests a CRL from the handler of the --crl-address listener.
+func getCRL(crls *CRLs, keyID string) *httptest.ResponseRecorder {
+	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil)
+	r.SetPathValue("file", keyID+".crl")
+	crls.serveFile(w, r)
+	return w
+}
+
+func TestCRL(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		crls, reasons := &CRLs{Catalog: r.Catalog, Mirror: r.Mirror, Clock: r.Clock}, map[string]int{}
+		number := new(big.Int)
+		check := func(step string, wantNew bool) []byte {
+			r.Helper()
+			crl, err := x509.ParseRevocationList(getCRL(crls, r.web.ID()).Body.Bytes())
+			require.NoError(r, err)
+			require.NoError(r, crl.CheckSignatureFrom(r.web.Certificate()))
+			got := map[string]int{}
+			for _, e := range crl.RevokedCertificateEntries {
+				got[certid.Serial(e.SerialNumber)] += e.ReasonCode // a duplicate entry shows in the sum
+			}
+			if diff := cmp.Diff(reasons, got); diff != "" || (crl.Number.Cmp(number) > 0) != wantNew {
+				r.Errorf("%s: number %s follows %s, want an increase: %t; reason codes (-want +got):\n%s", step, crl.Number, number, wantNew, diff)
+			}
+			number = crl.Number
+			return crl.Raw
+		}
+		check("empty", true)
+		check("cached", false)
+		for reason, code := range map[pkiv1alpha1.RevocationReason]int{
+			"": 0, pkiv1alpha1.ReasonAffiliationChanged: 3, pkiv1alpha1.ReasonSuperseded: 4, pkiv1alpha1.ReasonCessationOfOperation: 5, pkiv1alpha1.ReasonPrivilegeWithdrawn: 9,
+		} {
+			leaf := r.issue(r.web, r.newKey(), "")
+			require.NoError(r, r.revoke(specOf(leaf, reason)))
+			reasons[serialOf(leaf)] = code
+			check("revoked for "+string(reason), true)
+			require.NoError(r, r.revoke(specOf(leaf, keyCompromise)))
+			reasons[serialOf(leaf)] = 1
+		}
+		require.NoError(r, r.revoke(specOf(r.issue(r.own, r.newKey(), ""), "")))
+		check("keyCompromise takes precedence, and other CAs are left out", true)
+		r.Clock.(*clocktesting.FakePassiveClock).SetTime(r.Clock.Now().Add(-crlRefresh))
+		der := check("clock set back", true)
+
+		subresource := crls.Subresource("pki.pinnace.dev").(rest.Connecter)
+		handler, err := subresource.Connect(r.Context(), "web", nil, nil)
+		require.NoError(r, err)
+		w := httptest.NewRecorder()
+		if handler.ServeHTTP(w, nil); !bytes.Equal(w.Body.Bytes(), pem.EncodeToMemory(&pem.Block{Type: "X509 CRL", Bytes: der})) {
+			r.Errorf("the subresource returned %q, want the same CRL as PEM", w.Body)
+		}
+	})
+}
+
+func TestCRLErrors(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		crls := &CRLs{Catalog: r.Catalog, Mirror: r.Mirror, Clock: r.Clock}
+		check := func(name, keyID string, wantCode int, wantError string) {
+			r.Helper()
+			_, err := crls.Subresource("pki.pinnace.dev").(rest.Connecter).Connect(r.Context(), name, nil, nil)
+			r.wantError(err, wantError)
+			if w := getCRL(crls, keyID); w.Code != wantCode || strings.Contains(w.Body.String(), "etcd.internal") {
+				r.Errorf("CA %s: got %d %q, want %d without etcd's address", name, w.Code, w.Body, wantCode)
+			}
+		}
+		check("unknown", "unknown", http.StatusNotFound, "not found")
+		r.own.Certificate().KeyUsage = x509.KeyUsageCertSign
+		check("pinnace", r.own.ID(), http.StatusNotFound, "lacks the cRLSign key usage")
+		r.etcd.locked(func() { r.etcd.readErr = errors.New("etcd.internal is unreachable") })
+		check("web", r.web.ID(), http.StatusServiceUnavailable, "etcd.internal is unreachable")
+	})
+}

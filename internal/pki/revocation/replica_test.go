@@ -1,0 +1,170 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revocation
+
+import (
+	"context"
+	"crypto"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/go-logr/logr"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/apiserver/pkg/server/dynamiccertificates"
+	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/storagebackend"
+	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/klog/v2"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/internal/userfile"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
+	revocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
+)
+
+const (
+	webSigner, apiSigner = "example.com/web", "example.com/api"
+	keyCompromise        = pkiv1alpha1.ReasonKeyCompromise
+)
+
+type spec = pkiv1alpha1.CertificateRevocationSpec
+
+// replica is a server on a fake external etcd. It has its own CA, the CA "web" with two signers, and a --client-ca-file.
+type replica struct {
+	*testing.T
+	Config
+	etcd             *fakeEtcd
+	endpoint         rest.Creater
+	own, web, client certgen.CA
+	// deniedSigner is the one signer for which the user may not revoke.
+	deniedSigner string
+}
+
+// withReplica runs test in a synctest bubble, after the replica has loaded its revocations.
+func withReplica(t *testing.T, test func(*replica)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		r := &replica{T: t, etcd: &fakeEtcd{}}
+		r.own, r.web, r.client = r.newCA("own"), r.newCA("web"), r.newCA("client")
+		clientCA, err := dynamiccertificates.NewStaticCAContent("client", userfile.EncodeCertificates(r.client.Chain...))
+		require.NoError(t, err)
+		own := r.ring(r.own)
+		r.Config = Config{
+			Catalog: &cacontroller.Catalog{Own: func() keyring.Ring { return own }}, Mirror: NewMirror(false), ClientCA: clientCA,
+			Records: certrecords.Client{API: fake.NewSimpleClientset().PKIV1alpha1().IssuedCertificates()}, Clock: clocktesting.NewFakePassiveClock(time.Now()),
+			Authorizer: authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
+				if a.GetVerb() != "revoke" || a.GetName() == r.deniedSigner || strings.HasSuffix(a.GetName(), "/*") {
+					return authorizer.DecisionDeny, "", nil
+				}
+				return authorizer.DecisionAllow, "", nil
+			}),
+		}
+		r.Catalog.Set(&signers.Configuration{
+			Authorities: []signers.Authority{{Name: "web"}},
+			Signers:     []signers.Signer{{SignerName: webSigner, Authority: "web"}, {SignerName: apiSigner, Authority: "web"}},
+		}, map[string]keyring.Ring{"web": r.ring(r.web)})
+
+		scheme, gv := runtime.NewScheme(), schema.GroupVersion(pkiv1alpha1.GroupVersion)
+		scheme.AddKnownTypes(gv, &pkiv1alpha1.CertificateRevocation{})
+		codec := serializer.NewCodecFactory(scheme).LegacyCodec(gv)
+		options := generic.RESTOptions{
+			StorageConfig: &storagebackend.ConfigForResource{Config: storagebackend.Config{Codec: codec}}, ResourcePrefix: "pki.pinnace.dev/certificaterevocations",
+			Decorator: func(*storagebackend.ConfigForResource, string, func(runtime.Object) (string, error), func() runtime.Object, func() runtime.Object,
+				storage.AttrFunc, storage.IndexerFuncs, *cache.Indexers,
+			) (storage.Interface, factory.DestroyFunc, error) {
+				return fakeStorage{etcd: r.etcd, codec: codec}, func() {}, nil
+			},
+		}
+		generated, err := revocationstorage.NewStorage(options, revocationstorage.Config{Scheme: scheme, GroupVersion: gv, Clock: r.Clock})
+		require.NoError(t, err)
+		r.endpoint = r.Endpoint(generated.CertificateRevocation).(rest.Creater)
+		r.Mirror.Open(r.etcd, options)
+		go r.Mirror.Run(klog.NewContext(t.Context(), logr.Discard()))
+		r.Mirror.WaitLoaded(t.Context())
+		test(r)
+	})
+}
+
+func (r *replica) newKey() crypto.Signer {
+	key, err := certgen.GenerateKey()
+	require.NoError(r, err)
+	return key
+}
+
+func (r *replica) newCA(name string) certgen.CA {
+	ca, err := certgen.NewRoot(certgen.DefaultRoot(name, time.Now(), 0), r.newKey())
+	require.NoError(r, err)
+	return ca
+}
+
+func (r *replica) ring(ca certgen.CA) keyring.Ring {
+	ring, err := keyring.New(ca.Chain, ca.Signer)
+	require.NoError(r, err)
+	return ring
+}
+
+// issue returns a client certificate that is valid for a day. It is recorded if signer is set.
+func (r *replica) issue(ca certgen.CA, key crypto.Signer, signer string, groups ...string) *x509.Certificate {
+	leaf, err := ca.Issue(&x509.Certificate{Subject: pkix.Name{CommonName: "ann", Organization: groups}, NotAfter: time.Now().Add(24 * time.Hour)}, key.Public(), nil)
+	require.NoError(r, err)
+	if signer != "" {
+		_, err = r.Records.API.Create(r.Context(), &pkiv1alpha1.IssuedCertificate{
+			ObjectMeta: metav1.ObjectMeta{Name: serialOf(leaf)},
+			Spec: pkiv1alpha1.IssuedCertificateSpec{
+				SerialNumber: serialOf(leaf), Certificate: leaf.Raw, NotAfter: metav1.NewTime(leaf.NotAfter), SignerName: signer, IssuedBy: user.APIServerUser,
+			},
+		}, metav1.CreateOptions{})
+		require.NoError(r, err)
+	}
+	return leaf
+}
+
+func (r *replica) revoke(s spec, dryRun ...string) error {
+	ctx := request.WithUser(request.WithNamespace(r.Context(), ""), &user.DefaultInfo{Name: "admin"})
+	_, err := r.endpoint.Create(ctx, &pkiv1alpha1.CertificateRevocation{Spec: s}, nil, &metav1.CreateOptions{DryRun: dryRun})
+	return err
+}
+
+func (r *replica) wantRevoked(want bool, certificates ...*x509.Certificate) {
+	r.Helper()
+	for i, c := range certificates {
+		if got := r.Mirror.Lookup(c) != nil; got != want {
+			r.Errorf("certificate %d is revoked: %t, want %t", i, got, want)
+		}
+	}
+}
+
+func (r *replica) wantError(err error, part string) {
+	r.Helper()
+	if err == nil || !strings.Contains(err.Error(), part) {
+		r.Errorf("got error %v, want one with %q", err, part)
+	}
+}
+
+func serialOf(c *x509.Certificate) string { return certid.Serial(c.SerialNumber) }
+
+func specOf(c *x509.Certificate, reason pkiv1alpha1.RevocationReason) spec {
+	return spec{Certificate: string(userfile.EncodeCertificates(c)), Reason: reason}
+}
