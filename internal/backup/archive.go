@@ -39,7 +39,7 @@ type Manifest struct {
 	ScheduleID string `json:"scheduleID,omitempty"`
 }
 
-// Contents is what a verified archive holds.
+// Contents summarizes a verified archive.
 type Contents struct {
 	Manifest
 	// DatabaseBytes is the size of the etcd snapshot, or 0 if there is none.
@@ -73,7 +73,7 @@ func (c *checksums) text() []byte {
 
 // archiveWriter writes an archive, which is invalid until finish has returned.
 type archiveWriter struct {
-	// Writer takes the content of the current entry.
+	// Writer receives the content of the current entry.
 	io.Writer
 	buffer  *bufio.Writer
 	gzip    *gzip.Writer

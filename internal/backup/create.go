@@ -24,8 +24,8 @@ const (
 	serverWaitRetry = 200 * time.Millisecond
 )
 
-// Create writes an archive of dataDir to w, whether or not its server is running, and verifies it on the way. If a
-// stopped server's disk is full, it opens a copy of the database in one of scratchDirs or in the temporary directory.
+// Create writes an archive of dataDir to w and verifies it while writing. The server may be running or stopped. If a
+// stopped server's disk is full, Create opens a copy of the database in one of scratchDirs or in the temporary directory.
 func Create(ctx context.Context, dataDir string, w io.Writer, progress Progress, scratchDirs ...string) (Contents, error) {
 	offline := offlineEtcd{scratchDirs: append(scratchDirs, os.TempDir()), freeBytes: datadir.FreeBytes, progress: progress}
 	if !hasData(dataDir) {
@@ -92,7 +92,7 @@ func copyVerified(ctx context.Context, w io.Writer, progress Progress, produce f
 	contents, err := Verify(ctx, reader, progress)
 	_ = reader.CloseWithError(err)
 	if cause := <-produced; cause != nil {
-		return Contents{}, cause // Verify saw only the resulting truncation
+		return Contents{}, cause // Verify's error would only report a truncated archive
 	}
 	return contents, err
 }

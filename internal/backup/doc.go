@@ -6,6 +6,6 @@
 // An archive contains the CA keys, so the API never serves one. A running server offers it on a Unix socket in the data
 // directory, which only users who can already read those keys can reach.
 //
-// A restore builds the new data beside the old, adds the revocations and CA keys of the old data (keep.go), and commits
-// with one rename. swap.go describes how it survives a crash.
+// A restore builds the new data next to the old data, copies in the old data's revocations and CA keys (keep.go), and
+// commits with one rename. swap.go describes how it survives a crash.
 package backup

@@ -56,7 +56,8 @@ func (f File) Write(ctx context.Context, write func(io.Writer) error) error {
 	if err := temp.Sync(); err != nil {
 		return err
 	}
-	// Unlike a rename, a link never replaces a file that has appeared meanwhile. Not all file systems support links.
+	// Prefer a hard link, which unlike a rename cannot replace a file that was created in the meantime. Fall back to a
+	// rename on file systems without links.
 	if f.Overwrite || os.Link(temp.Name(), f.Path) != nil {
 		if err := f.checkTarget(); err != nil {
 			return err
@@ -103,8 +104,8 @@ func CheckDestination(dataDir, path string) error {
 	return nil
 }
 
-// removeAbandoned removes the temporary files and directories of killed backups, on a best-effort basis. A running backup
-// locks each before the first write.
+// removeAbandoned removes the temporary files and directories of killed backups, on a best-effort basis. It skips locked
+// and empty ones, because a running backup takes the lock before its first write.
 func removeAbandoned(ctx context.Context, dir string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {

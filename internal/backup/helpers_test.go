@@ -63,12 +63,3 @@ func archiveOf(t *testing.T, files tree) []byte {
 	require.NoError(t, Source{DataDir: files.writeTo(t, t.TempDir())}.writeArchive(t.Context(), &archive, newManifest(time.Unix(1e9, 0))))
 	return archive.Bytes()
 }
-
-func eventually(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
-}

@@ -14,14 +14,14 @@ import (
 	"github.com/pinnace-io/pinnace/internal/datadir"
 )
 
-// Kept reports what a restore has kept of the data that it replaces.
+// Kept reports which revocations, records and keys a restore carried over from the replaced data.
 type Kept struct {
-	// Notes say what was kept, and Warnings what was not.
+	// Notes describe what was carried over. Warnings describe what could not be.
 	Notes, Warnings []string
 }
 
-// keeper copies revocations, records and CA keys from the data that a restore replaces into the restored data. That
-// happens before the swap, so no server sees the restored data without them. After a crash it can run again.
+// keeper copies revocations, records and CA keys from the replaced data into the restored data. It runs before the swap,
+// so that no server starts without them. It is idempotent, so it can run again after a crash.
 type keeper struct {
 	// restored is the directory with the new data.
 	restored string
@@ -36,8 +36,8 @@ func (k *keeper) warnf(format string, args ...any) {
 	k.Warnings = append(k.Warnings, fmt.Sprintf(format, args...))
 }
 
-// keepTrust prevents the data in restored from undoing a revocation or a retirement in dataDir, which the caller has
-// locked. Unreadable data in dataDir causes a warning and no error, because that is a common reason to restore.
+// keepTrust ensures that a restore does not undo a certificate revocation or a CA key retirement in dataDir, which the
+// caller has locked. Unreadable data in dataDir causes only a warning, because it is a common reason to restore.
 func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
 	k := &keeper{restored: restored}
 	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
@@ -60,7 +60,7 @@ func keepTrust(ctx context.Context, dataDir, restored string) (Kept, error) {
 		if err != nil {
 			return Kept{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
 		}
-		// Earlier data cannot show that nothing has changed since.
+		// Warn even if data from an earlier restore follows, because that data may be outdated.
 		if source == dataDir && needKeys {
 			k.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
 				`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)

@@ -218,6 +218,6 @@ func TestRestoreKeepsASwappedCA(t *testing.T) {
 	require.NoError(t, ringDir(target, "devices").Save(t.Context(), swapped))
 	restoreFrom(t, source, target)
 	if !sameRing(loadRing(t, target, "devices"), swapped) {
-		t.Error("the backup's key is back")
+		t.Error("the restore reinstated the backup's key")
 	}
 }

@@ -19,12 +19,13 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// comparison is how the CAs of replaced data relate to the restored ones.
+// comparison describes how the CAs in the replaced data relate to those in the restored data.
 type comparison struct {
-	// related and unrelated describe the server's own CA. Neither is set if it cannot be read.
+	// related is true if the server's own CA shares a key in both, and unrelated if it does not. Neither is set if that CA
+	// cannot be read.
 	related, unrelated bool
-	// current are the authorities for which the replaced data is at least as new, and behind those for which it is older.
-	current, behind []string
+	// current lists the CAs that are at least as new in the replaced data as in the backup, and outdated lists the others.
+	current, outdated []string
 }
 
 func ringDir(dataDir, authority string) keyring.Dir {
@@ -46,7 +47,7 @@ func authoritiesIn(dataDir string) []string {
 func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ error) {
 	for _, authority := range authoritiesIn(source) {
 		own, target := authority == signers.OwnAuthority, ringDir(k.restored, authority)
-		archived, found, _ := target.Load(ctx) // the server explains what is wrong with restored files
+		archived, found, _ := target.Load(ctx) // the server reports invalid restored files at startup
 		replaced, err := ringDir(source, authority).Salvage(ctx, archived)
 		switch {
 		case err != nil:
@@ -57,7 +58,7 @@ func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ e
 		case !found:
 			k.notef("Kept CA %q, which is not in the backup.", authority)
 			archived = replaced
-		case c.related && !replaced.IsRelated(archived): // a user has swapped the files, perhaps after a leak
+		case c.related && !replaced.IsRelated(archived): // the CA files were replaced by hand, perhaps after a key leak
 			k.reportKeys(authority, archived, replaced, replaced)
 			archived, found = replaced, false
 		case !replaced.IsRelated(archived):
@@ -80,9 +81,10 @@ func (k *keeper) keepKeys(ctx context.Context, source string) (c comparison, _ e
 		if isCurrent {
 			c.current = append(c.current, authority)
 		} else {
-			c.behind = append(c.behind, authority)
+			c.outdated = append(c.outdated, authority)
 		}
-		// The certificates come first: once the ring is saved, it may be ahead.
+		// Copy the certificates before saving the key ring. After a crash, a saved ring could count as newer and skip this
+		// step.
 		if own && isCurrent {
 			err = k.keepServerCertificates(source, merged)
 		}
@@ -129,8 +131,8 @@ func keysOnlyIn(ring, other keyring.Ring) string {
 	return strings.Join(ids, ", ")
 }
 
-// keepServerCertificates replaces the archive's serving and admin keys, which may have leaked or been revoked since,
-// with those of source. The server generates the ones that source has lost.
+// keepServerCertificates replaces the archive's serving and admin keys with those of source, because the archived ones may
+// have leaked or been revoked since. The server regenerates any that source lacks.
 func (k *keeper) keepServerCertificates(source string, ring keyring.Ring) error {
 	from, to := filepath.Join(source, datadir.PKIDir), filepath.Join(k.restored, datadir.PKIDir)
 	for _, name := range []string{"serving", "admin"} {

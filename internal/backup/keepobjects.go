@@ -40,22 +40,24 @@ func resourceOf(key string) string {
 	return etcdkeys.Resource(key)
 }
 
-// publishes reports whether an object publishes the keys of a CA for which the replaced data is at least as new. Only
-// the database can show that for a CA outside the data directory.
+// publishes reports whether kv is a CertificateAuthority or server-managed ClusterTrustBundle of a CA that is at least as
+// new in the replaced data. CAs outside the data directory cannot be compared, so their bundles count if sameDatabase is
+// true.
 func (c comparison) publishes(kv *mvccpb.KeyValue, sameDatabase bool) bool {
 	name := path.Base(string(kv.Key))
 	switch resourceOf(string(kv.Key)) {
 	case authorities:
 		return slices.Contains(c.current, name)
-	case trustBundles: // the server's are named <signer>:<authority>, and have a label
+	case trustBundles: // server-managed bundles are named <signer>:<authority> and have the label below
 		authority := name[strings.LastIndex(name, ":")+1:]
-		return (slices.Contains(c.current, authority) || sameDatabase && !slices.Contains(c.behind, authority)) &&
+		return (slices.Contains(c.current, authority) || sameDatabase && !slices.Contains(c.outdated, authority)) &&
 			(encryptedValue.Match(kv.Value) || bytes.Contains(kv.Value, []byte("pki.pinnace.dev/authority")))
 	}
 	return false
 }
 
-// isObject reports whether a stored value can be an object, as far as that is known without the server's configuration.
+// isObject reports whether a stored value looks like an API object. It cannot decrypt values, so it checks only the
+// format.
 func isObject(kv *mvccpb.KeyValue) bool {
 	const protobufMagic, cborMagic = "k8s\x00", "\xd9\xd9\xf7"
 	if encryptedValue.Match(kv.Value) || bytes.HasPrefix(kv.Value, []byte(protobufMagic)) || bytes.HasPrefix(kv.Value, []byte(cborMagic)) {
@@ -65,8 +67,8 @@ func isObject(kv *mvccpb.KeyValue) bool {
 	return json.Unmarshal(kv.Value, &object) == nil && object.Kind != "" && object.Name == path.Base(string(kv.Key))
 }
 
-// isSameDatabase reports whether the replaced database may descend from the restored one, rather than from the first
-// startup of another server or from one after a loss. The system namespaces show that, because they rarely change.
+// isSameDatabase reports whether the replaced database may be a later state of the restored one, and not a database that
+// was created separately. It compares the system namespaces, which rarely change.
 func isSameDatabase(restored, replaced string) (same bool) {
 	isSystem := func(key string) bool { return strings.Contains(key, "/namespaces/kube-") }
 	namespaces := map[string]bool{}
@@ -76,8 +78,9 @@ func isSameDatabase(restored, replaced string) (same bool) {
 	return same || len(namespaces) == 0 // aggregated mode stores none
 }
 
-// keepObjects copies revocations, records and the objects that publish the current CAs from the database of source. It
-// copies the stored bytes, so it needs no encryption keys. complete is false if source is damaged or another database.
+// keepObjects copies revocations, records, and the CertificateAuthorities and ClusterTrustBundles of current CAs from the
+// database in source. It copies the stored bytes, so it needs no encryption keys. complete is false if that database is
+// damaged or unrelated to the restored one.
 func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ error) {
 	dir, sourceDir := filepath.Join(k.restored, datadir.EtcdDir), filepath.Join(source, datadir.EtcdDir)
 	isKept := func(key string) bool { return resourceOf(key) != "" }
@@ -108,7 +111,8 @@ func (k *keeper) keepObjects(source string, cas comparison) (complete bool, _ er
 			}
 		case kv.ModRevision <= previous.GetModRevision():
 			return
-		// Another server may have used the same CA files, so its revocations can apply. Its encryption keys do not.
+		// An unrelated server may have used the same CA files, so its revocations are kept unless they are encrypted with
+		// its keys. Its records are skipped.
 		case cas.unrelated && !sameDatabase && (resource == records || encryptionKey != ""):
 			return
 		}

@@ -17,7 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// offlineQuota is the largest quota that etcd accepts without a warning. An offline backup stores nothing.
+// offlineQuota is the largest quota that etcd accepts without a warning. Its value does not matter, because a backup only
+// reads.
 const offlineQuota = 8 << 30
 
 // offlineEtcd starts the etcd of a stopped server, because after a crash the latest writes are only in the WAL.
@@ -28,7 +29,7 @@ type offlineEtcd struct {
 	progress    Progress
 }
 
-// with runs use with the started etcd in dir, or in a temporary copy of it.
+// with starts etcd in dir, or in a temporary copy if the disk is full, and calls use.
 func (o offlineEtcd) with(ctx context.Context, dir string, use func(dir string, e *etcd.Embedded) error) (err error) {
 	if free, _ := o.freeBytes(dir); free < reserveBytes {
 		copied, copyErr := o.copyElsewhere(ctx, dir)
@@ -46,7 +47,7 @@ func (o offlineEtcd) with(ctx context.Context, dir string, use func(dir string, 
 	return errors.Join(use(dir, e), e.Close(context.WithoutCancel(ctx)))
 }
 
-// copyElsewhere returns a copy of dir, which stays locked against removeAbandoned until it is closed.
+// copyElsewhere copies dir to a scratch directory. The returned handle locks the copy, so that removeAbandoned skips it.
 func (o offlineEtcd) copyElsewhere(ctx context.Context, dir string) (*os.File, error) {
 	if err := datadir.RecoverMember(dir); err != nil {
 		return nil, err

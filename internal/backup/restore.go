@@ -42,7 +42,7 @@ type Result struct {
 	Kept
 }
 
-// FromArchive restores the database and the PKI, as far as the archive contains them.
+// FromArchive restores the database and the pki directory, or whichever of them the archive contains.
 func (r Restorer) FromArchive(ctx context.Context, archive io.Reader) (Result, error) {
 	return r.restore(ctx, func() (Contents, error) {
 		r.Progress.printf("Verifying the archive")
@@ -70,11 +70,12 @@ func (r Restorer) FromDatabase(ctx context.Context, file *os.File) (Result, erro
 		if err := datadir.Flock(ctx, file, 0, nil); errors.Is(err, datadir.ErrLocked) {
 			return Contents{}, fmt.Errorf("%s is in use: stop its server first", file.Name())
 		}
-		// keepTrust may have to open the same file.
+		// Release the lock afterwards, because keepTrust may open the same file.
 		defer func() { _ = syscall.Flock(int(file.Fd()), syscall.LOCK_UN) }()
 		r.Progress.printf("Copying the database")
 		content := r.Progress.reader(ctx, file, info.Size())
-		// A snapshot is a database, whose size is a multiple of the sector size, followed by its SHA-256.
+		// An etcd snapshot is a database, whose size is a multiple of 512 bytes, followed by its SHA-256. Append the
+		// checksum if the file is a plain database.
 		if info.Size()%512 != sha256.Size {
 			sum := sha256.New()
 			if _, err := io.Copy(sum, io.NewSectionReader(file, 0, info.Size())); err != nil {

@@ -26,7 +26,7 @@ import (
 const (
 	timeLayout = "20060102T150405Z"
 	nameLayout = "pinnace-" + timeLayout + ".tar.gz"
-	// retryDelay follows a failed backup, unless the interval is shorter.
+	// retryDelay is the wait after a failed backup, unless the interval is shorter.
 	retryDelay = 5 * time.Minute
 )
 
@@ -40,8 +40,8 @@ type Schedule struct {
 	Clock     clock.Clock
 }
 
-// Run takes a backup whenever the newest one is an interval old, until ctx is done. Restarts therefore neither postpone
-// backups nor add any that would displace older ones.
+// Run takes a backup whenever the newest archive is Interval old, until ctx is done. A restart therefore neither postpones
+// a backup nor causes an extra one that would push an older archive out of retention.
 func (s Schedule) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		wait, err := s.backUpIfDue(ctx)
@@ -56,7 +56,7 @@ func (s Schedule) Run(ctx context.Context) {
 	}
 }
 
-// backUpIfDue returns the time until the next backup.
+// backUpIfDue takes a backup if one is due, and returns the time until the next one.
 func (s Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 	if err := os.MkdirAll(s.Dir, datadir.DirMode); err != nil {
 		return 0, err
@@ -96,8 +96,8 @@ func (s Schedule) path(created time.Time) string {
 	return filepath.Join(s.Dir, created.UTC().Format(nameLayout))
 }
 
-// id identifies the database and the CA keys. A server that has lost any of them thus never deletes the archives that
-// could bring it back.
+// id identifies the current database and CA keys. A schedule deletes only archives with its own ID, so a server that has
+// lost its database or a key keeps the archives that could restore it.
 func (s Schedule) id() (string, error) {
 	database, err := s.databaseID()
 	if err != nil {

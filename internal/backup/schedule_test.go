@@ -38,7 +38,7 @@ func TestSchedule(t *testing.T) {
 	}
 	want := func(when, times string) {
 		t.Helper()
-		eventually(t, "the schedule to sleep", clock.HasWaiters)
+		require.Until(t, "the schedule to sleep", clock.HasWaiters)
 		entries, err := os.ReadDir(dir)
 		require.NoError(t, err)
 		var got []string

@@ -42,7 +42,7 @@ func (s Source) Serve(ctx context.Context) {
 }
 
 func (s Source) serve(ctx context.Context, writeTimeout time.Duration) error {
-	// The mode of this directory is the access control.
+	// Only the permissions of this directory protect the socket.
 	if err := datadir.Prepare(klog.FromContext(ctx), runDir(s.DataDir)); err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func startSocket(ctx context.Context, t *testing.T, files tree, stall time.Durat
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = Source{DataDir: dir, RequireCA: true}.serve(ctx, stall) })
 	t.Cleanup(serving.Wait)
-	eventually(t, "the socket", func() bool {
+	require.Until(t, "the socket", func() bool {
 		conn, err := dial(ctx, dir)
 		return err == nil && conn.Close() == nil
 	})
@@ -66,5 +66,5 @@ func TestStalledClientIsDisconnected(t *testing.T) {
 	defer conn.Close()
 	_, err = io.WriteString(conn, "GET "+archivePath+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	require.NoError(t, err)
-	eventually(t, "the server to give up", timedOut.Load)
+	require.Until(t, "the server to give up", timedOut.Load)
 }

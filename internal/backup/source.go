@@ -70,7 +70,7 @@ func (s Source) writeArchive(ctx context.Context, w io.Writer, manifest Manifest
 	return archive.finish()
 }
 
-// snapshotWriter adds a snapshot with only the current objects to an archive.
+// snapshotWriter adds an etcd snapshot to an archive, scrubbed so that it contains only the current objects.
 type snapshotWriter struct {
 	*dbfile.Scrubber
 	archive *archiveWriter

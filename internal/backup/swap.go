@@ -19,16 +19,16 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// A restore replaces two directories, which one rename cannot do. The name of the directory that holds the new data
-// records how far it has come, so that after a crash the server sees all of the old data or all of the new.
+// A restore replaces two directories, which one rename cannot do. The name of the directory with the new data records the
+// progress, so that after a crash the server sees either all of the old data or all of the new.
 const (
-	// stagingDir is incomplete, and is discarded.
+	// stagingDir holds incomplete data, which is discarded after a crash.
 	stagingDir = "restore.tmp"
 	// pendingDir is complete and verified. The old data is untouched, and may still be in use.
 	pendingDir = "restore.pending"
-	// swappingDir is partly moved into place. Whoever locks the data directory next finishes the swap.
+	// swappingDir is partly moved into place. The next process that locks the data directory finishes the swap.
 	swappingDir = "restore.swapping"
-	// replacedPrefix and a time name the directory with the old data.
+	// replacedPrefix, followed by a timestamp, names the directory that holds the old data.
 	replacedPrefix = "replaced-"
 )
 
@@ -93,7 +93,7 @@ func CancelPending(ctx context.Context, dataDir string) error {
 	return errors.Join(os.RemoveAll(staging), lock.Release())
 }
 
-// lockStaging excludes other restores, but not the server, and removes what an interrupted one left in stagingDir.
+// lockStaging takes a lock that blocks other restores but not the server, and removes any leftover stagingDir.
 func lockStaging(ctx context.Context, dataDir string) (*datadir.Lock, error) {
 	logger := klog.FromContext(ctx)
 	if err := datadir.PrepareShared(logger, dataDir); err != nil {
@@ -112,14 +112,15 @@ func lockStaging(ctx context.Context, dataDir string) (*datadir.Lock, error) {
 	return lock, nil
 }
 
-// checkSwappable rejects a layout in which a swap of contents would fail halfway.
+// checkSwappable fails if a directory that must be replaced is on another mount, where the swap would fail halfway.
 func checkSwappable(dataDir string, contents Contents) error {
 	replaced := map[string]bool{datadir.EtcdDir: contents.DatabaseBytes > 0, datadir.PKIDir: contents.PKIFiles > 0}
 	for _, name := range dataDirs() {
 		if !replaced[name] {
 			continue
 		}
-		// Device numbers do not reveal a bind mount. Linux compares the mounts before it looks for the file to rename.
+		// Device numbers do not reveal a bind mount, so rename a nonexistent file: Linux returns EXDEV before it looks for
+		// the file.
 		dir, absent := filepath.Join(dataDir, name), ".mount-probe"
 		err := os.Rename(filepath.Join(dir, absent), filepath.Join(dataDir, absent))
 		if errors.Is(err, syscall.EXDEV) || datadir.Exists(dir) && !sameDevice(dir, dataDir) {
@@ -129,8 +130,8 @@ func checkSwappable(dataDir string, contents Contents) error {
 	return nil
 }
 
-// commit moves the restored data in the named subdirectory into place. The server has stopped, so this is the first
-// moment at which all of its revocations are known.
+// commit moves the restored data in the named subdirectory into place. It copies the revocations only now, because the
+// server could create more of them until it stopped.
 func commit(ctx context.Context, dataDir, name string) (kept Kept, replaced string, err error) {
 	restored := filepath.Join(dataDir, name)
 	if kept, err = keepTrust(ctx, dataDir, restored); err != nil {
@@ -187,7 +188,7 @@ func swapStep(dataDir, replaced string) error {
 	return os.Remove(swapping)
 }
 
-// rename renames durably.
+// rename renames a path and syncs both parent directories.
 func rename(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err

@@ -34,7 +34,8 @@ func Verify(ctx context.Context, r io.Reader, progress Progress) (Contents, erro
 // entryFunc consumes one file of an archive. name is a clean relative path.
 type entryFunc func(name string, size int64, content io.Reader) error
 
-// readArchive passes the snapshot and the PKI files to consume. They are verified only once it returns nil.
+// readArchive passes the snapshot and the PKI files to consume. Their checksums are verified last, so the content must not
+// be trusted unless readArchive succeeds.
 func readArchive(ctx context.Context, r io.Reader, progress Progress, consume entryFunc) (Contents, error) {
 	a, err := openArchive(r)
 	if err != nil {
@@ -157,7 +158,7 @@ func (a *archiveReader) verifyEnd() error {
 	return nil
 }
 
-// damaged attributes err to the archive, unless it is an I/O error.
+// damaged wraps err to say that the archive is damaged, unless err is an I/O error.
 func damaged(err error) error {
 	switch {
 	case errors.As(err, new(*fs.PathError)):

@@ -33,7 +33,7 @@ const (
 type BootstrapRoles struct {
 	Policy *rbac.Policy
 	Client rbacclient.RbacV1Interface
-	// Informers are those that the authorizer reads.
+	// Informers must be the informers that the RBAC authorizer uses.
 	Informers rbacinformers.Interface
 	// WaitForAggregation also waits for the rules of admin, edit and view. Set it if the aggregation controller runs.
 	WaitForAggregation bool
@@ -92,7 +92,7 @@ func (b BootstrapRoles) observedRoles(ctx context.Context) ([]rbacv1.ClusterRole
 	return roles.Items, nil
 }
 
-// isObserved reports whether a cache holds stored or a newer version of it.
+// isObserved reports whether the cached copy of an object is at least as new as stored.
 func isObserved[T metav1.Object](stored T, getCached func(name string) (T, error)) bool {
 	cached, err := getCached(stored.GetName())
 	if err != nil {
@@ -102,7 +102,7 @@ func isObserved[T metav1.Object](stored T, getCached func(name string) (T, error
 	return err == nil && order >= 0
 }
 
-// isAggregated reports whether each role contains the rules of those among roles that it selects.
+// isAggregated reports whether each aggregated role already contains the rules of all given roles that it selects.
 func isAggregated(roles []rbacv1.ClusterRole) bool {
 	for _, role := range roles {
 		if role.AggregationRule == nil {

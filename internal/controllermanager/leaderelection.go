@@ -45,7 +45,8 @@ type LeaderElectionConfig struct {
 	Namespace, Name string
 	// CAFingerprint, if set, is compared with the leader's, to detect misconfigured replicas. It must be a valid label value.
 	CAFingerprint string
-	// StorageChecks make a leader step down while they fail. They are needed if the Lease is not in that storage.
+	// StorageChecks make the leader step down while any of them fails. They are needed for failures that would not also
+	// prevent renewing the Lease, such as an etcd outage when the Lease is in the host cluster.
 	StorageChecks []healthz.HealthChecker
 }
 
@@ -103,7 +104,8 @@ func (c *candidate) runTerm(ctx context.Context, identity string) error {
 	}
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Name: c.name, Lock: lock,
-		// ReleaseOnCancel would release the Lease, or block on an unresponsive server, before it stops lead.
+		// ReleaseOnCancel is not set: it would release the Lease, or block on an unresponsive server, before lead has
+		// stopped.
 		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: retryPeriod,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(leading context.Context) { elected <- leading },

@@ -18,6 +18,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 const leaseName = "pinnace-certificates"
@@ -64,9 +66,7 @@ func TestLeaderElection(t *testing.T) {
 		lease := func() coordinationv1.LeaseSpec {
 			t.Helper()
 			found, err := leases.LeaseInterface.Get(t.Context(), leaseName, metav1.GetOptions{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			return found.Spec
 		}
 		var started, ended []time.Time
@@ -94,14 +94,14 @@ func TestLeaderElection(t *testing.T) {
 			t.Fatalf("terms started at %s and ended at %s, want once each", started, ended)
 		}
 		if free := lease().RenewTime.Add(leaseDuration); !ended[0].Before(free) {
-			t.Errorf("it ended at %s, and another may lead from %s on", ended[0], free)
+			t.Errorf("the term ended at %s, after the Lease expired at %s", ended[0], free)
 		}
 
 		leases.hanging.Store(false)
 		time.Sleep(10 * leaseDuration)
 		synctest.Wait()
 		if len(started) != 2 || len(ended) != 1 {
-			t.Errorf("terms started at %s and ended at %s: it doesn't lead again", started, ended)
+			t.Errorf("terms started at %s and ended at %s; want a second term", started, ended)
 		}
 		stop()
 		<-stopped

@@ -173,7 +173,7 @@ func (m *Manager) PostStartHook(genericapiserver.PostStartHookContext) error {
 	return nil
 }
 
-// PreShutdownHook keeps the API server serving until the leader Lease has been released through it.
+// PreShutdownHook delays shutdown until the leader Lease is released, because releasing it may need this API server.
 func (m *Manager) PreShutdownHook() error {
 	if m.leaseReleased != nil {
 		select {

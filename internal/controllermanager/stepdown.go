@@ -14,12 +14,12 @@ import (
 const (
 	// storageGrace is how long a leader's storage checks may fail before it steps down.
 	storageGrace = 5 * time.Second
-	// stepDownPause exceeds the other candidates' polling interval. If none takes over, the replica leads again,
-	// because pod certificates need no storage.
+	// stepDownPause is how long a leader waits after stepping down. It exceeds the other candidates' polling interval. If
+	// none takes over, this replica leads again, because signing pod certificates needs no etcd.
 	stepDownPause = 3 * retryPeriod
 )
 
-// leadWhileHealthy runs lead, and reports whether it stopped it because this replica cannot reach its storage.
+// leadWhileHealthy runs lead and cancels it if the storage checks keep failing. It reports whether that happened.
 func (c *candidate) leadWhileHealthy(ctx context.Context) (steppedDown bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	outage := make(chan bool)
@@ -33,7 +33,7 @@ func (c *candidate) leadWhileHealthy(ctx context.Context) (steppedDown bool) {
 	return <-outage
 }
 
-// waitForStorageOutage returns false if ctx is done first.
+// waitForStorageOutage returns true once the storage checks have failed for storageGrace, or false when ctx is done.
 func (c *candidate) waitForStorageOutage(ctx context.Context) bool {
 	for lastHealthy := time.Now(); ; {
 		select {

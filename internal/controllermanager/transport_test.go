@@ -14,6 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 type roundTrip func(*http.Request) (*http.Response, error)
@@ -44,9 +46,7 @@ func TestRequestsOutliveCancellation(t *testing.T) {
 					cancel()
 				}
 				request, err := http.NewRequestWithContext(client, test.method, test.url, http.NoBody)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				var ctx context.Context
 				response, err := GracefulTransport(roundTrip(func(r *http.Request) (*http.Response, error) {
 					ctx = r.Context()
@@ -59,13 +59,13 @@ func TestRequestsOutliveCancellation(t *testing.T) {
 					}
 				})).RoundTrip(request)
 				if completed := err == nil; completed != test.want {
-					t.Fatalf("the error is %v", err)
+					t.Fatalf("got error %v, want completed = %t", err, test.want)
 				}
 				if err != nil {
 					return
 				}
 				if ctx.Err() != nil {
-					t.Error("the response can't be read")
+					t.Error("the request was canceled before its body was closed")
 				}
 				if err := response.Body.Close(); err != nil || ctx.Err() == nil {
 					t.Errorf("closing the response doesn't end the request: %v", err)
@@ -75,7 +75,7 @@ func TestRequestsOutliveCancellation(t *testing.T) {
 	}
 }
 
-// client-go sees an empty watch, and so logs no error.
+// A watch that is canceled before it starts appears empty, so that client-go logs no error.
 func TestWatchCanceledBeforeStart(t *testing.T) {
 	t.Parallel()
 	config := &rest.Config{Host: "https://server", WrapTransport: GracefulTransport}
@@ -84,15 +84,11 @@ func TestWatchCanceledBeforeStart(t *testing.T) {
 		return nil, r.Context().Err()
 	})
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	time.AfterFunc(10*time.Millisecond, cancel)
 	events, err := client.CoreV1().Namespaces().Watch(ctx, metav1.ListOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if event, ok := <-events.ResultChan(); ok {
 		t.Errorf("got %v", event)
 	}
@@ -107,9 +103,7 @@ func TestThrottledWatchIsNotRetried(t *testing.T) {
 		return &http.Response{StatusCode: http.StatusTooManyRequests, Header: header, Body: http.NoBody}, nil
 	})
 	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if _, err := client.CoreV1().Namespaces().Watch(t.Context(), metav1.ListOptions{}); !apierrors.IsTooManyRequests(err) {
 		t.Errorf("got %v", err)
 	}

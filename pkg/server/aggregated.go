@@ -99,7 +99,8 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 	return nil
 }
 
-// selectPKIGroup serves records, revocations and CAs if this server serves CSRs, whose group comes earlier.
+// selectPKIGroup serves pki.pinnace.dev only if this server serves CSRs. selectGroups has already decided that, because
+// certificates.k8s.io precedes it in the list.
 func (m aggregatedMode) selectPKIGroup(group registry.Group) {
 	if _, err := m.servedAs(certificatesv1.SchemeGroupVersion); err != nil {
 		return
@@ -184,7 +185,7 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	}
 
 	m.proxied = true
-	// A hanging request stalls cluster controllers that visit every resource, such as namespace deletion.
+	// A hanging request would stall the cluster's controllers that list every resource, such as the namespace controller.
 	m.failFast = true
 
 	if !o.SecureServing.DisableHTTP2Serving {
@@ -244,8 +245,8 @@ func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderEle
 	}
 }
 
-// applyProjection runs the renamed DaemonSets of the given namespaces in the host cluster. It wraps admission and
-// storage, so both must be configured.
+// applyProjection mirrors the renamed DaemonSets in the given namespaces to native DaemonSets in the host cluster. It
+// wraps admission and storage, so both must already be configured.
 func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespaces []string) error {
 	served, err := c.servedAs(appsv1.SchemeGroupVersion)
 	if err != nil || served == appsv1.SchemeGroupVersion {
@@ -294,7 +295,8 @@ func loadKubeconfig(path string) (*rest.Config, error) {
 	return config, nil
 }
 
-// checkCRDConflict fails if the cluster serves a version of an out-of-tree group, which --api-group-suffix does not rename.
+// checkCRDConflict fails if CRDs in the cluster already serve a version of an out-of-tree group. --api-group-suffix cannot
+// avoid that conflict, because it does not rename such groups.
 func checkCRDConflict(ctx context.Context, client dynamic.Interface, group registry.Group) error {
 	if kubegroups.Contains(group.Name) {
 		return nil

@@ -64,8 +64,8 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 	return endpoints.Install(server, endpoints.Config{Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches}, apis)
 }
 
-// hasBuiltinStorage reports whether only Pinnace's code creates the storage of a group. The name cannot tell, because a
-// custom server may wrap a built-in group.
+// hasBuiltinStorage reports whether a group uses Pinnace's own storage function. Comparing group names is not enough,
+// because a custom server may wrap the storage of a built-in group.
 func hasBuiltinStorage(group registry.Group) bool {
 	return slices.ContainsFunc(registry.Groups(), func(builtin registry.Group) bool {
 		return reflect.ValueOf(builtin.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()

@@ -1,12 +1,6 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package server wires the components of Pinnace into an API server. A server is built in these steps:
-//
-//	options.NewStandalone or NewAggregated → Complete → Validate → NewConfig → Config.Complete → New → Run
-//
-// Start reading at NewConfig. standalone.go and aggregated.go hold what differs between the two modes,
-// handlerchain.go lists the HTTP filters, and storage.go the storage decorators.
 package server
 
 import (
@@ -103,7 +97,7 @@ type mode interface {
 	leaderElection(name string) *controllermanager.LeaderElectionConfig
 }
 
-// components is what a mode adds to the server. Every field is optional.
+// components holds the settings, hooks and tasks that a mode adds to the server. Every field is optional.
 type components struct {
 	// proxied adapts responses to being forwarded by kube-aggregator.
 	proxied bool
@@ -216,7 +210,7 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
 	config.BuildHandlerChainFunc = c.buildHandlerChain
-	// The same as in kube-apiserver, so that requests are classified alike even if they end in a 404.
+	// Use kube-apiserver's definition, so that requests for unserved paths are classified the same way.
 	config.LongRunningFunc = genericfilters.BasicLongRunningRequestCheck(
 		sets.NewString("watch", "proxy"), sets.NewString("attach", "exec", "proxy", "log", "portforward"))
 	return config, nil
@@ -248,7 +242,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return fmt.Errorf("configuring admission: %w", err)
 	}
 	featureOptions := *o.Features
-	if config.FlowControl != nil { // the mode has its own, which ApplyTo would replace
+	if config.FlowControl != nil { // the mode has set up flow control, which ApplyTo would replace
 		featureOptions.EnablePriorityAndFairness = false
 	}
 	if err := featureOptions.ApplyTo(config, client, c.Informers); err != nil {

@@ -25,7 +25,7 @@ func TestNewConfigCleansUpOnError(t *testing.T) {
 	inUse := usedPort(t)
 	tests := map[string]struct {
 		change func(*options.Options)
-		// want is a pattern of the error.
+		// want is a regular expression for the error.
 		want string
 	}{
 		"the port is in use": {
@@ -34,7 +34,7 @@ func TestNewConfigCleansUpOnError(t *testing.T) {
 		},
 		"an address of another machine": {
 			change: func(o *options.Options) { o.SecureServing.BindAddress = net.IPv4(192, 0, 2, 1) },
-			want:   `^opening the listener \(check --bind-address and --secure-port\): listen tcp 192\.0\.2\.1:\d+: bind: cannot assign requested address$`,
+			want:   `^opening the listener \(check --bind-address and --secure-port\): listen tcp 192\.0\.2\.1:\d+: bind: can(not|'t) assign requested address$`,
 		},
 		"an invalid audit log path": {
 			change: func(o *options.Options) { o.Audit.LogOptions.Path = "/dev/null/audit.log" },
@@ -81,7 +81,7 @@ func TestNewConfigOnAFile(t *testing.T) {
 	path := file(t, "")
 	_, err := NewConfig(t.Context(), completed(t, path, nil))
 	if err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "not a directory") {
-		t.Errorf("error is %v, want one that %s is not a directory", err, path)
+		t.Errorf("error is %v, want one saying that %s is not a directory", err, path)
 	}
 }
 
@@ -90,21 +90,15 @@ func TestNewConfigWithDamagedCertificates(t *testing.T) {
 	checkLeaks(t)
 	dir := t.TempDir()
 	pki := filepath.Join(dir, pkiDir)
-	if err := os.MkdirAll(pki, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(pki, 0o700))
 	for _, name := range []string{"ca.crt", "ca.key"} {
-		if err := os.WriteFile(filepath.Join(pki, name), []byte("damaged"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(pki, name), []byte("damaged"), 0o600))
 	}
 	_, err := NewConfig(t.Context(), completed(t, dir, nil))
 	if err == nil || !strings.Contains(err.Error(), pki) {
 		t.Errorf("error is %v, want one that names a file in %s", err, pki)
 	}
-	if err := os.RemoveAll(pki); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.RemoveAll(pki))
 	checkReleased(t, dir, freePort(t))
 }
 
@@ -112,11 +106,11 @@ func TestNewConfigWithDamagedCertificates(t *testing.T) {
 func TestNewConfigCanceled(t *testing.T) {
 	checkLeaks(t)
 	dir, port := t.TempDir(), freePort(t)
-	given := errors.New("given up")
+	cause := errors.New("cause up")
 	ctx, cancel := context.WithCancelCause(t.Context())
-	cancel(given)
+	cancel(cause)
 	_, err := NewConfig(ctx, completed(t, dir, func(o *options.Options) { o.SecureServing.BindPort = port }))
-	if !errors.Is(err, given) && !errors.Is(err, context.Canceled) {
+	if !errors.Is(err, cause) && !errors.Is(err, context.Canceled) {
 		t.Errorf("error is %v, want the context's", err)
 	}
 	checkReleased(t, dir, port)
@@ -135,12 +129,12 @@ func TestNewConfigAwaitsAnExternalEtcd(t *testing.T) {
 		t.Errorf("error is %v, want one that begins with %s", err, want)
 	}
 	if took := time.Since(began); took < time.Second {
-		t.Errorf("it gave up after %s", took)
+		t.Errorf("NewConfig failed after %s, before the timeout", took)
 	}
 }
 
 // The data directory is locked with an external etcd too, because it holds the certificates.
-func TestNewConfigHoldsTheDataDirectory(t *testing.T) {
+func TestNewConfigLocksTheDataDirectory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := newConfig(t, completed(t, dir, nil))
@@ -151,16 +145,16 @@ func TestNewConfigHoldsTheDataDirectory(t *testing.T) {
 	}))
 	var held *etcd.InUseError
 	if !errors.As(err, &held) || held.Dir != dir || held.PID != os.Getpid() {
-		t.Errorf("error is %v, want one that this process holds %s", err, dir)
+		t.Errorf("error is %v, want an InUseError for %s with this PID", err, dir)
 	}
 }
 
-func TestConfigIsClosed(t *testing.T) {
+func TestConfigClose(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := newConfig(t, completed(t, dir, nil))
 	port := portOf(t, c.listener)
-	// A second server finds the directory taken, whatever its port.
+	// A second server cannot use the directory, even on another port.
 	_, err := NewConfig(t.Context(), completed(t, dir, nil))
 	if err == nil || !strings.Contains(err.Error(), dir) {
 		t.Errorf("error is %v, want one that names %s", err, dir)
@@ -173,20 +167,20 @@ func TestConfigIsClosed(t *testing.T) {
 	checkReleased(t, dir, port)
 }
 
-func TestConfigDescribesWhatIsServed(t *testing.T) {
+func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 	t.Parallel()
 	others := fleet()
 	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), others)
 	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
 	if len(c.Groups) != len(registry.Groups())+1 || len(c.Groups) != len(c.Served) {
-		t.Fatalf("there are %d groups with %d names", len(c.Groups), len(c.Served))
+		t.Fatalf("got %d Groups and %d Served entries", len(c.Groups), len(c.Served))
 	}
 	if !c.Scheme.Recognizes(others.GroupVersion().WithKind("Ship")) {
 		t.Error("out-of-tree kinds are unknown")
 	}
 	if definitions := c.Generic.OpenAPIV3Config.Definitions; definitions[Ship{}.OpenAPIModelName()].Schema.Type == nil {
-		t.Error("out-of-tree kinds aren't described")
+		t.Error("out-of-tree kinds have no OpenAPI definition")
 	}
 	for i, group := range c.Groups {
 		served := c.Served[i]

@@ -28,7 +28,7 @@ func (c *Config) addLeaderElected(name string, run func(context.Context)) error 
 	return c.addManager(name, manager)
 }
 
-// addManager ties a manager to the server's startup and shutdown.
+// addManager starts and stops a controller manager together with the server.
 func (c *Config) addManager(name string, manager *controllermanager.Manager) error {
 	transport, err := rest.TransportFor(c.controllerClientConfig())
 	if err != nil {

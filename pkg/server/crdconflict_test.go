@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -38,14 +39,10 @@ func TestGroupServedByCRDs(t *testing.T) {
 		"unserved spoke": {"", []resource.Version{{Name: "v2"}, {Name: "v1", Unserved: true}}, false},
 	} {
 		o, err := options.NewAggregated()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		o.DataDir, o.Cluster.GroupSuffix = t.TempDir(), c.suffix
 		completed, err := o.Complete()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		m := aggregatedMode{Config: &Config{options: completed}, cluster: &rest.Config{Host: cluster.URL}}
 		toys := registry.Group{Group: resource.Group{Name: "toys.example.com", Version: c.versions[0].Name, Versions: c.versions}}
 		err = m.selectGroups(t.Context(), append(registry.Groups(), toys))

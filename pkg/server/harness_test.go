@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -23,23 +24,17 @@ import (
 func completed(t *testing.T, dir string, change func(*options.Options)) options.CompletedOptions {
 	t.Helper()
 	o, err := options.NewStandalone()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	o.DataDir = dir
 	o.SecureServing.BindPort = 0
-	// A test does not wait for watches that have no reader any more.
+	// Do not delay shutdown for watches that the test has abandoned.
 	o.ServerRun.ShutdownWatchTerminationGracePeriod = 0
 	if change != nil {
 		change(o)
 	}
 	c, err := o.Complete()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Validate(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, c.Validate())
 	return c
 }
 
@@ -47,13 +42,11 @@ func completed(t *testing.T, dir string, change func(*options.Options)) options.
 func newConfig(t *testing.T, o options.CompletedOptions) *Config {
 	t.Helper()
 	c, err := NewConfig(t.Context(), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return c
 }
 
-// checkReleased checks that the data directory and the port are free, by taking both.
+// checkReleased checks that the data directory and the port are free, by creating a Config that uses both.
 func checkReleased(t *testing.T, dir string, port int) {
 	t.Helper()
 	c, err := NewConfig(t.Context(), completed(t, dir, func(o *options.Options) { o.SecureServing.BindPort = port }))
@@ -65,7 +58,7 @@ func checkReleased(t *testing.T, dir string, port int) {
 	}
 }
 
-// checkLeaks checks at the end of the test that no goroutine has outlived it. Tests that use it don't run in parallel.
+// checkLeaks fails the test if any goroutine outlives it. Tests that call it must not run in parallel.
 func checkLeaks(t *testing.T) {
 	t.Helper()
 	options := []goleak.Option{
@@ -89,12 +82,11 @@ func checkLeaks(t *testing.T) {
 	})
 }
 
-// portOf is the port of a listener.
 func portOf(t *testing.T, listener net.Listener) int {
 	t.Helper()
 	address, ok := listener.Addr().(*net.TCPAddr)
 	if !ok {
-		t.Fatalf("%s is no TCP address", listener.Addr())
+		t.Fatalf("%s is not a TCP address", listener.Addr())
 	}
 	return address.Port
 }
@@ -103,9 +95,7 @@ func portOf(t *testing.T, listener net.Listener) int {
 func usedPort(t *testing.T) int {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = listener.Close() })
 	return portOf(t, listener)
 }
@@ -114,20 +104,16 @@ func usedPort(t *testing.T) int {
 func freePort(t *testing.T) int {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = listener.Close() }()
 	return portOf(t, listener)
 }
 
-// file writes a file of the test and returns its path.
+// file writes a temporary file and returns its path.
 func file(t *testing.T, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file.yaml")
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
 	return path
 }
 

@@ -13,22 +13,24 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 )
 
-// controllerClientConfig connects built-in code to this server. Its requests, except watches, are served in process.
+// controllerClientConfig returns the client config for built-in controllers. Their requests, except watches, are served in
+// process.
 func (c *Config) controllerClientConfig() *rest.Config {
 	config := c.loopbackConfig()
 	config.WrapTransport = transport.Wrappers(c.inProcess.Wrap, config.WrapTransport, controllermanager.GracefulTransport)
 	return config
 }
 
-// extensionClientConfig connects out-of-tree code to this server. It uses the network, because that code may stream
-// responses or change the configuration.
+// extensionClientConfig returns the client config for out-of-tree code. It uses the network, because that code may stream
+// responses or modify the config.
 func (c *Config) extensionClientConfig() *rest.Config {
 	config := c.loopbackConfig()
 	config.Wrap(controllermanager.GracefulTransport)
 	return config
 }
 
-// loopbackConfig connects to this server over the network. It sets no content type, because some types lack protobuf.
+// loopbackConfig returns a client config that reaches this server over the network. It sets no content type, because some
+// types do not support protobuf.
 func (c *Config) loopbackConfig() *rest.Config {
 	config := rest.CopyConfig(c.Generic.LoopbackClientConfig)
 	// An idle HTTP/2 client does not close its connection on GOAWAY, which would delay shutdown by a second.
@@ -36,8 +38,8 @@ func (c *Config) loopbackConfig() *rest.Config {
 	return config
 }
 
-// attachLoopback lets controllerClientConfig reach the handler of authorized requests. In-process requests have no spans,
-// so tracing turns them off.
+// attachLoopback routes in-process requests to the handler that follows authorization. They produce no trace spans, so
+// with tracing enabled they use the network instead.
 func (c *Config) attachLoopback(authorized http.Handler, config *genericapiserver.Config) {
 	if c.options.Tracing == nil || c.options.Tracing.ConfigFile == "" {
 		c.inProcess.Attach(authorized, config)

@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// exchange is what a client and the audit log see of a request.
+// exchange holds the response to a request and its audit events.
 type exchange struct {
 	Status            int
 	Body, ContentType string

@@ -31,7 +31,7 @@ func (s *Ship) DeepCopyObject() runtime.Object {
 	return &Ship{TypeMeta: s.TypeMeta, ObjectMeta: *s.ObjectMeta.DeepCopy(), Port: s.Port}
 }
 
-// OpenAPIModelName is the name of the definition.
+// OpenAPIModelName returns the name of the OpenAPI definition.
 func (Ship) OpenAPIModelName() string { return "test.fleet.v1.Ship" }
 
 // ShipList is a list of Ships.
@@ -50,7 +50,7 @@ func (l *ShipList) DeepCopyObject() runtime.Object {
 	return list
 }
 
-// OpenAPIModelName is the name of the definition.
+// OpenAPIModelName returns the name of the OpenAPI definition.
 func (ShipList) OpenAPIModelName() string { return "test.fleet.v1.ShipList" }
 
 // shipStrategy accepts every object.
@@ -60,10 +60,10 @@ type shipStrategy struct {
 	names.NameGenerator
 }
 
-// NamespaceScoped is part of rest.RESTCreateStrategy.
+// NamespaceScoped implements rest.RESTCreateStrategy.
 func (shipStrategy) NamespaceScoped() bool { return true }
 
-// fleet is the group of Ships.
+// fleet returns an out-of-tree group that serves Ships.
 func fleet() registry.Group {
 	newShip, newList := func() runtime.Object { return &Ship{} }, func() runtime.Object { return &ShipList{} }
 	return registry.Group{

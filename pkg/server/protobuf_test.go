@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
@@ -42,15 +41,15 @@ func send(t *testing.T, s *Server, r testRequest) string {
 	return string(body)
 }
 
-// A kind without protobuf is stored, offered in other formats, and deleted with its namespace.
+// A kind without protobuf support can be stored, is served in other formats, and is deleted with its namespace.
 func TestAKindWithoutProtobuf(t *testing.T) {
 	t.Parallel()
 	const (
 		ships     = "/apis/fleet.test/v1/namespaces/harbour/ships"
-		alone     = runtime.ContentTypeProtobuf
-		either    = alone + ", */*" // what typed clients send that are told to use protobuf
+		protobuf  = runtime.ContentTypeProtobuf
+		either    = protobuf + ", */*" // the Accept header of a typed client that is configured for protobuf
 		as        = ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
-		metadata  = alone + as + "," + runtime.ContentTypeJSON + as
+		metadata  = protobuf + as + "," + runtime.ContentTypeJSON + as
 		namespace = "/api/v1/namespaces/harbour"
 	)
 	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), fleet())
@@ -65,14 +64,14 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 		testRequest
 		want string
 	}{
-		"a typed client creates one":    {testRequest{"POST", ships, either, `{"metadata":{"name":"second"}}`, http.StatusCreated}, `"kind":"Ship"`},
-		"a typed client lists":          {testRequest{"GET", ships, either, "", http.StatusOK}, `"kind":"ShipList"`},
-		"a typed client watches":        {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", either, "", http.StatusOK}, `"type":"ADDED"`},
-		"metadata is read":              {testRequest{"GET", ships + "/first", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
-		"metadata is watched":           {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
-		"a client takes protobuf alone": {testRequest{"GET", ships + "/first", alone, "", http.StatusNotAcceptable}, "application/json, application/yaml"},
-		"managedFields know its fields": {testRequest{"GET", ships + "/first", "", "", http.StatusOK}, `"f:port"`},
-		"OpenAPI lists other formats":   {testRequest{"GET", "/openapi/v3/apis/fleet.test/v1", "", "", http.StatusOK}, "application/yaml"},
+		"a typed client creates one":     {testRequest{"POST", ships, either, `{"metadata":{"name":"second"}}`, http.StatusCreated}, `"kind":"Ship"`},
+		"a typed client lists":           {testRequest{"GET", ships, either, "", http.StatusOK}, `"kind":"ShipList"`},
+		"a typed client watches":         {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", either, "", http.StatusOK}, `"type":"ADDED"`},
+		"metadata is read":               {testRequest{"GET", ships + "/first", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
+		"metadata is watched":            {testRequest{"GET", ships + "?watch=1&timeoutSeconds=1", metadata, "", http.StatusOK}, "PartialObjectMetadata"},
+		"a client accepts only protobuf": {testRequest{"GET", ships + "/first", protobuf, "", http.StatusNotAcceptable}, "application/json, application/yaml"},
+		"managedFields track its fields": {testRequest{"GET", ships + "/first", "", "", http.StatusOK}, `"f:port"`},
+		"OpenAPI lists other formats":    {testRequest{"GET", "/openapi/v3/apis/fleet.test/v1", "", "", http.StatusOK}, "application/yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			body := send(t, s, test.testRequest)
@@ -86,13 +85,8 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 	}
 
 	send(t, s, testRequest{"DELETE", namespace, "", "", http.StatusOK})
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		code, body := get(t, s, namespace)
-		if code == http.StatusNotFound {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the namespace is still there: %s", body)
-		}
-	}
+	require.Until(t, "the namespace to be deleted", func() bool {
+		code, _ := get(t, s, namespace)
+		return code == http.StatusNotFound
+	})
 }

@@ -19,7 +19,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
-// The informers sync on an empty database and then lag behind the bootstrap writes, as they can under load.
+// The server must not be ready before the authorizer has observed the bootstrap roles. The test makes the informers sync
+// on an empty database and then lag behind the writes, as they can under load.
 func TestReadyImpliesBootstrapRoles(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))

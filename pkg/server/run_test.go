@@ -26,6 +26,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -52,9 +53,9 @@ func (j *journal) all() []string {
 type spyBackend struct {
 	etcd.Backend
 	journal *journal
-	// address is the server's. Close records whether it is still listening.
+	// address is the server's listen address. Close records whether it still accepts connections.
 	address string
-	// stopped, when set, is the backend's Err.
+	// stopped, if set, is returned by Err.
 	stopped chan error
 	// closeErr is added to the result of Close.
 	closeErr error
@@ -87,7 +88,7 @@ func (w *spyBackend) Close(ctx context.Context) error {
 		w.journal.record("still listening")
 	}
 	if ctx.Err() != nil {
-		w.journal.record("no time to close")
+		w.journal.record("context already canceled")
 	}
 	w.journal.record("close etcd")
 	return errors.Join(w.closeErr, w.Backend.Close(ctx))
@@ -109,9 +110,7 @@ func newServerOf(t *testing.T, c *Config, change func(*spyBackend)) (*Server, *j
 	c.backend = backend
 	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 	s, err := New(t.Context(), c.Complete())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s, j
 }
 
@@ -139,9 +138,7 @@ func ready(t *testing.T, s *Server) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if err := s.WaitReady(ctx); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.WaitReady(ctx))
 }
 
 func TestRunStopsInOrder(t *testing.T) {
@@ -166,10 +163,10 @@ func TestRunStopsInOrder(t *testing.T) {
 		"clusterroles.rbac.authorization.k8s.io", "clusterrolebindings.rbac.authorization.k8s.io",
 	} {
 		if !slices.Contains(destroyed, "destroy "+resource) {
-			t.Errorf("the storage of %s was not destroyed before: %q", resource, events)
+			t.Errorf("the storage of %s was not destroyed before etcd closed: %q", resource, events)
 		}
 	}
-	for _, wrong := range []string{"still listening", "no time to close", "close etcd"} {
+	for _, wrong := range []string{"still listening", "context already canceled", "close etcd"} {
 		if slices.Contains(destroyed, wrong) {
 			t.Errorf("%s when etcd closed: %q", wrong, events)
 		}
@@ -206,7 +203,7 @@ func TestRunWaitsForTasks(t *testing.T) {
 	}
 }
 
-func TestRunEndsWithEtcd(t *testing.T) {
+func TestRunStopsWhenEtcdFails(t *testing.T) {
 	t.Parallel()
 	stopped := make(chan error, 1)
 	s, j := newServer(t, func(w *spyBackend) { w.stopped = stopped })
@@ -228,24 +225,24 @@ func TestRunEndsWithEtcd(t *testing.T) {
 	}
 }
 
-func TestRunReportsAnEtcdThatDoesNotClose(t *testing.T) {
+func TestRunReturnsEtcdCloseError(t *testing.T) {
 	t.Parallel()
 	stuck := errors.New("stuck")
 	s, _ := newServer(t, func(w *spyBackend) { w.closeErr = stuck })
 	stop := run(t, s)
 	ready(t, s)
 	if err := stop(); !errors.Is(err, stuck) {
-		t.Errorf("error is %v, want the one of etcd", err)
+		t.Errorf("error is %v, want the error from closing etcd", err)
 	}
 }
 
-func TestRunReportsWhyItsContextEnded(t *testing.T) {
+func TestRunReturnsContextCause(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		end  func(context.Context) (context.Context, context.CancelFunc)
 		want error
 	}{
-		"a cause of the caller's": {
+		"a cancellation cause": {
 			end: func(ctx context.Context) (context.Context, context.CancelFunc) {
 				ctx, cancel := context.WithCancelCause(ctx)
 				return ctx, func() { cancel(errUnwanted) }
@@ -278,7 +275,7 @@ func TestRunReportsWhyItsContextEnded(t *testing.T) {
 // errUnwanted is a cancellation cause other than a graceful shutdown.
 var errUnwanted = errors.New("unwanted")
 
-// waitReadyUntilDeadline returns the error of WaitReady, with a longer deadline if the server had not started by the first.
+// waitReadyUntilDeadline returns the error of WaitReady. It retries with a longer deadline until the server has responded.
 func waitReadyUntilDeadline(t *testing.T, s *Server) error {
 	t.Helper()
 	for timeout := 2 * time.Second; ; timeout *= 2 {
@@ -301,13 +298,11 @@ func TestWaitReadyNamesFailingChecks(t *testing.T) {
 		}
 		return errors.New("not yet")
 	})
-	if err := s.Generic.AddReadyzChecks(custom); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Generic.AddReadyzChecks(custom))
 	run(t, s)
 	err := waitReadyUntilDeadline(t, s)
 	if !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("error is %v, want one of the deadline", err)
+		t.Errorf("error is %v, want DeadlineExceeded", err)
 	}
 	for _, want := range []string{"not ready: ", "500 Internal Server Error", "[-]custom failed", "[+]etcd ok"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -379,9 +374,7 @@ func TestStopIsQuick(t *testing.T) {
 		stop := run(t, s)
 		ready(t, s)
 		begin := time.Now()
-		if err := stop(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, stop())
 		if took := time.Since(begin); shortest == 0 || took < shortest {
 			shortest = took
 		}
@@ -402,12 +395,8 @@ func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	for range 5 {
 		ready(t, s)
 	}
-	// The rest are loopback connections: five informers and some in-flight requests.
-	for deadline := time.Now().Add(10 * time.Second); listener.open.Load() > 8; time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d connections of %d are left", listener.open.Load(), listener.accepted.Load())
-		}
-	}
+	// Up to eight loopback connections remain: five informers and some in-flight requests.
+	require.Until(t, "the connections of WaitReady to close", func() bool { return listener.open.Load() <= 8 })
 	if listener.accepted.Load() == 0 {
 		t.Error("there was no connection")
 	}
@@ -441,12 +430,13 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	if err := s.WaitReady(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("got the error %v while a check hangs", err)
 	}
+	// The deadline is shorter than the request timeout, which would also close the connection.
 	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
 		if _, open := listener.from.Load(client); !open {
 			break
 		}
 		if time.Now().After(deadline) {
-			t.Error("the connection is left")
+			t.Error("the connection is still open")
 			break
 		}
 	}
@@ -495,13 +485,9 @@ func TestExpiredServingCertificate(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	if err := s.WaitReady(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.WaitReady(t.Context()))
 	client, err := rest.HTTPClientFor(s.loopback)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, test := range []struct {
 		after   time.Duration
 		failing []string
@@ -518,13 +504,9 @@ func TestExpiredServingCertificate(t *testing.T) {
 			t.Errorf("checks that fail after %s (-want +got):\n%s", test.after, diff)
 		}
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/livez", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		response, err := client.Do(request)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
 			t.Errorf("after %s /livez returned %s", test.after, response.Status)
 		}

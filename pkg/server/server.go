@@ -71,7 +71,7 @@ func (s *Server) URL() string {
 		return "https://" + address
 	}
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-		// A wildcard socket also accepts IPv4, which is what published container ports use.
+		// An IPv6 wildcard socket also accepts IPv4, and published container ports use IPv4.
 		host = "127.0.0.1"
 	}
 	return "https://" + net.JoinHostPort(host, port)

@@ -38,7 +38,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// toys is a group whose storage is what build returns.
+// toys returns a test group whose storage is created by build.
 func toys(build func() (map[string]rest.Storage, error), resources ...resource.Resource) registry.Group {
 	return registry.Group{
 		Group:   resource.Group{Name: "toys.example.com", Version: "v1", Resources: resources},
@@ -46,7 +46,7 @@ func toys(build func() (map[string]rest.Storage, error), resources ...resource.R
 	}
 }
 
-// serve adds a group to what c serves.
+// serve adds a group to the groups that c serves.
 func serve(c *Config, group registry.Group) {
 	c.Groups = append(c.Groups, group)
 	c.Served = append(c.Served, scheme.Served{Group: group.Group, As: group.GroupVersion()})
@@ -87,9 +87,7 @@ func TestNewCleansUpOnError(t *testing.T) {
 		},
 		"a hook of the same name": {
 			change: func(t *testing.T, c *Config) {
-				if err := c.Generic.AddPostStartHook("storage-readiness", func(genericapiserver.PostStartHookContext) error { return nil }); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, c.Generic.AddPostStartHook("storage-readiness", func(genericapiserver.PostStartHookContext) error { return nil }))
 			},
 			want: `unable to add "storage-readiness" because it was already registered by: `,
 		},
@@ -116,7 +114,7 @@ func TestNewCleansUpOnError(t *testing.T) {
 				t.Error("got both a server and an error")
 			}
 			if events := j.all(); len(events) == 0 || events[len(events)-1] != "close etcd" || slices.Contains(events, "still listening") {
-				t.Errorf("what was released is %q, want storages, the listener, and then etcd", events)
+				t.Errorf("got events %q, want the listener to be closed and etcd to close last", events)
 			}
 			checkReleased(t, dir, port)
 		})
@@ -126,14 +124,14 @@ func TestNewCleansUpOnError(t *testing.T) {
 // empty is an endpoint that does nothing.
 type empty struct{}
 
-// New is part of rest.Storage.
+// New implements rest.Storage.
 func (*empty) New() runtime.Object { return &metav1.Status{} }
 
-// Destroy is part of rest.Storage.
+// Destroy implements rest.Storage.
 func (*empty) Destroy() {}
 
-// A failure of the last group must not leave the storages of those before it running.
-func TestNewDestroysWhatItHasBuilt(t *testing.T) {
+// If the last group fails, the storage of the earlier groups must be destroyed.
+func TestNewDestroysStorageOnError(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))
 	j := &journal{}
@@ -151,7 +149,7 @@ func TestNewDestroysWhatItHasBuilt(t *testing.T) {
 }
 
 // A canceled startup still waits for etcd to stop.
-func TestNewReleasesWhenItsContextHasEnded(t *testing.T) {
+func TestNewCleansUpWithCanceledContext(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := newConfig(t, completed(t, dir, nil))
@@ -160,7 +158,7 @@ func TestNewReleasesWhenItsContextHasEnded(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := New(ctx, c.Complete()); err == nil || strings.Contains(err.Error(), "context canceled") {
-		t.Errorf("error is %v, want that of the group alone", err)
+		t.Errorf("error is %v, want only the group's error", err)
 	}
 	checkReleased(t, dir, port)
 }
@@ -171,9 +169,7 @@ func TestServerIsClosedWithoutRun(t *testing.T) {
 	c := newConfig(t, completed(t, dir, nil))
 	port := portOf(t, c.listener)
 	s, err := New(t.Context(), c.Complete())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for range 2 {
 		if err := s.Close(t.Context()); err != nil {
 			t.Errorf("Close: %v", err)
@@ -214,21 +210,19 @@ func TestURL(t *testing.T) {
 }
 
 // k8s.io/apiserver detects optional interfaces by type assertion, so the wrapper must keep every method.
-func TestCountIssuedHidesNothing(t *testing.T) {
+func TestWrappedStatusEndpointKeepsAllMethods(t *testing.T) {
 	t.Parallel()
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
-	if err := new(services.Services).ExtendEndpoints(storage, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, new(services.Services).ExtendEndpoints(storage, nil))
 	counting := reflect.TypeOf(storage[status])
 	if counting == reflect.TypeOf(generated) {
-		t.Fatal("nothing is counted")
+		t.Fatal("the status endpoint was not wrapped")
 	}
 	for i := range reflect.TypeOf(generated).NumMethod() {
 		if name := reflect.TypeOf(generated).Method(i).Name; !hasMethod(counting, name) {
-			t.Errorf("%s is hidden", name)
+			t.Errorf("the wrapper lacks method %s", name)
 		}
 	}
 }
@@ -259,13 +253,13 @@ func TestMaxInFlight(t *testing.T) {
 	ready(t, s)
 	anonymous := &Server{loopback: restclient.AnonymousClientConfig(s.loopback)}
 	armed.Store(true)
-	var asking sync.WaitGroup
-	asking.Go(func() {
+	var requests sync.WaitGroup
+	requests.Go(func() {
 		for armed.Load() { // a loopback client may briefly hold the only slot
 			get(t, anonymous, "/readyz")
 		}
 	})
-	defer asking.Wait()
+	defer requests.Wait()
 	defer close(leave)
 	defer armed.Store(false)
 	select {
@@ -273,12 +267,12 @@ func TestMaxInFlight(t *testing.T) {
 	case <-time.After(time.Minute):
 		t.Fatal("no request reached the check")
 	}
-	for who, test := range map[string]struct {
+	for user, test := range map[string]struct {
 		*Server
 		code int
 	}{"an anonymous user": {anonymous, http.StatusTooManyRequests}, "an administrator": {s, http.StatusOK}} {
 		if code, body := get(t, test.Server, "/version"); code != test.code {
-			t.Errorf("%s got %d, want %d: %s", who, code, test.code, body)
+			t.Errorf("%s got %d, want %d: %s", user, code, test.code, body)
 		}
 	}
 }
@@ -287,37 +281,29 @@ func TestWriteKubeconfig(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s, err := New(t.Context(), newConfig(t, completed(t, dir, nil)).Complete())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = s.Close(t.Context()) }()
 
 	path := filepath.Join(dir, "admin.kubeconfig")
 	got, err := s.WriteKubeconfig(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got != path {
 		t.Errorf("path is %s, want %s", got, path)
 	}
 	info, err := os.Stat(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if mode := info.Mode().Perm(); mode != 0o600 {
 		t.Errorf("mode is %o, want 600", mode)
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if config.Host != s.URL() {
 		t.Errorf("server is %s, want %s", config.Host, s.URL())
 	}
 
 	path = filepath.Join(file(t, ""), "admin.kubeconfig")
 	if _, err := s.WriteKubeconfig(path); err == nil || !strings.HasPrefix(err.Error(), "writing the admin kubeconfig: ") {
-		t.Errorf("error is %v, want one that the kubeconfig could not be written", err)
+		t.Errorf("error is %v, want one about writing the kubeconfig", err)
 	}
 }
 
@@ -361,9 +347,7 @@ func TestRESTOptionsOfTheBackend(t *testing.T) {
 	c := newConfig(t, completed(t, t.TempDir(), nil))
 	defer func() { _ = c.Close(t.Context()) }()
 	options, err := c.Generic.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: "apps", Resource: "daemonsets"}, c.Groups[0].Resources[0].New())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if options.Decorator == nil || options.ResourcePrefix != "daemonsets" || options.StorageConfig.Prefix != "/registry" {
 		t.Errorf("options are %+v", options)
 	}

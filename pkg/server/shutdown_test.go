@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -21,43 +22,31 @@ func TestShutdownDrainsHTTP1(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), func(o *options.Options) { o.SecureServing.DisableHTTP2Serving = true }))
 	s, err := New(t.Context(), c.Complete())
-	if err != nil {
-		t.Fatal(err)
-	}
-	asked := make(chan struct{})
-	err = s.Generic.AddPreShutdownHook("asked", func() error {
-		<-asked
+	require.NoError(t, err)
+	checked := make(chan struct{})
+	err = s.Generic.AddPreShutdownHook("checked", func() error {
+		<-checked
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(ctx) }()
-	if err := s.WaitReady(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.WaitReady(t.Context()))
 	client, err := rest.HTTPClientFor(s.loopback)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	check := func(wantClose bool) {
 		t.Helper()
 		for _, method := range []string{http.MethodGet, http.MethodPost} {
 			request, err := http.NewRequestWithContext(t.Context(), method, s.loopback.Host+"/api/v1/namespaces?dryRun=All",
 				strings.NewReader(`{"metadata":{"name":"a"}}`))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			request.Header.Set("Content-Type", "application/json")
 			response, err := client.Do(request)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			_ = response.Body.Close()
 			if response.StatusCode > http.StatusCreated || response.Close != wantClose {
-				t.Errorf("%s: %s, the connection ends: %t, want %t", method, response.Status, response.Close, wantClose)
+				t.Errorf("%s: %s, connection closed: %t, want %t", method, response.Status, response.Close, wantClose)
 			}
 		}
 	}
@@ -65,7 +54,7 @@ func TestShutdownDrainsHTTP1(t *testing.T) {
 	stop()
 	<-c.Generic.ShutdownInitiatedNotify()
 	check(true)
-	close(asked)
+	close(checked)
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}
@@ -83,20 +72,14 @@ func TestShutdownClosesStalledConnections(t *testing.T) {
 			stop := run(t, s)
 			ready(t, s)
 			config, err := rest.TLSConfigFor(s.loopback)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			// Flow control lets the server send only one byte.
 			client := &http.Client{Transport: &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{MaxReceiveBufferPerStream: 1}}}
 			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/openapi/v2", nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			request.Header.Set("Authorization", "Bearer "+s.loopback.BearerToken)
 			response, err := client.Do(request)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			defer func() { _ = response.Body.Close() }()
 			if response.ProtoMajor != 2 || response.StatusCode != http.StatusOK {
 				t.Fatalf("%s %s", response.Proto, response.Status)

@@ -21,7 +21,7 @@ import (
 // applyStorage connects the registries to etcd.
 func (c *Config) applyStorage() error {
 	c.tasks = append(c.tasks, c.capacity.Run)
-	// Each line wraps the ones above it: a call from a registry enters at the bottom.
+	// Each line wraps the ones above it, so a call from a registry passes through them from bottom to top.
 	decorate := func(d generic.StorageDecorator) generic.StorageDecorator {
 		d = c.capacity.Decorate(d)
 		d = storage.WithShardSelectorErrors(d)
@@ -78,7 +78,8 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		return err
 	}
 	c.backend = external
-	// Without compaction, someone else maintains this etcd. In aggregated mode, it may be the cluster's.
+	// Reclaim space only if Pinnace manages this etcd. It does not if compaction is disabled, and in aggregated mode the
+	// etcd may be the cluster's.
 	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0 && o.Cluster == nil})
 	return waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout)
 }

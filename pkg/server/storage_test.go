@@ -16,6 +16,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -27,7 +28,7 @@ kind: EncryptionConfiguration
 resources:
 - resources: [certificatesigningrequests.certificates.k8s.io]
   providers:
-  - kms: {apiVersion: v2, name: away, timeout: 100ms, endpoint: "unix://%s"}
+  - kms: {apiVersion: v2, name: unavailable, timeout: 100ms, endpoint: "unix://%s"}
 `, filepath.Join(t.TempDir(), "kms"))
 	s, _ := newServerOf(t, newConfig(t, completed(t, t.TempDir(), func(o *options.Options) {
 		o.Etcd.EncryptionProviderConfigFilepath = file(t, config)
@@ -60,7 +61,7 @@ func TestEncryptionIsChecked(t *testing.T) {
 				"/livez":                 http.StatusOK,
 			} {
 				if got, body := get(t, s, path); got != want {
-					t.Errorf("%s answers %d, want %d: %s", path, got, want, body)
+					t.Errorf("%s returned %d, want %d: %s", path, got, want, body)
 				}
 			}
 			_, listed := get(t, s, "/readyz?verbose")
@@ -75,21 +76,13 @@ func TestEncryptionIsChecked(t *testing.T) {
 func get(t *testing.T, s *Server, path string) (int, string) {
 	t.Helper()
 	client, err := rest.HTTPClientFor(s.loopback)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+path, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	response, err := client.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return response.StatusCode, string(body)
 }

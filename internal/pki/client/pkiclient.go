@@ -16,7 +16,7 @@ import (
 // Interface is the typed client.
 type Interface = typed.PKIV1alpha1Interface
 
-// New returns a client for the group that the server calls group. The client has no rate limit.
+// New returns a client without a rate limit. group is the name under which the server serves pki.pinnace.dev.
 func New(config *rest.Config, group string) (Interface, error) {
 	client, err := renamedclient.ForKinds(config, schema.GroupVersion(pkiv1alpha1.GroupVersion), group,
 		&pkiv1alpha1.IssuedCertificate{}, &pkiv1alpha1.IssuedCertificateList{},

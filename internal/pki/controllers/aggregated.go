@@ -79,7 +79,8 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 	return csr, nil
 }
 
-// isTakeover reports whether kube-controller-manager sees the same CSRs.
+// isTakeover reports whether this server serves certificates.k8s.io in place of kube-apiserver. kube-controller-manager
+// then sees the same CSRs.
 func (c AggregatedConfig) isTakeover() bool { return c.GroupVersion.Group == certificatesv1.GroupName }
 
 func (c AggregatedConfig) validate(config *apissigners.Configuration) field.ErrorList {
@@ -93,7 +94,8 @@ func (c AggregatedConfig) validate(config *apissigners.Configuration) field.Erro
 	return errs
 }
 
-// newCSRInformer hides kube-controller-manager's CSRs, so that they are neither deleted nor reported as waiting.
+// newCSRInformer returns the CSR informer. After a takeover it excludes the signers that kube-controller-manager handles,
+// so that Pinnace neither deletes their CSRs nor reports them as pending.
 func (c AggregatedConfig) newCSRInformer() (cache.SharedIndexInformer, error) {
 	client, err := c.CSRClient("shared-informers")
 	if err != nil {

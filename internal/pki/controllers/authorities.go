@@ -18,30 +18,30 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// How long a change of a CA may take to reach every replica and its serving certificate.
+// The longest time for a CA change to reach every replica and its serving certificate.
 const (
 	singleReplicaPropagation = time.Second
 	replicaPropagation       = caPollPeriod * 3
 	secretPropagation        = secretPollPeriod * 3 / 2
 )
 
-// CAStore keeps the rings of generated CAs. Calls are serialized.
+// CAStore stores the key rings of generated CAs. Its methods are never called concurrently.
 type CAStore interface {
-	// Prepare is called before the signers load an authority, and Ring afterwards.
+	// Prepare is called before the signers load the named CA. Ring is called afterwards, and returns the CA's key ring.
 	Prepare(ctx context.Context, authority string) error
 	Ring(ctx context.Context, authority string) (keyring.Ring, error)
-	// Commit records that the rings which were last returned for authorities are in use.
+	// Commit marks the key rings that Ring last returned for the named CAs as loaded.
 	Commit(ctx context.Context, authorities []string)
-	// Sync reports whether a ring in use is outdated.
+	// Sync reports whether the stored version of any loaded key ring has changed.
 	Sync(ctx context.Context) (changed bool, _ error)
-	// Update stores the next revision of a ring in use.
+	// Update stores the next revision of a loaded key ring.
 	Update(ctx context.Context, authority string, ring keyring.Ring) error
 }
 
 // LocalCAs is the CAStore of a standalone server, which also has a CA of its own.
 type LocalCAs interface {
 	CAStore
-	// Own returns the key with which that CA signs.
+	// Own returns the active certificate and key of the server's own CA.
 	Own() pki.KeyPair
 	// AdminExpiry returns when the administrator's certificate expires.
 	AdminExpiry() time.Time
@@ -57,7 +57,8 @@ type AuthoritiesConfig struct {
 	Client func(userAgent string) (pkiclient.Interface, error)
 }
 
-// addAuthorities publishes and rotates the CAs on the replica that signs. controller has the mode's own fields.
+// addAuthorities adds the controller that publishes and rotates the CAs. The caller sets controller's mode-specific
+// fields.
 func (c *Controllers) addAuthorities(config AuthoritiesConfig, csrClient func(string) (rest.Interface, error), controller cacontroller.Controller) (err error) {
 	if controller.API, err = config.Client(cacontroller.Name); err != nil {
 		return err

@@ -44,7 +44,7 @@ type Controllers struct {
 	controllers []func(context.Context, record.EventBroadcaster)
 }
 
-// csrConfig is what the CSR controllers need in either mode.
+// csrConfig is the configuration that both modes share.
 type csrConfig struct {
 	signers  *signerLoader
 	informer cache.SharedIndexInformer

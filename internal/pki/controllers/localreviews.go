@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/authorization/attributes"
 )
 
-// localReviews answers SubjectAccessReviews as the server's endpoint does, without a request.
+// localReviews evaluates SubjectAccessReviews like the server's endpoint, but calls the authorizer directly.
 type localReviews struct{ authorizer func() authorizer.Authorizer }
 
 // Create implements the client's SubjectAccessReviewInterface.
@@ -22,7 +22,7 @@ func (l localReviews) Create(ctx context.Context, review *authorizationv1.Subjec
 	if errs := authorization.ValidateSubjectAccessReview(review); len(errs) > 0 {
 		return nil, errs.ToAggregate()
 	}
-	answered, spec := *review, &review.Spec
-	answered.Status = attributes.Ask(ctx, l.authorizer(), attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
-	return &answered, ctx.Err()
+	result, spec := *review, &review.Spec
+	result.Status = attributes.Ask(ctx, l.authorizer(), attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
+	return &result, ctx.Err()
 }

@@ -25,7 +25,7 @@ const (
 	secretPollPeriod = 10 * time.Second
 )
 
-// generatedAuthorities returns the names of the authorities that have no files.
+// generatedAuthorities returns the names of the CAs that the server generates, which are those without a certificateFile.
 func generatedAuthorities(config *apissigners.Configuration) (names []string) {
 	for _, authority := range config.Authorities {
 		if authority.CertificateFile == "" {
@@ -35,10 +35,10 @@ func generatedAuthorities(config *apissigners.Configuration) (names []string) {
 	return names
 }
 
-// open loads the signers of a configuration and the ring of each authority. It returns keyring.ErrConflict if a CA
-// changed in between.
+// open loads the signers of a configuration and then the key ring of each CA. It returns keyring.ErrConflict if a CA
+// changed between those two steps.
 func (s *signerLoader) open(ctx context.Context, config *apissigners.Configuration, loaded *signing.Signers) (*signing.Signers, map[string]keyring.Ring, error) {
-	// Names become paths, so they must be valid. signing.New reports all errors.
+	// CA names are used in paths, so prepare the CAs only if the configuration is valid. signing.New reports the errors.
 	if len(apissigners.Validate(apissigners.WithDefaults(config))) == 0 {
 		for _, name := range generatedAuthorities(config) {
 			if err := s.store.Prepare(ctx, name); err != nil {
@@ -76,7 +76,8 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 	return signers, rings, nil
 }
 
-// Refresh implements authorities.Store. It keeps the configuration in use, even if the file has become invalid.
+// Refresh implements cacontroller.Store. It reloads changed CAs with the current configuration, and does not reread the
+// configuration file, which may have become invalid.
 func (s *signerLoader) Refresh(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -89,18 +90,18 @@ func (s *signerLoader) Refresh(ctx context.Context) error {
 	return err
 }
 
-// Update implements authorities.Store.
+// Update implements cacontroller.Store.
 func (s *signerLoader) Update(ctx context.Context, authority string, ring keyring.Ring) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.store.Update(ctx, authority, ring); err != nil {
-		s.stale = true // the ring may have been stored all the same
+		s.stale = true // the write may have succeeded despite the error
 		return err
 	}
 	return s.reloadCAs(ctx)
 }
 
-// reloadCAs reloads only the generated CAs, so that a broken file of another CA cannot hold up a rotation. The caller
+// reloadCAs reloads only the generated CAs, so that an invalid file of another CA cannot block a rotation. The caller
 // holds mu.
 func (s *signerLoader) reloadCAs(ctx context.Context) error {
 	err := s.apply(ctx, s.config, s.files, s.current.Load())
@@ -108,7 +109,7 @@ func (s *signerLoader) reloadCAs(ctx context.Context) error {
 	return err
 }
 
-// pollCAs keeps all replicas on the same CAs, for example during a rotation or after a restore, until ctx is done.
+// pollCAs reloads CAs that have changed in the store, for example by a rotation or a restore, until ctx is done.
 func (s *signerLoader) pollCAs(ctx context.Context) {
 	var logged string
 	wait.UntilWithContext(ctx, func(ctx context.Context) {

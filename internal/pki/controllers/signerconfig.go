@@ -31,19 +31,19 @@ type signerLoader struct {
 	// file is empty for the built-in configuration.
 	file    string
 	options signing.Options
-	// validateMode rejects what the server's mode does not support.
+	// validateMode rejects settings that the server's mode does not support.
 	validateMode func(*apissigners.Configuration) field.ErrorList
 	// store keeps the generated CAs, and is checked for changes every pollPeriod. It is guarded by mu.
 	store      CAStore
 	pollPeriod time.Duration
-	// catalog receives the CAs.
+	// catalog is updated with the CAs after each load.
 	catalog     *cacontroller.Catalog
 	subscribers []chan struct{}
 
 	current atomic.Pointer[signing.Signers]
 	// mu serializes load and guards the fields below.
 	mu sync.Mutex
-	// config and files are what current was built from. stale is true if the CAs must be reloaded.
+	// config and files are the inputs from which current was built. stale is true if the CAs must be reloaded.
 	config *apissigners.Configuration
 	files  map[string][]byte
 	stale  bool
@@ -91,7 +91,8 @@ func (s *signerLoader) load(ctx context.Context) error {
 	return s.apply(ctx, config, files, nil)
 }
 
-// apply loads the CAs of a configuration, reusing those from files in loaded if that is set. The caller holds mu.
+// apply loads the CAs of a configuration and activates its signers. If loaded is set, its file-based CAs are reused
+// instead of being read again. The caller holds mu.
 func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configuration, files map[string][]byte, loaded *signing.Signers) error {
 	signers, rings, err := s.open(ctx, config, loaded)
 	if errors.Is(err, keyring.ErrConflict) {
@@ -101,7 +102,7 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 		return err
 	}
 	s.store.Commit(ctx, generatedAuthorities(config))
-	// The catalog comes first, so that every certificate can be revoked as soon as it exists.
+	// Update the catalog before the signers, so that every certificate can be revoked as soon as it is issued.
 	s.catalog.Set(config, rings)
 	s.current.Store(signers)
 	certificaterequests.Shown().Expect(signers)

@@ -187,7 +187,7 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 			}
 		}
 
-		// A deleted bundle returns, and stays when the signer gets another CA.
+		// A deleted bundle is recreated, and is kept when the signer switches to another CA.
 		bundles, first := host.CertificatesV1().ClusterTrustBundles(), currentCA(loader)
 		require.NoError(t, bundles.Delete(ctx, "example.com:pods:first", metav1.DeleteOptions{}))
 		settle()

@@ -23,12 +23,12 @@ import (
 
 const (
 	minCleanupPeriod, maxCleanupPeriod = time.Second, time.Hour
-	// firstCleanupDelay lets a server that restarts often clean up too.
+	// firstCleanupDelay is short, so that a server that restarts often still runs cleanups.
 	firstCleanupDelay = time.Minute
-	// restPerRecord limits cleanups to about 1% of a CPU, however short the retention.
-	restPerRecord = 5 * time.Millisecond
-	// maxRevocationDelay is the longest time for which a server must run before it deletes a revocation. It allows for a
-	// clock that is wrong at startup.
+	// delayPerRecord lengthens the pause after a large scan. It limits cleanups to about 1% of a CPU.
+	delayPerRecord = 5 * time.Millisecond
+	// maxRevocationDelay caps the uptime that is required before revocations are deleted. That wait gives a clock that is
+	// wrong at startup time to be corrected.
 	maxRevocationDelay = 24 * time.Hour
 )
 
@@ -40,13 +40,13 @@ type Revocations interface {
 	All() []*pkiv1alpha1.CertificateRevocation
 }
 
-// Cleaner deletes records and revocations whose certificates have expired, and corrects records that miss their
-// revocation. It is idempotent, so every replica runs it without a Lease. All fields are required.
+// Cleaner deletes the records and revocations of expired certificates, and updates records that do not show their
+// revocation yet. It is idempotent, so every replica runs it without a Lease. All fields are required.
 type Cleaner struct {
 	Records        Client
 	Revocations    Revocations
 	RevocationsAPI typed.CertificateRevocationInterface
-	// Retention is how long after expiry they are kept.
+	// Retention is how long records and revocations are kept after their certificate expires.
 	Retention time.Duration
 	Clock     clock.PassiveClock
 }
@@ -61,7 +61,7 @@ func (c Cleaner) Run(ctx context.Context) {
 			return
 		case <-time.After(wait.Jitter(delay, 0.1)):
 		}
-		// Deletion cannot be undone, so a clock that jumps forward does not count.
+		// Deletion cannot be undone, so ignore forward jumps of the wall clock.
 		uptime, now := time.Since(started), c.Clock.Now().Round(0)
 		if steady := startedAt.Add(uptime); steady.Before(now) {
 			now = steady
@@ -70,11 +70,11 @@ func (c Cleaner) Run(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to clean up certificate records; will retry")
 		}
-		delay = min(max(period, time.Duration(scanned)*restPerRecord), maxCleanupPeriod)
+		delay = min(max(period, time.Duration(scanned)*delayPerRecord), maxCleanupPeriod)
 	}
 }
 
-// clean continues past objects that it cannot change, and returns the first error.
+// clean runs one cleanup. It continues after a failed write, and returns the first error.
 func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations bool) (scanned int, first error) {
 	report := func(name string, err error) {
 		if first == nil && err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
@@ -97,7 +97,7 @@ func (c Cleaner) clean(ctx context.Context, cutoff time.Time, deleteRevocations 
 		}
 	}
 	for _, revocation := range revocations {
-		// A revocation for keyCompromise keeps the key from being certified again.
+		// Revocations for keyCompromise are never deleted, because they prevent new certificates for the key.
 		if deleteRevocations && revocation.Status.NotAfter.Time.Before(cutoff) && revocation.Spec.Reason != pkiv1alpha1.ReasonKeyCompromise {
 			report(revocation.Name, c.RevocationsAPI.Delete(ctx, revocation.Name, *metav1.NewPreconditionDeleteOptions(string(revocation.UID))))
 		}

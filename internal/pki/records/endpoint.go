@@ -25,8 +25,8 @@ import (
 // WithRecording makes the /status endpoint of CSRs record each certificate before it is stored, whichever signer sends it.
 // If the record cannot be written, the update fails. If the update fails afterwards, the record stays.
 //
-// checkKey can then still withhold a certificate from one of the server's own signers. It runs after the record is
-// written, so that a concurrent revocation of the key either finds the record or is seen by checkKey.
+// checkKey can reject a certificate from one of the server's own signers. It runs after the record is written, so that a
+// concurrent revocation of the key either finds the record or is seen by checkKey.
 func WithRecording(
 	status certificatesigningrequest.StatusEndpoint, records Client, checkKey func(context.Context, *x509.Certificate) error,
 ) certificatesigningrequest.StatusEndpoint {
@@ -72,12 +72,12 @@ func (e recordingEndpoint) record(ctx context.Context, csr *certificatesv1.Certi
 		issuedBy = signer.GetName()
 	}
 	if err := e.records.create(ctx, certificates[0], csr, issuedBy); err != nil {
-		// The cause must not pass for a status of the CSR, such as NotFound.
+		// Always return 503, so that the client does not mistake an error such as NotFound for one about the CSR.
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored because it could not be recorded: %v", err))
 	}
 	if issuedBy == user.APIServerUser {
 		if err := e.checkKey(ctx, certificates[0]); err != nil {
-			// The record would publish the certificate.
+			// Delete the record, because it would expose the rejected certificate.
 			err = errors.Join(err, e.records.delete(ctx, certificates[0]))
 			return apierrors.NewServiceUnavailable(fmt.Sprintf("the certificate was not stored: %v", err))
 		}

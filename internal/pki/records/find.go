@@ -42,8 +42,8 @@ func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1
 	return nil, nil
 }
 
-// FindSerial returns the records with a serial number. For a random one, it returns only the first that was created,
-// which takes no scan.
+// FindSerial returns the records with a serial number. For a number that is long enough to be random, it avoids a scan and
+// returns only the record that was created first.
 func (c Client) FindSerial(ctx context.Context, serial string) ([]pkiv1alpha1.IssuedCertificate, error) {
 	if certid.IsRecordName(serial) {
 		record, err := c.API.Get(ctx, serial, metav1.GetOptions{})
@@ -114,7 +114,7 @@ func (c Client) LastExpiry(ctx context.Context, ca *x509.Certificate) (last time
 		if record.Spec.Issuer != issuer || record.Status.RevocationTime != nil || !record.Spec.NotAfter.After(last) {
 			continue
 		}
-		// An external signer can store a certificate with any issuer name.
+		// Verify the signature, because an external signer can store a certificate with any issuer name.
 		if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil && certificate.CheckSignatureFrom(ca) == nil {
 			last = record.Spec.NotAfter.Time
 		}
@@ -128,7 +128,7 @@ func (c Client) Scan(ctx context.Context, selector fields.Selector) iter.Seq2[*p
 		options := metav1.ListOptions{FieldSelector: selector.String(), Limit: pageSize}
 		for {
 			page, err := c.API.List(ctx, options)
-			// A scan needs no snapshot, so it continues at a later revision if etcd has compacted the first one.
+			// A scan need not be consistent, so continue at a newer revision if etcd has compacted the original one.
 			if status, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsResourceExpired(err) && status.Status().Continue != "" {
 				options.Continue = status.Status().Continue
 				continue

@@ -34,7 +34,7 @@ type Client struct {
 	API typed.IssuedCertificateInterface
 }
 
-// create is idempotent. A certificate that is stored in several CSRs keeps its first record.
+// create records a certificate. It is idempotent: a certificate that is stored in several CSRs keeps its first record.
 func (c Client) create(ctx context.Context, certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, issuedBy string) error {
 	record := newRecord(certificate, csr, issuedBy)
 	names := certid.RecordNames(certificate)
@@ -102,7 +102,8 @@ func truncate(text string) string {
 	return strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], "")
 }
 
-// encodableTime limits a time to the years that RFC 3339 allows. A time zone can move a certificate's time beyond them.
+// encodableTime clamps t to the years 1 to 9999, which RFC 3339 can encode. Converting a certificate's time to UTC can
+// move it outside that range.
 func encodableTime(t time.Time) metav1.Time {
 	if t = t.UTC(); t.Year() > 9999 {
 		return metav1.Date(9999, time.December, 31, 23, 59, 59, 0, time.UTC)

@@ -18,10 +18,11 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// revokeKey revokes the other unexpired certificates of a compromised key. The key's first revocation must be stored
-// before, so that a certificate that is issued meanwhile is either found here or stopped by CheckKey.
+// revokeKey revokes the other unexpired certificates of a compromised key. The caller must have stored the first
+// revocation, so that a concurrently issued certificate is either found here or rejected by CheckKey.
 //
-// Each certificate needs the user's permission for its signer: anyone who can read a CSR can have its key certified again.
+// The user needs permission for the signer of each certificate. Holding one certificate for the key proves nothing,
+// because anyone who can read a CSR can resubmit it.
 func (c *creation) revokeKey(ctx context.Context, first target) error {
 	if first.chain == nil {
 		warning.AddWarning(ctx, "", "the key of this serial number is unknown, so its other certificates stay valid; revoke the certificate file instead")

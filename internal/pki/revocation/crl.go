@@ -22,9 +22,9 @@ import (
 )
 
 const (
-	// crlRefresh is how long the server reuses a CRL that is still correct.
+	// crlRefresh is how long a signed CRL is cached if no revocation changes.
 	crlRefresh = time.Hour
-	// maxSnapshotAttempts keeps a stream of revocations from delaying a CRL without end.
+	// maxSnapshotAttempts limits the retries in confirm, so that continuous revocations cannot delay a CRL indefinitely.
 	maxSnapshotAttempts = 3
 )
 
@@ -40,7 +40,7 @@ type CRLs struct {
 	// cached holds CRLs by CA certificate. They are valid until changed is closed.
 	cached  map[string]signedCRL
 	changed <-chan struct{}
-	// lastNumber keeps numbers rising if the clock does not.
+	// lastNumber is the last CRL number. It keeps numbers increasing if the clock stands still or goes back.
 	lastNumber int64
 }
 
@@ -49,8 +49,8 @@ type signedCRL struct {
 	signedAt time.Time
 }
 
-// confirm returns a time at which etcd had the revocations that the set has now. Numbering a CRL by that time keeps a
-// replica from giving a higher number to fewer revocations than another one has published.
+// confirm returns a time at which the mirror matched etcd. CRL numbers are derived from that time, so that a replica
+// cannot publish a higher number with fewer revocations than another replica.
 func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
 	for attempt := 1; ; attempt++ {
 		changed, now := c.Mirror.Changed(), c.Clock.Now()
@@ -63,7 +63,7 @@ func (c *CRLs) confirm(ctx context.Context) (time.Time, error) {
 	}
 }
 
-// get returns a key's CRL in DER form. It has every revocation that was acknowledged before the call.
+// get returns a key's CRL in DER form. The CRL lists every revocation that was acknowledged before the call.
 func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
 	confirmedAt, err := c.confirm(ctx)
 	if err != nil {
@@ -78,7 +78,7 @@ func (c *CRLs) get(ctx context.Context, key keyring.Key) ([]byte, error) {
 	if crl, ok := c.cached[cacheKey]; ok && now.Sub(crl.signedAt).Abs() < crlRefresh {
 		return crl.der, nil
 	}
-	// A number that follows the clock also rises across replicas, and after an older backup is restored.
+	// A time-based CRL number increases across replicas too, and after an older backup is restored.
 	c.lastNumber = max(c.lastNumber+1, confirmedAt.UnixMicro())
 	der, err := key.SignCRL(crlEntries(c.Mirror.entries(), key.Certificate().RawSubject), c.lastNumber, now)
 	if err == nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
-// The listener is unauthenticated, so these limits keep it from using up what the API needs.
+// The listener is unauthenticated, so these limits keep its clients from exhausting the API server's resources.
 const (
 	maxCRLConnections = 256
 	crlReadTimeout    = 5 * time.Second
@@ -45,7 +45,7 @@ func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {
 			switch der, err := c.get(r.Context(), key); {
 			case errors.Is(err, keyring.ErrNoCRLSign):
 				http.Error(w, err.Error(), http.StatusNotFound)
-			case errors.Is(err, errNotCurrent): // the cause names etcd's address, and this client is anonymous
+			case errors.Is(err, errNotCurrent): // omit the cause, which would reveal etcd's address to an anonymous client
 				http.Error(w, errNotCurrent.Error()+" until its revocations are current", http.StatusServiceUnavailable)
 			case err != nil:
 				http.Error(w, err.Error(), http.StatusServiceUnavailable)

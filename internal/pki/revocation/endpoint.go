@@ -35,9 +35,10 @@ import (
 const (
 	// verbRevoke is the verb on signers that allows revoking their certificates.
 	verbRevoke = "revoke"
-	// auditAnnotation lists the revocations that a request made or repeated. The request itself has no name.
+	// auditAnnotation lists the revocations that a request created or found. A create request has no object name to audit.
 	auditAnnotation = "pki.pinnace.dev/revocations"
-	// compromiseSuffix names the revocation for keyCompromise of a certificate that was revoked for another reason before.
+	// compromiseSuffix is appended to the name of a second revocation, which adds keyCompromise to a certificate that was
+	// already revoked for another reason.
 	compromiseSuffix = ".key-compromise"
 )
 
@@ -48,14 +49,15 @@ type Config struct {
 	Catalog         *cacontroller.Catalog
 	Records         certrecords.Client
 	Mirror          *Mirror
-	// ClientCA, if set, is a CA without a key here whose certificates can be revoked for this server's own logins.
+	// ClientCA, if set, is the --client-ca-file bundle. The server has no key for these CAs, so revoking one of their
+	// certificates only stops it from authenticating to this server.
 	ClientCA   dynamiccertificates.CAContentProvider
 	Authorizer authorizer.Authorizer
 	Clock      clock.PassiveClock
 }
 
-// Endpoint makes the generated endpoint identify the certificate and authorize the user for its signer. It is not an
-// admission plugin, because it must not be possible to disable it.
+// Endpoint wraps the generated endpoint, so that a create identifies the certificate and checks that the user may revoke
+// for its signer. This is not an admission plugin, because it must not be possible to disable it.
 func (c Config) Endpoint(generated *storage.REST) rest.Storage {
 	return &endpoint{REST: generated, config: c}
 }
@@ -70,12 +72,12 @@ type creation struct {
 	*endpoint
 	validate rest.ValidateObjectFunc
 	options  *metav1.CreateOptions
-	// names are the revocations that hold so far.
+	// names lists the revocations that this request has created or found so far.
 	names []string
 }
 
-// Create implements rest.Creater. It responds, with success or AlreadyExists, only once this replica enforces the
-// revocation. Each step can be repeated, so a second request completes one that was interrupted.
+// Create implements rest.Creater. It returns success or AlreadyExists only after this replica enforces the revocation.
+// Each step is idempotent, so repeating an interrupted request completes it.
 func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest.ValidateObjectFunc, options *metav1.CreateOptions) (runtime.Object, error) {
 	revocation := obj.(*pkiv1alpha1.CertificateRevocation)
 	target, err := e.config.complete(ctx, revocation)
@@ -130,14 +132,14 @@ func (c *creation) revoke(ctx context.Context, revocation *pkiv1alpha1.Certifica
 	}
 	if t.record != nil && (t.record.Status.RevocationTime == nil || stored.compromised() && t.record.Status.RevocationReason != stored.Spec.Reason) {
 		if err := c.config.Records.MarkRevoked(ctx, t.record.Name, stored.CertificateRevocation); err != nil && !apierrors.IsNotFound(err) {
-			// The cleaner repeats this.
+			// The record cleaner retries this update.
 			warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s is revoked, but its record does not show that yet: %v", stored.Status.SerialNumber, err))
 		}
 	}
 	return created, createErr
 }
 
-// enforced returns a stored revocation once this replica enforces it.
+// enforced waits until this replica enforces the named revocation, and returns it.
 func (c *creation) enforced(ctx context.Context, name string) (*entry, error) {
 	err := c.config.Mirror.sync(ctx)
 	if err == nil {
@@ -192,8 +194,8 @@ func (c Config) complete(ctx context.Context, revocation *pkiv1alpha1.Certificat
 	revocation.Status = t.status
 	revocation.Status.RevokedBy = user.GetName()
 	if t.chain != nil {
-		// Storing the certificate lets an exported revocation be created again without the record. Storing only
-		// certificates drops a private key that was in the same file.
+		// Store the certificate, so that an exported revocation can be recreated without the record. Re-encoding the chain
+		// drops any private key that was in the same PEM file.
 		revocation.Spec = pkiv1alpha1.CertificateRevocationSpec{Certificate: string(userfile.EncodeCertificates(t.chain...)), Reason: revocation.Spec.Reason}
 	}
 	return t, nil

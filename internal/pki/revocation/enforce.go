@@ -24,8 +24,8 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 )
 
-// Enforcer rejects revoked client certificates on every request, whatever the connection or an authenticator has cached.
-// It rejects all of them while this replica may have missed a revocation.
+// Enforcer rejects revoked client certificates on every request, regardless of open connections and authentication caches.
+// It rejects all client certificates while this replica may have missed a revocation.
 type Enforcer struct {
 	// KeysConfirmedAt, if set, returns when the client CAs were last known to be current.
 	KeysConfirmedAt func() time.Time
@@ -34,7 +34,7 @@ type Enforcer struct {
 	// clientCAs authenticate clients. casChanged is signaled when they are reloaded.
 	clientCAs  dynamiccertificates.CAContentProvider
 	casChanged chan struct{}
-	// casChangedAt is when that last happened.
+	// casChangedAt is the time of the last reload.
 	casChangedAt atomic.Pointer[time.Time]
 	// watches is the set of open *openWatch.
 	watches sync.Map
@@ -61,7 +61,8 @@ func (e *Enforcer) Enqueue() {
 	}
 }
 
-// check also covers intermediates, because a signer can issue CA certificates.
+// check fails if any certificate in chain is revoked. That includes intermediates, because a signer can issue CA
+// certificates.
 func (e *Enforcer) check(chain []*x509.Certificate) error {
 	for _, certificate := range chain {
 		if revocation := e.mirror.Lookup(certificate); revocation != nil {
@@ -103,7 +104,7 @@ func (e *Enforcer) ready() error {
 	return nil
 }
 
-// waitReady delays a request instead of failing it if the process has just started or resumed.
+// waitReady waits briefly for the replica to become ready, so that requests do not fail just after startup or a pause.
 func (e *Enforcer) waitReady(r *http.Request) error {
 	if e.ready() == nil {
 		return nil
@@ -115,9 +116,9 @@ func (e *Enforcer) waitReady(r *http.Request) error {
 	return e.ready()
 }
 
-// Filter covers what authentication cannot: it responds to client certificates with 503 while the replica is not ready,
-// rejects those that were revoked or lost their CA while their request waited, and ends their watches when they expire or
-// Run says so.
+// Filter adds the checks that an authenticator cannot make for requests with a client certificate. It returns 503 while
+// the replica is not ready, and 401 if the certificate was revoked or its CA removed while the request was queued. It ends
+// watches when their certificate expires, and registers them so that Run can end them.
 func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerializer, longRunning request.LongRunningRequestCheck) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		chain := peerCertificates(r)
@@ -130,7 +131,7 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 			responsewriters.ErrorNegotiated(apierrors.NewServiceUnavailable("client certificates cannot be checked: "+err.Error()), serializer, schema.GroupVersion{}, w, r)
 			return
 		}
-		// Registering before the check leaves no moment in which a revocation could be missed.
+		// Register the watch before the check below, so that no revocation can be missed in between.
 		if info, ok := request.RequestInfoFrom(r.Context()); ok && longRunning(r, info) {
 			ctx, cancel := context.WithCancel(r.Context())
 			defer cancel()
@@ -148,7 +149,7 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 	})
 }
 
-// casChangedSince reports whether a request may have been authenticated with earlier CAs.
+// casChangedSince reports whether the client CAs were reloaded after the request was received.
 func (e *Enforcer) casChangedSince(r *http.Request) bool {
 	received, _ := request.ReceivedTimestampFrom(r.Context())
 	changed := e.casChangedAt.Load()
@@ -171,14 +172,14 @@ func expiry(chain []*x509.Certificate) time.Time {
 	return first
 }
 
-// isProbe reports whether a request asks why the server is not ready, which must work while revocations are loading.
+// isProbe reports whether a request is for a health endpoint. Those must work while revocations are still loading.
 func isProbe(r *http.Request) bool {
 	first, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	return first == "readyz" || first == "livez" || first == "healthz"
 }
 
-// Run ends the watches of certificates that are revoked or whose CA is retired, and all of them while the replica is not
-// ready, until ctx is done.
+// Run ends the watches whose client certificate is revoked or whose CA is retired, until ctx is done. While the replica is
+// not ready, it ends all watches that use a client certificate.
 func (e *Enforcer) Run(ctx context.Context) {
 	ticker := time.NewTicker(confirmPeriod)
 	defer ticker.Stop()

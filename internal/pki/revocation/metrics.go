@@ -11,7 +11,7 @@ import (
 	"k8s.io/component-base/metrics/legacyregistry"
 )
 
-// reported returns the mirror that the metrics describe. With several servers in a process, that is the last one started.
+// reported holds the mirror that the metrics describe. If a process has several servers, it is the last one started.
 //
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
 var reported = sync.OnceValue(func() *atomic.Pointer[Mirror] {

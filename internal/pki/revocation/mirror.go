@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	// maxAge is how long a replica relies on a confirmation. It covers an etcd election, which takes 1 to 2 s by default.
+	// maxAge is how long a confirmation stays valid. It outlasts an etcd leader election, which takes 1 to 2 s by default.
 	maxAge = keyring.MaxStaleness
-	// confirmPeriod is the time between confirmations that no request has asked for.
+	// confirmPeriod is the longest interval between background confirmations.
 	confirmPeriod = time.Second
 	// confirmTimeout is how long a request waits for a confirmation.
 	confirmTimeout = 5 * time.Second
@@ -30,16 +30,16 @@ const (
 	retryPeriod, logPeriod = 250 * time.Millisecond, 30 * time.Second
 )
 
-// Mirror keeps a Set equal to the revocations in etcd, and knows when it last was.
+// Mirror keeps a Set in sync with the revocations in etcd, and tracks when the Set was last known to be current.
 //
-// An open watch does not prove that, because it looks the same when its etcd member is cut off. The proof, a
-// confirmation, is a linearizable read of etcd's revision, followed by the watch reaching that revision.
+// An open watch does not prove that the Set is current, because a watch on a partitioned etcd member just goes silent. The
+// proof is called a confirmation: a linearizable read of etcd's revision, followed by the watch reaching that revision.
 type Mirror struct {
 	*Set
 	store store
 	// exclusive means that only this process writes to etcd, so a confirmation does not expire.
 	exclusive bool
-	// wanted asks for a confirmation.
+	// wanted is signaled to request an immediate confirmation.
 	wanted chan struct{}
 
 	statusMu sync.RWMutex
@@ -47,7 +47,7 @@ type Mirror struct {
 }
 
 type status struct {
-	// revision is the one that the set is at, or 0 if it must be listed again.
+	// revision is the etcd revision that the set reflects, or 0 if a relist is needed.
 	revision int64
 	// confirmedAt is when the latest successful confirmation began, and failedAt when the latest attempt failed.
 	confirmedAt, failedAt time.Time
@@ -61,7 +61,8 @@ func NewMirror(exclusive bool) *Mirror {
 	return &Mirror{Set: newSet(), exclusive: exclusive, wanted: make(chan struct{}, 1), status: status{updated: make(chan struct{})}}
 }
 
-// Open locates the revocations by the storage options of their registry. It must precede Run and all requests.
+// Open sets the etcd client and the storage options of the revocations' registry. Call it before Run and before any
+// request.
 func (m *Mirror) Open(client Etcd, options generic.RESTOptions) { m.store = newStore(client, options) }
 
 func (m *Mirror) currentStatus() status {
@@ -90,10 +91,11 @@ func (m *Mirror) failed(err error) {
 	m.setStatus(func(s *status) { s.failedAt, s.failure = time.Now(), err })
 }
 
-// tooOld also consults the wall clock, because the monotonic one stops while the machine is suspended.
+// tooOld reports whether t is more than maxAge ago. It also checks the wall clock, because the monotonic clock stops while
+// the machine is suspended.
 func tooOld(t time.Time) bool { return time.Since(t) > maxAge || time.Since(t.Round(0)) > maxAge }
 
-// Check returns an error unless the set has every revocation that is older than maxAge.
+// Check returns an error if the set is not loaded, or may lack a revocation that was created more than maxAge ago.
 func (m *Mirror) Check() error {
 	if s := m.currentStatus(); s.confirmedAt.IsZero() || !m.exclusive && tooOld(s.confirmedAt) {
 		return s.err()
@@ -112,13 +114,13 @@ func (s status) err() error {
 // Confirm waits until the set has every revocation that was acknowledged before the call.
 func (m *Mirror) Confirm(ctx context.Context) error {
 	if m.exclusive && m.Check() == nil {
-		return nil // a revocation is acknowledged only after sync
+		return nil // only this process creates revocations, and it syncs before it responds
 	}
 	return m.sync(ctx)
 }
 
-// sync waits until the set has every revocation that was stored before the call. It waits out an election, but fails at
-// once during a longer outage.
+// sync waits until the set has every revocation that was stored before the call. It waits through an etcd leader election,
+// but fails immediately during a longer outage.
 func (m *Mirror) sync(ctx context.Context) error {
 	asked := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)

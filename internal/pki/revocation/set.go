@@ -29,14 +29,15 @@ type Set struct {
 	changed chan struct{}
 }
 
-// entry is a revocation without its certificate.
+// entry is a cached revocation. Its spec.certificate is cleared.
 type entry struct {
 	*pkiv1alpha1.CertificateRevocation
-	// keyID identifies the certificate's key if the revocation applies to that too.
+	// keyID identifies the certificate's public key if the revocation also applies to other certificates for that key.
 	keyID string
 	// revision is the etcd revision of the stored value.
 	revision int64
-	// unreadable is why that value cannot be decoded. Only the name, and the serial number in it, are known then.
+	// unreadable is the error from decoding the stored value, if any. In that case only the name and the serial number are
+	// set.
 	unreadable error
 }
 
@@ -53,7 +54,7 @@ func newEntry(revocation *pkiv1alpha1.CertificateRevocation) *entry {
 
 func (e *entry) compromised() bool { return e.Spec.Reason == pkiv1alpha1.ReasonKeyCompromise }
 
-// covers reports whether the entry applies to certificates of an issuer. An unreadable one applies to all.
+// covers reports whether the entry applies to certificates of an issuer. An unreadable entry applies to every issuer.
 func (e *entry) covers(issuer []byte) bool { return e.unreadable != nil || hasIssuer(e.Status, issuer) }
 
 func hasIssuer(status pkiv1alpha1.CertificateRevocationStatus, name []byte) bool {

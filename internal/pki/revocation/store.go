@@ -32,7 +32,8 @@ type Etcd interface {
 	NewWatcher() (clientv3.Watcher, error)
 }
 
-// store reads the stored revocations one by one. Through the registry, one unreadable value would hide all others.
+// store reads revocations directly from etcd and decodes each one separately. A list through the registry would fail
+// entirely if one value were unreadable.
 type store struct {
 	Etcd
 	prefix      string
@@ -82,7 +83,7 @@ func (s store) list(ctx context.Context) (entries []*entry, revision int64, _ er
 
 func (s store) name(kv *mvccpb.KeyValue) string { return strings.TrimPrefix(string(kv.Key), s.prefix) }
 
-// entry decodes a value. If that fails, the entry still revokes the serial number with which its name starts.
+// entry decodes a stored value. If that fails, the entry still revokes the serial number at the start of its name.
 func (s store) entry(ctx context.Context, kv *mvccpb.KeyValue) *entry {
 	name := s.name(kv)
 	serial, _, _ := strings.Cut(name, ".")
@@ -104,7 +105,7 @@ func (s store) entry(ctx context.Context, kv *mvccpb.KeyValue) *entry {
 	return e
 }
 
-// replace overwrites an unreadable value. Deleting it first would leave a moment in which the certificate is valid.
+// replace overwrites an unreadable value in place. Deleting it first would make the certificate valid for a moment.
 func (s store) replace(ctx context.Context, old *entry, revocation runtime.Object) error {
 	key := s.prefix + old.Name
 	content, err := runtime.Encode(s.codec, revocation)

@@ -35,24 +35,27 @@ const (
 	adminLifetime = 366 * 24 * time.Hour
 	// maxSerialBits is the largest positive integer in the 20 octets that RFC 5280 allows.
 	maxSerialBits = 159
-	// minDecimalDigits is the length from which a random hexadecimal number is all but certain to contain a letter.
+	// minDecimalDigits is the length from which a serial number without letters is taken to be decimal. A random
+	// hexadecimal number of that length almost certainly contains a letter.
 	minDecimalDigits = 24
 )
 
 // target is the certificate that a revocation refers to.
 type target struct {
-	// chain starts with the certificate. It is nil if only the serial number is known, and record is nil if there is none.
+	// chain starts with the certificate, and is nil if only the serial number is known. record is nil if the certificate
+	// has no record.
 	chain  []*x509.Certificate
 	record *pkiv1alpha1.IssuedCertificate
-	// nameSuffix completes the name of the revocation. It differs with and without the certificate, so that a
-	// revocation by serial number does not prevent one that also blocks an administrator's key.
+	// nameSuffix follows the serial number in the revocation's name. It is the issuer's key ID if the certificate is known,
+	// and the CA's name otherwise. A revocation by serial number alone therefore does not prevent a later one with the
+	// certificate, which can also block an administrator's key.
 	nameSuffix string
-	// signers are all that can have issued the certificate. The user must be allowed to revoke for each.
+	// signers lists every signer that may have issued the certificate. The user needs the revoke verb on each.
 	signers []string
 	status  pkiv1alpha1.CertificateRevocationStatus
 }
 
-// resolve finds the certificate of a valid spec. If the spec is at fault, the error is a *field.Error.
+// resolve finds the certificate that a validated spec refers to. It returns a *field.Error if the spec identifies none.
 func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec) (target, error) {
 	path := field.NewPath("spec")
 	if spec.Certificate != "" {
@@ -90,11 +93,11 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 		case spec.Authority == "" || issuerIn(authority, certificate) != nil:
 			found = append(found, certificate)
 		case record.Spec.IssuedBy == user.APIServerUser && !hasIssuer(c.unknownCertificate(authority, spec.SerialNumber).status, certificate.RawIssuer):
-			// A revocation under this authority's names would not apply to it.
+			// A revocation for this CA's issuer names would not match the certificate.
 			return invalid("this certificate was issued by %q, which is not a key of authority %q", record.Spec.Issuer, spec.Authority)
 		}
 	}
-	// A SHA-1 fingerprint has the length of a valid serial number.
+	// Detect a fingerprint that was given by mistake. A SHA-1 fingerprint is as long as a valid serial number.
 	if len(records) == 0 && !isDecimal && len(spec.SerialNumber) >= 2*(sha1.Size-1) {
 		if record, err := c.Records.FindFingerprint(ctx, spec.SerialNumber); err != nil {
 			return target{}, err
@@ -118,7 +121,8 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	return c.unknownCertificate(authority, spec.SerialNumber), nil
 }
 
-// unknownCertificate revokes a serial number under every key that has signed, for as long as those keys are valid.
+// unknownCertificate returns the target for a serial number without a record. It covers every key of the CA that is not
+// Pending, until the last of those keys expires.
 func (c Config) unknownCertificate(authority cacontroller.Authority, serial string) target {
 	t := target{
 		nameSuffix: authority.Name,
@@ -132,7 +136,7 @@ func (c Config) unknownCertificate(authority cacontroller.Authority, serial stri
 			}
 		}
 	}
-	// A revocation applies to every CA with that name, so the user must be allowed to revoke for all of them.
+	// A revocation matches by issuer name, so the user needs permission for every CA that has one of these names.
 	named := func(ca *x509.Certificate) bool { return hasIssuer(t.status, ca.RawSubject) }
 	for _, other := range c.Catalog.All() {
 		if slices.ContainsFunc(other.Ring.Keys, func(key keyring.Key) bool { return named(key.Certificate()) }) {
@@ -148,8 +152,8 @@ func (c Config) unknownCertificate(authority cacontroller.Authority, serial stri
 	return t
 }
 
-// resolveCertificate trusts nothing in the certificate until a known CA's signature is verified. Otherwise a forgery
-// with another certificate's issuer and serial number would revoke that one.
+// resolveCertificate returns the target for a certificate, which must be signed by a known CA. Otherwise a forged
+// certificate could revoke a real one by copying its issuer and serial number.
 func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificate, reason pkiv1alpha1.RevocationReason, path *field.Path) (t target, err error) {
 	certificate := chain[0]
 	invalid := func(format string, args ...any) (target, error) {
@@ -167,7 +171,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		return target{}, err
 	}
 
-	// Several authorities can have the same key.
+	// Several configured CAs can share one key.
 	for _, authority := range c.Catalog.All() {
 		if issuer := issuerIn(authority, certificate); issuer != nil {
 			t.nameSuffix, t.status.Authority = certid.Key(issuer), cmp.Or(t.status.Authority, authority.Name)
@@ -182,7 +186,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 			t.status.NotAfter = metav1.NewTime(last)
 		}
 	}
-	// A key outlives its certificates and their CA.
+	// A compromised key can be revoked even after its certificate has expired or its CA was removed.
 	compromised := reason == pkiv1alpha1.ReasonKeyCompromise
 	if now.After(t.status.NotAfter.Time) && !compromised {
 		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
@@ -220,8 +224,9 @@ func issuerIn(authority cacontroller.Authority, certificate *x509.Certificate) *
 	return nil
 }
 
-// signersOf returns the signers that can have issued a certificate without a record. The server's own CA also issues
-// the administrator's. A CA that no signer uses yields "*", which only a rule for all signers covers.
+// signersOf returns the signers that may have issued an unrecorded certificate of a CA. The server's own CA always
+// includes kubernetes.io/kube-apiserver-client, because it issues the admin certificate. For a CA without signers it
+// returns "*", which requires permission for all signers.
 func signersOf(authority cacontroller.Authority) []string {
 	var names []string
 	for _, signer := range slices.Concat(authority.Signers, authority.PodSigners) {

@@ -14,7 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// progressPeriod repeats a progress request, which etcd ignores while the watch is catching up.
+// progressPeriod is the interval between watch progress requests. They are repeated because etcd ignores them while the
+// watch is catching up.
 const progressPeriod = 50 * time.Millisecond
 
 var (
@@ -38,7 +39,8 @@ func (m *Mirror) list(ctx context.Context) error {
 	return nil
 }
 
-// read is the first half of a confirmation.
+// read is the result of a linearizable read of etcd's revision. It becomes a confirmation when the watch reaches that
+// revision.
 type read struct {
 	began, ended time.Time
 	revision     int64
@@ -62,7 +64,8 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
 	defer cancel()
 
-	// Calls to the watcher block while its member is unresponsive, so they run beside the loop that detects that.
+	// Calls to the watcher block while its etcd member is unresponsive, so they run outside the loop below, which detects
+	// that.
 	reads, watchEnded, progressWanted := make(chan read), make(chan error, 1), make(chan struct{}, 1)
 	wg.Go(func() { m.readRevisions(ctx, reads) })
 	wg.Go(func() { watchEnded <- m.watch(ctx, watcher) })
@@ -87,7 +90,7 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 		})
 		var repeat <-chan time.Time
 		if len(pending) > 0 {
-			// The allowance follows etcd's latency, so that a slow member does not count as an unresponsive one.
+			// The timeout includes the latency of the read, so that a slow etcd member is not treated as an unresponsive one.
 			if r := pending[0]; time.Since(r.ended) > confirmPeriod+r.ended.Sub(r.began) {
 				return errWatchStalled
 			}
@@ -118,7 +121,8 @@ func (m *Mirror) listAndWatch(ctx context.Context) error {
 	}
 }
 
-// relistAfter ends the watch, so that it cannot set the revision again, and makes the next attempt start with a list.
+// relistAfter forces a relist on the next attempt. It stops the watch first, so that the watch cannot set the revision
+// again.
 func (m *Mirror) relistAfter(cancel context.CancelFunc, watchEnded <-chan error, err error) error {
 	cancel()
 	<-watchEnded //nolint:errcheck // it is the result of the cancellation
@@ -126,8 +130,8 @@ func (m *Mirror) relistAfter(cancel context.CancelFunc, watchEnded <-chan error,
 	return err
 }
 
-// readRevisions sends reads until ctx is done. Requested ones run one at a time. Periodic ones may overlap, so that an
-// unresponsive member delays only the reads that go to it.
+// readRevisions reads etcd's revision periodically and on request, until ctx is done. It waits up to retryPeriod for each
+// read before it starts the next, so that an unresponsive etcd member delays only the reads that are sent to it.
 func (m *Mirror) readRevisions(ctx context.Context, reads chan<- read) {
 	var wg sync.WaitGroup
 	defer wg.Wait()

@@ -16,30 +16,30 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
-// DefaultAudience is a server's name in tokens, as most clusters have it.
+// DefaultAudience is the default token audience. It is the value that most clusters use.
 const DefaultAudience = "https://kubernetes.default.svc"
 
-// Authentication says whom a server believes that stands alone, besides the certificates of its own authority. The server reads the
-// files again when they change.
+// Authentication configures the credentials that a standalone server accepts in addition to client certificates from its
+// own CA. The server reloads the files when they change.
 type Authentication struct {
-	// APIAudiences are the names of the server. Tokens that are only for others are refused.
+	// APIAudiences are the token audiences that identify this server. Tokens for other audiences are rejected.
 	APIAudiences []string
-	// Anonymous lets requests without credentials pass as system:anonymous. AnonymousSet tells that the user has said so, which the
-	// configuration file must not do again.
+	// Anonymous authenticates requests without credentials as system:anonymous. AnonymousSet is true if --anonymous-auth
+	// was set explicitly; ConfigurationFile must then not configure anonymous authentication.
 	Anonymous, AnonymousSet bool
-	// ClientCert has the file with further authorities for client certificates.
+	// ClientCert names a file of additional CAs for client certificates.
 	ClientCert genericoptions.ClientCertAuthenticationOptions
-	// TokenFile has bearer tokens in kube-apiserver's CSV format.
+	// TokenFile is the path of a bearer token file in kube-apiserver's CSV format.
 	TokenFile string
-	// ConfigurationFile has an AuthenticationConfiguration.
+	// ConfigurationFile is the path of an AuthenticationConfiguration.
 	ConfigurationFile string
-	// RequestHeader says what a proxy in front of the server tells of users, and whose certificate it shows.
+	// RequestHeader configures an authenticating front proxy: its CA, its allowed names and its identity headers.
 	RequestHeader genericoptions.RequestHeaderAuthenticationOptions
-	// AnyProxy lets every certificate of the proxy's authority speak for users where none is named.
+	// AnyProxy allows any certificate from the front proxy CA to assert an identity if RequestHeader.AllowedNames is empty.
 	AnyProxy bool
 }
 
-// newAuthentication returns kube-apiserver's defaults, and the usual headers of a proxy.
+// newAuthentication returns kube-apiserver's defaults and the conventional front proxy headers.
 func newAuthentication() *Authentication {
 	return &Authentication{
 		APIAudiences: []string{DefaultAudience},
@@ -78,7 +78,7 @@ func (a *Authentication) addFlags(flags *pflag.FlagSet) {
 		"If true, and --requestheader-allowed-names is empty, any client certificate signed by a CA in --requestheader-client-ca-file can assert a user identity.")
 }
 
-// validate reads the files as well, so that what is wrong with them is told with the rest.
+// validate also reads the files, so that their errors are reported together with the flag errors.
 func (a *Authentication) validate() []error {
 	if a == nil {
 		return nil
@@ -96,19 +96,18 @@ func (a *Authentication) validate() []error {
 		configuration, err := authn.ReadConfigurationFile(a.ConfigurationFile)
 		switch {
 		case err != nil:
-			errs = append(errs, naming("--authentication-config", separate(err))...)
+			errs = append(errs, withFlag("--authentication-config", splitErrors(err))...)
 		case configuration.Anonymous != nil && a.AnonymousSet:
 			errs = append(errs, fmt.Errorf("--anonymous-auth must not be set, since %s (--authentication-config) configures anonymous authentication", a.ConfigurationFile))
 		}
 	}
-	return append(errs, validateAuthorities("--client-ca-file", a.ClientCert.ClientCA)...)
+	return append(errs, validateCAFile("--client-ca-file", a.ClientCert.ClientCA)...)
 }
 
-// validateProxy returns what is wrong with the options about a proxy in front.
 func (a *Authentication) validateProxy() []error {
 	var errs []error
 	if a.RequestHeader.ClientCAFile != "" {
-		errs = naming("--requestheader-*", a.RequestHeader.Validate())
+		errs = withFlag("--requestheader-*", a.RequestHeader.Validate())
 	}
 	named := len(a.RequestHeader.AllowedNames) > 0
 	switch {
@@ -122,11 +121,11 @@ func (a *Authentication) validateProxy() []error {
 	case a.RequestHeader.ClientCAFile == "" && a.AnyProxy:
 		errs = append(errs, errors.New("--allow-any-proxy-name requires --requestheader-client-ca-file"))
 	}
-	return append(errs, validateAuthorities("--requestheader-client-ca-file", a.RequestHeader.ClientCAFile)...)
+	return append(errs, validateCAFile("--requestheader-client-ca-file", a.RequestHeader.ClientCAFile)...)
 }
 
-// validateAuthorities returns what is wrong with a file of certificates, if one is named.
-func validateAuthorities(flag, path string) []error {
+// validateCAFile checks that path, if set, is a PEM file of certificates.
+func validateCAFile(flag, path string) []error {
 	if path == "" {
 		return nil
 	}

@@ -11,54 +11,51 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func TestValidateAuthentication(t *testing.T) {
 	dir := t.TempDir()
 	bundle, err := pki.Ensure(pki.Config{Dir: filepath.Join(dir, "pki")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, content := range map[string]string{
 		"tokens": "sesame,ann,1\n", "half": "sesame,ann\n", "text": "hello",
 		"anonymous.yaml": "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\nanonymous: {enabled: true, conditions: [{path: /livez}]}\n",
 		"wrong.yaml": "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\n" +
 			"jwt: [{issuer: {url: \"http://a.example\", audiences: [a]}, claimMappings: {username: {claim: sub}}}]\n",
 	} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
 	}
 	const unnamed = "--requestheader-allowed-names is empty, so any client certificate signed by a CA in " +
 		"--requestheader-client-ca-file could impersonate any user: list the proxy's common name, or set --allow-any-proxy-name"
 	for name, test := range map[string]struct {
-		// In args and want, CA is a file with an authority, and DIR/ the folder of the files above.
+		// In args and want, CA is replaced by the path of a CA file, and DIR by the directory of the files above.
 		args, want []string
 	}{
-		"all is well": {args: []string{
+		"valid": {args: []string{
 			"--client-ca-file=CA", "--token-auth-file=DIR/tokens", "--authentication-config=DIR/anonymous.yaml", "--api-audiences=a,b",
 			"--requestheader-client-ca-file=CA", "--requestheader-allowed-names=proxy", "--requestheader-username-headers=X-User,X-Remote-User",
 		}},
-		"a proxy without a name":               {args: []string{"--requestheader-client-ca-file=CA"}, want: []string{unnamed}},
-		"a proxy without a name, as was meant": {args: []string{"--requestheader-client-ca-file=CA", "--allow-any-proxy-name"}},
-		"a proxy without an authority": {
+		"front proxy without allowed names": {args: []string{"--requestheader-client-ca-file=CA"}, want: []string{unnamed}},
+		"any proxy name explicitly allowed": {args: []string{"--requestheader-client-ca-file=CA", "--allow-any-proxy-name"}},
+		"allowed names without a CA": {
 			args: []string{"--requestheader-allowed-names=proxy"},
 			want: []string{"--requestheader-allowed-names requires --requestheader-client-ca-file"},
 		},
-		"any proxy without an authority": {
+		"any proxy name without a CA": {
 			args: []string{"--allow-any-proxy-name"},
 			want: []string{"--allow-any-proxy-name requires --requestheader-client-ca-file"},
 		},
-		"a proxy that can't name a user": {
+		"no username headers": {
 			args: []string{"--requestheader-client-ca-file=CA", "--requestheader-allowed-names=proxy", "--requestheader-username-headers="},
 			want: []string{"--requestheader-username-headers must not be empty with --requestheader-client-ca-file"},
 		},
-		"anonymous requests, twice": {
+		"anonymous authentication in both flag and file": {
 			args: []string{"--anonymous-auth=true", "--authentication-config=DIR/anonymous.yaml"},
 			want: []string{"--anonymous-auth must not be set, since DIR/anonymous.yaml (--authentication-config) configures anonymous authentication"},
 		},
-		"everything at once": {
+		"multiple errors": {
 			args: []string{
 				"--client-ca-file=DIR/text", "--token-auth-file=DIR/half", "--authentication-config=DIR/wrong.yaml", "--api-audiences=a,,b",
 				"--requestheader-client-ca-file=/nonexistent", "--requestheader-group-headers= ",
@@ -80,13 +77,9 @@ func TestValidateAuthentication(t *testing.T) {
 			for _, arg := range test.args {
 				args = append(args, strings.NewReplacer("=CA", "="+bundle.CAFile, "DIR", dir).Replace(arg))
 			}
-			if err := flags.Parse(args); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, flags.Parse(args))
 			completed, err := o.Complete()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			var got []string
 			for _, line := range lines(completed.Validate()) {
 				got = append(got, strings.ReplaceAll(line, dir, "DIR"))

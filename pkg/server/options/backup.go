@@ -46,7 +46,7 @@ func (b *Backup) validate(o *Options) []error {
 	if err := backup.CheckDestination(o.DataDir, b.Dir); err != nil {
 		errs = append(errs, fmt.Errorf("--backup-dir: %w", err))
 	}
-	if b.Interval < time.Second { // archives are named by the second
+	if b.Interval < time.Second { // archive names have a resolution of one second
 		errs = append(errs, fmt.Errorf("--backup-interval must be at least 1s: %s", b.Interval))
 	}
 	if b.Retention < 0 {

@@ -20,40 +20,41 @@ import (
 )
 
 const (
-	// DefaultService is the Service that an APIService points at, as the manifests have it.
+	// DefaultService is the Service that the APIServices in the default manifests refer to.
 	DefaultService = "pinnace-system/pinnace"
-	// DefaultServingSecret is what the serving certificate is kept in.
+	// DefaultServingSecret is the Secret that stores the generated serving certificate.
 	DefaultServingSecret = "pinnace-serving"
-	// aggregatedDrain is how long a server is asked on after it was told to stop: until the endpoints of its Service have
-	// reached the aggregator.
-	aggregatedDrain = 10 * time.Second
-	// longestAPIService is how the longest name of an APIService begins; a group's suffix follows.
-	longestAPIService = "v1.certificates."
+	// aggregatedShutdownDelay is how long the server keeps serving after shutdown begins. It gives kube-aggregator time to
+	// observe that the pod has left the Service's endpoints.
+	aggregatedShutdownDelay = 10 * time.Second
+	// longestAPIServicePrefix, followed by the group suffix, is the longest APIService name.
+	longestAPIServicePrefix = "v1.certificates."
 )
 
-// Cluster says how a server stands behind the kube-apiserver of a cluster, which tells it who asks and what they may do, and
-// has the namespaces and the admission rules.
+// Cluster configures aggregated mode, in which the host cluster's kube-apiserver provides authentication, authorization,
+// Namespaces and admission configuration.
 type Cluster struct {
-	// Kubeconfig is the way to kube-apiserver; empty means the service account of the pod.
+	// Kubeconfig is the path of the host cluster's kubeconfig. If empty, the pod's service account is used.
 	Kubeconfig string
 	// GroupSuffix renames the served groups: with pinnace.dev apps becomes apps.pinnace.dev. Empty means native names.
 	GroupSuffix string
-	// Service is the namespace and the name, with a slash between them, of the Service by which the aggregator reaches the
-	// server. Its serving certificate is for that.
+	// Service is the namespace/name of the Service through which kube-aggregator reaches the server. The generated serving
+	// certificate is valid for its DNS names.
 	Service string
-	// ServingSecret is the name of the Secret, in the namespace of the service, that the serving certificate is kept in when
-	// no files are given.
+	// ServingSecret names the Secret, in the Service's namespace, that stores the generated serving certificate. It is
+	// unused with --tls-cert-file.
 	ServingSecret string
-	// AnyProxy lets every certificate of the front proxy's CA speak for users where the cluster names none.
+	// AnyProxy allows any certificate from the front proxy CA to assert an identity if the cluster's
+	// requestheader-allowed-names is empty.
 	AnyProxy bool
 
-	// Authentication and Authorization are the library's own options. Their kubeconfigs are this one's.
+	// Authentication and Authorization are the delegation options of k8s.io/apiserver. Both use Kubeconfig.
 	Authentication *genericoptions.DelegatingAuthenticationOptions
 	Authorization  *genericoptions.DelegatingAuthorizationOptions
 }
 
-// NewAggregated returns the preset of a server behind a kube-apiserver: it listens everywhere, trusts whom the cluster trusts,
-// and admits as the cluster does.
+// NewAggregated returns the default options of aggregated mode. The server listens on all interfaces, delegates
+// authentication and authorization to the cluster, and applies the cluster's admission policies and webhooks.
 func NewAggregated() (*Options, error) {
 	o, err := NewStandalone()
 	if err != nil {
@@ -66,19 +67,19 @@ func NewAggregated() (*Options, error) {
 		Authorization:  genericoptions.NewDelegatingAuthorizationOptions(),
 	}
 	o.Authentication = nil
-	o.Controllers = nil // the cluster has them
+	o.Controllers = nil // the cluster runs them
 	o.SecureServing.BindAddress = net.IPv4zero
-	// An aggregator sends all it has through one connection of HTTP/2, to one replica.
+	// kube-aggregator sends all requests over one HTTP/2 connection. An occasional GOAWAY spreads them across replicas.
 	o.ServerRun.GoawayChance = 0.001
 	o.Admission.Plugins = admission.ClusterPlugins()
 	o.Admission.RecommendedPluginOrder = admission.ClusterOrder()
 	o.Admission.DefaultOffPlugins = nil
 	o.Features.EnablePriorityAndFairness = true
-	o.ServerRun.ShutdownDelayDuration = aggregatedDrain
+	o.ServerRun.ShutdownDelayDuration = aggregatedShutdownDelay
 	return o, nil
 }
 
-// ServiceName returns the two parts of Service.
+// ServiceName splits Service into its namespace and name.
 func (c *Cluster) ServiceName() (namespace, name string) {
 	namespace, name, _ = strings.Cut(c.Service, "/")
 	return namespace, name
@@ -111,7 +112,7 @@ func (c *Cluster) validate() []error {
 	if c.GroupSuffix != "" {
 		messages := utilvalidation.IsDNS1123Subdomain(c.GroupSuffix)
 		if len(messages) == 0 {
-			messages = utilvalidation.IsDNS1123Subdomain(longestAPIService + c.GroupSuffix)
+			messages = utilvalidation.IsDNS1123Subdomain(longestAPIServicePrefix + c.GroupSuffix)
 		}
 		for _, message := range messages {
 			errs = append(errs, fmt.Errorf("--api-group-suffix %q: %s", c.GroupSuffix, message))
@@ -131,10 +132,10 @@ func (c *Cluster) validate() []error {
 	return append(errs, c.validateDelegation()...)
 }
 
-// validateDelegation returns what is wrong with the options of the library, which has hardly an eye for that itself.
+// validateDelegation checks the delegation options, most of which k8s.io/apiserver does not validate.
 func (c *Cluster) validateDelegation() []error {
-	errs := naming("--authentication-*", c.Authentication.Validate())
-	for _, life := range []struct {
+	errs := withFlag("--authentication-*", c.Authentication.Validate())
+	for _, ttl := range []struct {
 		flag  string
 		value time.Duration
 	}{
@@ -142,17 +143,17 @@ func (c *Cluster) validateDelegation() []error {
 		{"--authorization-webhook-cache-authorized-ttl", c.Authorization.AllowCacheTTL},
 		{"--authorization-webhook-cache-unauthorized-ttl", c.Authorization.DenyCacheTTL},
 	} {
-		if life.value < 0 {
-			errs = append(errs, fmt.Errorf("%s %s must not be negative; 0 disables the cache", life.flag, life.value))
+		if ttl.value < 0 {
+			errs = append(errs, fmt.Errorf("%s %s must not be negative; 0 disables the cache", ttl.flag, ttl.value))
 		}
 	}
 	if _, err := path.NewAuthorizer(c.Authorization.AlwaysAllowPaths); err != nil {
 		errs = append(errs, fmt.Errorf("--authorization-always-allow-paths: %w", err))
 	}
-	return append(errs, naming("--authorization-*", c.Authorization.Validate())...)
+	return append(errs, withFlag("--authorization-*", c.Authorization.Validate())...)
 }
 
-// reservedSuffix tells whether groups below a domain are Kubernetes's own (k8s.io/enhancements, KEP-1111).
+// reservedSuffix reports whether a domain is reserved for Kubernetes API groups (KEP-1111).
 func reservedSuffix(suffix string) bool {
 	for _, domain := range []string{"k8s.io", "kubernetes.io"} {
 		if suffix == domain || strings.HasSuffix(suffix, "."+domain) {
@@ -162,10 +163,10 @@ func reservedSuffix(suffix string) bool {
 	return false
 }
 
-// complete gives the library's options the way to the cluster.
+// complete returns a copy in which delegated authentication uses Kubeconfig.
 func (c *Cluster) complete() (*Cluster, error) {
 	if c == nil {
-		return nil, nil //nolint:nilnil // there is no cluster
+		return nil, nil //nolint:nilnil // standalone mode
 	}
 	if c.Authentication == nil || c.Authorization == nil {
 		return nil, errors.New("incomplete Cluster options: create them with NewAggregated")

@@ -11,22 +11,21 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// newAggregated returns a preset that must be possible.
 func newAggregated(t *testing.T) *Options {
 	t.Helper()
 	o, err := NewAggregated()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return o
 }
 
-// TestAggregatedFlags pins what the flags of the aggregated mode have that those of the standalone mode, which TestFlags pins, don't.
+// TestAggregatedFlags checks how the flags and defaults of aggregated mode differ from those in TestFlags.
 func TestAggregatedFlags(t *testing.T) {
 	t.Setenv("XDG_DATA_HOME", "/xdg")
-	alone, standalone := newStandalone(t).flags()
+	standaloneSets, standalone := newStandalone(t).flags()
 	sets, all := newAggregated(t).flags()
 	got := map[string][]string{}
 	for name, set := range sets.FlagSets {
@@ -50,31 +49,32 @@ func TestAggregatedFlags(t *testing.T) {
 		"Serving": {"bind-address=0.0.0.0", "disable-http2-serving=false", "goaway-chance=0.001", "shutdown-delay-duration=10s"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("flags and their defaults (-pinned +got):\n%s", diff)
+		t.Errorf("flags and their defaults (-want +got):\n%s", diff)
 	}
 	if sets.Order[0] != "Cluster" {
 		t.Errorf("sections are %v, want Cluster first", sets.Order)
 	}
 	standalone.VisitAll(func(flag *pflag.Flag) {
-		// The cluster says whom to believe, but for a proxy that it doesn't name, and what they may do. It has the controllers.
-		ofCluster := slices.Contains([]string{"authorization-config", "controllers", "event-ttl"}, flag.Name) ||
-			alone.FlagSet("Authentication").Lookup(flag.Name) != nil && flag.Name != "allow-any-proxy-name"
-		if missing := all.Lookup(flag.Name) == nil; missing != ofCluster {
+		// The cluster provides authentication, authorization and controllers. Only --allow-any-proxy-name applies in both
+		// modes.
+		standaloneOnly := slices.Contains([]string{"authorization-config", "controllers", "event-ttl"}, flag.Name) ||
+			standaloneSets.FlagSet("Authentication").Lookup(flag.Name) != nil && flag.Name != "allow-any-proxy-name"
+		if missing := all.Lookup(flag.Name) == nil; missing != standaloneOnly {
 			t.Errorf("--%s is missing: %t", flag.Name, missing)
 		}
 	})
 }
 
-// Every flag of the library about delegation is let through or left out for a reason.
+// Each upstream delegation flag must be either exposed or listed here with the reason for omitting it.
 func TestEveryDelegationFlagIsDecided(t *testing.T) {
 	const (
-		kubeconfig = "--kubeconfig is the one way to the cluster"
-		published  = "the cluster publishes it"
+		kubeconfig = "replaced by --kubeconfig"
+		published  = "read from the cluster's extension-apiserver-authentication ConfigMap"
 	)
 	undecided := map[string]string{
 		"authentication-kubeconfig":          kubeconfig,
 		"authorization-kubeconfig":           kubeconfig,
-		"authentication-skip-lookup":         "without it nobody could be trusted",
+		"authentication-skip-lookup":         "the lookup is the only source of trusted CAs",
 		"client-ca-file":                     published,
 		"requestheader-allowed-names":        published,
 		"requestheader-client-ca-file":       published,
@@ -89,57 +89,55 @@ func TestEveryDelegationFlagIsDecided(t *testing.T) {
 	o.Cluster.Authentication.AddFlags(flags)
 	o.Cluster.Authorization.AddFlags(flags)
 	flags.VisitAll(func(flag *pflag.Flag) {
-		_, isLeftOut := undecided[flag.Name]
+		_, omitted := undecided[flag.Name]
 		delete(undecided, flag.Name)
-		if isLet := ours.Lookup(flag.Name) != nil; isLet == isLeftOut {
-			t.Errorf("--%s of the library: let through is %t, left out is %t", flag.Name, isLet, isLeftOut)
+		if exposed := ours.Lookup(flag.Name) != nil; exposed == omitted {
+			t.Errorf("upstream flag --%s: exposed = %t, listed as omitted = %t; want exactly one", flag.Name, exposed, omitted)
 		}
 	})
 	for name := range undecided {
-		t.Errorf("--%s is left out, but the library has no such flag", name)
+		t.Errorf("--%s is listed as omitted, but upstream has no such flag", name)
 	}
 }
 
-func TestAggregatedPreset(t *testing.T) {
+func TestAggregatedDefaults(t *testing.T) {
 	o := newAggregated(t)
 	got := map[string]any{
-		"priority and fairness":       o.Features.EnablePriorityAndFairness,
-		"admission plugins":           strings.Join(o.Admission.RecommendedPluginOrder, " "),
-		"who may do everything":       strings.Join(o.Cluster.Authorization.AlwaysAllowGroups, " "),
-		"requests without a user":     o.Cluster.Authentication.Anonymous.Enabled,
-		"lookup of whom to trust":     !o.Cluster.Authentication.SkipInClusterLookup,
-		"a cluster is needed":         !o.Cluster.Authentication.RemoteKubeConfigFileOptional && !o.Cluster.Authorization.RemoteKubeConfigFileOptional,
-		"a data directory is needed":  o.NeedsDataDir(),
-		"certificates of the library": o.SecureServing.ServerCert.CertDirectory + o.SecureServing.ServerCert.PairName,
+		"priority and fairness":            o.Features.EnablePriorityAndFairness,
+		"admission plugins":                strings.Join(o.Admission.RecommendedPluginOrder, " "),
+		"always allowed groups":            strings.Join(o.Cluster.Authorization.AlwaysAllowGroups, " "),
+		"anonymous requests":               o.Cluster.Authentication.Anonymous.Enabled,
+		"in-cluster CA lookup":             !o.Cluster.Authentication.SkipInClusterLookup,
+		"a cluster is needed":              !o.Cluster.Authentication.RemoteKubeConfigFileOptional && !o.Cluster.Authorization.RemoteKubeConfigFileOptional,
+		"a data directory is needed":       o.NeedsDataDir(),
+		"upstream self-signed certificate": o.SecureServing.ServerCert.CertDirectory + o.SecureServing.ServerCert.PairName,
 	}
 	want := map[string]any{
 		"priority and fairness": true,
 		"admission plugins": "NamespaceLifecycle NodeRestriction PodSecurity CertificateApproval CertificateSigning ClusterTrustBundleAttest CertificateSubjectRestriction " +
 			"MutatingAdmissionPolicy MutatingAdmissionWebhook ValidatingAdmissionPolicy ValidatingAdmissionWebhook",
-		"who may do everything":       "system:masters",
-		"requests without a user":     true,
-		"lookup of whom to trust":     true,
-		"a cluster is needed":         true,
-		"a data directory is needed":  true,
-		"certificates of the library": "",
+		"always allowed groups":            "system:masters",
+		"anonymous requests":               true,
+		"in-cluster CA lookup":             true,
+		"a cluster is needed":              true,
+		"a data directory is needed":       true,
+		"upstream self-signed certificate": "",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("preset (-want +got):\n%s", diff)
+		t.Errorf("defaults (-want +got):\n%s", diff)
 	}
 	o.Etcd.StorageConfig.Transport.ServerList = []string{"https://a:1"}
 	if o.NeedsDataDir() {
-		t.Error("a server behind a cluster with an etcd of its own has nothing to keep, but needs a data directory")
+		t.Error("NeedsDataDir is true in aggregated mode with external etcd")
 	}
 }
 
-// One --kubeconfig is the way to the cluster for all that needs one, and the options stay as they are.
+// Complete passes --kubeconfig on to delegated authentication without modifying the original options.
 func TestCompleteCluster(t *testing.T) {
 	o := newAggregated(t)
 	o.Cluster.Kubeconfig = "/k"
 	completed, err := o.Complete()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := completed.Cluster.Authentication.RemoteKubeConfigFile; got != "/k" {
 		t.Errorf("the kubeconfig is %q, want /k", got)
 	}
@@ -166,35 +164,35 @@ func TestValidateCluster(t *testing.T) {
 	long := strings.Repeat("a", 234) + ".dev"
 	for name, test := range map[string]struct{ args, want []string }{
 		"nothing is set": {},
-		"all is well": {args: []string{
+		"valid": {args: []string{
 			"--kubeconfig=k", "--api-group-suffix=a.example.com", "--service=a/b", "--serving-secret=a.b", "--allow-any-proxy-name",
 			"--authentication-tolerate-lookup-failure", "--authentication-token-webhook-cache-ttl=0s", "--authorization-always-allow-paths=/healthz,/metrics/*",
 		}},
 		"the longest suffix": {args: []string{"--api-group-suffix=" + long[1:]}},
 
-		"a suffix without a dot":           {args: []string{"--api-group-suffix=pinnace"}, want: []string{suffix("pinnace")}},
-		"the suffix of Kubernetes":         {args: []string{"--api-group-suffix=k8s.io"}, want: []string{suffix("k8s.io")}},
-		"a suffix below it":                {args: []string{"--api-group-suffix=x.k8s.io"}, want: []string{suffix("x.k8s.io")}},
-		"the other suffix of Kubernetes":   {args: []string{"--api-group-suffix=a.kubernetes.io"}, want: []string{suffix("a.kubernetes.io")}},
-		"a suffix that ends like one":      {args: []string{"--api-group-suffix=myk8s.io"}},
-		"a suffix in capitals":             {args: []string{"--api-group-suffix=Pinnace.dev"}, want: []string{malformed("Pinnace.dev", "Pinnace.dev")}},
-		"a suffix that begins with a dot":  {args: []string{"--api-group-suffix=.pinnace.dev"}, want: []string{malformed(".pinnace.dev", ".pinnace.dev")}},
-		"a suffix that is no name":         {args: []string{"--api-group-suffix=a_b"}, want: []string{malformed("a_b", "a_b"), suffix("a_b")}},
-		"a suffix that makes a long name":  {args: []string{"--api-group-suffix=" + long}, want: []string{malformed(long, "v1.certificates."+long)}},
-		"no service":                       {args: []string{"--service="}, want: service("")},
-		"a service without a namespace":    {args: []string{"--service=pinnace"}, want: service("pinnace")},
-		"a service of an empty namespace":  {args: []string{"--service=/pinnace"}, want: service("/pinnace")},
-		"a namespace without a service":    {args: []string{"--service=pinnace/"}, want: service("pinnace/")},
-		"a service with two slashes":       {args: []string{"--service=a/b/c"}, want: service("a/b/c")},
-		"a service whose name is a domain": {args: []string{"--service=a/b.c"}, want: service("a/b.c")},
-		"no secret":                        {args: []string{"--serving-secret="}, want: []string{`--serving-secret "" is not a valid Secret name`}},
-		"a secret with a namespace":        {args: []string{"--serving-secret=a/b"}, want: []string{`--serving-secret "a/b" is not a valid Secret name`}},
+		"a suffix without a dot":                 {args: []string{"--api-group-suffix=pinnace"}, want: []string{suffix("pinnace")}},
+		"reserved suffix k8s.io":                 {args: []string{"--api-group-suffix=k8s.io"}, want: []string{suffix("k8s.io")}},
+		"subdomain of k8s.io":                    {args: []string{"--api-group-suffix=x.k8s.io"}, want: []string{suffix("x.k8s.io")}},
+		"subdomain of kubernetes.io":             {args: []string{"--api-group-suffix=a.kubernetes.io"}, want: []string{suffix("a.kubernetes.io")}},
+		"suffix that only resembles k8s.io":      {args: []string{"--api-group-suffix=myk8s.io"}},
+		"a suffix in capitals":                   {args: []string{"--api-group-suffix=Pinnace.dev"}, want: []string{malformed("Pinnace.dev", "Pinnace.dev")}},
+		"a suffix that begins with a dot":        {args: []string{"--api-group-suffix=.pinnace.dev"}, want: []string{malformed(".pinnace.dev", ".pinnace.dev")}},
+		"suffix with an invalid character":       {args: []string{"--api-group-suffix=a_b"}, want: []string{malformed("a_b", "a_b"), suffix("a_b")}},
+		"suffix too long for an APIService name": {args: []string{"--api-group-suffix=" + long}, want: []string{malformed(long, "v1.certificates."+long)}},
+		"no service":                             {args: []string{"--service="}, want: service("")},
+		"a service without a namespace":          {args: []string{"--service=pinnace"}, want: service("pinnace")},
+		"a service with an empty namespace":      {args: []string{"--service=/pinnace"}, want: service("/pinnace")},
+		"a namespace without a service":          {args: []string{"--service=pinnace/"}, want: service("pinnace/")},
+		"a service with two slashes":             {args: []string{"--service=a/b/c"}, want: service("a/b/c")},
+		"a service whose name is a domain":       {args: []string{"--service=a/b.c"}, want: service("a/b.c")},
+		"no secret":                              {args: []string{"--serving-secret="}, want: []string{`--serving-secret "" is not a valid Secret name`}},
+		"a secret with a namespace":              {args: []string{"--serving-secret=a/b"}, want: []string{`--serving-secret "a/b" is not a valid Secret name`}},
 		"an asterisk inside a path": {
 			args: []string{"--authorization-always-allow-paths=/a*b"},
 			want: []string{`--authorization-always-allow-paths: only trailing * allowed in "a*b"`},
 		},
 
-		"everything at once": {
+		"multiple errors": {
 			args: []string{
 				"--api-group-suffix=k8s.io", "--service=x", "--serving-secret=X", "--authentication-token-webhook-cache-ttl=-1s",
 				"--authorization-webhook-cache-authorized-ttl=-2s", "--authorization-webhook-cache-unauthorized-ttl=-3s",
@@ -212,13 +210,9 @@ func TestValidateCluster(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := newAggregated(t)
-			if err := o.Parse(test.args); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, o.Parse(test.args))
 			completed, err := o.Complete()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if diff := cmp.Diff(test.want, lines(completed.Validate())); diff != "" {
 				t.Errorf("errors (-want +got):\n%s", diff)
 			}

@@ -17,7 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
 )
 
-// allControllers stands for every controller in Options.Controllers.
+// allControllers is the entry in Options.Controllers that enables every controller.
 const allControllers = "*"
 
 func knownControllers() []string {
@@ -26,8 +26,8 @@ func knownControllers() []string {
 	}
 }
 
-// fullName returns the name of a controller that is called by its old one, which kube-controller-manager still takes as well.
-func fullName(name string) string {
+// canonicalName resolves the legacy controller aliases that kube-controller-manager also accepts.
+func canonicalName(name string) string {
 	old := map[string]string{
 		"csrapproving": certificateapproval.Name, "csrcleaner": certificatecleaning.Name, "csrsigning": certificatesigning.Name,
 		"clusterrole-aggregation": roleaggregation.Name, "garbagecollector": garbagecollection.Name, "namespace": namespace.Name,
@@ -44,14 +44,15 @@ func controllersUsage(names []string) string {
 		"All controllers: " + strings.Join(names, ", ") + "."
 }
 
-// RunsController tells whether a controller runs. What the list says of its name first, holds; "*" is for those that it doesn't name.
+// RunsController reports whether the named controller is enabled. The first entry in Controllers that names it decides. If
+// there is none, it is enabled if the list contains "*".
 func (o *Options) RunsController(name string) bool {
 	if o.extension.omitsController(name) {
 		return false
 	}
 	for _, entry := range o.Controllers {
-		if entry, without := strings.CutPrefix(entry, "-"); fullName(entry) == name {
-			return !without
+		if entry, disabled := strings.CutPrefix(entry, "-"); canonicalName(entry) == name {
+			return !disabled
 		}
 	}
 	return slices.Contains(o.Controllers, allControllers)
@@ -68,7 +69,7 @@ func validateControllers(o *Options) []error {
 	}
 	known := o.extension.controllerNames()
 	for _, entry := range o.Controllers {
-		if entry != allControllers && !slices.Contains(known, fullName(strings.TrimPrefix(entry, "-"))) {
+		if entry != allControllers && !slices.Contains(known, canonicalName(strings.TrimPrefix(entry, "-"))) {
 			errs = append(errs, fmt.Errorf("--controllers: %q is not a known controller; valid names are %s", entry, strings.Join(known, ", ")))
 		}
 	}

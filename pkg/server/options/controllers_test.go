@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestControllers(t *testing.T) {
@@ -15,44 +17,40 @@ func TestControllers(t *testing.T) {
 		every        = certificates + "clusterrole-aggregation-controller garbage-collector-controller namespace-controller"
 	)
 	for name, test := range map[string]struct{ args, want string }{
-		"all by default":               {"", every},
-		"all":                          {"--controllers=*", every},
-		"none":                         {"--controllers=", ""},
-		"one":                          {"--controllers=namespace-controller", "namespace-controller"},
-		"all but one":                  {"--controllers=*,-namespace-controller", certificates + "clusterrole-aggregation-controller garbage-collector-controller"},
-		"all but one, the other way":   {"--controllers=-namespace-controller,*", certificates + "clusterrole-aggregation-controller garbage-collector-controller"},
-		"nothing but that one is none": {"--controllers=-namespace-controller", ""},
-		"by their old names": {
+		"all by default":             {"", every},
+		"all":                        {"--controllers=*", every},
+		"none":                       {"--controllers=", ""},
+		"one":                        {"--controllers=namespace-controller", "namespace-controller"},
+		"all but one":                {"--controllers=*,-namespace-controller", certificates + "clusterrole-aggregation-controller garbage-collector-controller"},
+		"all but one, wildcard last": {"--controllers=-namespace-controller,*", certificates + "clusterrole-aggregation-controller garbage-collector-controller"},
+		"only an exclusion":          {"--controllers=-namespace-controller", ""},
+		"legacy aliases": {
 			"--controllers=*,-csrapproving,-csrsigning,-garbagecollector,-clusterrole-aggregation", "certificatesigningrequest-cleaner-controller namespace-controller",
 		},
-		"one by its old name":  {"--controllers=csrcleaner", "certificatesigningrequest-cleaner-controller"},
-		"the first word holds": {"--controllers=namespace-controller,-namespace-controller", "namespace-controller"},
+		"one legacy alias":     {"--controllers=csrcleaner", "certificatesigningrequest-cleaner-controller"},
+		"the first entry wins": {"--controllers=namespace-controller,-namespace-controller", "namespace-controller"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := newStandalone(t)
 			_, flags := o.flags()
-			if err := flags.Parse(strings.Fields(test.args)); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, flags.Parse(strings.Fields(test.args)))
 			run := slices.DeleteFunc(knownControllers(), func(name string) bool { return !o.RunsController(name) })
 			if got := strings.Join(run, " "); got != test.want {
-				t.Errorf("%q run, want %q", got, test.want)
+				t.Errorf("enabled controllers are %q, want %q", got, test.want)
 			}
 		})
 	}
 }
 
-func TestNoControllersBehindAKubeAPIServer(t *testing.T) {
+func TestNoControllersInAggregatedMode(t *testing.T) {
 	o := newAggregated(t)
 	if slices.ContainsFunc(knownControllers(), o.RunsController) {
-		t.Error("a preset for a cluster has controllers")
+		t.Error("aggregated mode enables controllers by default")
 	}
 	o.Controllers = []string{allControllers}
 	completed, err := o.Complete()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if err := completed.Validate(); err == nil || !strings.Contains(err.Error(), "Controllers") {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got error %v, want one about Controllers", err)
 	}
 }

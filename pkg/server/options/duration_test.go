@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestDurationFlagsAcceptDays(t *testing.T) {
 	for _, newOptions := range []func() (*Options, error){NewStandalone, NewAggregated} {
 		o, err := newOptions()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		_, flags := o.flags()
 		flags.VisitAll(func(flag *pflag.Flag) {
 			if flag.Value.Type() != "duration" {

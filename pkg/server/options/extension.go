@@ -127,7 +127,7 @@ func (e Extension) validate() error {
 			errs = append(errs, fmt.Errorf("controller name %q: %s", controller.Name, strings.Join(invalid, "; ")))
 		case controller.Run == nil:
 			errs = append(errs, fmt.Errorf("controller %q must have a Run function", controller.Name))
-		case controllers.Has(fullName(controller.Name)):
+		case controllers.Has(canonicalName(controller.Name)):
 			errs = append(errs, fmt.Errorf("controller name %q is already in use", controller.Name))
 		}
 		controllers.Insert(controller.Name)

@@ -17,9 +17,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// OpenFiles returns a copy of the options in which the files that k8s.io/apiserver and the etcd client read by path are
-// checked, normalized and readable more than once. Those paths are valid until the Closer is closed.
-// server.NewConfig calls it; other callers do not need to.
+// OpenFiles prepares the files that k8s.io/apiserver and the etcd client open by path. It validates and normalizes them,
+// and returns a copy of the options whose paths can be read repeatedly, even if the original was a pipe. The paths are
+// valid until the Closer is closed. server.NewConfig calls OpenFiles; other callers do not need to.
 func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.Closer, error) {
 	o, copies := c.Options, &configfiles.Copies{}
 	var errs []error
@@ -27,7 +27,7 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 		if *path != "" {
 			var err error
 			*path, err = copyOf(ctx, *path)
-			errs = append(errs, naming(flag, separate(err))...)
+			errs = append(errs, withFlag(flag, splitErrors(err))...)
 		}
 	}
 
@@ -68,10 +68,10 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 	return CompletedOptions{&completedOptions{Options: o}}, copies, nil
 }
 
-// validateFiles checks files ahead of startup, which would stop at the first error and name no flag.
+// validateFiles checks the files before startup, which would stop at the first error and not name the flag.
 func validateFiles(o *Options) []error {
 	var errs []error
-	check := func(flags string, err error) { errs = append(errs, naming(flags, separate(err))...) }
+	check := func(flags string, err error) { errs = append(errs, withFlag(flags, splitErrors(err))...) }
 	pair := func(flags, certFile, keyFile string) {
 		if certFile != "" && keyFile != "" {
 			_, err := userfile.ReadKeyPair(certFile, keyFile)
@@ -82,7 +82,7 @@ func validateFiles(o *Options) []error {
 	pair("--tls-cert-file, --tls-private-key-file", serving.CertFile, serving.KeyFile)
 	if storage := o.Etcd.StorageConfig.Transport; !o.Embedded() {
 		pair("--etcd-certfile, --etcd-keyfile", storage.CertFile, storage.KeyFile)
-		errs = append(errs, validateAuthorities("--etcd-cafile", storage.TrustedCAFile)...)
+		errs = append(errs, validateCAFile("--etcd-cafile", storage.TrustedCAFile)...)
 		for _, endpoint := range storage.ServerList {
 			if err := etcd.ValidateEndpoint(endpoint); err != nil {
 				check("--etcd-servers", fmt.Errorf("%q: %w", endpoint, err))

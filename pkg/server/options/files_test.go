@@ -12,19 +12,17 @@ import (
 	"testing"
 
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // pipeOf returns the path that a shell passes for <(cat path).
 func pipeOf(t *testing.T, path string) string {
 	t.Helper()
 	content, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = r.Close() })
 	defer w.Close()
 	if _, err := w.Write(content); err != nil {
@@ -45,16 +43,10 @@ func TestOpenFiles(t *testing.T) {
 			withPipe := func(content string) CompletedOptions {
 				path := filepath.Join(t.TempDir(), "file")
 				o, err := NewAggregated()
-				if err != nil {
-					t.Fatal(err)
-				}
-				if err := errors.Join(os.WriteFile(path, []byte(content), 0o600), o.Parse([]string{flag, pipeOf(t, path)})); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
+				require.NoError(t, errors.Join(os.WriteFile(path, []byte(content), 0o600), o.Parse([]string{flag, pipeOf(t, path)})))
 				completed, err := o.Complete()
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				return completed
 			}
 			_, _, err := withPipe("kind: Config\n---\nkind: Config").OpenFiles(t.Context())
@@ -64,9 +56,7 @@ func TestOpenFiles(t *testing.T) {
 
 			original := withPipe("\ufeff---\n---\ncurrent-context: here\n")
 			opened, files, err := original.OpenFiles(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			defer files.Close()
 			if field(original) == field(opened) {
 				t.Error("the original options were modified, or the pipe was passed on")

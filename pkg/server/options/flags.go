@@ -13,7 +13,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// Parse sets what args say by the flags of AddFlags; what they don't mention stays as it is. The error is the first mistake.
+// Parse applies command-line arguments, using the flags of AddFlags. Options that args do not mention keep their values.
+// It returns the first parse error.
 func (o *Options) Parse(args []string) error {
 	_, flags := o.flags()
 	if err := flags.Parse(args); err != nil {
@@ -25,7 +26,7 @@ func (o *Options) Parse(args []string) error {
 	return nil
 }
 
-// flags returns the sections of the flags, and the flags of all of them.
+// flags returns the flags, both by help section and as a single set.
 func (o *Options) flags() (cliflag.NamedFlagSets, *pflag.FlagSet) {
 	var sets cliflag.NamedFlagSets
 	o.AddFlags(&sets)
@@ -36,8 +37,8 @@ func (o *Options) flags() (cliflag.NamedFlagSets, *pflag.FlagSet) {
 	return sets, all
 }
 
-// AddFlags adds a flag for everything that a user can set, in sections for the help text. Flags of the library keep
-// their names; those that have no effect here are left out.
+// AddFlags registers all flags, grouped into help sections. Flags from k8s.io/apiserver keep their names, and are omitted
+// if they have no effect in Pinnace.
 func (o *Options) AddFlags(sets *cliflag.NamedFlagSets) {
 	if o.Cluster != nil {
 		o.Cluster.addFlags(sets.FlagSet("Cluster"))
@@ -136,8 +137,8 @@ func overrideUsage(sets *cliflag.NamedFlagSets) {
 	}
 }
 
-// pick adds the named flags of a library's options to flags; a name that the library does not know is skipped, and
-// the test of this package pins the whole list.
+// pick adds to flags only the named flags among those that addAll registers. It skips unknown names; TestFlags detects a
+// flag that upstream has removed.
 func pick(flags *pflag.FlagSet, addAll func(*pflag.FlagSet), names ...string) {
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	addAll(all)

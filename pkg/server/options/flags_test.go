@@ -10,21 +10,20 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// newStandalone returns a preset that must be possible.
 func newStandalone(t *testing.T) *Options {
 	t.Helper()
 	o, err := NewStandalone()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return o
 }
 
-// pinned are the flags of the standalone mode with their defaults, by section. Another version of the library that
-// adds, drops or changes one of those that we let through asks us here whether we want it.
-func pinned() map[string][]string {
+// wantFlags lists the flags of standalone mode and their defaults, by help section. TestFlags fails if a Kubernetes
+// upgrade adds, removes or changes one of them, so that the change gets reviewed.
+func wantFlags() map[string][]string {
 	return map[string][]string{
 		"Storage": {
 			"backup-dir=", "backup-interval=24h0m0s", "backup-retention=7",
@@ -83,13 +82,13 @@ func TestFlags(t *testing.T) {
 		set.VisitAll(func(flag *pflag.Flag) {
 			value := flag.DefValue
 			if flag.Name == "feature-gates" {
-				value = "" // the library shows what the process has set so far
+				value = "" // its default reflects the process-wide gates, which other tests change
 			}
 			got[name] = append(got[name], flag.Name+"="+value)
 		})
 	}
-	if diff := cmp.Diff(pinned(), got); diff != "" {
-		t.Errorf("flags and their defaults (-pinned +got):\n%s", diff)
+	if diff := cmp.Diff(wantFlags(), got); diff != "" {
+		t.Errorf("flags and their defaults (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff([]string{"Storage", "APIs", "Serving", "Authentication", "Authorization", "Admission", "Audit", "Observability", "Logs"}, sets.Order); diff != "" {
 		t.Errorf("sections (-want +got):\n%s", diff)
@@ -101,33 +100,33 @@ func TestFlags(t *testing.T) {
 	})
 }
 
-// leftOut are flags of the library that the standalone mode does not have, each with the reason.
-func leftOut() map[string]string {
+// omittedFlags maps each upstream flag that standalone mode omits to the reason.
+func omittedFlags() map[string]string {
 	const (
-		backend  = "the backend of pkg/etcd decides it"
-		emulated = "one version is served: no other can be emulated"
+		backend  = "determined by pkg/etcd"
+		emulated = "version emulation is not supported"
 	)
 	return map[string]string{
 		"default-watch-cache-size":      "deprecated, without effect",
-		"enable-garbage-collector":      "it is on where a resource's deletion needs it, as in kube-apiserver",
+		"enable-garbage-collector":      "always enabled, as is kube-apiserver's default",
 		"etcd-count-metric-poll-period": backend,
 		"etcd-db-metric-poll-interval":  backend,
 		"etcd-healthcheck-timeout":      backend,
 		"etcd-readycheck-timeout":       backend,
 		"etcd-servers-overrides":        backend,
-		"lease-reuse-duration-seconds":  "nothing that is served expires",
+		"lease-reuse-duration-seconds":  "the default suffices",
 		"storage-backend":               backend,
-		"storage-media-type":            "what is stored can be read by kube-apiserver: protobuf",
+		"storage-media-type":            "always protobuf, so that kube-apiserver can read the data",
 		"watch-cache":                   backend,
 		"watch-cache-sizes":             backend,
 
 		"cert-dir":               "the server's own certificates are in the data directory",
-		"disable-http2-serving":  "clients that are few and ask much share a connection",
-		"permit-address-sharing": "the port is held against other processes",
-		"permit-port-sharing":    "the port is held against other processes",
+		"disable-http2-serving":  "busy clients benefit from multiplexing on one connection",
+		"permit-address-sharing": "the server binds its port exclusively",
+		"permit-port-sharing":    "the server binds its port exclusively",
 		"tls-sni-cert-key":       "one certificate is served",
 
-		"advertise-address":                           "nobody but clients looks for the server",
+		"advertise-address":                           "the server does not advertise itself to cluster members",
 		"emulated-version":                            emulated,
 		"emulation-forward-compatible":                emulated,
 		"min-compatibility-version":                   emulated,
@@ -135,11 +134,11 @@ func leftOut() map[string]string {
 	}
 }
 
-// Every flag of the library is let through or left out for a reason; a new one asks for a decision.
-func TestEveryLibraryFlagIsDecided(t *testing.T) {
+// Each upstream flag must be either exposed or listed in omittedFlags, so that new ones get reviewed.
+func TestEveryUpstreamFlagIsDecided(t *testing.T) {
 	o := newStandalone(t)
 	_, ours := o.flags()
-	undecided := leftOut()
+	undecided := omittedFlags()
 	for _, add := range []func(*pflag.FlagSet){
 		o.Etcd.AddFlags, o.SecureServing.AddFlags, o.ServerRun.AddUniversalFlags, o.Audit.AddFlags, o.Features.AddFlags, o.Tracing.AddFlags,
 		o.Authentication.ClientCert.AddFlags, o.Authentication.RequestHeader.AddFlags,
@@ -147,19 +146,18 @@ func TestEveryLibraryFlagIsDecided(t *testing.T) {
 		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 		add(flags)
 		flags.VisitAll(func(flag *pflag.Flag) {
-			_, isLeftOut := undecided[flag.Name]
+			_, omitted := undecided[flag.Name]
 			delete(undecided, flag.Name)
-			if isLet := ours.Lookup(flag.Name) != nil; isLet == isLeftOut {
-				t.Errorf("--%s of the library: let through is %t, left out is %t", flag.Name, isLet, isLeftOut)
+			if exposed := ours.Lookup(flag.Name) != nil; exposed == omitted {
+				t.Errorf("upstream flag --%s: exposed = %t, listed as omitted = %t; want exactly one", flag.Name, exposed, omitted)
 			}
 		})
 	}
 	for name := range undecided {
-		t.Errorf("--%s is left out, but the library has no such flag", name)
+		t.Errorf("--%s is listed as omitted, but upstream has no such flag", name)
 	}
 }
 
-// Each flag sets the field that it is about.
 func TestFlagsSetOptions(t *testing.T) {
 	o := newStandalone(t)
 	args := []string{
@@ -169,9 +167,7 @@ func TestFlagsSetOptions(t *testing.T) {
 		"--http2-max-streams-per-connection=7", "--profiling", "--audit-policy-file=policy", "--tracing-config-file=tracing",
 		"--request-timeout=3s", "--v=4",
 	}
-	if err := o.Parse(args); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, o.Parse(args))
 	transport := o.Etcd.StorageConfig.Transport
 	got := map[string]any{
 		"data-dir": o.DataDir, "quota": o.QuotaBytes, "servers": strings.Join(transport.ServerList, " "), "prefix": o.Etcd.StorageConfig.Prefix,
@@ -193,29 +189,27 @@ func TestFlagsSetOptions(t *testing.T) {
 		t.Errorf("options (-want +got):\n%s", diff)
 	}
 	if o.Embedded() {
-		t.Error("the embedded etcd is used beside --etcd-servers")
+		t.Error("Embedded is true although --etcd-servers is set")
 	}
 }
 
-// What nobody mentions on the command line stays as it is, and what is no flag is no argument either.
+// Parse keeps the options that are not mentioned, and rejects unknown flags, invalid values and positional arguments.
 func TestParse(t *testing.T) {
 	o := newStandalone(t)
 	o.DataDir, o.Etcd.StorageConfig.Transport.ServerList = "/d", []string{"http://a:1"}
-	if err := o.Parse([]string{"--secure-port=1"}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, o.Parse([]string{"--secure-port=1"}))
 	if servers := o.Etcd.StorageConfig.Transport.ServerList; o.DataDir != "/d" || !slices.Equal(servers, []string{"http://a:1"}) || o.SecureServing.BindPort != 1 {
 		t.Errorf("got --data-dir %s, --etcd-servers %v, --secure-port %d", o.DataDir, servers, o.SecureServing.BindPort)
 	}
 	for _, args := range [][]string{{"--odd"}, {"--secure-port=x"}, {"--secure-port=1", "now"}} {
 		if err := o.Parse(args); err == nil {
-			t.Errorf("%v is taken", args)
+			t.Errorf("Parse accepted %v", args)
 		}
 	}
 }
 
-// A flag that the library drops must not end the program; TestFlags tells us of it.
-func TestPickSkipsWhatIsNotThere(t *testing.T) {
+// A flag that upstream removes must not cause a panic. TestFlags reports it instead.
+func TestPickSkipsUnknownFlags(t *testing.T) {
 	t.Parallel()
 	var value string
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)

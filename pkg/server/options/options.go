@@ -1,8 +1,12 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package options defines the server's flags, the defaults of standalone and aggregated mode, and their completion and
-// validation. Validation also reads the files that flags name. server.NewConfig consumes the completed options.
+// Package options defines the settings and flags of a Pinnace server.
+//
+// Start with the defaults of a mode, from [NewStandalone] or [NewAggregated]. A custom server adds its API groups,
+// admission plugins and controllers with [Options.Extend]. Then set fields directly, or through [Options.AddFlags] or
+// [Options.Parse]. Finally, call [Options.Complete] and [CompletedOptions.Validate], which also reads the files that the
+// options name, and pass the result to server.NewConfig.
 package options
 
 import (
@@ -27,34 +31,33 @@ import (
 )
 
 const (
-	// DefaultPort is the port of a standalone server.
+	// DefaultPort is the default HTTPS port.
 	DefaultPort = 7443
-	// StoragePrefix is the etcd prefix that kube-apiserver uses; the two can read each other's data.
+	// StoragePrefix is the default etcd key prefix. It equals kube-apiserver's, so each can read the other's data.
 	StoragePrefix = "/registry"
-	// DefaultQuota is the size in bytes that the embedded etcd may grow to before it refuses writes: the largest
-	// that etcd recommends.
+	// DefaultQuota is the default storage quota of embedded etcd, in bytes. It is the largest that etcd recommends.
 	DefaultQuota = 8 << 30
 )
 
-// Options are the settings of one server. The zero value is of no use; start from a preset and change fields until
-// Complete is called.
+// Options are the settings of one server. The zero value is not usable: call NewStandalone or NewAggregated, change
+// fields, and then call Complete.
 type Options struct {
-	// DataDir is the directory of the embedded etcd, of the server's certificates and of the admin kubeconfig.
-	// It is made when it does not exist.
+	// DataDir holds embedded etcd, the server's certificates and the admin kubeconfig. It is created if it does not exist.
 	DataDir string
-	// QuotaBytes is the size that the embedded etcd may grow to.
+	// QuotaBytes is the storage quota of embedded etcd.
 	QuotaBytes int64
 	// Backup configures scheduled backups.
 	Backup Backup
-	// ServingNames are further DNS names and IP addresses for the serving certificate that the server makes.
+	// ServingNames are additional DNS names and IP addresses for the generated serving certificate.
 	ServingNames []string
 
-	// Controllers are those that run beside the API, named as for kube-controller-manager: "*" is all of them, "-" before a name
-	// leaves that one out. None run behind a kube-apiserver.
+	// Controllers selects the in-process controllers, in kube-controller-manager's syntax: "*" enables all, and "-name"
+	// disables one. It must be empty in aggregated mode.
 	Controllers []string
 
-	// SignersConfigFile has a SignersConfiguration: who signs requests for certificates, and which of them are approved and removed by rules. The
-	// server reads it again when it changes. Empty means the one that is built in. Behind a kube-apiserver it is of no use.
+	// SignersConfigFile is the path of a SignersConfiguration, which defines the signers, automatic CSR approval and CSR
+	// retention. It is reloaded when it changes. If empty, standalone mode uses the built-in configuration, and aggregated
+	// mode runs no signers.
 	SignersConfigFile string
 
 	// Certificates configures the records of issued certificates, and CRLs.
@@ -62,23 +65,25 @@ type Options struct {
 	// DaemonSetNamespaces are the namespaces in which renamed DaemonSets run pods. It requires Cluster.GroupSuffix.
 	DaemonSetNamespaces []string
 
-	// EventTTL is how long Events are kept after their last change, in whole seconds; 0 keeps them for ever. Behind a kube-apiserver it is
-	// of no use.
+	// EventTTL is how long Events are retained after their last change, in whole seconds. 0 retains them indefinitely. It
+	// is ignored in aggregated mode.
 	EventTTL time.Duration
 
-	// AllowPrivileged lets pod templates have privileged containers. It holds for the process: a later server can't have another value.
+	// AllowPrivileged allows privileged containers in pod templates. It is process-wide: all servers in a process must use
+	// the same value.
 	AllowPrivileged bool
 
-	// AuthorizationConfigFile has an AuthorizationConfiguration, for webhooks beside RBAC. Behind a kube-apiserver it is of no use.
+	// AuthorizationConfigFile is the path of an AuthorizationConfiguration, which adds webhook authorizers to RBAC. It is
+	// ignored in aggregated mode.
 	AuthorizationConfigFile string
 
-	// Cluster is what the server stands behind; nil means that it stands alone.
+	// Cluster configures aggregated mode. It is nil in standalone mode.
 	Cluster *Cluster
-	// Authentication says whom a server believes that stands alone; nil behind a cluster, which says that itself.
+	// Authentication configures authentication in standalone mode. It is nil in aggregated mode.
 	Authentication *Authentication
 
-	// ServerRun, SecureServing, Etcd, Admission, Audit, Features, Tracing and Logs are the library's own options. Etcd without
-	// servers means the embedded etcd.
+	// The remaining fields are upstream options from k8s.io/apiserver and k8s.io/component-base. If Etcd lists no servers,
+	// embedded etcd is used.
 	ServerRun     *genericoptions.ServerRunOptions
 	SecureServing *genericoptions.SecureServingOptionsWithLoopback
 	Etcd          *genericoptions.EtcdOptions
@@ -91,8 +96,8 @@ type Options struct {
 	extension Extension
 }
 
-// NewStandalone returns the preset of the standalone mode: loopback only, certificates of its own, etcd inside,
-// storage as kube-apiserver stores, quiet.
+// NewStandalone returns the default options of standalone mode. The server listens on 127.0.0.1, generates its own
+// certificates, and stores objects in embedded etcd in kube-apiserver's format.
 func NewStandalone() (*Options, error) {
 	if err := prepareGates(); err != nil {
 		return nil, err
@@ -125,7 +130,7 @@ func NewStandalone() (*Options, error) {
 	return o, nil
 }
 
-// newAdmission returns the library's options with our plugins instead of its own.
+// newAdmission returns admission options with Pinnace's plugins instead of the upstream defaults.
 func newAdmission() *genericoptions.AdmissionOptions {
 	o := genericoptions.NewAdmissionOptions()
 	o.Plugins = admission.Plugins()
@@ -134,14 +139,13 @@ func newAdmission() *genericoptions.AdmissionOptions {
 	return o
 }
 
-// prepareGates adds the feature gates of logging to the library's and turns ShardedListAndWatch on by default. The
-// gates are the library's, so they are the process's: a second call finds the work done. A user's --feature-gates
-// overrides either.
+// prepareGates registers the logging feature gates and enables ShardedListAndWatch by default. The gates are process-wide,
+// so later calls have no effect. --feature-gates overrides the defaults.
 func prepareGates() error {
 	if setGates() == nil {
 		return nil
 	}
-	// Another server that starts in this process may have been faster. If so, the work is done.
+	// The first attempt fails if another server in this process registers the gates at the same time.
 	return setGates()
 }
 
@@ -161,7 +165,7 @@ func setGates() error {
 	return nil
 }
 
-// defaultDataDir follows the XDG base directory specification; without a home it is a folder below the working one.
+// defaultDataDir follows the XDG Base Directory Specification. Without a home directory, it returns a relative path.
 func defaultDataDir(name string) string {
 	if dir := os.Getenv("XDG_DATA_HOME"); filepath.IsAbs(dir) {
 		return filepath.Join(dir, name)
@@ -172,7 +176,7 @@ func defaultDataDir(name string) string {
 	return name + "-data"
 }
 
-// CompletedOptions are options that nothing is missing from. Only Complete makes them.
+// CompletedOptions are options whose derived fields are set. They can only be obtained from Complete.
 type CompletedOptions struct {
 	*completedOptions
 }
@@ -181,11 +185,11 @@ type completedOptions struct {
 	Options
 }
 
-// Complete applies the feature gates, and fills in what follows from other settings. When a gate can't be set, the
-// error holds what Validate would find as well, so that a command line is mended once.
+// Complete applies the feature gates and returns a copy of the options with the derived fields set. If --feature-gates is
+// invalid, the error also includes the validation errors, so that the user can fix all of them at once.
 func (o *Options) Complete() (CompletedOptions, error) {
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
-		// The gates report the same error whenever they are asked.
+		// validate reports the feature gate error again, so drop that duplicate.
 		others := slices.DeleteFunc(o.validate(), func(other error) bool { return other.Error() == err.Error() })
 		return CompletedOptions{}, errors.Join(fmt.Errorf("--feature-gates: %w", err), errors.Join(others...))
 	}
@@ -197,7 +201,7 @@ func (o *Options) Complete() (CompletedOptions, error) {
 		}
 		completed.DataDir = dir
 	}
-	// As kube-apiserver has it: who takes long to list can still watch from there.
+	// As in kube-apiserver, keep enough watch history for a client to start a watch after the slowest possible list.
 	storage := *o.Etcd
 	storage.StorageConfig.EventsHistoryWindow = max(storage.StorageConfig.EventsHistoryWindow, o.ServerRun.RequestTimeout+15*time.Second)
 	completed.Etcd = &storage
@@ -211,18 +215,18 @@ func (o *Options) Complete() (CompletedOptions, error) {
 // Extension returns the argument of Extend, or the zero value.
 func (o *Options) Extension() Extension { return o.extension }
 
-// Embedded tells whether the server runs its own etcd.
+// Embedded reports whether the server uses embedded etcd.
 func (o *Options) Embedded() bool {
 	return len(o.Etcd.StorageConfig.Transport.ServerList) == 0
 }
 
-// NeedsDataDir tells whether the server keeps anything on disk: its own etcd, or the identity that a cluster would give it.
+// NeedsDataDir reports whether the server stores anything on disk: embedded etcd, or the certificates of standalone mode.
 func (o *Options) NeedsDataDir() bool { return o.Embedded() || o.Cluster == nil }
 
-// KubeconfigPath is where the admin kubeconfig is written.
+// KubeconfigPath returns the path of the admin kubeconfig.
 func (c CompletedOptions) KubeconfigPath() string {
 	return filepath.Join(c.DataDir, "admin.kubeconfig")
 }
 
-// Validate returns everything that is wrong, each error naming its flag.
+// Validate returns all validation errors, joined. Each one names its flag.
 func (c CompletedOptions) Validate() error { return errors.Join(c.validate()...) }

@@ -31,7 +31,7 @@ func (o *Options) validate() []error {
 	if o.DataDir == "" && o.NeedsDataDir() {
 		errs = append(errs, errors.New("--data-dir must not be empty"))
 	}
-	if o.EventTTL != 0 && o.EventTTL < time.Second { // etcd counts seconds
+	if o.EventTTL != 0 && o.EventTTL < time.Second { // etcd lease TTLs are in whole seconds
 		errs = append(errs, fmt.Errorf("--event-ttl must be 0 or at least 1s: %s", o.EventTTL))
 	}
 	errs = append(errs, o.Cluster.validate()...)
@@ -48,17 +48,16 @@ func (o *Options) validate() []error {
 	errs = append(errs, validateServing(o)...)
 	errs = append(errs, o.Authentication.validate()...)
 	if o.AuthorizationConfigFile != "" {
-		errs = append(errs, naming("--authorization-config", separate(authz.CheckFile(o.AuthorizationConfigFile)))...)
+		errs = append(errs, withFlag("--authorization-config", splitErrors(authz.CheckFile(o.AuthorizationConfigFile)))...)
 	}
 	errs = append(errs, validateAdmission(o.Admission)...)
-	errs = append(errs, naming("--audit-*", o.Audit.Validate())...)
+	errs = append(errs, withFlag("--audit-*", o.Audit.Validate())...)
 	errs = append(errs, validateFiles(o)...)
 	errs = append(errs, o.Features.Validate()...)
-	errs = append(errs, naming("--tracing-config-file", o.Tracing.Validate())...)
+	errs = append(errs, withFlag("--tracing-config-file", o.Tracing.Validate())...)
 	return append(errs, validateLogs(o.Logs)...)
 }
 
-// validateSigners returns what is wrong with a configuration of signers.
 func validateSigners(path string) []error {
 	if path == "" {
 		return nil
@@ -69,13 +68,13 @@ func validateSigners(path string) []error {
 	}
 	config, err := signers.Read(content)
 	if err != nil {
-		return naming("--signers-config", separate(err))
+		return withFlag("--signers-config", splitErrors(err))
 	}
-	return naming("--signers-config", separate(signing.Validate(config).ToAggregate()))
+	return withFlag("--signers-config", splitErrors(signing.Validate(config).ToAggregate()))
 }
 
-// separate returns the errors that err is made of.
-func separate(err error) []error {
+// splitErrors splits an aggregate or joined error into its parts.
+func splitErrors(err error) []error {
 	var several utilerrors.Aggregate
 	if errors.As(err, &several) {
 		return several.Errors()
@@ -84,7 +83,7 @@ func separate(err error) []error {
 	if joined, ok := err.(interface{ Unwrap() []error }); ok && strings.Contains(err.Error(), "\n") {
 		var errs []error
 		for _, part := range joined.Unwrap() {
-			errs = append(errs, separate(part)...)
+			errs = append(errs, splitErrors(part)...)
 		}
 		return errs
 	}
@@ -94,8 +93,8 @@ func separate(err error) []error {
 	return []error{err}
 }
 
-// naming puts flag before errors of the library that name no flag.
-func naming(flag string, errs []error) []error {
+// withFlag prefixes flag to each error that does not already start with a flag name.
+func withFlag(flag string, errs []error) []error {
 	for i, err := range errs {
 		if !strings.HasPrefix(err.Error(), "--") {
 			errs[i] = fmt.Errorf("%s: %w", flag, err)
@@ -104,7 +103,7 @@ func naming(flag string, errs []error) []error {
 	return errs
 }
 
-// validateAdmission returns what is wrong with the lists of plugins: the library writes the names of flags without dashes.
+// validateAdmission adds the leading dashes that k8s.io/apiserver omits from the flag names in its errors.
 func validateAdmission(admission *genericoptions.AdmissionOptions) []error {
 	errs := admission.Validate()
 	for i, err := range errs {
@@ -112,7 +111,7 @@ func validateAdmission(admission *genericoptions.AdmissionOptions) []error {
 			errs[i] = fmt.Errorf("--%w", err)
 		}
 	}
-	return naming("--enable-admission-plugins, --disable-admission-plugins", errs)
+	return withFlag("--enable-admission-plugins, --disable-admission-plugins", errs)
 }
 
 func validateServing(o *Options) []error {
@@ -120,7 +119,7 @@ func validateServing(o *Options) []error {
 	serving := *o.SecureServing.SecureServingOptions
 	if port := serving.BindPort; port < 0 || port > 65535 {
 		errs = append(errs, fmt.Errorf("--secure-port %d must be between 0 and 65535, inclusive; 0 picks a free port", port))
-		// The library says the same, but takes 0 for no port at all.
+		// Use a valid port, so that k8s.io/apiserver does not report it again with its own meaning of 0 (no listener).
 		serving.BindPort = DefaultPort
 	}
 	if (serving.ServerCert.CertKey.CertFile == "") != (serving.ServerCert.CertKey.KeyFile == "") {
@@ -148,10 +147,10 @@ func validateServing(o *Options) []error {
 func validateEtcd(o *Options) []error {
 	var errs []error
 	transport := o.Etcd.StorageConfig.Transport
-	library := *o.Etcd
+	upstream := *o.Etcd
 	if o.Embedded() {
-		// The library insists on servers, which the embedded etcd does not have.
-		library.StorageConfig.Transport.ServerList = []string{"embedded"}
+		// k8s.io/apiserver requires at least one etcd server.
+		upstream.StorageConfig.Transport.ServerList = []string{"embedded"}
 		errs = append(errs, validateEmbedded(o)...)
 	}
 	if (transport.CertFile == "") != (transport.KeyFile == "") {
@@ -163,10 +162,9 @@ func validateEtcd(o *Options) []error {
 	if o.Etcd.DeleteCollectionWorkers < 1 {
 		errs = append(errs, fmt.Errorf("--delete-collection-workers %d must be at least 1", o.Etcd.DeleteCollectionWorkers))
 	}
-	return append(errs, library.Validate()...)
+	return append(errs, upstream.Validate()...)
 }
 
-// validateEmbedded returns what is wrong with options that ask for the embedded etcd.
 func validateEmbedded(o *Options) []error {
 	var errs []error
 	transport := o.Etcd.StorageConfig.Transport
@@ -186,7 +184,7 @@ func validateEmbedded(o *Options) []error {
 	return errs
 }
 
-// validateLogs returns what is wrong with the logging options: the library names fields of a configuration file.
+// validateLogs validates the logging options, and replaces the field paths in the upstream errors with flag names.
 func validateLogs(logs *logsapi.LoggingConfiguration) []error {
 	flags := map[string]string{
 		"flushFrequency": "--log-flush-frequency", "format": "--logging-format", "verbosity": "--v", "vmodule": "--vmodule",
@@ -204,7 +202,7 @@ func validateLogs(logs *logsapi.LoggingConfiguration) []error {
 	return errs
 }
 
-// dnsNameErrors says why a certificate can't be for name; a first label "*" stands for any.
+// dnsNameErrors validates a DNS name for a certificate. The first label may be a wildcard.
 func dnsNameErrors(name string) []string {
 	if strings.HasPrefix(name, "*.") {
 		return validation.IsWildcardDNS1123Subdomain(name)

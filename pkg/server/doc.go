@@ -1,0 +1,16 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package server builds and runs a Pinnace API server inside a Go program. For a test, package envtest is simpler. For a
+// custom server with a complete command line, use package cmd/pinnace/app.
+//
+// A server is built in these steps:
+//
+//  1. Create options with [options.NewStandalone] or [options.NewAggregated], and then complete and validate them.
+//  2. [NewConfig] opens etcd, loads certificates and binds the port. The fields of [Config] may then be changed.
+//  3. [New] takes the completed Config and installs the API groups.
+//  4. [Server.Run] serves until its context is done, and then releases all resources.
+//
+// The package only wires components together. To read it, start at NewConfig. standalone.go and aggregated.go implement
+// the two modes, handlerchain.go lists the HTTP filters, and storage.go lists the storage decorators.
+package server
