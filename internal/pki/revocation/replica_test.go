@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -101,7 +102,11 @@ func withReplica(t *testing.T, test func(*replica)) {
 		require.NoError(t, err)
 		r.endpoint = r.Endpoint(generated.CertificateRevocation).(rest.Creater)
 		r.Mirror.Open(r.etcd, options)
-		go r.Mirror.Run(klog.NewContext(t.Context(), logr.Discard()))
+		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), logr.Discard()))
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer stop()
+		running.Go(func() { r.Mirror.Run(ctx) })
 		r.Mirror.WaitLoaded(t.Context())
 		test(r)
 	})

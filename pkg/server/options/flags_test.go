@@ -114,7 +114,7 @@ func omittedFlags() map[string]string {
 		"etcd-healthcheck-timeout":      backend,
 		"etcd-readycheck-timeout":       backend,
 		"etcd-servers-overrides":        backend,
-		"lease-reuse-duration-seconds":  "the default suffices",
+		"lease-reuse-duration-seconds":  "only Events have a TTL",
 		"storage-backend":               backend,
 		"storage-media-type":            "always protobuf, so that kube-apiserver can read the data",
 		"watch-cache":                   backend,
