@@ -320,7 +320,7 @@ func TestValidateDaemonSetUpdate(t *testing.T) {
 			change: selector(expressions(metav1.LabelSelectorRequirement{Key: "app", Operator: "In", Values: []string{"y", "x"}})),
 			want:   []string{"spec.selector: Invalid value: {\"matchExpressions\":[{\"key\":\"app\",\"operator\":\"In\",\"values\":[\"y\",\"x\"]}]}: field is immutable"},
 		},
-		"an empty list in a selector is no change": {
+		"an empty matchExpressions equals an unset one": {
 			old:    selector(&metav1.LabelSelector{MatchLabels: map[string]string{"app": "x"}, MatchExpressions: []metav1.LabelSelectorRequirement{}}),
 			change: selector(&metav1.LabelSelector{MatchLabels: map[string]string{"app": "x"}}),
 		},

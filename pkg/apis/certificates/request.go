@@ -14,8 +14,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/csrsignature"
 )
 
-// requestBlockType is the label of RFC 7468, section 7. The older "NEW CERTIFICATE REQUEST" is refused, as upstream
-// refuses it.
+// requestBlockType is the PEM label from RFC 7468, section 7. Like upstream, Pinnace rejects the legacy "NEW
+// CERTIFICATE REQUEST".
 const requestBlockType = "CERTIFICATE REQUEST"
 
 // maxRSABits limits the size of RSA keys, as OpenSSL does. Verifying a signature takes quadratic time and cannot be

@@ -117,7 +117,7 @@ func TestRequestsAreNormalized(t *testing.T) {
 func TestConversionLeavesItsArgumentAsItIs(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
-	for name, convertor := range map[string]runtime.ObjectConvertor{"safe": s.Convertor, "without": s.UnsafeConvertor} {
+	for name, convertor := range map[string]runtime.ObjectConvertor{"safe": s.Convertor, "unsafe": s.UnsafeConvertor} {
 		live := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "x"}}
 		converted, err := convertor.ConvertToVersion(live, appsV1)
 		require.NoError(t, err)

@@ -43,7 +43,7 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 	}
 	return found, each(preferred, func(k *kind, verbs metav1.Verbs) {
 		k.watched = k.resource.Resource != "events" && // they are numerous and expire on their own
-			k.Group != pkiv1alpha1.GroupName && // the server deletes these, and there is a record for every certificate
+			k.Group != pkiv1alpha1.GroupName && // the server deletes these itself, and there is one record per certificate
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
 		found[k.GroupVersionKind] = k
 	})

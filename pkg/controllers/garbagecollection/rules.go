@@ -223,9 +223,9 @@ func (c *Collector) read(ctx context.Context, o *object) (*metav1.PartialObjectM
 	return live, nil
 }
 
-// delete deletes the version of an object that was read. A contended object, one that is updated faster than it can be
-// read and deleted, would never be collected that way: it is deleted by UID alone if its owners and finalizers are
-// unchanged.
+// delete deletes the object with its resourceVersion as a precondition. An object that is updated constantly would
+// always conflict. So if contended is set, delete falls back to a UID precondition, provided that the owners and
+// finalizers are unchanged.
 func (c *Collector) delete(ctx context.Context, o *object, live *metav1.PartialObjectMetadata, policy metav1.DeletionPropagation, contended bool) error {
 	options := metav1.DeleteOptions{
 		Preconditions: &metav1.Preconditions{UID: &live.UID, ResourceVersion: &live.ResourceVersion}, PropagationPolicy: &policy,

@@ -81,7 +81,7 @@ func (c *Controller) purge(ctx context.Context, namespace instance, resource sch
 		if !slices.Contains(verbs, "deletecollection") {
 			return nil, nil
 		}
-		// There is no other way to delete what cannot be listed.
+		// deletecollection is the only option for a resource that cannot be listed.
 		if _, err := c.get(ctx, namespace); err != nil {
 			return nil, err
 		}

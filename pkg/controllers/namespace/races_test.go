@@ -48,8 +48,8 @@ func interceptedController(config *rest.Config, before func(*http.Request)) *nam
 	})
 }
 
-// recreate force-finalizes a namespace made by deleted and creates it again with three DaemonSets: "a" replaces the
-// old object of that name, "b" is applied over the old object, and "c" is new.
+// recreate force-finalizes a namespace from the deleted helper and creates it again with three DaemonSets: "a"
+// replaces the old object of that name, "b" is applied over the old object, and "c" is new.
 func recreate(ctx context.Context, client kubernetes.Interface, name string) error {
 	empty := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	old, err := client.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
