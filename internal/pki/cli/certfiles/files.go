@@ -131,9 +131,6 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 	return certificates, nil
 }
 
-// EncodeKey returns a private key as PKCS #8 PEM.
-func EncodeKey(key crypto.Signer) ([]byte, error) { return certgen.EncodeKey(key, certgen.PKCS8) }
-
 // SameKey reports whether two public keys are equal.
 func SameKey(a, b crypto.PublicKey) bool {
 	key, ok := a.(interface{ Equal(crypto.PublicKey) bool })
