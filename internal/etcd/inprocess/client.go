@@ -32,7 +32,7 @@ type Gate struct {
 	mu      sync.RWMutex
 	closed  bool                      // guarded by mu
 	clients map[*clientv3.Client]bool // guarded by mu: the clients that are not closed
-	calls   sync.WaitGroup            // added to with mu held
+	calls   sync.WaitGroup            // Add is called only while mu is held
 }
 
 // NewGate returns an open gate.

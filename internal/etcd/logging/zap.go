@@ -96,7 +96,7 @@ func isExpectedWarning(message string, err error) bool {
 	case errors.Is(err, etcderrors.ErrTooManyRequests):
 		return true // etcd retries publishing its member attributes while it replays the WAL
 	case strings.HasSuffix(message, "since there are still pending configuration changes to apply"):
-		return true // raft, in the same situation
+		return true // logged by Raft, also during WAL replay
 	}
 	switch message {
 	case "Running http and grpc server on single port. This is not recommended for production.", // there is no port

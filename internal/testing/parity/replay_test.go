@@ -179,7 +179,7 @@ func TestCorpusIsLargeAndReachesEveryRow(t *testing.T) {
 	}
 }
 
-// Recordings without a scenario would never be played.
+// A recording without a scenario would never be compared.
 func TestEveryRecordingHasAScenario(t *testing.T) {
 	t.Parallel()
 	var want, got []string

@@ -130,7 +130,7 @@ func (g *group) notify() {
 func (g *group) add(received watch.Event) {
 	next := &event{Type: received.Type, version: math.MaxUint64, object: received.Object, all: &g.bytes}
 	if received.Type != watch.Error {
-		next.version, _ = storage.APIObjectVersioner{}.ObjectResourceVersion(received.Object) // all objects of a storage have one
+		next.version, _ = storage.APIObjectVersioner{}.ObjectResourceVersion(received.Object) // cannot fail: every stored object has one
 	}
 	g.lock.Lock()
 	g.events = append(g.events, next)

@@ -197,7 +197,7 @@ func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...s
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		_ = cmd.Wait() // the output explains any failure
+		_ = cmd.Wait() // the process output explains any failure
 	}()
 	p.onStop(func(context.Context) error {
 		// Signal fails only if the process has already exited.
