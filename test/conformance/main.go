@@ -56,11 +56,11 @@ func suites() []suite {
 }
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM) //nolint:forbidigo // the program begins here
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM) //nolint:forbidigo // main has no parent context
 	defer stop()
 	if err := run(ctx, os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "conformance:", err)
-		os.Exit(1) //nolint:gocritic // there is nothing left to stop
+		os.Exit(1)
 	}
 }
 
@@ -120,7 +120,7 @@ func (s suite) run(ctx context.Context) (err error) {
 	}
 
 	args := append([]string{"-kubeconfig=" + cluster.Kubeconfig(), "-ginkgo.v", "-ginkgo.fail-on-empty", "-ginkgo.no-color", "-ginkgo.silence-skips"}, s.ginkgoArgs...)
-	tests := exec.CommandContext(ctx, suiteFile, args...) //nolint:gosec // our own program
+	tests := exec.CommandContext(ctx, suiteFile, args...)
 	tests.Stdout, tests.Stderr = os.Stdout, os.Stderr
 	if err := tests.Run(); err != nil {
 		return fmt.Errorf("the tests failed: %w", err)

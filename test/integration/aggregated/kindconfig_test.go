@@ -82,7 +82,7 @@ func TestTakeoverHostStartsWithoutPinnace(t *testing.T) {
 	})
 
 	require.NoError(t, cluster.StartControllerManager(t.Context(), controllerManagerFlags...))
-	// /healthz passes before the controllers are built. The service account shows that they run.
+	// /healthz passes before the controllers start. The default service account proves that they are running.
 	require.Eventually(t, func() error {
 		_, err := client.CoreV1().ServiceAccounts("default").Get(t.Context(), "default", metav1.GetOptions{})
 		return err

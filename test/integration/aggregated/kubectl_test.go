@@ -17,7 +17,7 @@ import (
 // kubectl runs kubectl as an administrator of the shared cluster and returns its output. The command must succeed.
 func kubectl(t *testing.T, home, stdin string, arguments ...string) string {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), shared.cluster.Kubectl(), arguments...) //nolint:gosec // the program is the test's
+	command := exec.CommandContext(t.Context(), shared.cluster.Kubectl(), arguments...)
 	command.Env = append(os.Environ(), "HOME="+home, "KUBECACHEDIR="+filepath.Join(home, "cache"), "KUBECONFIG="+shared.cluster.Kubeconfig())
 	command.Stdin = strings.NewReader(stdin)
 	out, err := command.CombinedOutput()

@@ -247,7 +247,7 @@ func TestRenamedOpenAPIV2(t *testing.T) {
 		}
 		for name := range is {
 			if strings.HasPrefix(name, "/apis/"+pkiGroup+"/") || strings.HasPrefix(name, "dev.pinnace.pki.") || strings.HasSuffix(name, ".meta.v1.Duration") {
-				continue // only the group pki uses these, and kube-apiserver has no such group
+				continue // only the pki group uses these definitions, and kube-apiserver does not serve it
 			}
 			if diff := cmp.Diff(native[name], is[name]); diff != "" {
 				t.Errorf("%s of %s (-native +renamed):\n%s", name, part, diff)

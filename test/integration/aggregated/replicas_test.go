@@ -98,7 +98,7 @@ func newEndpoints(ctx context.Context) (*endpoints, error) {
 	}
 	e := &endpoints{listener: listener, probe: &http.Client{
 		Timeout:   require.Timeout,
-		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}, //nolint:gosec // nor does kubelet look who answers
+		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
 	}}
 	e.changed = sync.NewCond(&e.lock)
 	go func() {

@@ -55,9 +55,9 @@ func TestTakeover(t *testing.T) {
 			"{metadata: {name: %s}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: %q}, "+
 				"subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: %q}]}", name, grant.role, grant.group)})
 	}
-	t.Run("at first", h.certificates)
+	t.Run("before a restart", h.certificates)
 	t.Run("kube-apiserver is unavailable", h.testHostOutage)
-	t.Run("again", h.certificates)
+	t.Run("after a restart", h.certificates)
 }
 
 func (h *host) certificates(t *testing.T) {

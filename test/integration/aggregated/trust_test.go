@@ -238,8 +238,8 @@ func TestTrust(t *testing.T) {
 	if c.ours, err = startServer(t, "--kubeconfig="+cluster.Kubeconfig()); err != nil {
 		t.Fatal(err)
 	}
-	t.Run("names change", c.testAllowedNamesChange)
-	t.Run("authorities change", c.testFrontProxyCAChange)
+	t.Run("allowed names change", c.testAllowedNamesChange)
+	t.Run("front proxy CA changes", c.testFrontProxyCAChange)
 	t.Run("selectors are forwarded", func(t *testing.T) { c.selectors(t, authorizer) })
 	t.Run("the host is unavailable", c.testHostUnavailable)
 	t.Run("no front proxy", c.noFrontProxy)

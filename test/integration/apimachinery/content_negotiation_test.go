@@ -178,7 +178,7 @@ func asYAML(t *testing.T, object map[string]any) string {
 	return string(data)
 }
 
-// protobufDeleteOptions are DeleteOptions for a dry run.
+// protobufDeleteOptions returns DeleteOptions for a dry run, encoded as protobuf.
 func protobufDeleteOptions(t *testing.T) []byte {
 	t.Helper()
 	options := metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}}

@@ -130,12 +130,12 @@ func (s fixture) exists(t *testing.T, name string) bool {
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK, http.StatusNotFound).Code == http.StatusOK
 }
 
-// path is the path of an object or of one of its subresources.
+// path returns the path of an object or its subresource.
 func (s fixture) path(name string, subresource ...string) string {
 	return strings.Join(append([]string{s.root, name}, subresource...), "/")
 }
 
-// listPath is the path of the collection with a selector for the objects of this test.
+// listPath returns the collection's path with a selector for this test's objects.
 func (s fixture) listPath(query ...string) string {
 	return ts.WithQuery(s.root, append([]string{"labelSelector=test%3D" + s.label}, query...)...)
 }
@@ -143,7 +143,7 @@ func (s fixture) listPath(query ...string) string {
 // qualified returns the resource name used in messages, such as daemonsets.apps.
 func (s fixture) qualified() string { return s.resource + "." + s.group }
 
-// parameter is name=value with the value escaped.
+// parameter returns name=value with the value escaped.
 func parameter(name, value string) string { return name + "=" + url.QueryEscape(value) }
 
 // operation is one API call on a kind. Operations that write an object set the label written=yes.
@@ -162,7 +162,7 @@ type operation struct {
 	body  func(s fixture, before ts.Response) any
 }
 
-// code is the status code of a success.
+// code returns the status code of a successful response.
 func (o operation) code() int {
 	if o.creates {
 		return http.StatusCreated

@@ -16,7 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// tooLarge is a resource version that no server reaches.
+// tooLarge is a resourceVersion far in the future.
 const tooLarge = "99999999999"
 
 // TestListResourceVersion checks which state each combination of resourceVersion and resourceVersionMatch returns.

@@ -20,7 +20,7 @@ import (
 // managedEntry is the part of a managedFields entry that tests compare.
 type managedEntry struct{ Manager, Operation, Subresource, Fields string }
 
-// managedEntries are the entries of metadata.managedFields, in order.
+// managedEntries returns the entries of metadata.managedFields, in order.
 func managedEntries(t *testing.T, a ts.Response) []managedEntry {
 	t.Helper()
 	var out []managedEntry
@@ -164,7 +164,7 @@ func TestFieldsV1AsSent(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsClear covers the ways to clear managedFields, and later writes to the object.
+// TestManagedFieldsClear covers which values clear managedFields, and later writes to the object.
 func TestManagedFieldsClear(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

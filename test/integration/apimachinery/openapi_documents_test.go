@@ -55,7 +55,7 @@ func upstreamDocument(t *testing.T, elements ...string) document {
 	return parseDocument(t, raw)
 }
 
-// references are the schemas that a part of a document refers to.
+// references returns the schemas that part of a document refers to directly.
 func references(part any, found map[string]bool) {
 	switch part := part.(type) {
 	case map[string]any:
@@ -95,7 +95,7 @@ func (d document) closure(t *testing.T, parts any) map[string]map[string]any {
 	return out
 }
 
-// servedPaths are the paths of a document that belong to the kinds that are served.
+// servedPaths returns a document's paths for the served kinds.
 func (d document) servedPaths() map[string]any {
 	out := map[string]any{}
 	for path, item := range d.Paths {

@@ -20,7 +20,7 @@ type outcome struct {
 	Code int
 	// Gone is set if the object no longer exists. Otherwise the remaining fields describe it.
 	Gone bool
-	// Terminating means that it has a deletionTimestamp, and a deletionGracePeriodSeconds of 0.
+	// Terminating is set if the object has a deletionTimestamp and a deletionGracePeriodSeconds of 0.
 	Terminating bool
 	Finalizers  []any
 	// GenerationDelta is the increase in the generation, for kinds that have one.

@@ -48,7 +48,7 @@ func TestParamFieldManager(t *testing.T) {
 	})
 }
 
-// managerNames are the entries of metadata.managedFields, with their fields as they were written.
+// managerNames returns the managedFields entries with their fields unparsed.
 func managerNames(t *testing.T, a ts.Response) []metav1.ManagedFieldsEntry {
 	t.Helper()
 	var object metav1.PartialObjectMetadata

@@ -172,7 +172,7 @@ func TestParamFieldValidationInvalid(t *testing.T) {
 	})
 }
 
-// nonStrictPatches are patches with unknown and duplicate fields.
+// nonStrictPatches returns patches with unknown and duplicate fields.
 func (s fixture) nonStrictPatches(name string) map[string]nonStrictBody {
 	merge := fmt.Sprintf(`{"metadata":{"labels":{"a":"1","a":"2"},"Name":"x"},"spec":{%q:700,%q:701,"replicas":3},"extra":1}`, s.number, s.number)
 	// Duplicates are found in the patch, unknown fields in the patched object, in alphabetical order.

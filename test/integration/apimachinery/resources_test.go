@@ -36,7 +36,8 @@ type example struct {
 	stub map[string]any
 	// changes is merged into stub to change every top-level field that the resource has, its status included.
 	changes map[string]any
-	// written lists, by endpoint, reset fields that are still written: kube-apiserver resets only their ownership.
+	// written lists, by endpoint, the reset fields that a write still changes, because kube-apiserver resets only their
+	// ownership.
 	written map[string][]string
 	// key is the etcd key of the object in the namespace "default", without the object's name.
 	key string
@@ -219,7 +220,7 @@ func versionOf(name string) string {
 	return ""
 }
 
-// subresourcesOf adds the hand-written subresource to the declared ones.
+// subresourcesOf returns a resource's declared subresources and its hand-written one.
 func subresourcesOf(r resource.Resource) []resource.Subresource {
 	if r.Plural == "certificateauthorities" {
 		return append(slices.Clone(r.Subresources), resource.Subresource{Name: "crl", Verbs: []string{"get"}})
@@ -233,7 +234,7 @@ type served struct {
 	group resource.Group
 }
 
-// name is the resource as in "daemonsets.apps".
+// name returns the qualified resource name, such as "daemonsets.apps".
 func (s served) name() string {
 	return strings.TrimSuffix(s.Plural+"."+s.group.Name, ".")
 }
@@ -265,7 +266,7 @@ func everyResource(t *testing.T, body func(*testing.T, served, example)) {
 	for _, group := range registry.Groups() {
 		for _, r := range group.Resources {
 			if !r.Stored() {
-				continue // has no objects
+				continue // this resource stores no objects
 			}
 			s := served{Resource: r, group: group.Group}
 			row, ok := rows[s.name()]
@@ -472,7 +473,7 @@ func checkReset(t *testing.T, c resetCase) {
 	}
 }
 
-// ownedBy is the set of fields that managedFields say manager owns.
+// ownedBy returns the fields that manager owns.
 func ownedBy(t *testing.T, a ts.Response, manager string) *fieldpath.Set {
 	t.Helper()
 	owned := fieldpath.NewSet()

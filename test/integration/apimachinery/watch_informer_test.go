@@ -153,7 +153,7 @@ func (c informerCase) checkChanges(t *testing.T, informer cache.SharedIndexInfor
 	require.Eventually(t, has(0))
 }
 
-// cached returns the names in an informer, in the order of like. Other names are appended or omitted.
+// cached returns the names in an informer, in the order of like. Other names come last, unless leaveOut is set.
 func cached(informer cache.SharedIndexInformer, like []string, leaveOut bool) []string {
 	var all []string
 	for _, key := range informer.GetStore().ListKeys() {

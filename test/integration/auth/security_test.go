@@ -143,7 +143,7 @@ func checkTLSVersions(t *testing.T, p *ts.Process) string {
 		return err.Error()
 	}
 	dial := func(highest uint16) (uint16, error) {
-		dialer := tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10, MaxVersion: highest}} //nolint:gosec // on purpose
+		dialer := tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10, MaxVersion: highest}}
 		connection, err := dialer.DialContext(t.Context(), "tcp", at.Host)
 		if err != nil {
 			return 0, err

@@ -41,8 +41,8 @@ const (
 	pause = 20 * time.Millisecond
 )
 
-// BenchmarkCleaning makes 100,000 CertificateSigningRequests, which are then cleaned away. It shows how long ordinary requests take, of which there
-// are some 200 in a second, while the cleaner rests and while it works, and how fast that is:
+// BenchmarkCleaning creates 100,000 CSRs and lets the cleaner delete them. It reports the deletion rate, and the latency of about
+// 200 other requests per second with the cleaner paused and running:
 //
 //	go test ./test/integration/certificates -run '^$' -bench Cleaning -benchtime 1x -timeout 1h
 func BenchmarkCleaning(b *testing.B) {

@@ -98,8 +98,8 @@ func (q query) check(exported testutil.Metrics) []string {
 	return missing
 }
 
-// check requires one sample with all the selector's labels and values. A regular expression may match only values that a healthy
-// server does not export.
+// check requires one sample with all the selector's labels and values. Regular expressions are not checked, because
+// they may select errors that a healthy server does not report.
 func (s selector) check(exported testutil.Metrics) []string {
 	samples := exported[s.metric]
 	if len(samples) == 0 {

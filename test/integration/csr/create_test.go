@@ -28,7 +28,7 @@ func asAlice() http.Header {
 	}
 }
 
-// aliceSpec is what the server writes into spec for asAlice.
+// aliceSpec returns the requester fields that the server sets for asAlice.
 func aliceSpec() map[string]any {
 	return map[string]any{
 		"username": "alice",
@@ -38,7 +38,7 @@ func aliceSpec() map[string]any {
 	}
 }
 
-// checkServerMetadata checks what the server writes into the metadata of a new object, and removes it.
+// checkServerMetadata checks the server-set metadata of a new object, and then removes it.
 func checkServerMetadata(t *testing.T, a ts.Response, since time.Time) {
 	t.Helper()
 	checkRecent(t, a, "metadata.creationTimestamp", since)

@@ -14,7 +14,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// withLabel is a body that sets one label.
+// withLabel returns a body that sets one label.
 func withLabel(key, value string) map[string]any {
 	return map[string]any{"metadata": map[string]any{"labels": map[string]any{key: value}}}
 }
@@ -32,7 +32,7 @@ func applied(name string, object map[string]any) map[string]any {
 	return out
 }
 
-// merged is object with the members of others merged in, as a merge patch does it.
+// merged returns object with others applied as merge patches.
 func merged(object map[string]any, others ...map[string]any) map[string]any {
 	out := ts.Clone(object)
 	for _, other := range others {

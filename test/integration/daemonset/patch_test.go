@@ -377,7 +377,7 @@ func TestDaemonSetPatchAccepted(t *testing.T) {
 	}
 }
 
-// secondContainer makes the container of the minimal DaemonSet the second one.
+// secondContainer moves the minimal DaemonSet's container to second place.
 func secondContainer(t *testing.T, object map[string]any) {
 	t.Helper()
 	containers := ts.NestedMap(t, object, "spec", "template", "spec")["containers"].([]any)

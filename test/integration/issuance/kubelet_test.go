@@ -109,7 +109,7 @@ authorization: {mode: AlwaysAllow}
 	require.NoError(t, os.WriteFile(filepath.Join(k.dir, "config.yaml"), []byte(config), 0o600))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	command := exec.CommandContext(ctx, k.program, "--config=config.yaml", "--bootstrap-kubeconfig=bootstrap.kubeconfig", "--kubeconfig=kubeconfig", //nolint:gosec // a test
+	command := exec.CommandContext(ctx, k.program, "--config=config.yaml", "--bootstrap-kubeconfig=bootstrap.kubeconfig", "--kubeconfig=kubeconfig",
 		"--cert-dir="+k.certificates(), "--root-dir="+filepath.Join(k.dir, "root"), "--hostname-override="+k.node)
 	var printed bytes.Buffer
 	command.Dir, command.Stdout, command.Stderr = k.dir, &printed, &printed

@@ -173,7 +173,8 @@ func (f files) startUpstream(ctx context.Context, cluster *kube.Cluster) (*serve
 	return f.complete(ctx, config, cluster, filepath.Join(cluster.Dir, "pki"))
 }
 
-// complete adds the controllers, and the roles that kubeadm gives to nodes. pkiDir has the server's own CA, which signs client certificates.
+// complete starts the controllers and adds the roles that kubeadm grants to nodes. pkiDir has the server's own CA, which signs
+// client certificates.
 func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.Cluster, pkiDir string, args ...string) (*server, error) {
 	ca, err := pki.LoadCA(pkiDir)
 	if err != nil {

@@ -55,7 +55,7 @@ type request struct {
 func newECDSA() (crypto.Signer, error) { return ecdsa.GenerateKey(elliptic.P256(), rand.Reader) }
 func newP521() (crypto.Signer, error)  { return ecdsa.GenerateKey(elliptic.P521(), rand.Reader) }
 func newRSA() (crypto.Signer, error)   { return rsa.GenerateKey(rand.Reader, 2048) }
-func newWeak() (crypto.Signer, error)  { return rsa.GenerateKey(rand.Reader, 1024) } //nolint:gosec // upstream signs it
+func newWeak() (crypto.Signer, error)  { return rsa.GenerateKey(rand.Reader, 1024) }
 func newEd25519() (crypto.Signer, error) {
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	return key, err
@@ -194,7 +194,7 @@ func verifyWithOpenSSL(t *testing.T, certificate, issuer *x509.Certificate) {
 	for name, certificate := range map[string]*x509.Certificate{"ca.crt": issuer, "it.crt": certificate} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}), 0o600))
 	}
-	command := exec.CommandContext(t.Context(), openssl, append(args, "ca.crt", "it.crt")...) //nolint:gosec // a test
+	command := exec.CommandContext(t.Context(), openssl, append(args, "ca.crt", "it.crt")...)
 	command.Dir = dir
 	if printed, err := command.CombinedOutput(); err != nil {
 		t.Errorf("openssl %s: %v\n%s", strings.Join(args, " "), err, printed)

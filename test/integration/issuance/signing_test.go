@@ -92,17 +92,17 @@ func clientSignings() map[string]signing {
 		{Type: asn1.ObjectIdentifier{2, 5, 4, 6}, Value: "DE"},
 	}}}
 	return map[string]signing{
-		"no duration":            {request{template: ann, usages: auth}, lasts("8760h0m0s")},
-		"more than a year":       {request{template: ann, usages: auth, seconds: 1 << 30}, lasts("8760h0m0s")},
-		"a day":                  {request{template: ann, usages: auth, seconds: 86400}, lasts("24h0m0s")},
-		"eight hours":            {request{template: ann, usages: auth, seconds: 28800}, lasts("8h0m0s")},
-		"a second less":          {request{template: ann, usages: auth, seconds: 28799}, lasts("8h4m59s")}, // backdating does not shorten a short-lived certificate
-		"ten minutes":            {request{template: ann, usages: auth, seconds: 600}, lasts("15m0s")},
-		"an RSA key":             {request{template: ann, usages: auth, key: newRSA}, lasts("8760h0m0s")},
-		"a weak RSA key":         {request{template: ann, usages: auth, key: newWeak}, lasts("8760h0m0s")},
-		"a key of P-521":         {request{template: ann, usages: auth, key: newP521}, lasts("8760h0m0s")},
-		"an Ed25519 key":         {request{template: ann, usages: auth, key: newEd25519}, lasts("8760h0m0s")},
-		"an authority's request": {request{template: demanding, usages: auth}, lasts("8760h0m0s")},
+		"no duration":                {request{template: ann, usages: auth}, lasts("8760h0m0s")},
+		"more than a year":           {request{template: ann, usages: auth, seconds: 1 << 30}, lasts("8760h0m0s")},
+		"a day":                      {request{template: ann, usages: auth, seconds: 86400}, lasts("24h0m0s")},
+		"eight hours":                {request{template: ann, usages: auth, seconds: 28800}, lasts("8h0m0s")},
+		"a second under eight hours": {request{template: ann, usages: auth, seconds: 28799}, lasts("8h4m59s")}, // backdating does not shorten a short-lived certificate
+		"ten minutes":                {request{template: ann, usages: auth, seconds: 600}, lasts("15m0s")},
+		"an RSA key":                 {request{template: ann, usages: auth, key: newRSA}, lasts("8760h0m0s")},
+		"a weak RSA key":             {request{template: ann, usages: auth, key: newWeak}, lasts("8760h0m0s")},
+		"a key of P-521":             {request{template: ann, usages: auth, key: newP521}, lasts("8760h0m0s")},
+		"an Ed25519 key":             {request{template: ann, usages: auth, key: newEd25519}, lasts("8760h0m0s")},
+		"a request for a CA":         {request{template: demanding, usages: auth}, lasts("8760h0m0s")},
 		"all usages": {
 			request{template: ann, usages: []certificatesv1.KeyUsage{clientAuth, keyEncipherment, digitalSignature}},
 			[]string{subject, "names", "usages digitalSignature keyEncipherment clientAuth", signingKey, "life 8760h0m0s"},
@@ -174,7 +174,7 @@ func kubeletClientSignings() map[string]signing {
 		"one more usage":   {request{template: node(), usages: append(usages[:2:2], serverAuth)}, refused(otherUsages)},
 		"a missing usage":  {request{template: node(), usages: usages[1:]}, refused(otherUsages)},
 		// Only the first violation is reported.
-		"all wrong": {
+		"several violations": {
 			request{template: node(inGroups(), withCommonName("ann"), withDNS, withIP, withEmail, withURI), usages: usages[1:]}, refused("subject organization is not system:nodes"),
 		},
 		"all names":              {request{template: node(withCommonName("ann"), withDNS, withIP, withEmail, withURI), usages: usages[1:]}, refused("DNS subjectAltNames are not allowed")},

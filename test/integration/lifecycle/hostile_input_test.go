@@ -108,7 +108,7 @@ func (b *monitoredServer) checkRequests(t *testing.T, requests map[string]hostil
 	}
 }
 
-// The status codes are those of kube-apiserver 1.37.2. To measure them again, name its kubeconfig in PINNACE_TEST_KUBECONFIG.
+// The expected status codes come from kube-apiserver 1.37.2. To check them again, set PINNACE_TEST_KUBECONFIG to its kubeconfig.
 func TestHostileInput(t *testing.T) {
 	t.Parallel()
 	b := startMonitored(t)

@@ -108,7 +108,7 @@ func TestHealth(t *testing.T) {
 	tests := map[string]struct {
 		path string
 		code int
-		// want are patterns; each must match.
+		// want lists patterns that must all match.
 		want []string
 	}{
 		"alive":                           {path: "/livez", code: 200, want: []string{`^ok$`}},
@@ -388,7 +388,7 @@ func TestIssuedCertificateMetrics(t *testing.T) {
 	for _, seconds := range []int32{3600, 7200} {
 		name := ts.UniqueName("issued")
 		ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPost, Path: ts.CSRsPath, Body: ts.CSR(t, name, gen.WithExpirationSeconds(seconds))}, http.StatusCreated)
-		for _, query := range []string{"?dryRun=All", "", ""} { // only the second one issues it
+		for _, query := range []string{"?dryRun=All", "", ""} { // only the second request issues the certificate
 			ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPatch, Path: ts.CSRPath(name, "status") + query, ContentType: ts.MergePatch, Body: ts.WithCertificate(certificate)}, http.StatusOK)
 		}
 	}

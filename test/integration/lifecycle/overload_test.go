@@ -204,7 +204,7 @@ func TestOpenFileLimit(t *testing.T) {
 	}
 	defer closeAll()
 	for {
-		response, err := client.Get(p.Config.Host + "/api/v1/namespaces?watch=true") //nolint:bodyclose // by closeAll
+		response, err := client.Get(p.Config.Host + "/api/v1/namespaces?watch=true") //nolint:bodyclose // closeAll closes it
 		require.NoError(t, err)
 		open = append(open, response.Body)
 		if response.StatusCode == http.StatusTooManyRequests && response.Close && len(open) > limit/4 {

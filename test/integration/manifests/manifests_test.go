@@ -70,7 +70,7 @@ func newTools(t *testing.T) tools {
 func (k tools) run(t *testing.T, input []byte, args ...string) ([]byte, error) {
 	t.Helper()
 	// Cleanup functions also call this, after the test's context is canceled.
-	command := exec.CommandContext(context.WithoutCancel(t.Context()), k.cluster.Kubectl(), args...) //nolint:gosec // the arguments are the test's
+	command := exec.CommandContext(context.WithoutCancel(t.Context()), k.cluster.Kubectl(), args...)
 	command.Env = append(os.Environ(), "KUBECONFIG="+k.cluster.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(k.cluster.Dir, "cache"))
 	var complaints bytes.Buffer
 	command.Stdin, command.Stderr = bytes.NewReader(input), &complaints
@@ -157,7 +157,7 @@ func TestCluster(t *testing.T) {
 	if err != nil || len(overlays) == 0 {
 		t.Fatalf("there are no overlays: %v", err)
 	}
-	// The permissions of renamed-demo would remain, so it is applied after the checks of the other overlays' permissions.
+	// renamed-demo adds permissions that would remain, so it is applied after the other overlays' permissions are checked.
 	demo := filepath.Join(artifacts, "overlays", "renamed-demo")
 	for _, dir := range append(overlays, filepath.Join(artifacts, "standalone")) {
 		if dir == demo {
@@ -213,7 +213,7 @@ func TestServiceMonitor(t *testing.T) {
 		t.Skip(err)
 	}
 	kubectl := filepath.Join(assets, "kubectl")
-	out, err := exec.CommandContext(t.Context(), kubectl, "kustomize", "testdata/monitored").Output() //nolint:gosec // it's the one under test
+	out, err := exec.CommandContext(t.Context(), kubectl, "kustomize", "testdata/monitored").Output()
 	require.NoError(t, err)
 	kinds := map[string]int{}
 	for _, object := range objects(t, out) {

@@ -69,7 +69,7 @@ func (c *container) start(t *testing.T, program string, here *strings.Replacer, 
 	for _, arg := range c.Args {
 		args = append(args, here.Replace(arg))
 	}
-	c.process = exec.Command(program, append(args, further...)...) //nolint:gosec,noctx // stop ends it
+	c.process = exec.Command(program, append(args, further...)...)
 	c.process.Env = append(os.Environ(), programVariable+"=yes")
 	c.process.Stdout, c.process.Stderr = &c.log, &c.log
 	require.NoError(t, c.process.Start())
@@ -110,7 +110,7 @@ func (c *container) awaitProbe(t *testing.T, name string, probe *corev1.Probe, p
 		scheme = "http"
 	}
 	url := fmt.Sprintf("%s://127.0.0.1:%d%s", scheme, port, probe.HTTPGet.Path)
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}} //nolint:gosec // the kubelet doesn't look either
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	require.Eventually(t, func() error {
 		select {
 		case <-c.ended:
@@ -241,7 +241,7 @@ func etcdSecrets(t *testing.T, k tools) map[string]string {
 	if _, err := k.run(t, nil, "apply", "--filename="+filepath.Join(artifacts, "aggregated", "namespace.yaml")); err != nil {
 		t.Fatal(err)
 	}
-	script, err := exec.CommandContext(t.Context(), filepath.Join(artifacts, "components", "etcd", "certificates.sh")).Output() //nolint:gosec // it's ours
+	script, err := exec.CommandContext(t.Context(), filepath.Join(artifacts, "components", "etcd", "certificates.sh")).Output()
 	require.NoError(t, err)
 	k.apply(t, script)
 	out := map[string]string{}
