@@ -64,7 +64,7 @@ func verifyIssued(sh *shell, get, name, ca string) {
 func signNative(sh *shell, kubectl string) string {
 	name := createCSR(sh, kubectl, "certificates.k8s.io", clientSigner)
 	sh.run(kubectl + ` certificate approve ` + name)
-	verifyIssued(sh, kubectl+` get csr`, name, sh.run(kubectl+` config view --raw -o 'jsonpath={..certificate-authority-data}'`))
+	verifyIssued(sh, kubectl+` get csr`, name, sh.run(kubectl+` config view --minify --raw -o 'jsonpath={..certificate-authority-data}'`))
 	return name
 }
 
