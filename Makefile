@@ -162,37 +162,9 @@ bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and
 bench-full: bench-tool kube-binaries ## Run every workload, also with external etcd (25 minutes)
 	bin/bench $(BENCH_FLAGS)
 
-.PHONY: bench-quick
-bench-quick: bench-tool kube-binaries ## Run a shortened bench-full (4 minutes)
-	bin/bench --rounds=2 --share=0.2 --limit=4m --noisy $(BENCH_FLAGS)
-
-.PHONY: bench-csrs
-bench-csrs: bench-tool kube-binaries ## Compare CSR updates with kube-apiserver (5 minutes)
-	bin/bench csrs $(BENCH_FLAGS)
-
-.PHONY: bench-aggregated
-bench-aggregated: bench-tool kube-binaries ## Measure the overhead of aggregated mode (10 minutes)
-	bin/bench aggregated $(BENCH_FLAGS)
-
-.PHONY: bench-replicas
-bench-replicas: bench-tool kube-binaries ## Measure two replicas with a three-member etcd (5 minutes)
-	bin/bench replicas $(BENCH_FLAGS)
-
-.PHONY: bench-soak
-bench-soak: bench-tool kube-binaries ## Look for leaks under sustained load and after a burst (26 minutes)
-	bin/bench soak $(BENCH_FLAGS)
-
 .PHONY: bench-flowcontrol
 bench-flowcontrol: bench-tool kube-binaries ## Measure the cost of API Priority and Fairness (5 minutes)
 	bin/bench flowcontrol $(BENCH_FLAGS)
-
-.PHONY: bench-memory
-bench-memory: bench-tool ## Serve up to 100,000 CSRs under a cgroup memory limit (10 minutes)
-	bin/bench memory $(BENCH_FLAGS)
-
-.PHONY: bench-growth
-bench-growth: bench-tool kube-binaries ## Measure scaling with objects and watches (up to 15 minutes)
-	bin/bench growth $(BENCH_FLAGS)
 
 ##@ Checks and generators
 
@@ -200,7 +172,7 @@ bench-growth: bench-tool kube-binaries ## Measure scaling with objects and watch
 verify: verify-boilerplate verify-mod verify-fmt verify-codegen verify-examples verify-compat verify-vet verify-lint ## Run the checks below, except verify-allocs, verify-darwin and verify-vulnerabilities
 
 .PHONY: update
-update: update-codegen update-examples update-boilerplate update-mod update-fmt update-cli-reference ## Regenerate code and docs, add license headers, tidy modules and format
+update: update-codegen update-examples update-boilerplate update-mod update-fmt update-cli-reference update-pki-reference ## Regenerate code and docs, add license headers, tidy modules and format
 
 .PHONY: verify-codegen update-codegen
 verify-codegen: ## Check that generated code is up to date
@@ -217,6 +189,10 @@ update-examples: ## Regenerate the examples' code
 .PHONY: update-cli-reference
 update-cli-reference: ## Regenerate docs/reference/cli.md; "make test" checks it
 	go test -vet=off ./cmd/pinnace/app -run='^TestCLIReference$$' -update-reference
+
+.PHONY: update-pki-reference
+update-pki-reference: ## Regenerate docs/reference/pki-api.md; "make test" checks it
+	go test -vet=off ./pkg/generated/openapi -run='^TestPKIReference$$' -update-reference
 
 .PHONY: verify-fmt update-fmt
 verify-fmt: ## Check Go formatting and import order

@@ -156,6 +156,7 @@ func TestDocsNamedInReleasedAlerts(t *testing.T) {
 		"monitoring.md#dashboard",
 		"monitoring.md#scrape",
 		"operations.md#several-servers-over-one-etcd",
+		"reference/signers.md#pod-certificates",
 		"signers.md#authorities",
 		"signers.md#expressions",
 		"signers.md#the-whole-file",
