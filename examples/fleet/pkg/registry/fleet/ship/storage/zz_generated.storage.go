@@ -46,7 +46,7 @@ type Storage struct {
 // NewStorage opens the store. It fails when the getter has no storage for the resource.
 func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 	mainStrategy := strategy.WithGeneration(strategy.WithoutStatus(strategy.Default[*fleetv1.Ship]{}))
-	decisions := resourceStrategy{
+	adapter := resourceStrategy{
 		updateStrategy: c.updateStrategy(mainStrategy),
 		NameGenerator:  names.SimpleNameGenerator,
 		strategy:       mainStrategy,
@@ -57,9 +57,9 @@ func NewStorage(getter generic.RESTOptionsGetter, c Config) (*Storage, error) {
 		DefaultQualifiedResource:  schema.GroupResource{Group: c.GroupVersion.Group, Resource: "ships"},
 		SingularQualifiedResource: schema.GroupResource{Group: c.GroupVersion.Group, Resource: "ship"},
 
-		CreateStrategy:      decisions,
-		UpdateStrategy:      decisions,
-		DeleteStrategy:      decisions,
+		CreateStrategy:      adapter,
+		UpdateStrategy:      adapter,
+		DeleteStrategy:      adapter,
 		ResetFieldsStrategy: c.resetFields(fieldpath.MakePathOrDie("status")),
 
 		TableConvertor: table.NewConvertor(table.FieldColumns(c.Clock, printColumns()...)),
@@ -88,8 +88,8 @@ func (c Config) resetFields(paths ...fieldpath.Path) resetFields {
 }
 
 // updateStrategy adapts one endpoint's strategy.
-func (c Config) updateStrategy(decisions updateDecisions) updateStrategy {
-	return updateStrategy{GeneratedValidation: strategy.NewGeneratedValidation(c.Scheme, c.GroupVersion.Version), decisions: decisions}
+func (c Config) updateStrategy(typed typedUpdateStrategy) updateStrategy {
+	return updateStrategy{GeneratedValidation: strategy.NewGeneratedValidation(c.Scheme, c.GroupVersion.Version), typed: typed}
 }
 
 // resourceStrategy adapts the main strategy to the store's strategy interfaces.
@@ -120,8 +120,8 @@ func (s resourceStrategy) WarningsOnCreate(ctx context.Context, obj runtime.Obje
 	return s.strategy.WarningsOnCreate(ctx, obj.(*fleetv1.Ship))
 }
 
-// updateDecisions lists the update methods that every endpoint's strategy implements.
-type updateDecisions interface {
+// typedUpdateStrategy lists the update methods that every endpoint's strategy implements.
+type typedUpdateStrategy interface {
 	AllowUnconditionalUpdate(ctx context.Context) bool
 	PrepareForUpdate(ctx context.Context, obj, old *fleetv1.Ship)
 	ValidateUpdate(ctx context.Context, obj, old *fleetv1.Ship) field.ErrorList
@@ -133,7 +133,7 @@ type updateDecisions interface {
 // updateStrategy adapts one endpoint's strategy to rest.RESTUpdateStrategy.
 type updateStrategy struct {
 	strategy.GeneratedValidation
-	decisions updateDecisions
+	typed typedUpdateStrategy
 }
 
 var _ interface {
@@ -158,32 +158,32 @@ func (s resourceStrategy) AllowCreateOnUpdate(ctx context.Context) bool {
 
 // AllowUnconditionalUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) AllowUnconditionalUpdate(ctx context.Context) bool {
-	return s.decisions.AllowUnconditionalUpdate(ctx)
+	return s.typed.AllowUnconditionalUpdate(ctx)
 }
 
 // PrepareForUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) PrepareForUpdate(ctx context.Context, obj, old runtime.Object) {
-	s.decisions.PrepareForUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship))
+	s.typed.PrepareForUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship))
 }
 
 // ValidateUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) ValidateUpdate(ctx context.Context, obj, old runtime.Object) field.ErrorList {
-	return strategy.TruncateErrors(s.decisions.ValidateUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship)))
+	return strategy.TruncateErrors(s.typed.ValidateUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship)))
 }
 
 // WarningsOnUpdate implements rest.RESTUpdateStrategy.
 func (s updateStrategy) WarningsOnUpdate(ctx context.Context, obj, old runtime.Object) []string {
-	return s.decisions.WarningsOnUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship))
+	return s.typed.WarningsOnUpdate(ctx, obj.(*fleetv1.Ship), old.(*fleetv1.Ship))
 }
 
 // Canonicalize implements rest.RESTUpdateStrategy.
 func (s updateStrategy) Canonicalize(obj runtime.Object) {
-	s.decisions.Canonicalize(obj.(*fleetv1.Ship))
+	s.typed.Canonicalize(obj.(*fleetv1.Ship))
 }
 
 // DeclarativeValidationConfig implements rest.DeclarativeValidationStrategy.
 func (s updateStrategy) DeclarativeValidationConfig(context.Context, runtime.Object, runtime.Object) rest.DeclarativeValidationConfig {
-	return s.decisions.DeclarativeValidationConfig()
+	return s.typed.DeclarativeValidationConfig()
 }
 
 // resetFields holds the fields that an endpoint resets, keyed by served version.
