@@ -37,7 +37,7 @@ type fakeServer struct {
 	ca     pki.KeyPair
 
 	// template describes the serving certificate.
-	template pki.Terms
+	template pki.CertificateConfig
 	// intercept runs before the default handler, and returns true if it wrote the response.
 	intercept func(w http.ResponseWriter, r *http.Request) bool
 	// spec modifies each APIService spec before it is created.
@@ -47,11 +47,11 @@ type fakeServer struct {
 func newFakeServer(t *testing.T, name string) *fakeServer {
 	t.Helper()
 	now := time.Now()
-	ca, err := pki.NewCA(pki.Terms{Name: "ca", NotBefore: now.AddDate(-1, 0, 0), NotAfter: now.AddDate(1, 0, 0)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "ca", NotBefore: now.AddDate(-1, 0, 0), NotAfter: now.AddDate(1, 0, 0)})
 	require.NoError(t, err)
 	return &fakeServer{
 		name: name, ca: ca,
-		template:  pki.Terms{Name: "pinnace", Names: []string{"pinnace." + name + ".svc"}, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(0, 0, 90)},
+		template:  pki.CertificateConfig{Name: "pinnace", Names: []string{"pinnace." + name + ".svc"}, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(0, 0, 90)},
 		intercept: func(http.ResponseWriter, *http.Request) bool { return false },
 		spec:      func(map[string]any) {},
 	}

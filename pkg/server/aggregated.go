@@ -223,7 +223,7 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 	if config.GroupVersion, err = m.servedAs(native); err != nil {
 		return fmt.Errorf("--signers-config: %w", err)
 	}
-	if config.Signing.Believed, err = auth.TrustedCAs(ctx, m.Generic.SecureServing.ClientCA); err != nil {
+	if config.Signing.ClientCAs, err = auth.TrustedCAs(ctx, m.Generic.SecureServing.ClientCA); err != nil {
 		return fmt.Errorf("--signers-config: %w", err)
 	}
 	csr, err := pkicontrollers.NewAggregated(ctx, config)

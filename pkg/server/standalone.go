@@ -230,7 +230,7 @@ func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.
 		Replicated:   !m.options.Embedded(),
 		SignersFile:  m.options.SignersConfigFile,
 		CAs:          m.pki.Authorities(),
-		Signing:      signing.Options{Dir: filepath.Join(m.options.DataDir, signerCADir), Believed: m.trustedCAs, Clock: m.Clock},
+		Signing:      signing.Options{Dir: filepath.Join(m.options.DataDir, signerCADir), ClientCAs: m.trustedCAs, Clock: m.Clock},
 	}
 	if s := m.certificates; s != nil {
 		config.Authorities, config.Signing.Compromised = s.Authorities(), s.Compromised

@@ -28,7 +28,7 @@ import (
 
 func newTestCA(t *testing.T, name string) pki.KeyPair {
 	t.Helper()
-	ca, err := pki.NewCA(pki.Terms{Name: name, NotAfter: time.Now().AddDate(10, 0, 0)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: name, NotAfter: time.Now().AddDate(10, 0, 0)})
 	require.NoError(t, err)
 	return ca
 }
@@ -67,7 +67,7 @@ func checkUser(t *testing.T, config *rest.Config, want string) {
 func TestFilesFromPipes(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newTestCA(t, "clients")
-	serving, err := ca.IssueServing(pki.Terms{Name: "server", Names: []string{"127.0.0.1"}, NotAfter: ca.Certificate.NotAfter})
+	serving, err := ca.IssueServing(pki.CertificateConfig{Name: "server", Names: []string{"127.0.0.1"}, NotAfter: ca.Certificate.NotAfter})
 	require.NoError(t, err)
 	const header = "---\n# License\n---\napiVersion: apiserver.config.k8s.io/v1\n"
 	auditLog := filepath.Join(dir, "audit.log")

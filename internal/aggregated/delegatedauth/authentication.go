@@ -50,7 +50,7 @@ func (c Config) applyAuthentication(ctx context.Context, config *genericapiserve
 	if err := authentication.ApplyTo(&config.Authentication, config.SecureServing, nil); err != nil {
 		return fmt.Errorf("delegating authentication to %s: %w", c.ClientConfig.Host, err)
 	}
-	config.Authentication.Authenticator = authn.Remember(config.Authentication.Authenticator, clientCA.VerifyOptions, config.Authentication.RequestHeaderConfig)
+	config.Authentication.Authenticator = authn.WithCertificateCache(config.Authentication.Authenticator, clientCA.VerifyOptions, config.Authentication.RequestHeaderConfig)
 	expected := map[string]dynamiccertificates.CAContentProvider{clientCAKey: clientCA}
 	if headers := config.Authentication.RequestHeaderConfig; headers != nil {
 		expected[proxyCAKey] = headers.CAContentProvider

@@ -22,7 +22,7 @@ func WithPartialMetadata(next http.Handler, codecs runtime.NegotiatedSerializer)
 	// The conversions that every endpoint supports.
 	endpoint := &handlers.RequestScope{MetaGroupVersion: metav1.SchemeGroupVersion, TableConvertor: rest.NewDefaultTableConvertor(schema.GroupResource{})}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if metadataview.Asked(r.Header.Get("Accept")) && metadataOnly(r, codecs, endpoint) {
+		if metadataview.MayBeRequested(r.Header.Get("Accept")) && metadataOnly(r, codecs, endpoint) {
 			r = r.WithContext(metadataview.With(r.Context()))
 		}
 		next.ServeHTTP(w, r)

@@ -79,7 +79,7 @@ func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccess
 
 func newCSRControllers(ctx context.Context, config csrConfig) (_ *Controllers, err error) {
 	c := &Controllers{informer: config.informer, signers: config.signers}
-	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.WithoutManagers)); err != nil {
+	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.StripManagedFields)); err != nil {
 		return nil, err
 	}
 	if err := c.signers.load(ctx); err != nil {
@@ -118,7 +118,7 @@ func (c *Controllers) add(name string, config csrConfig) error {
 			Informer: c.informer,
 			Signers:  c.signers.current.Load,
 			Changed:  changed,
-			Metrics:  certificaterequests.Shown(),
+			Metrics:  certificaterequests.GlobalMetrics(),
 			Events:   certificaterequests.NewEvents(events.NewRecorder(eventScheme, corev1.EventSource{Component: name})),
 		}
 		switch name {
@@ -136,7 +136,7 @@ func (c *Controllers) add(name string, config csrConfig) error {
 // Run reloads the signers and exports their metrics on this replica until ctx is done. Meanwhile it calls elect, which
 // must call Lead whenever this replica is the leader and return when its context is done.
 func (c *Controllers) Run(ctx context.Context, elect func(context.Context)) {
-	defer certificaterequests.Shown().Show(c.informer, c.signers.current.Load)()
+	defer certificaterequests.GlobalMetrics().SetSource(c.informer, c.signers.current.Load)()
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	if c.ownsInformer {

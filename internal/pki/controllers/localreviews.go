@@ -23,6 +23,6 @@ func (l localReviews) Create(ctx context.Context, review *authorizationv1.Subjec
 		return nil, errs.ToAggregate()
 	}
 	result, spec := *review, &review.Spec
-	result.Status = attributes.Ask(ctx, l.authorizer(), attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
+	result.Status = attributes.Authorize(ctx, l.authorizer(), attributes.Subject(spec), spec.ResourceAttributes, spec.NonResourceAttributes)
 	return &result, ctx.Err()
 }

@@ -84,7 +84,7 @@ func (s *signerLoader) Refresh(ctx context.Context) error {
 	changed, err := s.store.Sync(ctx)
 	if changed || s.stale {
 		reloadErr := s.reloadCAs(ctx)
-		certificaterequests.Shown().Reloaded(reloadErr)
+		certificaterequests.GlobalMetrics().Reloaded(reloadErr)
 		err = errors.Join(err, reloadErr)
 	}
 	return err

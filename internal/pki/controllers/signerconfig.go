@@ -105,7 +105,7 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 	// Update the catalog before the signers, so that every certificate can be revoked as soon as it is issued.
 	s.catalog.Set(config, rings)
 	s.current.Store(signers)
-	certificaterequests.Shown().Expect(signers)
+	certificaterequests.GlobalMetrics().InitSigners(signers)
 	s.config, s.files = config, files
 	for _, subscriber := range s.subscribers {
 		select {
@@ -133,7 +133,7 @@ func (s *signerLoader) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			s.current.Load().TellExpiry(ctx)
+			s.current.Load().LogExpiry(ctx)
 		}
 	}
 }
@@ -147,7 +147,7 @@ func (s *signerLoader) watchFiles(ctx context.Context) {
 	for path, content := range watched {
 		file := &follow.File{Path: path, Seen: content, Use: func(ctx context.Context, _ []byte) error {
 			err := s.load(ctx)
-			certificaterequests.Shown().Reloaded(err)
+			certificaterequests.GlobalMetrics().Reloaded(err)
 			var invalid invalidConfigError
 			if path == s.file && errors.As(err, &invalid) {
 				return err

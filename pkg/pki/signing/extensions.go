@@ -79,7 +79,7 @@ func (s *Signer) copyExtensions(request *x509.CertificateRequest, isCA bool) ([]
 				return nil, refuse("extensions: %s %v (RFC 5280)", oid, err)
 			}
 			copied = append(copied, extension)
-		case extension.Critical && !signers.IsDecided(oid):
+		case extension.Critical && !signers.IsSetBySigner(oid):
 			return nil, refuse("extensions: the request marks %s as critical, but this signer does not allow it", oid)
 		}
 	}

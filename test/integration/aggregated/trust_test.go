@@ -50,7 +50,7 @@ func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyP
 // newCA creates an untrusted CA.
 func newCA(t *testing.T) pki.KeyPair {
 	t.Helper()
-	ca, err := pki.NewCA(pki.Terms{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	return ca
 }

@@ -110,7 +110,7 @@ type files struct {
 
 func writeFiles(dir string) (out files, err error) {
 	now := time.Now()
-	out.serving, err = pki.NewCA(pki.Terms{Name: "serving-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(servingCALifetime)})
+	out.serving, err = pki.NewCA(pki.CertificateConfig{Name: "serving-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(servingCALifetime)})
 	if err != nil {
 		return out, err
 	}

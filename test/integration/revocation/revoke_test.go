@@ -226,7 +226,7 @@ func TestRevokeAdministrator(t *testing.T) {
 
 func TestRevokeCertificateOfClientCA(t *testing.T) {
 	t.Parallel()
-	ca, err := pki.NewCA(pki.Terms{Name: "corporate", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "corporate", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	pair, err := ca.IssueClient("ada", nil, time.Hour)
 	require.NoError(t, err)
@@ -242,7 +242,7 @@ func TestRevokeCertificateOfClientCA(t *testing.T) {
 func TestRevocationBySerialCoversCAsWithTheSameName(t *testing.T) {
 	t.Parallel()
 	files := func() string {
-		ca, err := pki.NewCA(pki.Terms{Name: "same", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+		ca, err := pki.NewCA(pki.CertificateConfig{Name: "same", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 		require.NoError(t, err)
 		return "certificateFile: " + writeFile(t, ca.CertPEM) + ", keyFile: " + writeFile(t, ca.KeyPEM)
 	}

@@ -217,7 +217,7 @@ func TestRotationStartsBeforeExpiry(t *testing.T) {
 
 func TestCAFromFilesDoesNotRotate(t *testing.T) {
 	t.Parallel()
-	ca, err := pki.NewCA(pki.Terms{Name: "files-ca", NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "files-ca", NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	s := start(t, &envtest.Environment{Args: []string{signersFlag(t,
 		"authorities: [{name: files, certificateFile: "+writeFile(t, ca.CertPEM)+", keyFile: "+writeFile(t, ca.KeyPEM)+"}]")}})
@@ -232,7 +232,7 @@ func TestCAFromFilesDoesNotRotate(t *testing.T) {
 
 func TestRotationIgnoresTheBrokenFilesOfAnotherCA(t *testing.T) {
 	t.Parallel()
-	ca, err := pki.NewCA(pki.Terms{Name: "files-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "files-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	keyFile := writeFile(t, ca.KeyPEM)
 	s := start(t, &envtest.Environment{Args: []string{signersFlag(t, `

@@ -87,9 +87,9 @@ func TestGoAwayWaitsForTheEndOfHeaders(t *testing.T) {
 func servingConfig(t *testing.T) *tls.Config {
 	t.Helper()
 	now := time.Now()
-	ca, err := pki.NewCA(pki.Terms{Name: "ca", NotBefore: now, NotAfter: now.Add(time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "ca", NotBefore: now, NotAfter: now.Add(time.Hour)})
 	require.NoError(t, err)
-	serving, err := ca.IssueServing(pki.Terms{Name: "server", NotBefore: now, NotAfter: now.Add(time.Hour)})
+	serving, err := ca.IssueServing(pki.CertificateConfig{Name: "server", NotBefore: now, NotAfter: now.Add(time.Hour)})
 	require.NoError(t, err)
 	certificate, err := tls.X509KeyPair(serving.CertPEM, serving.KeyPEM)
 	require.NoError(t, err)

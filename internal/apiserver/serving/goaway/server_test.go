@@ -171,7 +171,7 @@ func dumpResponse(t *testing.T, config *rest.Config, path string) string {
 func TestAggregatorConnectionStaysOpen(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	ca, err := pki.NewCA(pki.Terms{Name: "proxies", NotBefore: now.Add(-time.Minute), NotAfter: now.Add(time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "proxies", NotBefore: now.Add(-time.Minute), NotAfter: now.Add(time.Hour)})
 	require.NoError(t, err)
 	proxy, err := ca.IssueClient("aggregator", nil, time.Hour)
 	require.NoError(t, err)

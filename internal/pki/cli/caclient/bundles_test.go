@@ -20,7 +20,7 @@ import (
 func TestBundlesRoots(t *testing.T) {
 	t.Parallel()
 	bundle := func(name, signer, root, trailer string) certificatesv1.ClusterTrustBundle {
-		ca, err := pki.NewCA(pki.Terms{Name: root, NotAfter: time.Now().Add(time.Hour)})
+		ca, err := pki.NewCA(pki.CertificateConfig{Name: root, NotAfter: time.Now().Add(time.Hour)})
 		require.NoError(t, err)
 		return certificatesv1.ClusterTrustBundle{
 			ObjectMeta: metav1.ObjectMeta{Name: name},

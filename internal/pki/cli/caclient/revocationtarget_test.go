@@ -31,7 +31,7 @@ func TestParseSerial(t *testing.T) {
 
 func TestRevocationTarget(t *testing.T) {
 	t.Chdir(t.TempDir())
-	ca, err := pki.NewCA(pki.Terms{Name: "ca", NotAfter: time.Now().Add(24 * time.Hour)})
+	ca, err := pki.NewCA(pki.CertificateConfig{Name: "ca", NotAfter: time.Now().Add(24 * time.Hour)})
 	require.NoError(t, err)
 	var pairs [2]pki.KeyPair
 	for i := range pairs {

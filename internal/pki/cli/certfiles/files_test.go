@@ -20,7 +20,7 @@ import (
 
 func newPair(t *testing.T) pki.KeyPair {
 	t.Helper()
-	pair, err := pki.NewCA(pki.Terms{Name: "test", NotAfter: time.Now().Add(time.Hour)})
+	pair, err := pki.NewCA(pki.CertificateConfig{Name: "test", NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	return pair
 }

@@ -25,7 +25,7 @@ import (
 func TestWatchEndsWhenTheLoginIsRejected(t *testing.T) {
 	t.Parallel()
 	files := certfiles.Set(filepath.Join(t.TempDir(), "web"))
-	pair, err := pki.NewCA(pki.Terms{Name: "web", NotAfter: time.Now().Add(time.Hour)})
+	pair, err := pki.NewCA(pki.CertificateConfig{Name: "web", NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, errors.Join(err, os.WriteFile(files.Key(), pair.KeyPEM, 0o600), os.WriteFile(files.Certificate(), pair.CertPEM, 0o600)))
 	rejected, unavailable := apierrors.NewUnauthorized("expired"), apierrors.NewServiceUnavailable("restarting")
 	for name, test := range map[string]struct {
