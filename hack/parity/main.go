@@ -66,7 +66,7 @@ func main() {
 	defer stop()
 	if err := run(ctx, f); err != nil {
 		fmt.Fprintln(os.Stderr, "parity:", err)
-		os.Exit(1) //nolint:gocritic // skipping the deferred stop is harmless at exit
+		os.Exit(1)
 	}
 }
 

@@ -41,7 +41,7 @@ func (a *Response) err() error {
 	var status metav1.Status
 	if err := json.Unmarshal(a.Body, &status); err != nil || status.Kind != "Status" {
 		text := strings.TrimSpace(string(a.Body))
-		status = metav1.Status{Code: int32(a.Code), Message: fmt.Sprintf("%d %s: %.200s", a.Code, http.StatusText(a.Code), text)} //nolint:gosec // codes are small
+		status = metav1.Status{Code: int32(a.Code), Message: fmt.Sprintf("%d %s: %.200s", a.Code, http.StatusText(a.Code), text)}
 	}
 	return &apierrors.StatusError{ErrStatus: status}
 }

@@ -107,7 +107,7 @@ func (l *testCluster) applyRemedies(t *testing.T, report doctor.Report) {
 		if f.Status != doctor.Problem || f.Command == "" || strings.Contains(f.Command, " logs ") {
 			continue
 		}
-		command := exec.CommandContext(t.Context(), "sh", "-c", f.Command) //nolint:gosec //nolint:gosec // runs the suggested command as a user would
+		command := exec.CommandContext(t.Context(), "sh", "-c", f.Command)
 		command.Dir = "../.."
 		command.Env = append(os.Environ(), "KUBECONFIG="+l.cluster.Kubeconfig(), "KUBECACHEDIR="+t.TempDir(), "PATH="+assets+":"+os.Getenv("PATH"))
 		if out, err := command.CombinedOutput(); err != nil {

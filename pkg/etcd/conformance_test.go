@@ -136,7 +136,7 @@ func (s *rawStore) validateKey(ctx context.Context, t *testing.T, key string) {
 	}
 	obj, err := runtime.Decode(s.codec, got.Kvs[0].Value[len(valuePrefix):])
 	require.NoError(t, err)
-	if pod := obj.(*example.Pod); pod.ResourceVersion != "" || pod.SelfLink != "" { //nolint:forcetypeassert // a test
+	if pod := obj.(*example.Pod); pod.ResourceVersion != "" || pod.SelfLink != "" {
 		t.Errorf("stored with resourceVersion %q and selfLink %q", pod.ResourceVersion, pod.SelfLink)
 	}
 }
@@ -144,7 +144,7 @@ func (s *rawStore) validateKey(ctx context.Context, t *testing.T, key string) {
 // validateCalls checks that the store read only the processed objects, and doubled its page size on each call.
 func (s *rawStore) validateCalls(t *testing.T, pageSize, processed uint64) {
 	t.Helper()
-	prefix := s.transformer.get().(*storagetesting.PrefixTransformer) //nolint:forcetypeassert // a test
+	prefix := s.transformer.get().(*storagetesting.PrefixTransformer)
 	if reads := prefix.GetReadsAndReset(); reads != processed {
 		t.Errorf("%d values were read, want %d", reads, processed)
 	}
@@ -354,11 +354,11 @@ func pods(t testing.TB, decorator generic.StorageDecorator, resource string, nam
 		}
 		return storage.NoNamespaceKeyFunc(podsPrefix, obj)
 	}
-	nodeName := func(obj runtime.Object) string { return obj.(*example.Pod).Spec.NodeName } //nolint:forcetypeassert // a test
+	nodeName := func(obj runtime.Object) string { return obj.(*example.Pod).Spec.NodeName }
 	indexers := cache.Indexers{
-		storage.FieldIndex("spec.nodeName"): func(obj any) ([]string, error) { return []string{nodeName(obj.(runtime.Object))}, nil }, //nolint:forcetypeassert // a test
+		storage.FieldIndex("spec.nodeName"): func(obj any) ([]string, error) { return []string{nodeName(obj.(runtime.Object))}, nil },
 		storage.FieldIndex("metadata.namespace"): func(obj any) ([]string, error) {
-			return []string{obj.(*example.Pod).Namespace}, nil //nolint:forcetypeassert // a test
+			return []string{obj.(*example.Pod).Namespace}, nil
 		},
 	}
 	config := podConfig(t, false)
@@ -380,7 +380,7 @@ func (s cachedStore) Create(ctx context.Context, key string, obj, out runtime.Ob
 	for {
 		cached := newPod()
 		err := s.Get(ctx, key, storage.GetOptions{ResourceVersion: "0"}, cached)
-		if err == nil && cached.(*example.Pod).ResourceVersion == out.(*example.Pod).ResourceVersion { //nolint:forcetypeassert // a test
+		if err == nil && cached.(*example.Pod).ResourceVersion == out.(*example.Pod).ResourceVersion {
 			return nil
 		}
 		if err != nil && !storage.IsNotFound(err) {

@@ -128,7 +128,7 @@ func ValidateEndpoint(endpoint string) error {
 // tlsConfig returns the client's TLS configuration, or nil if no file is set.
 func (c ExternalConfig) tlsConfig() (*tls.Config, error) {
 	if c.CertFile == "" && c.KeyFile == "" && c.CAFile == "" {
-		return nil, nil //nolint:nilnil // the client's zero value
+		return nil, nil // the client's zero value
 	}
 	return transport.TLSInfo{CertFile: c.CertFile, KeyFile: c.KeyFile, TrustedCAFile: c.CAFile}.ClientConfig()
 }

@@ -69,7 +69,7 @@ type listener struct {
 // freePort returns the URL of a port that nothing listens on.
 func freePort(t testing.TB, scheme string) url.URL {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // a test
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer listener.Close()
 	return url.URL{Scheme: scheme, Host: listener.Addr().String()}
@@ -289,7 +289,7 @@ type tcpProxy struct {
 
 func newTCPProxy(t *testing.T, to string) *tcpProxy {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // a test
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = listener.Close() })
 	r := &tcpProxy{Listener: listener, to: to}
@@ -299,7 +299,7 @@ func newTCPProxy(t *testing.T, to string) *tcpProxy {
 			if err != nil {
 				return
 			}
-			to, err := net.Dial("tcp", r.to) //nolint:noctx // a test
+			to, err := net.Dial("tcp", r.to)
 			if err != nil {
 				_ = from.Close()
 				continue

@@ -119,7 +119,7 @@ type child struct {
 // startChild starts a child process on a data directory and kills it at test cleanup.
 func startChild(t *testing.T, mode, dir string, change ...func(*exec.Cmd)) *child {
 	t.Helper()
-	c := &child{Cmd: exec.CommandContext(context.WithoutCancel(t.Context()), os.Args[0]), stderr: &bytes.Buffer{}} //nolint:gosec // this binary
+	c := &child{Cmd: exec.CommandContext(context.WithoutCancel(t.Context()), os.Args[0]), stderr: &bytes.Buffer{}}
 	c.Env = append(os.Environ(), childMode+"="+mode, childDir+"="+dir)
 	c.Stderr = c.stderr
 	for _, f := range change {

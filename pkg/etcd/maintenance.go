@@ -165,7 +165,7 @@ func (e *Embedded) defragment(status Status) error {
 	if err != nil {
 		return err
 	}
-	if need := uint64(status.InUseBytes) + preflight.MinFreeBytes; free < need { //nolint:gosec // a size
+	if need := uint64(status.InUseBytes) + preflight.MinFreeBytes; free < need {
 		return fmt.Errorf("only %d MiB are free on its file system, and a copy needs %d MiB", free>>20, need>>20)
 	}
 	if limit := e.config.memoryLimit; limit > 0 {

@@ -86,7 +86,7 @@ func TestLoadCARestrictsPermissions(t *testing.T) {
 	_, err := Ensure(Config{Dir: dir})
 	require.NoError(t, err)
 	key := filepath.Join(dir, "ca.key")
-	require.NoError(t, errors.Join(os.Chmod(dir, 0o755), os.Chmod(key, 0o644))) //nolint:gosec // the test needs loose permissions
+	require.NoError(t, errors.Join(os.Chmod(dir, 0o755), os.Chmod(key, 0o644)))
 	_, err = LoadCA(dir)
 	require.NoError(t, err)
 	for path, want := range map[string]os.FileMode{dir: 0o700, key: 0o600} {

@@ -203,7 +203,7 @@ func verifyWithOpenSSL(t *testing.T, f *fixture) {
 		{"pkey", "-in", f.path("ca.key"), "-check", "-noout"},
 		{"pkey", "-in", f.path("serving.key"), "-check", "-noout"},
 	} {
-		if out, err := exec.CommandContext(t.Context(), openssl, args...).CombinedOutput(); err != nil { //nolint:gosec // the arguments are test constants
+		if out, err := exec.CommandContext(t.Context(), openssl, args...).CombinedOutput(); err != nil {
 			t.Errorf("openssl %s: %v\n%s", strings.Join(args, " "), err, out)
 		}
 	}
@@ -691,7 +691,7 @@ func TestWriteKubeconfig(t *testing.T) {
 	defer server.Close()
 
 	path := filepath.Join(t.TempDir(), "admin.kubeconfig")
-	require.NoError(t, os.WriteFile(path, []byte("old"), 0o644)) //nolint:gosec // a world-readable file must be replaced
+	require.NoError(t, os.WriteFile(path, []byte("old"), 0o644))
 	// The kubeconfig's leftover temporary file contains the key and must be removed. Other temporary files must stay.
 	left, other := filepath.Join(filepath.Dir(path), ".tmp-admin.kubeconfig-1"), filepath.Join(filepath.Dir(path), ".tmp-1")
 	require.NoError(t, os.WriteFile(left, nil, 0o600))
@@ -806,7 +806,7 @@ func TestEnsureLogsExposedKeys(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.ensure(t)
-	require.NoError(t, errors.Join(os.Chmod(f.path("ca.key"), 0o640), os.Chmod(f.path("admin.key"), 0o604))) //nolint:gosec // the test needs loose permissions
+	require.NoError(t, errors.Join(os.Chmod(f.path("ca.key"), 0o640), os.Chmod(f.path("admin.key"), 0o604)))
 	var logged []string
 	ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { logged = append(logged, args) }, funcr.Options{}))
 	for range 2 { // only the first run logs

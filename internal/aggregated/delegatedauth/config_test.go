@@ -51,7 +51,7 @@ func fakeCluster(t *testing.T, code int, data map[string]string, args ...func(*C
 		var object any = &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, Data: data}
 		if code != http.StatusOK {
 			w.WriteHeader(code)
-			object = &metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Code: int32(code), //nolint:gosec // a status code
+			object = &metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Code: int32(code),
 				Reason: metav1.StatusReason(strings.ReplaceAll(http.StatusText(code), " ", ""))}
 		}
 		if err := json.NewEncoder(w).Encode(object); err != nil {

@@ -110,7 +110,7 @@ func TestRequestMarksConnectionUsed(t *testing.T) {
 		if used() != 0 {
 			t.Errorf("%s: a connection is marked as used before any request", protocol)
 		}
-		response, err := server.Client().Get(server.URL) //nolint:noctx // a test
+		response, err := server.Client().Get(server.URL)
 		require.NoError(t, err)
 		_ = response.Body.Close()
 	}

@@ -84,7 +84,7 @@ func TestEqualValuesAreShared(t *testing.T) {
 		t.Error("the UID is shared: the list cache identifies objects by its address")
 	}
 	first.Spec.Groups = append(first.Spec.Groups, "mine")
-	if more := append(second.Spec.Groups, "ours"); first.Spec.Groups[1] != "mine" || more[1] != "ours" { //nolint:gocritic // tests aliasing
+	if more := append(second.Spec.Groups, "ours"); first.Spec.Groups[1] != "mine" || more[1] != "ours" {
 		t.Error("append modified another object's slice")
 	}
 }

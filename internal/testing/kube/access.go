@@ -76,7 +76,7 @@ func (c *Cluster) Route(ctx context.Context, namespace, service string, port int
 		return fmt.Errorf("replacing service %s/%s: %w", namespace, service, err)
 	}
 	_, err = services.Create(ctx, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: service}, Spec: corev1.ServiceSpec{
-		Type: corev1.ServiceTypeExternalName, ExternalName: "localhost", Ports: []corev1.ServicePort{{Port: int32(port)}}, //nolint:gosec // ports are small
+		Type: corev1.ServiceTypeExternalName, ExternalName: "localhost", Ports: []corev1.ServicePort{{Port: int32(port)}},
 	}}, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("creating service %s/%s: %w", namespace, service, err)

@@ -236,7 +236,7 @@ func (c *Cluster) run(name string, args ...string) (*process, error) {
 	if name == "kube-apiserver" && c.APIServer != "" {
 		program = c.APIServer
 	}
-	p := &process{name: name, cmd: exec.Command(program, args...), log: filepath.Join(c.Dir, name+".log"), done: make(chan struct{})} //nolint:gosec,noctx // Stop ends it
+	p := &process{name: name, cmd: exec.Command(program, args...), log: filepath.Join(c.Dir, name+".log"), done: make(chan struct{})}
 	// A restarted program appends to its existing log.
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {

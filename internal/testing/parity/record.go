@@ -25,10 +25,10 @@ func Record(dir, version string, s *Scenario, exchanges []Exchange) error {
 		e.write(&out)
 	}
 	path := recordPath(dir, s)
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { //nolint:gosec // source files are world-readable
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(path, []byte(out.String()), 0o644) //nolint:gosec // source files are world-readable
+	return os.WriteFile(path, []byte(out.String()), 0o644)
 }
 
 func recordPath(dir string, s *Scenario) string {

@@ -274,10 +274,10 @@ func WriteDifferences(dir string, results []Result) (string, error) {
 			explainedOnly++
 		}
 		path := recordPath(dir, r.Scenario)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil { //nolint:gosec // the report is not secret
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return "", err
 		}
-		if err := os.WriteFile(path, []byte(r.Text()), 0o644); err != nil { //nolint:gosec // the report is not secret
+		if err := os.WriteFile(path, []byte(r.Text()), 0o644); err != nil {
 			return "", err
 		}
 	}

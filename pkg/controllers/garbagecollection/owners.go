@@ -61,21 +61,21 @@ func (o *owners) find(ctx context.Context, reference metav1.OwnerReference) (*me
 	if found := list[reference.UID]; found != nil && found.Name == reference.Name {
 		return found, nil
 	}
-	return nil, nil //nolint:nilnil // nil means that the owner does not exist
+	return nil, nil // nil means that the owner does not exist
 }
 
 // list returns all objects of a kind, or nil if reading the owners individually is cheaper.
 func (o *owners) list(ctx context.Context, kind *kind, namespace string) (map[types.UID]*metav1.PartialObjectMetadata, error) {
 	references := len(o.dependent.OwnerReferences)
 	if references <= maxOwnerGets {
-		return nil, nil //nolint:nilnil // nil means that listing is not worthwhile
+		return nil, nil // nil means that listing is not worthwhile
 	}
 	total := assumedUnwatchedCount
 	if kind.watched {
 		total = o.collector.graph.count(kind)
 	}
 	if total > references*listedPerGet {
-		return nil, nil //nolint:nilnil // nil means that listing is not worthwhile
+		return nil, nil // nil means that listing is not worthwhile
 	}
 	list, err := metadatalist.List(ctx, o.collector.metadata.Resource(kind.resource).Namespace(namespace))
 	if err != nil {

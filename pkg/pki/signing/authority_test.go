@@ -40,7 +40,7 @@ func openssl(t *testing.T, dir, args string) {
 	if err != nil {
 		t.Skip("install openssl to run this test")
 	}
-	cmd := exec.CommandContext(t.Context(), program, strings.Fields(args)...) //nolint:gosec // the arguments are test constants
+	cmd := exec.CommandContext(t.Context(), program, strings.Fields(args)...)
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("openssl %s: %v\n%s", args, err, out)

@@ -166,7 +166,7 @@ func reservedSuffix(suffix string) bool {
 // complete returns a copy in which delegated authentication uses Kubeconfig.
 func (c *Cluster) complete() (*Cluster, error) {
 	if c == nil {
-		return nil, nil //nolint:nilnil // standalone mode
+		return nil, nil // standalone mode
 	}
 	if c.Authentication == nil || c.Authorization == nil {
 		return nil, errors.New("incomplete Cluster options: create them with NewAggregated")

@@ -85,7 +85,7 @@ func (e *Estimator) Check(kind types.PatchType, patch []byte, object runtime.Obj
 			fmt.Sprintf("Server-side apply can merge at most %d list items and map entries, got %d: replace the object instead", MaxKeyed, items))
 	}
 	if accessor, err := meta.Accessor(object); err != nil || accessor.GetUID() == "" {
-		return nil //nolint:nilerr // only server-side apply can patch an object that does not exist
+		return nil // only server-side apply can patch an object that does not exist
 	}
 	cost, err := steps(kind, patch, object)
 	if err != nil || cost <= maxSteps {

@@ -97,7 +97,7 @@ func (e *Estimator) keyedAfterApply(kind types.PatchType, patch []byte, object r
 		err = yaml.Unmarshal(patch, &configuration)
 	}
 	if err != nil {
-		return 0, nil //nolint:nilerr // the patch handler reports it
+		return 0, nil // the patch handler reports it
 	}
 	return e.count(object, configuration)
 }

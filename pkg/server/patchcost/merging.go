@@ -25,7 +25,7 @@ const (
 func strategicMergePatchCost(patch []byte, object runtime.Object) (int64, error) {
 	var changes map[string]any
 	if err := json.Unmarshal(patch, &changes); err != nil {
-		return 0, nil //nolint:nilerr // the patch handler reports it
+		return 0, nil // the patch handler reports it
 	}
 	stored, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {

@@ -33,7 +33,7 @@ const maxOperations = 10_000
 func jsonPatchCost(patch []byte, object runtime.Object) (int64, error) {
 	decoded, err := jsonpatch.DecodePatch(patch)
 	if err != nil || len(decoded) > maxOperations {
-		return 0, nil //nolint:nilerr // the patch handler reports it
+		return 0, nil // the patch handler reports it
 	}
 	stored, err := json.Marshal(object)
 	if err != nil {

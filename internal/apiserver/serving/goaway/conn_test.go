@@ -99,5 +99,5 @@ func servingConfig(t *testing.T) *tls.Config {
 // tlsPipe returns both ends of an in-memory TLS connection.
 func tlsPipe(serving *tls.Config) (server, client *tls.Conn) {
 	ours, theirs := net.Pipe()
-	return tls.Server(ours, serving), tls.Client(theirs, &tls.Config{InsecureSkipVerify: true}) //nolint:gosec // no secret is sent
+	return tls.Server(ours, serving), tls.Client(theirs, &tls.Config{InsecureSkipVerify: true}) // no secret is sent
 }

@@ -107,7 +107,7 @@ func (s *Server) serveHTTP2(conn *tls.Conn, next http.Handler) {
 	s.track(c, true)
 	defer s.track(c, false)
 	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if rand.Float64() < s.chance && time.Since(opened) > s.minAge { //nolint:gosec // not security sensitive
+		if rand.Float64() < s.chance && time.Since(opened) > s.minAge {
 			c.goAway()
 		}
 		if s.frontProxy != nil {

@@ -260,7 +260,7 @@ func handshake(t *testing.T, host string) []string {
 	t.Helper()
 	var out []string
 	dialer := tls.Dialer{Config: &tls.Config{
-		InsecureSkipVerify: true, NextProtos: []string{http2.NextProtoTLS}, //nolint:gosec // no secret is sent
+		InsecureSkipVerify: true, NextProtos: []string{http2.NextProtoTLS}, // no secret is sent
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			out = append(out, "asks for a certificate")
 			return &tls.Certificate{}, nil

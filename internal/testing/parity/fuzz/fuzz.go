@@ -64,7 +64,7 @@ type run struct {
 // object depends only on the seed and its sequence number. Run returns an error if a server does not respond.
 func Run(ctx context.Context, c Config) ([]Finding, error) {
 	if c.Seed == 0 {
-		c.Seed = uint64(time.Now().UnixNano()) //nolint:gosec // any number will do
+		c.Seed = uint64(time.Now().UnixNano())
 	}
 	if c.Workers == 0 {
 		c.Workers = workers

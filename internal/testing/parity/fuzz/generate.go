@@ -21,7 +21,7 @@ const (
 
 // Generate returns the unstructured DaemonSet for a seed and sequence number. It may be valid or invalid.
 func Generate(seed, n uint64) map[string]any {
-	random := rand.New(rand.NewPCG(seed, n)) //nolint:gosec // the output must be reproducible
+	random := rand.New(rand.NewPCG(seed, n))
 	g := &generator{Rand: random, values: newValues(), density: pick(random, 0.05, 0.1, 0.2, 0.35)}
 	if g.IntN(3) > 0 {
 		g.invalidRate = pick(random, 0.004, 0.015, 0.05)

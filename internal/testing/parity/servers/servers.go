@@ -188,7 +188,7 @@ func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...s
 		return nil, err
 	}
 	kubeconfig := filepath.Join(dir, "admin.kubeconfig")
-	cmd := exec.Command(p.Program, append([]string{"standalone", "--data-dir=" + dir, "--bind-address=127.0.0.1", "--secure-port=" + port}, args...)...) //nolint:gosec,noctx // stopped below
+	cmd := exec.Command(p.Program, append([]string{"standalone", "--data-dir=" + dir, "--bind-address=127.0.0.1", "--secure-port=" + port}, args...)...)
 	var output strings.Builder
 	cmd.Stdout, cmd.Stderr = &output, &output
 	if err := cmd.Start(); err != nil {
@@ -246,7 +246,7 @@ func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
 }
 
 func freePort() (string, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // it is closed at once
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", err
 	}
