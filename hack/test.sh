@@ -95,7 +95,7 @@ rm -rf "$results" && mkdir -p "$results"
 case $mode in
 quick)
   build_binary
-  go_test quick -short ./test/integration/docs ./cmd/... ./pkg/... ./internal/... ./hack/... "$@"
+  go_test quick -short ./test/integration/docs ./pkg/... ./cmd/... ./internal/... ./hack/... "$@"
   echo 'This was the quick run. "make kube-binaries test-all" adds the slow tests and the integration suites.'
   exit "$status"
   ;;

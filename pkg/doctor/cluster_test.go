@@ -38,6 +38,7 @@ type testCluster struct {
 // The order of the subtests matters: the first ones match the whole report, so they need a clean cluster.
 func TestOnKubeAPIServer(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	if _, err := kube.Assets(); err != nil {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)
 	}

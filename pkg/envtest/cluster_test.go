@@ -27,6 +27,7 @@ import (
 
 // All subtests share one kube-apiserver. It uses the certificates from FrontProxy instead of those from package kube.
 func TestCluster(t *testing.T) {
+	require.Long(t)
 	if _, err := kube.Assets(); err != nil {
 		t.Skip(err)
 	}

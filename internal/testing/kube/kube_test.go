@@ -20,6 +20,7 @@ import (
 // skipWithoutBinaries skips the test if the Kubernetes binaries are not installed.
 func skipWithoutBinaries(t *testing.T) {
 	t.Helper()
+	require.Long(t)
 	if _, err := Assets(); err != nil {
 		t.Skip(err)
 	}

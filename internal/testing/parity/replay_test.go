@@ -49,6 +49,7 @@ func load(t *testing.T) *parity.Corpus {
 // TestReplay runs the whole corpus against Pinnace and compares the responses with kube-apiserver's recorded ones.
 // kubectl scenarios use the binary named by $KUBECTL, or else the one in kube.Assets.
 func TestReplay(t *testing.T) {
+	require.Long(t)
 	klog.SetLogger(logr.Discard())
 	checkTempCleanup(t)
 	corpus := load(t)

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package require provides the assertions and waits that all tests share. Each one stops the test when it fails.
+// Package require provides the assertions and waits that all tests share. Each one stops the test unless its condition holds.
 package require
 
 import (
@@ -12,6 +12,14 @@ import (
 
 // Timeout bounds each wait. It is long because only a failing test reaches it, and CI machines can be slow.
 const Timeout = 2 * time.Minute
+
+// Long skips a test that is too slow for "make test", which passes -short.
+func Long(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
+}
 
 // NoError stops the test if err is not nil.
 func NoError(t testing.TB, err error) {

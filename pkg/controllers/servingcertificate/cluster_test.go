@@ -41,6 +41,7 @@ const (
 // TestOnKubeAPIServer runs the tests that need a real kube-apiserver, each in its own namespace.
 func TestOnKubeAPIServer(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	assets, err := kube.Assets()
 	if err != nil {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)

@@ -33,6 +33,7 @@ var file = regexp.MustCompile("(?m)^`([^`]+\\.go)`\n```go\n((?s:.*?))^```$")
 // TestAddingAResource follows the guide in a copy of the module.
 func TestAddingAResource(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	ts.SkipIfExternal(t, "the test builds a server")
 	requireTools(t, "bash", "kubectl", "make")
 	root := filepath.Join("..", "..", "..")

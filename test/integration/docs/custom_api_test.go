@@ -18,6 +18,7 @@ import (
 // TestCustomAPITutorial goes from an empty directory outside the checkout to kubectl.
 func TestCustomAPITutorial(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	ts.SkipIfExternal(t, "the test builds a server")
 	requireTools(t, "bash", "kubectl")
 	const tutorial, serve = "docs/tutorials/custom-api.md", "go run . standalone --data-dir=data"

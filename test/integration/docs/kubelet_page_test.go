@@ -9,11 +9,13 @@ import (
 	"testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // TestKubeletPage follows the tutorial with a real kubelet.
 func TestKubeletPage(t *testing.T) {
 	t.Parallel()
+	require.Long(t)
 	assets, err := kube.Assets()
 	if err != nil {
 		t.Skip(err)

@@ -77,6 +77,7 @@ func TestScript(t *testing.T) {
 }
 
 func TestTranscriptMatchesKubeAPIServer(t *testing.T) {
+	require.Long(t)
 	assets, err := kube.Assets()
 	if err != nil {
 		t.Skip(err)
