@@ -165,8 +165,7 @@ func (s *gatedKV) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, e
 	if err := checkRequestSize(r); err != nil {
 		return nil, err
 	}
-	defer s.padLog(ctx, proto.Size(r))
-	return admit(ctx, s.gate, s.server.Txn, r)
+	return admit(ctx, s.gate, s.paddedTxn, r)
 }
 
 // Compact implements pb.KVServer.

@@ -6,7 +6,6 @@ package inprocess
 import (
 	"context"
 	"errors"
-	"sync"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -66,19 +65,29 @@ func isPlainList(r *pb.RangeRequest) bool {
 	return len(r.RangeEnd) > 1 && (r.Limit == 0 || r.Limit > rangeStep) && proto.Equal(r, plain)
 }
 
-// padLog follows a large write with no-op Raft entries, one for each Gate.EntryBytes. etcd keeps recent entries in memory and
-// loads those since the last snapshot at startup, but limits only their number. EtcdServer.ForceSnapshot is no alternative:
-// only etcd's apply goroutine may call it.
-func (s *gatedKV) padLog(ctx context.Context, size int) {
-	if s.gate.EntryBytes <= 0 {
-		return
+// paddedTxn follows a large write with no-op Raft entries, one for each Gate.EntryBytes. etcd keeps recent entries in memory and
+// loads those since the last snapshot at startup, but limits only their number. EtcdServer.ForceSnapshot cannot be used instead,
+// because only etcd's apply goroutine may call it.
+func (s *gatedKV) paddedTxn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error) {
+	response, err := s.server.Txn(ctx, r)
+	// A rejected write adds no entry, but a canceled one may have.
+	if s.gate.EntryBytes <= 0 || err != nil && ctx.Err() == nil {
+		return response, err
 	}
-	var proposals sync.WaitGroup // concurrent proposals share an fsync
-	for range min(int64(size)/s.gate.EntryBytes, int64(s.etcd.Cfg.SnapshotCount)) {
-		proposals.Go(func() {
+	count := min(int64(proto.Size(r))/s.gate.EntryBytes, int64(s.etcd.Cfg.SnapshotCount))
+	applied := make(chan struct{}, count)
+	for range count { // concurrent proposals share an fsync
+		go func() {
 			// Deleting a key that does not exist creates no revision. A failure only delays the snapshot.
 			_, _ = s.DeleteRange(context.WithoutCancel(ctx), &pb.DeleteRangeRequest{Key: []byte(paddingKey)})
-		})
+			applied <- struct{}{}
+		}()
 	}
-	proposals.Wait()
+	for range count {
+		select {
+		case <-applied:
+		case <-ctx.Done():
+		}
+	}
+	return response, err
 }
