@@ -29,7 +29,7 @@ awk -v minimums="$minimums" -v module="$(go list -m)/" '
       total = reached = 0
       for (package in all) if (package ~ "^(" trees ")(/|$)") { total += all[package]; reached += hit[package] }
       share = total ? 100 * reached / total : 0
-      printf "%s: %.1f %% of %d statements in %s (minimum %d %%)\n", share < gate[2] ? "FAIL" : "ok", share, total, gate[1], gate[2]
+      printf "%s: %.1f %% of %d statements in %s (minimum %d %%)\n", (share < gate[2] ? "FAIL" : "ok"), share, total, gate[1], gate[2]
       if (share < gate[2]) failed = 1
     }
     exit failed

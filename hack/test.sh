@@ -16,11 +16,11 @@ status=0
 
 # The coverage gate applies to these packages; see hack/cover.sh.
 covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/...)
-# With -race, "all" detects races in these packages. In the others, the tests are sequential or the server is a subprocess,
-# so the detector would only multiply their time.
+# With -race, "all" detects races in these packages. They include all product code that starts goroutines. The other
+# packages are sequential, or are suites that mostly run subprocesses, so the detector would mainly multiply their time.
 concurrent=(
   ./test/integration/{aggregated,apimachinery,auth,certificates,csr,daemonset}
-  ./pkg/{server,etcd,controllers,envtest,authn,authz,follow,pki}/...
+  ./cmd/pinnace/app ./pkg/registry/metadataview ./pkg/{server,etcd,controllers,envtest,authn,authz,follow,pki}/...
   ./internal/{apiserver,aggregated,backup,configfiles,controllermanager,etcd,gctuner,pki}/...
 )
 # These tests send requests that exceed the server's timeout under the race detector.

@@ -22,20 +22,20 @@ func Write(path string, content []byte, mode os.FileMode) error {
 // WriteWith is like Write, but calls setAccess to set the owner and permissions before the rename. The initial mode is
 // 0600.
 func WriteWith(path string, content []byte, setAccess func(*os.File) error) error {
-	if err := write(path, content, setAccess); err != nil {
+	if err := write(path, content, setAccess, (*os.File).Sync); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil
 }
 
-func write(path string, content []byte, setAccess func(*os.File) error) error {
+func write(path string, content []byte, setAccess, sync func(*os.File) error) error {
 	dir := filepath.Dir(path)
 	temp, err := os.CreateTemp(dir, tempPrefix+filepath.Base(path)+"-")
 	if err != nil {
 		return err
 	}
 	_, err = temp.Write(content)
-	if err = errors.Join(err, setAccess(temp), temp.Sync(), temp.Close()); err == nil {
+	if err = errors.Join(err, setAccess(temp), sync(temp), temp.Close()); err == nil {
 		err = os.Rename(temp.Name(), path)
 	}
 	if err != nil {
@@ -45,5 +45,5 @@ func write(path string, content []byte, setAccess func(*os.File) error) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(parent.Sync(), parent.Close())
+	return errors.Join(sync(parent), parent.Close())
 }

@@ -37,3 +37,40 @@ func TestWrite(t *testing.T) {
 		t.Errorf("directory = %v, %v; want no temporary file", entries, err)
 	}
 }
+
+func TestFailedSteps(t *testing.T) {
+	errDisk := errors.New("disk failure")
+	succeed := func(*os.File) error { return nil }
+	failSync := func(directory bool) func(*os.File) error {
+		return func(file *os.File) error {
+			if info, err := file.Stat(); err != nil || info.IsDir() == directory {
+				return errDisk
+			}
+			return nil
+		}
+	}
+	for name, tc := range map[string]struct {
+		setAccess, sync func(*os.File) error
+		wantErr         error
+		want            string
+	}{
+		"chmod":          {func(*os.File) error { return errDisk }, succeed, errDisk, "old"},
+		"file sync":      {succeed, failSync(false), errDisk, "old"},
+		"close":          {(*os.File).Close, succeed, os.ErrClosed, "old"},
+		"directory sync": {succeed, failSync(true), errDisk, "new"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "ca.key")
+			require.NoError(t, os.WriteFile(path, []byte("old"), 0o600))
+			if err := write(path, []byte("new"), tc.setAccess, tc.sync); !errors.Is(err, tc.wantErr) {
+				t.Errorf("got error %v, want %v", err, tc.wantErr)
+			}
+			if content, err := os.ReadFile(path); err != nil || string(content) != tc.want {
+				t.Errorf("content = %q, %v; want %s", content, err, tc.want)
+			}
+			if entries, err := os.ReadDir(filepath.Dir(path)); err != nil || len(entries) != 1 {
+				t.Errorf("directory = %v, %v; want no temporary file", entries, err)
+			}
+		})
+	}
+}

@@ -396,7 +396,11 @@ func TestWaitReadyLeavesNoConnection(t *testing.T) {
 		ready(t, s)
 	}
 	// Up to eight loopback connections remain: five informers and some in-flight requests.
+	started := time.Now()
 	require.Until(t, "the connections of WaitReady to close", func() bool { return listener.open.Load() <= 8 })
+	if time.Since(started) > time.Minute {
+		t.Error("the connections stayed open until the server's idle timeout of 90 seconds")
+	}
 	if listener.accepted.Load() == 0 {
 		t.Error("there was no connection")
 	}
