@@ -76,7 +76,7 @@ func internal(t *testing.T, c *certificatesv1.CertificateSigningRequest) runtime
 	return out
 }
 
-// target is the resource and operation of a request, and its user's permissions.
+// target describes the resource and operation of an admission request, and the permissions of the requesting user.
 type target struct {
 	resource    schema.GroupVersionResource
 	subresource string
@@ -115,7 +115,7 @@ func (to target) admit(t *testing.T, plugin admission.ValidationInterface, objec
 	return ""
 }
 
-// Both implementations must agree on every pair of old and new objects, for every target.
+// Pinnace's and upstream's plugins must return the same result for every combination of old object, new object and target.
 func TestPluginsMatchUpstream(t *testing.T) {
 	t.Parallel()
 	objects := requests(t)

@@ -45,7 +45,7 @@ func ClusterPlugins() *admission.Plugins {
 	return plugins
 }
 
-// ClusterOrder is like Order, for ClusterPlugins.
+// ClusterOrder returns the names of the plugins in ClusterPlugins, in the order in which they run.
 func ClusterOrder() []string {
 	return append(Order(), mutatingpolicy.PluginName, mutatingwebhook.PluginName, validatingpolicy.PluginName, validatingwebhook.PluginName)
 }
@@ -64,6 +64,6 @@ func Order() []string {
 	}
 }
 
-// DefaultOff returns the plugins that are disabled by default in standalone mode, as in kube-apiserver. Most clusters
-// enable them, because kubeadm does.
+// DefaultOff returns the plugins that are disabled by default in standalone mode, as in kube-apiserver. Most clusters still run
+// these plugins, because kubeadm enables them.
 func DefaultOff() []string { return []string{noderestriction.PluginName} }

@@ -38,8 +38,8 @@ func TestOrderNamesEveryPlugin(t *testing.T) {
 	}
 }
 
-// signers returns an authorizer that allows the "verb signerName" pairs in allowed, and returns an error for those in
-// broken.
+// signers returns a fake authorizer. It allows the "verb signerName" pairs listed in allowed, and returns an error for the pairs
+// listed in broken.
 func signers(allowed []string, broken ...string) authorizer.UnconditionalAuthorizer {
 	return authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 		asked := a.GetVerb() + " " + a.GetName()

@@ -87,7 +87,7 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 		if err != nil {
 			return nil, err
 		}
-		// Unlike kube-apiserver, do not cache static tokens. It would be no faster, and a removed token would stay valid.
+		// Unlike kube-apiserver, do not cache static tokens. A cache would not be faster, and would keep removed tokens valid.
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
 		a.watchers = append(a.watchers, watcher)
 	}
@@ -117,7 +117,7 @@ func (c Config) requestAuthenticator(token authenticator.Token, anonymousConfig 
 	for _, ca := range c.ClientCAs {
 		authenticators = append(authenticators, cacheUsers(requestx509.NewDynamic(ca.VerifyOptions, requestx509.CommonNameUserConversion), ca.VerifyOptions))
 	}
-	// Add these even if no token source is configured, so that an unknown token is rejected instead of treated as anonymous.
+	// Always add the token authenticators, so that an unknown token is rejected instead of being treated as anonymous.
 	authenticators = append(authenticators, bearertoken.New(token), websocket.NewProtocolAuthenticator(token))
 	request := group.NewAuthenticatedGroupAdder(union.New(authenticators...))
 	if anonymousConfig.Enabled {
@@ -126,7 +126,7 @@ func (c Config) requestAuthenticator(token authenticator.Token, anonymousConfig 
 	return request
 }
 
-// checkFrontProxy fails if the front-proxy CA is also a client CA. Call it when there are no allowed names.
+// checkFrontProxy returns an error if the front-proxy CA is also a client CA. Call it if the proxy has no allowed names.
 func checkFrontProxy(config Config) error {
 	proxies, err := cert.ParseCertsPEM(config.FrontProxy.CAContentProvider.CurrentCABundleContent())
 	if err != nil {

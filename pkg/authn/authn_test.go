@@ -30,7 +30,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
-// testCA is a CA for one test.
 type testCA struct {
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey
@@ -265,8 +264,8 @@ func TestCachedCertificatesAreRechecked(t *testing.T) {
 	direct, indirect, short := ca.issue(t, bob, nil), intermediate.issue(t, bob, nil), ca.issue(t, bob, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(time.Minute) })
 	tests := map[string]struct {
 		presented []*x509.Certificate
-		// The first request presents "presented" and must succeed. Then change runs, and the second request presents "then", or the
-		// same chain if that is nil.
+		// Each case sends two requests. The first uses the certificate chain in presented and must succeed. The test then calls
+		// change, and sends the second request with the chain in the "then" field, or with the same chain if that field is nil.
 		change func(*rotatingProvider)
 		then   []*x509.Certificate
 		fails  string // no error when empty
@@ -345,7 +344,7 @@ func BenchmarkClientCertificate(b *testing.B) {
 // rotatingProvider is a CA provider that a test can modify between requests.
 type rotatingProvider struct {
 	dynamiccertificates.CAContentProvider
-	// later advances the verification time. usage is the required extended key usage.
+	// later is added to the current time when certificates are verified. usage is the required extended key usage.
 	later time.Duration
 	usage x509.ExtKeyUsage
 }

@@ -32,11 +32,11 @@ type certificateCache struct {
 	// delegate handles every request that the cache cannot authenticate successfully.
 	delegate authenticator.Request
 	roots    requestx509.VerifyOptionFunc
-	// newAuthenticator returns the authenticator to cache for a certificate, or nil if the certificate must not be cached. leafOnly
-	// has that certificate as its only root.
+	// newAuthenticator returns the authenticator to cache for a client certificate, or nil if the certificate must not be cached.
+	// leafOnly returns verification options in which the client certificate itself is the only trusted root.
 	newAuthenticator func(client *x509.Certificate, leafOnly requestx509.VerifyOptionFunc) authenticator.Request
-	// verified maps the SHA-256 of a certificate to a *verified. Pointers cannot be keys: crypto/tls parses the certificate again for
-	// each connection.
+	// verified maps the SHA-256 hash of a certificate to its *verified entry. The *x509.Certificate cannot be the key, because
+	// crypto/tls parses the certificate again for each connection.
 	verified *lru.Cache
 }
 
@@ -72,8 +72,8 @@ func digest(certificates []*x509.Certificate) (sum [sha256.Size]byte) {
 }
 
 // WithCertificateCache returns an authenticator that gives the same results as next, but verifies the signature of each client
-// certificate only once. next must try front-proxy headers first (proxies may be nil), and then client certificates issued by users,
-// as authenticatorfactory.DelegatingAuthenticatorConfig does.
+// certificate only once. users provides the client CAs, and proxies may be nil. next must try front-proxy headers first and
+// client certificates second, as authenticatorfactory.DelegatingAuthenticatorConfig does.
 func WithCertificateCache(next authenticator.Request, users requestx509.VerifyOptionFunc, proxies *authenticatorfactory.RequestHeaderConfig) authenticator.Request {
 	direct := cacheUsers(next, users)
 	if proxies == nil {

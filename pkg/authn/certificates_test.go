@@ -31,8 +31,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
-// The cache must give the same result as k8s.io/apiserver for every combination of certificate and headers. The first two rounds send
-// each request twice, and the third sends it once more with every certificate cached.
+// The cache must give the same result as k8s.io/apiserver for every combination of certificate and headers. Each request is
+// repeated, so that it is tested both before and after its certificate is cached.
 func TestCertificateCacheMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	users, proxies, foreign := newTestCA(t), newTestCA(t), newTestCA(t)
@@ -181,7 +181,7 @@ func TestCertificateCacheMemory(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A parsed certificate takes about 2 kB.
+	// A parsed certificate takes about 2 kB. Fail if the heap grew by more than a tenth of the size of all certificates sent.
 	if grown := int64(held() - before); grown > connections*certificates*2000/10 {
 		t.Errorf("%d kB are held for one client", grown>>10)
 	}

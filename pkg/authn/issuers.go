@@ -35,8 +35,8 @@ const (
 	// keyFetchTimeout is how long a reload waits for the issuers' keys before it is retried later.
 	keyFetchTimeout = time.Minute
 	keyPollInterval = 100 * time.Millisecond
-	// retireAfter is how long in-flight requests may keep using a replaced configuration. deleteMetricsAfter is how much longer they
-	// may record metrics for its issuers.
+	// retireAfter is how long in-flight requests may keep using a replaced configuration. deleteMetricsAfter is the additional
+	// delay before the metrics of removed issuers are deleted, because those requests may still record metrics.
 	retireAfter        = time.Minute
 	deleteMetricsAfter = 30 * time.Second
 )
@@ -155,7 +155,7 @@ func newGeneration(ctx context.Context, config Config, configuration *apiserver.
 		g.urls = append(g.urls, issuer.Issuer.URL)
 		g.checks = append(g.checks, token.HealthCheck)
 	}
-	// A token names its issuer, so stop at the first authenticator that rejects it.
+	// Only the authenticator of a token's issuer can return an error for it, so stop at the first error.
 	g.Token = authenticator.WrapAudienceAgnosticToken(config.Audiences, tokenunion.NewFailOnError(tokens...))
 	return g, nil
 }

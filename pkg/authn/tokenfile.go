@@ -20,11 +20,12 @@ import (
 
 var (
 	commentLine = regexp.MustCompile(`^"?\s*(#|;|//|/\*|<!--|-- |sep=,$)`)
-	// paddedBase64 matches a random token that happens to start with "//". Commenting a token out would break its padding.
+	// paddedBase64 matches a line that starts with a padded base64 token. Such a token can begin with "//" by chance. A token that
+	// was commented out with "//" does not match, because its length is no longer a multiple of four.
 	paddedBase64 = regexp.MustCompile(`^"?([A-Za-z0-9+/]{4}){4,}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]="?,`)
-	// trailingComment captures what precedes a comment outside quotes. "team #1" is a name.
+	// trailingComment captures the text before an unquoted trailing comment. The "#" in "team #1" does not start a comment.
 	trailingComment = regexp.MustCompile(`^((?:[^"]|"[^"]*")*?)\s+(#(\D|$)|//(\s|$))`)
-	// possibleComment matches comment signs that can also be part of a random token or a name.
+	// possibleComment matches a "--" or "#" that could either start a comment or be part of a token or name.
 	possibleComment = regexp.MustCompile(`^--\w|^[^",]*,(?:[^"]|"[^"]*")*#`)
 	otherSeparator  = regexp.MustCompile(`^[^,;\t]+[;\t][\pL\d_.@: "-]+[;\t][\w "-]*([;\t]|$)`)
 	placeholder     = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
@@ -97,7 +98,7 @@ func (p *tokenParser) parseLine(line string) error {
 	return nil
 }
 
-// splitFields also accepts the semicolons or tabs that spreadsheets write, unless the line could be read either way.
+// splitFields splits a line at commas, or at the semicolons or tabs that spreadsheets export. An ambiguous line is an error.
 func splitFields(line string) ([]string, error) {
 	fields, err := splitAt(line, ',')
 	switch {
@@ -112,7 +113,7 @@ func splitFields(line string) ([]string, error) {
 func splitAt(line string, separator rune) ([]string, error) {
 	reader := csv.NewReader(strings.NewReader(line))
 	reader.Comma = separator
-	reader.TrimLeadingSpace = separator != '\t' // it would swallow empty columns
+	reader.TrimLeadingSpace = separator != '\t' // trimming tabs would drop empty columns
 	fields, err := reader.Read()
 	if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
 		return nil, fmt.Errorf("column %d: %w", syntax.Column, syntax.Err)
@@ -155,7 +156,8 @@ func (p *tokenParser) add(fields []string) {
 	p.users[token] = info
 }
 
-// isHeader requires three headings, because test credentials such as "token,user,1" have two.
+// isHeader reports whether fields are a header row. At least three fields must look like column names, because a test credential
+// such as "token,user,1" already contains two.
 func isHeader(fields []string) bool {
 	headings := 0
 	for _, field := range fields {

@@ -24,7 +24,7 @@ func CheckTokenFile(path string) error {
 	return err
 }
 
-// newTokenFile returns an authenticator for a token file, and the watcher that reloads it. kube-apiserver reads it once.
+// newTokenFile returns an authenticator for a token file, and a watcher that reloads the file. kube-apiserver never reloads it.
 func newTokenFile(ctx context.Context, path string) (authenticator.Token, *follow.File, error) {
 	var current atomic.Pointer[tokenfile.TokenAuthenticator]
 	load := func(ctx context.Context, content []byte) error {

@@ -145,7 +145,7 @@ func TestTokenFile(t *testing.T) {
 		return ""
 	})
 
-	// An invalid file keeps the previous tokens.
+	// If the new file is invalid, the previous tokens remain valid.
 	write(t, path, "half a line\n")
 	a.awaitLog(t, "must have at least 3 columns")
 	if got, want := who(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {

@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package noderestriction limits a node to CSRs for its own name and to its own Lease. It matches kube-apiserver's
-// NodeRestriction plugin for the kinds that Pinnace serves.
+// Package noderestriction lets a node create CSRs only for its own name, and write only its own Lease. It matches
+// kube-apiserver's NodeRestriction plugin for the kinds that Pinnace serves.
 package noderestriction
 
 import (
@@ -25,7 +25,7 @@ import (
 // PluginName is the plugin's name in flags.
 const PluginName = "NodeRestriction"
 
-// nodePrefix starts the user name of a node, and the common name of its certificates.
+// nodePrefix is the prefix of a node's user name and of the common name in its certificates.
 const nodePrefix = "system:node:"
 
 // Register adds the plugin to a registry.

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission/noderestriction"
 )
 
-// attempt is a request and its expected error. The user defaults to the node "a".
+// attempt is a test case: an admission request and its expected error. The user defaults to the node "a".
 type attempt struct {
 	user      user.Info
 	operation admission.Operation // defaults to Create
@@ -29,7 +29,7 @@ type attempt struct {
 	want      string
 }
 
-// The messages are those of upstream's plugin.
+// The expected error messages are the same as those of upstream's NodeRestriction plugin.
 func TestPlugin(t *testing.T) {
 	t.Parallel()
 	const kubelet, serving = certificatesv1.KubeAPIServerClientKubeletSignerName, certificatesv1.KubeletServingSignerName

@@ -84,8 +84,8 @@ func daemonSets() map[string]*appsv1.DaemonSet {
 	return out
 }
 
-// initialized initializes a plugin with the test namespaces in its informer, and the namespace "young" only in its
-// client.
+// initialized initializes a plugin with an informer that contains the test namespaces. The namespace "young" is missing from the
+// informer and can be read only through the client.
 func initialized(t *testing.T, plugin admission.Interface) admission.ValidationInterface {
 	t.Helper()
 	client := fake.NewClientset(namespace("young", labels()["warn"]))
@@ -106,7 +106,8 @@ type request struct {
 	object, old                            runtime.Object
 }
 
-// requests returns every label change between the test namespaces, and every test DaemonSet in each of them.
+// requests returns admission requests that change the labels of each test namespace to those of every other, and requests that
+// write each test DaemonSet in each namespace.
 func requests() map[string]request {
 	out := map[string]request{}
 	for _, subresource := range []string{"", "status"} {
@@ -178,7 +179,7 @@ func internal(t *testing.T) func(runtime.Object) runtime.Object {
 	}
 }
 
-// counted returns the pod_security_ samples of a registry.
+// counted returns the samples of all pod_security_* metrics in a registry.
 func counted(t *testing.T, registry metrics.Gatherer) []string {
 	t.Helper()
 	families, err := registry.Gather()

@@ -38,8 +38,8 @@ func RegisterValidations(scheme *runtime.Scheme) error {
 	return nil
 }
 
-// validateDaemonSetDeclaratively validates the metadata and the pod template. Both validators skip unchanged fields
-// themselves, so upstream's comparison of the enclosing structs is unnecessary.
+// validateDaemonSetDeclaratively validates the metadata and the pod template. Unlike upstream, it does not first check whether
+// the DaemonSet has changed, because both validators already skip unchanged fields.
 func validateDaemonSetDeclaratively(ctx context.Context, op operation.Operation, ds, old *appsv1.DaemonSet) field.ErrorList {
 	oldMeta := safe.Field(old, func(ds *appsv1.DaemonSet) *metav1.ObjectMeta { return &ds.ObjectMeta })
 	oldTemplate := safe.Field(old, func(ds *appsv1.DaemonSet) *corev1.PodTemplateSpec { return &ds.Spec.Template })

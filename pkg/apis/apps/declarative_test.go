@@ -14,13 +14,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
-	_ "k8s.io/kubernetes/pkg/apis/apps/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/apps/install" // registers upstream's types
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-// schemeWithValidations returns a scheme with only the two kinds and their declarative validation.
+// schemeWithValidations returns a scheme with only DaemonSet, ControllerRevision and their declarative validation.
 func schemeWithValidations(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	scheme := runtime.NewScheme()

@@ -104,7 +104,7 @@ func roundTrip(ds *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	return out, upstreamv1.Convert_apps_DaemonSet_To_v1_DaemonSet(inside, out, nil)
 }
 
-// A watch bookmark is an empty object, and gets the annotation like any other.
+// A watch bookmark is an empty object. Normalization must still add the template generation annotation to it.
 func TestNormalizeDaemonSetOfBookmark(t *testing.T) {
 	t.Parallel()
 	got := &appsv1.DaemonSet{}
@@ -115,7 +115,7 @@ func TestNormalizeDaemonSetOfBookmark(t *testing.T) {
 	}
 }
 
-// Most decoded objects are already normalized, so that case must not allocate.
+// Most decoded DaemonSets are already normalized, so normalizing them again must not allocate memory.
 func TestNormalizedDaemonSetNeedsNoAllocations(t *testing.T) {
 	ds := daemonSet(t, func(ds *appsv1.DaemonSet) { ds.Annotations = generation("3") })
 	allocations := testing.AllocsPerRun(100, func() {

@@ -18,7 +18,7 @@ import (
 	upstream "k8s.io/kubernetes/pkg/apis/apps"
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/apps/v1"
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/apps/validation"
-	_ "k8s.io/kubernetes/pkg/apis/core/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers upstream's types
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
@@ -94,7 +94,7 @@ func messages(errs field.ErrorList) []string {
 	return out
 }
 
-// describe formats errors with their declarative validation flags. It omits only the Go type of the bad value.
+// describe formats errors, including their declarative validation flags, for comparison. The Go type of BadValue is omitted.
 func describe(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {

@@ -17,7 +17,7 @@ import (
 // it as an annotation. Pinnace's hub type is v1, so the annotation is the only copy. Access it only through the
 // functions in this file.
 
-// hiddenPrefix marks a selfLink that temporarily holds the annotation; see HideTemplateGeneration.
+// hiddenPrefix is the prefix of a selfLink that temporarily stores the template generation. See HideTemplateGeneration.
 const hiddenPrefix = appsv1.DeprecatedTemplateGeneration + "="
 
 // TemplateGeneration returns the counter that starts at 1 and increases with each change to the pod template. It is
@@ -62,10 +62,10 @@ func WithoutTemplateGeneration(ds *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return &view
 }
 
-// HideTemplateGeneration moves the annotation into selfLink if the annotations exceed the 256 KiB limit.
-// kube-apiserver does not count this annotation toward the limit, but k8s.io/apiserver's metadata validation would,
-// and a strategy cannot change that. Call RevealTemplateGeneration after validation. Nothing reads selfLink in
-// between, and it is never stored.
+// HideTemplateGeneration moves the template generation annotation into selfLink if the annotations exceed the 256 KiB limit.
+// kube-apiserver does not count this annotation toward the limit, but k8s.io/apiserver's metadata validation does, and a REST
+// strategy cannot override that validation. Call RevealTemplateGeneration after validation. Nothing reads selfLink between the
+// two calls, and selfLink is never stored.
 func HideTemplateGeneration(ds *appsv1.DaemonSet) {
 	value, ok := ds.Annotations[appsv1.DeprecatedTemplateGeneration]
 	if !ok || apimachineryvalidation.ValidateAnnotationsSize(ds.Annotations) == nil {
@@ -98,8 +98,8 @@ func hiddenTemplateGeneration(ds *appsv1.DaemonSet) (value, selfLink string, ok 
 	return strings.Cut(rest, ";")
 }
 
-// internalMetadata returns the metadata as upstream's validation sees it. The template generation annotation is always
-// valid, so it has to be removed only if the annotations exceed the size limit.
+// internalMetadata returns the metadata that upstream would validate, which lacks the template generation annotation. That
+// annotation is always valid, so it is removed only if the annotations exceed the size limit.
 func internalMetadata(ds *appsv1.DaemonSet) *metav1.ObjectMeta {
 	if apimachineryvalidation.ValidateAnnotationsSize(ds.Annotations) == nil {
 		return &ds.ObjectMeta

@@ -23,7 +23,7 @@ func filled(size int) map[string]string {
 	return map[string]string{"filler": strings.Repeat("x", size-len("filler"))}
 }
 
-// with adds the template generation to a copy of annotations.
+// with returns a copy of annotations with the template generation annotation set to value.
 func with(annotations map[string]string, value string) map[string]string {
 	all := maps.Clone(annotations)
 	all[appsv1.DeprecatedTemplateGeneration] = value

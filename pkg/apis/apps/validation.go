@@ -50,8 +50,8 @@ func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 	return append(errs, validateDaemonSetSpec(ds, template, options)...)
 }
 
-// validateDaemonSetSpecChange requires an unchanged selector, and a template generation that increases exactly when
-// the template changes.
+// validateDaemonSetSpecChange checks that the selector is unchanged, and that the template generation increases if and only if
+// the pod template has changed.
 func validateDaemonSetSpecChange(ds, old *appsv1.DaemonSet) field.ErrorList {
 	var errs field.ErrorList
 	spec := field.NewPath("spec")
@@ -179,7 +179,7 @@ func validateCountOrPercent(value intstr.IntOrString, path *field.Path) field.Er
 			errs = append(errs, field.Invalid(path, value, reason))
 		}
 		return errs
-	default: // protobuf can carry any type number; the doubled percent sign matches upstream
+	default: // protobuf can carry any Type value; the message has a doubled percent sign, as upstream's does
 		return field.ErrorList{field.Invalid(path, value, "must be an integer or percentage (e.g '5%%')")}
 	}
 }

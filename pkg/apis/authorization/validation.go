@@ -63,8 +63,8 @@ func isEmpty(meta metav1.ObjectMeta) bool {
 	return apiequality.Semantic.DeepEqual(metav1.ObjectMeta{}, meta)
 }
 
-// maxErrors stops the validation of selector requirements. An error takes more memory than its requirement, and a
-// response includes no more than this many.
+// maxErrors is the number of errors after which validation skips the remaining selector requirements. This bounds memory use,
+// because an error is larger than the requirement that caused it. A response never includes more errors than this anyway.
 const maxErrors = 3000
 
 func validateSpec(spec *authorizationv1.SubjectAccessReviewSpec) field.ErrorList {
@@ -75,8 +75,8 @@ func validateSpec(spec *authorizationv1.SubjectAccessReviewSpec) field.ErrorList
 	return validateAction(spec.ResourceAttributes, spec.NonResourceAttributes, errs)
 }
 
-// validateAction validates the resource or non-resource attributes. subjectErrs are inserted where upstream's error
-// order has them.
+// validateAction validates the resource or non-resource attributes. subjectErrs are the caller's errors about the user and
+// groups. They are inserted into the result at the same position as in upstream's error list.
 func validateAction(resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes, subjectErrs field.ErrorList) field.ErrorList {
 	var errs field.ErrorList
 	if (resource == nil) == (path == nil) {

@@ -10,7 +10,7 @@ import (
 	"fmt"
 )
 
-// certificateBlockType is the label of RFC 7468, section 5.
+// certificateBlockType is the PEM block type of a certificate (RFC 7468, section 5).
 const certificateBlockType = "CERTIFICATE"
 
 // checkCertificate validates status.certificate. It is either empty or has at least one PEM block. Each block must

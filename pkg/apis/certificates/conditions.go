@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// exclusionOrigin tags the hand-written error for a CSR that is both Approved and Denied. The declarative error with
-// the same origin replaces it in responses; see RegisterValidations.
+// exclusionOrigin is the Origin of the hand-written error for a CSR that is both Approved and Denied. In responses, that error is
+// replaced by the declarative validation error with the same Origin. See RegisterValidations.
 const exclusionOrigin = "zeroOrOneOf"
 
 // validateConditions validates each condition, and checks it against the earlier ones for duplicates and conflicts.
@@ -67,7 +67,7 @@ func approvals() []certificatesv1.RequestConditionType {
 	return []certificatesv1.RequestConditionType{certificatesv1.CertificateApproved, certificatesv1.CertificateDenied}
 }
 
-// exclusive returns the condition type that is mutually exclusive with the given one, if there is one.
+// exclusive returns the condition type that cannot coexist with conditionType. It returns false if there is no such type.
 func exclusive(conditionType certificatesv1.RequestConditionType) (certificatesv1.RequestConditionType, bool) {
 	switch conditionType {
 	case certificatesv1.CertificateApproved:
@@ -89,8 +89,8 @@ func validatePermanentKept(newConditions, oldConditions []certificatesv1.Certifi
 	return errs
 }
 
-// validateApprovalsKept forbids adding or changing an Approved or Denied condition. validatePermanentKept covers
-// removal.
+// validateApprovalsKept forbids adding or changing an Approved or Denied condition. Removal of these conditions is checked by
+// validatePermanentKept.
 func validateApprovalsKept(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for _, approval := range approvals() {

@@ -44,8 +44,8 @@ func RegisterValidations(scheme *runtime.Scheme) error {
 	return nil
 }
 
-// validateBundleDeclaratively applies the declarative rules of ClusterTrustBundle: those of metadata, and an immutable signer name.
-// old is nil for a create.
+// validateBundleDeclaratively runs the declarative validation of a ClusterTrustBundle. It validates the metadata and checks that
+// spec.signerName is unchanged. old is nil on create.
 func validateBundleDeclaratively(ctx context.Context, op operation.Operation, bundle, old *certificatesv1.ClusterTrustBundle) field.ErrorList {
 	if old == nil {
 		return metav1validation.Validate_ObjectMeta(ctx, op, field.NewPath("metadata"), &bundle.ObjectMeta, nil)
@@ -59,7 +59,7 @@ func validateBundleDeclaratively(ctx context.Context, op operation.Operation, bu
 
 // csrRules holds the declarative validation of CSRs.
 type csrRules struct {
-	// approval is the union of Approved and Denied, with the member names that error messages show.
+	// approval defines Approved and Denied as mutually exclusive. Its member names appear in error messages.
 	approval *declarative.UnionMembership
 }
 

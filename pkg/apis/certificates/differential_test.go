@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	upstream "k8s.io/kubernetes/pkg/apis/certificates"
-	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // registers conversions and declared rules
+	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // registers conversions and declarative validation
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/certificates/validation"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
@@ -134,7 +134,7 @@ func TestUpdatesAreValidatedAsUpstream(t *testing.T) {
 	}
 }
 
-// This test-only upstream mode enforces all declarative rules, including the alpha rules for metadata.
+// Compares errors with upstream in a test-only mode that enforces all declarative rules, including the alpha metadata rules.
 func TestEnforcedDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := schemeWithRules(t)

@@ -40,7 +40,7 @@ func ParseRequest(data []byte) (*x509.CertificateRequest, error) {
 	return request, nil
 }
 
-// checkRequest parses a PKCS #10 request, verifies its signature, and caches a success.
+// checkRequest parses a PKCS #10 request and verifies its signature. A valid request is added to the cache.
 func (v Validation) checkRequest(data []byte) error {
 	request, err := ParseRequest(data)
 	if err != nil {

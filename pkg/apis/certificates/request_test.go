@@ -168,7 +168,7 @@ func checkRequestDetail(t *testing.T, request []byte, detail string) {
 	}
 }
 
-// Approving and signing update a CSR whose signature was already verified.
+// Approving and signing both update the CSR. These updates must use the cache instead of verifying the signature again.
 func TestASignatureIsCheckedOnce(t *testing.T) {
 	csr := stored(gen.CSR("robot"))
 	allocations := func(v certificates.Validation) float64 {
@@ -216,7 +216,7 @@ func rsaKey(t *testing.T, bits int) crypto.Signer {
 	return key
 }
 
-// sign returns a request for O=dev-team, CN=robot-17 that key signed.
+// sign returns a certificate request for O=dev-team, CN=robot-17, signed with key.
 func sign(t *testing.T, key crypto.Signer) []byte {
 	t.Helper()
 	subject := pkix.Name{Organization: []string{"dev-team"}, CommonName: "robot-17"}

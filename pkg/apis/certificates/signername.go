@@ -17,7 +17,7 @@ const LegacyUnknownSignerName = "kubernetes.io/legacy-unknown"
 
 const (
 	maxSignerDomainLength = validation.DNS1123SubdomainMaxLength
-	// The path is long enough for "<namespace>.<name>".
+	// The path part of a signer name must be able to hold "<namespace>.<name>".
 	maxSignerPathLength = validation.DNS1123LabelMaxLength + 1 + validation.DNS1123SubdomainMaxLength
 	maxSignerNameLength = maxSignerDomainLength + 1 + maxSignerPathLength
 )

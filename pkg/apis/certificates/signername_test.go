@@ -24,7 +24,7 @@ const (
 func TestValidateSignerName(t *testing.T) {
 	t.Parallel()
 
-	// 571 bytes: a domain of 253, a slash, a path of 317 whose labels are 253 and 63 bytes long.
+	// The longest valid name has 571 bytes: a 253-byte domain, a slash, and a 317-byte path (labels of 253 and 63 bytes).
 	longest := strings.Repeat("a.", 126) + "a/" + strings.Repeat("b", 253) + "." + strings.Repeat("c", 63)
 
 	tests := map[string]struct {

@@ -12,13 +12,13 @@ type tolerances struct {
 	legacySignerName bool
 	// unknownUsages allows usages outside the known set.
 	unknownUsages bool
-	// duplicateUsages allows a usage to be named twice.
+	// duplicateUsages allows duplicate entries in spec.usages.
 	duplicateUsages bool
 	// emptyConditionType allows conditions of type "".
 	emptyConditionType bool
 	// duplicateConditionTypes allows two conditions of one type.
 	duplicateConditionTypes bool
-	// bothApprovedAndDenied allows a CSR to have both conditions.
+	// bothApprovedAndDenied allows a CSR to have both the Approved and the Denied condition.
 	bothApprovedAndDenied bool
 	// arbitraryCertificate allows anything in status.certificate.
 	arbitraryCertificate bool

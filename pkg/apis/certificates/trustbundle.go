@@ -18,7 +18,7 @@ import (
 
 // The rules and messages in this file match pkg/apis/certificates/validation of k8s.io/kubernetes.
 
-// maxTrustBundleBytes limits spec.trustBundle.
+// maxTrustBundleBytes is the maximum size of spec.trustBundle.
 const maxTrustBundleBytes = 1 << 20
 
 // TrustBundleNamePrefix returns the prefix that the names of a signer's ClusterTrustBundles must have.
@@ -43,7 +43,7 @@ func ValidateClusterTrustBundleUpdate(bundle, old *certificatesv1.ClusterTrustBu
 	return append(errs, changed.WithOrigin("immutable").MarkAlpha().MarkCoveredByDeclarative()...)
 }
 
-// validateBundleIdentity validates the metadata and the signer name, which the object's name must agree with.
+// validateBundleIdentity validates the metadata and spec.signerName, which determines the required prefix of the name.
 func validateBundleIdentity(bundle *certificatesv1.ClusterTrustBundle) field.ErrorList {
 	signer := bundle.Spec.SignerName
 	if signer == "" {

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// KnownUsages returns the key usages of v1 in alphabetical order, as validation errors list them. They are those of
-// RFC 5280, sections 4.2.1.3 and 4.2.1.12, and two legacy Server Gated Cryptography usages.
+// KnownUsages returns the valid key usages of v1 in alphabetical order, which is the order in validation errors. They are the
+// usages of RFC 5280, sections 4.2.1.3 and 4.2.1.12, plus two legacy Server Gated Cryptography usages.
 func KnownUsages() []certificatesv1.KeyUsage {
 	return []certificatesv1.KeyUsage{
 		certificatesv1.UsageAny,

@@ -19,8 +19,8 @@ const minExpirationSeconds = 600
 // Validation validates CSRs. The zero value is usable, but verifies the signature of spec.request on every update;
 // NewValidation adds a cache. It matches pkg/apis/certificates/validation/validation.go in k8s.io/kubernetes for v1.
 type Validation struct {
-	// verified caches the hashes of requests with a valid signature, and may be nil. Every update validates the whole
-	// object, and signature verification is most of that cost.
+	// verified caches the hashes of spec.request values whose signature is valid. It may be nil. Every update validates the whole
+	// CSR, and signature verification would take most of the validation time.
 	verified *lru.Cache
 }
 
@@ -75,14 +75,14 @@ func validate(csr *certificatesv1.CertificateSigningRequest, tolerated tolerance
 	errs = append(errs, validateConditions(csr.Status.Conditions, tolerated, status.Child("conditions"))...)
 	if !tolerated.arbitraryCertificate {
 		if err := checkCertificate(csr.Status.Certificate); err != nil {
-			// Omit the value, which is long and may not be a certificate.
+			// Omit status.certificate from the error, because the value is long and may not be a certificate.
 			errs = append(errs, field.Invalid(status.Child("certificate"), "<certificate data>", err.Error()))
 		}
 	}
 	return errs
 }
 
-// anyName accepts every name. The generic registry checks that it is a valid URL path segment.
+// anyName is a name validator that accepts every name. The generic registry already requires a valid URL path segment.
 func anyName(string, bool) []string { return nil }
 
 func validateRequestedSigner(name string, tolerated tolerances, path *field.Path) field.ErrorList {

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	internalcoordination "k8s.io/kubernetes/pkg/apis/coordination"
-	_ "k8s.io/kubernetes/pkg/apis/coordination/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/coordination/install" // registers upstream's types
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/coordination/v1"
 	upstream "k8s.io/kubernetes/pkg/apis/coordination/validation"
 	"k8s.io/utils/ptr"

@@ -20,7 +20,7 @@ func SetDefaults_NamespaceStatus(status *corev1.NamespaceStatus) {
 	}
 }
 
-// SetDefaults_ConfigMap makes absent and empty data equal, which matters when updating an immutable ConfigMap.
+// SetDefaults_ConfigMap defaults nil data to an empty map, so that both compare as equal when an immutable ConfigMap is updated.
 func SetDefaults_ConfigMap(configMap *corev1.ConfigMap) {
 	if configMap.Data == nil {
 		configMap.Data = map[string]string{}

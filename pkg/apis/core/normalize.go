@@ -12,7 +12,7 @@ import (
 // NormalizeSecret merges the write-only stringData into data, where it takes precedence. It never fails.
 func NormalizeSecret(secret *corev1.Secret) error {
 	if len(secret.StringData) > 0 {
-		// A patched object may share its map with the watch cache.
+		// Copy the data map, because a patched object may share it with the watch cache.
 		data := make(map[string][]byte, len(secret.Data)+len(secret.StringData))
 		maps.Copy(data, secret.Data)
 		for key, value := range secret.StringData {

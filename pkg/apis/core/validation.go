@@ -34,7 +34,7 @@ func ValidateNamespaceUpdate(ns, old *corev1.Namespace) field.ErrorList {
 // deletionTimestamp is set, and Active otherwise.
 func ValidateNamespaceStatusUpdate(ns, old *corev1.Namespace) field.ErrorList {
 	errs := objectmeta.ValidateUpdate(&ns.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
-	phase, path := ns.Status.Phase, field.NewPath("status", "Phase") // upper case in upstream's messages too
+	phase, path := ns.Status.Phase, field.NewPath("status", "Phase") // upstream's messages also capitalize "Phase"
 	switch deleted := !ns.DeletionTimestamp.IsZero(); {
 	case !deleted && phase != corev1.NamespaceActive:
 		errs = append(errs, field.Invalid(path, phase, "may only be 'Active' if `deletionTimestamp` is empty"))

@@ -82,7 +82,7 @@ func validateSecretType(secret *corev1.Secret) field.ErrorList {
 	case corev1.SecretTypeDockerConfigJson:
 		return requireJSONObject(secret, corev1.DockerConfigJsonKey)
 	case corev1.SecretTypeBasicAuth:
-		// Either key is enough.
+		// A basic-auth Secret needs a username or a password, but not both.
 		if missing := requireKeys(secret, corev1.BasicAuthUsernameKey, corev1.BasicAuthPasswordKey); len(missing) == 2 {
 			return missing
 		}
@@ -113,7 +113,7 @@ func requireJSONObject(secret *corev1.Secret, key string) field.ErrorList {
 	if missing := requireKeys(secret, key); len(missing) > 0 {
 		return missing
 	}
-	var object map[string]any // the error message names this type
+	var object map[string]any // decoding errors name this Go type
 	if err := json.Unmarshal(secret.Data[key], &object); err != nil {
 		return field.ErrorList{field.Invalid(field.NewPath("data").Key(key), "<secret contents redacted>", err.Error())}
 	}
@@ -138,7 +138,7 @@ func sizeOfValues[V string | []byte](data map[string]V) int {
 	return size
 }
 
-// forbidChange protects a field of an immutable object. Like kube-apiserver, it distinguishes nil from empty.
+// forbidChange returns an error if a field of an immutable object has changed. As in kube-apiserver, nil differs from empty.
 func forbidChange[T any](name string, value, old T) field.ErrorList {
 	if reflect.DeepEqual(value, old) {
 		return nil

@@ -26,7 +26,7 @@ func wantUpstreamErrors(t *testing.T, what string, want, got field.ErrorList) {
 	}
 }
 
-// Each ConfigMap is validated as a new object and as the replacement of each other one.
+// Each test ConfigMap is validated as a create, and as an update from every other test ConfigMap.
 func TestConfigMapValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	full := map[string]string{"a": strings.Repeat("x", corev1.MaxSecretSize)}

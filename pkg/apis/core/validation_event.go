@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// maxEventWord limits an Event's machine-readable fields, such as reason, and maxEventMessage its message, in
-	// bytes.
+	// maxEventWord is the maximum length in bytes of an Event's machine-readable fields, such as reason. maxEventMessage is the
+	// maximum length in bytes of its message.
 	maxEventWord    = 128
 	maxEventMessage = 1024
 )
@@ -54,8 +54,8 @@ func ValidateEvent(event *corev1.Event, controllerField string) field.ErrorList 
 	return append(errs, limit("message", event.Message, maxEventMessage)...)
 }
 
-// IsSet reports whether a client sent a timestamp. Unlike IsZero, it is true for a decoded 0001-01-01T00:00:00Z, which
-// has a location.
+// IsSet reports whether the client sent a timestamp. Unlike !IsZero(), it is also true for an explicit 0001-01-01T00:00:00Z,
+// because decoding sets the time's location.
 func IsSet(moment time.Time) bool { return moment != time.Time{} }
 
 func mismatch(involved string, matches bool) field.ErrorList {

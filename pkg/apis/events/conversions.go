@@ -84,7 +84,7 @@ func fromHub(event *corev1.Event, client *eventsv1.Event) {
 	client.ReportingInstance = event.ReportingInstance
 }
 
-// convertAll preserves the difference between nil and empty lists, which is visible to clients.
+// convertAll converts each item. It preserves the difference between nil and empty lists, which is visible to clients.
 func convertAll[From, To any](items []From, convert func(*From, *To)) []To {
 	if items == nil {
 		return nil

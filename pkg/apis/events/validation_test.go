@@ -20,7 +20,7 @@ import (
 	internalcore "k8s.io/kubernetes/pkg/apis/core"
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/core/v1"
 	upstream "k8s.io/kubernetes/pkg/apis/core/validation"
-	_ "k8s.io/kubernetes/pkg/apis/events/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/events/install" // registers upstream's types
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/core"
@@ -58,7 +58,7 @@ func pick[T any](source *rand.Rand, values ...T) T { return values[source.IntN(l
 func mutate(source *rand.Rand, event *corev1.Event) {
 	namespaces := []string{"", "default", "kube-system", "other", "Odd_"}
 	words := []string{"", "word", strings.Repeat("w", 128), strings.Repeat("w", 129), "example.com/word", "a b"}
-	moment, later := time.Unix(1700000000, 1000), time.Unix(1700000000, 1500) // the same microsecond
+	moment, later := time.Unix(1700000000, 1000), time.Unix(1700000000, 1500) // both are in the same microsecond
 	sent := time.Time{}.Local()                                               // a decoded 0001-01-01T00:00:00Z
 	reference := func() corev1.ObjectReference {
 		return corev1.ObjectReference{Kind: pick(source, "", "Pod"), Namespace: pick(source, namespaces...), Name: pick(source, "", "n"), UID: pick[types.UID](source, "", "u")}

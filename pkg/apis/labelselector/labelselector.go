@@ -12,16 +12,16 @@ import (
 )
 
 const (
-	// maxInvalidValues is the maximum number of invalid values in one set.
+	// maxInvalidValues is the maximum number of invalid values in one set-based requirement, such as "key in (a,b)".
 	maxInvalidValues = 100
-	// maxTokenBytes exceeds the length of any valid label key or value.
+	// maxTokenBytes is the maximum length of a key or value in a selector. Every valid label key or value is shorter.
 	maxTokenBytes = 400
 	// separators are the characters that end a key or value.
 	separators = " \t\r\n=!(),<>"
 )
 
-// Check rejects a selector that has a set with more than 100 invalid values, or a token longer than 400 bytes.
-// labels.Parse rejects those too, but building its error message is very expensive.
+// Check rejects a selector that has more than 100 invalid values in one set, or a key or value longer than 400 bytes.
+// labels.Parse also rejects such selectors, but it is very slow to build the error message.
 func Check(selector string) error {
 	selector, _, _ = strings.Cut(selector, "\x00") // labels.Parse stops at a NUL byte
 	for word := range strings.FieldsFuncSeq(selector, func(r rune) bool { return strings.ContainsRune(separators, r) }) {

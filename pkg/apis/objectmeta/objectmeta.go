@@ -55,7 +55,7 @@ func standardFinalizer(name string) bool {
 	return false
 }
 
-// Object is an API object of the Go type T.
+// Object is a type constraint for an API object of type *T.
 type Object[T any] interface {
 	*T
 	runtime.Object

@@ -65,7 +65,7 @@ func TestValidateUpdate(t *testing.T) {
 	for oldName, oldMeta := range olds {
 		for newName, newMeta := range metas() {
 			path := field.NewPath("metadata")
-			// Validation of an update may copy immutable fields from old to new, so each side gets its own copy.
+			// Update validation may copy immutable fields from the old to the new metadata, so each call gets its own copies.
 			got := objectmeta.ValidateUpdate(newMeta.DeepCopy(), oldMeta.DeepCopy(), path)
 			want := upstream.ValidateObjectMetaUpdate(newMeta.DeepCopy(), oldMeta.DeepCopy(), path)
 			if diff := cmp.Diff(texts(want), texts(got)); diff != "" {

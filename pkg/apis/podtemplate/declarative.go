@@ -18,7 +18,7 @@ import (
 // It wraps Validate_PodTemplateSpec in pkg/apis/core/v1 of k8s.io/kubernetes.
 func ValidateDeclaratively(ctx context.Context, op operation.Operation, path *field.Path, t, old *corev1.PodTemplateSpec) field.ErrorList {
 	if old != nil && op.Type == operation.Update && sameEncoding(t, old) {
-		return nil // upstream also skips an unchanged template, but compares more slowly
+		return nil // upstream also skips an unchanged template, but uses a slower comparison
 	}
 	return upstream.Validate_PodTemplateSpec(ctx, op, path, t, old)
 }

@@ -36,8 +36,8 @@ func sameEncoding(a, b *corev1.PodTemplateSpec) bool {
 	return errA == nil && errB == nil && bytes.Equal(buffer[:size], buffer[size:])
 }
 
-// exactInProtobuf returns false if the template contains a timestamp, because protobuf drops fractional seconds. Only
-// metadata has timestamps, and templates rarely set them.
+// exactInProtobuf reports whether protobuf encodes the template without loss. It returns false if the template has a timestamp,
+// because protobuf drops fractional seconds. Timestamps occur only in metadata, and templates rarely set them.
 func exactInProtobuf(t *corev1.PodTemplateSpec) bool {
 	if hasTimestamps(&t.ObjectMeta) {
 		return false

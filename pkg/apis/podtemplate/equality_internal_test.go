@@ -72,7 +72,7 @@ func TestEqual(t *testing.T) {
 	}
 }
 
-// exactInProtobuf must cover every timestamp field of a template. This test fails if upstream adds one.
+// exactInProtobuf must check every timestamp field of a pod template. This test fails if upstream adds such a field.
 func TestTimestampFieldsOfTemplate(t *testing.T) {
 	t.Parallel()
 	want := []string{

@@ -26,7 +26,7 @@ import (
 	upstreamapps "k8s.io/kubernetes/pkg/apis/apps/v1"
 	core "k8s.io/kubernetes/pkg/apis/core"
 	corefuzzer "k8s.io/kubernetes/pkg/apis/core/fuzzer"
-	_ "k8s.io/kubernetes/pkg/apis/core/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers upstream's types
 	upstream "k8s.io/kubernetes/pkg/apis/core/v1"
 	corevalidation "k8s.io/kubernetes/pkg/apis/core/validation"
 	"k8s.io/utils/ptr"
@@ -302,7 +302,7 @@ func TestValidate(t *testing.T) {
 	}
 }
 
-// Unlike TestValidate, which compares with upstream, this test checks literal errors.
+// TestValidate compares errors with upstream's. This test compares them with hard-coded messages instead.
 func TestValidateOneTemplate(t *testing.T) {
 	t.Parallel()
 	all := byHand()

@@ -40,7 +40,7 @@ func (t *Template) DropDisabledFields(old *Template) {
 		return // Validate reports the error
 	}
 	pod.DropDisabledTemplateFields(&t.internal, old.orNil())
-	// Convert back to copy the top-level fields. Changes behind pointers are already shared with the v1 template.
+	// Convert back, so that changes to top-level fields reach the v1 template. Data behind pointers is already shared.
 	t.err = upstream.Convert_core_PodTemplateSpec_To_v1_PodTemplateSpec(&t.internal, t.v1, nil)
 }
 

@@ -14,7 +14,7 @@ import (
 	core "k8s.io/kubernetes/pkg/apis/core"
 )
 
-// Conversion cannot fail in this Kubernetes version, so the test injects the error.
+// Conversion to the internal type cannot fail in this Kubernetes version, so the test injects a conversion error.
 func TestTemplateWithoutInternalForm(t *testing.T) {
 	t.Parallel()
 	v1 := &corev1.PodTemplateSpec{Spec: corev1.PodSpec{NodeName: "kept"}}

@@ -34,7 +34,7 @@ func RegisterValidations(scheme *runtime.Scheme) error {
 	return nil
 }
 
-// parts holds the fields that have declarative rules. Each kind has a subset of them.
+// parts holds the fields of an RBAC object that declarative validation checks. Each kind has only some of these fields.
 type parts struct {
 	meta     *metav1.ObjectMeta
 	rules    []rbacv1.PolicyRule
@@ -42,7 +42,7 @@ type parts struct {
 	role     *rbacv1.RoleRef
 }
 
-// partsOf extracts the parts of obj. They are empty for nil, which is the old object on create.
+// partsOf returns the validated fields of obj. The result is empty if obj is nil, as the old object is on create.
 func partsOf(obj any) parts {
 	switch obj := obj.(type) {
 	case *rbacv1.Role:
@@ -84,7 +84,7 @@ func validateDeclaratively(ctx context.Context, op operation.Operation, obj, old
 	return errs
 }
 
-// validateRoleDeclaratively validates roleRef. If it changed, only the immutability error is returned.
+// validateRoleDeclaratively validates roleRef. If an update changes roleRef, only the immutability error is returned.
 func validateRoleDeclaratively(ctx context.Context, op operation.Operation, role, old *rbacv1.RoleRef) field.ErrorList {
 	path := field.NewPath("roleRef")
 	if errs := declarative.Immutable(ctx, op, path, role, old).MarkAlpha().MarkShortCircuit(); len(errs) > 0 {

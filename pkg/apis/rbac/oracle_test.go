@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
-	_ "k8s.io/kubernetes/pkg/apis/rbac/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/rbac/install" // registers upstream's types
 	"k8s.io/kubernetes/pkg/registry/rbac/clusterrole"
 	"k8s.io/kubernetes/pkg/registry/rbac/clusterrolebinding"
 	"k8s.io/kubernetes/pkg/registry/rbac/role"
@@ -80,7 +80,7 @@ func messages(errs field.ErrorList) []string {
 	return out
 }
 
-// describe formats errors with their declarative validation flags. It omits only the Go type of the bad value.
+// describe formats errors, including their declarative validation flags, for comparison. The Go type of BadValue is omitted.
 func describe(errs field.ErrorList) []string {
 	out := []string{}
 	for _, err := range errs {

@@ -16,8 +16,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
 )
 
-// The rules in this file match pkg/apis/rbac/validation in k8s.io/kubernetes. Errors marked with
-// MarkCoveredByDeclarative are replaced by those of declarative.go where its rule is enforced.
+// The rules in this file match pkg/apis/rbac/validation in k8s.io/kubernetes. An error marked with MarkCoveredByDeclarative is
+// replaced by the equivalent error from declarative.go if that declarative rule is enforced.
 
 // ValidateName validates the name of a role or binding. Any URL path segment is valid, such as "system:masters".
 func ValidateName(name string, _ bool) []string {
@@ -40,8 +40,8 @@ func ValidateClusterRole(role *rbacv1.ClusterRole) field.ErrorList {
 	return validateClusterRole(role, metav1validation.LabelSelectorValidationOptions{})
 }
 
-// ValidateClusterRoleUpdate validates an update of a ClusterRole. If a stored aggregation selector is invalid, it
-// omits the errors for individual label values in the new selectors' expressions.
+// ValidateClusterRoleUpdate validates an update of a ClusterRole. If the old role already has an invalid aggregation selector,
+// invalid label values in the matchExpressions of the new selectors are not reported individually.
 func ValidateClusterRoleUpdate(role, old *rbacv1.ClusterRole) field.ErrorList {
 	var options metav1validation.LabelSelectorValidationOptions
 	if old.AggregationRule != nil {

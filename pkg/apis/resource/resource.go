@@ -15,14 +15,14 @@ type Group struct {
 	// Name is the group's native name, or "" for the core group. A server can rename the group, so code that needs the
 	// served name must use the GroupVersion passed to it.
 	Name string
-	// Version is the hub version. It has every kind, and strategies, admission plugins and caches see only its Go types.
+	// Version is the hub version, which contains every kind. Strategies, admission plugins and caches use only its Go types.
 	Version string
 	// Versions are all versions, including the hub, with the preferred one first. Nil means only the hub.
 	Versions []Version
-	// StorageVersion is the version that is written to etcd. The hub is used if it is empty, and for kinds that it lacks.
+	// StorageVersion is the version written to etcd. If it is empty or does not contain a kind, the hub version is used.
 	StorageVersion string
-	// Install registers the group's types, defaults, validations and field labels under gv and under
-	// the internal version of gv's group. It also registers the other Versions, and their conversions to and from the hub.
+	// Install registers the group's types, defaults, validations and field labels under gv and under the group's internal version.
+	// It also registers the other Versions, and their conversions to and from the hub version.
 	Install func(scheme *runtime.Scheme, gv schema.GroupVersion) error
 	// StandaloneOnly excludes the group in aggregated mode, where the host cluster serves it.
 	StandaloneOnly bool
@@ -53,7 +53,7 @@ type Resource struct {
 	SelectableFields []string
 	// Subresources are the resource's additional endpoints, such as status.
 	Subresources []Subresource
-	// StoredAs is the version that is written to etcd, if it is not the group's. Install registers the hub's Go type under it.
+	// StoredAs overrides the group's StorageVersion for this resource. Install registers the hub's Go type under this version.
 	StoredAs string
 	// Transient objects expire some time after their last change, and are read from etcd without a watch cache.
 	Transient bool
@@ -74,7 +74,7 @@ type Subresource struct {
 	ResetFields []string
 }
 
-// Stored reports whether the resource is kept in etcd. A review resource is not: its POST only returns a result.
+// Stored reports whether the resource is stored in etcd. It is false for reviews, such as TokenReview.
 func (r Resource) Stored() bool { return r.NewList != nil }
 
 // Protobuf reports whether the resource has a protobuf encoding, as the k8s.io/api types do. Other resources are

@@ -25,21 +25,21 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// Check converts a random object of each kind from the hub version to every other version and back, and the other way around. It
-// reports the objects that change. funcs are custom functions for sigs.k8s.io/randfill, for types whose conversion is defined only
-// for valid values.
+// Check converts a random object of each kind from the hub version to every other version and back, and from every other version
+// to the hub and back. It returns an error if an object changes. funcs are custom sigs.k8s.io/randfill functions for types that
+// can be converted only if their values are valid.
 func Check(group resource.Group, seed int64, funcs ...any) error {
 	scheme := runtime.NewScheme()
 	if err := group.Install(scheme, group.GroupVersion()); err != nil {
 		return err
 	}
 	filler := fuzzer.FuzzerFor(metafuzzer.Funcs, rand.NewSource(seed), serializer.NewCodecFactory(scheme)).NumElements(0, 2).MaxDepth(20).Funcs(
-		// These must contain valid JSON.
+		// RawExtension and FieldsV1 must contain valid JSON, so they cannot be filled with random bytes.
 		func(raw *runtime.RawExtension, c randfill.Continue) {
 			raw.Raw = fmt.Appendf(nil, `{"n":%d}`, c.Int31())
 		},
 		func(*metav1.FieldsV1, randfill.Continue) {},
-		// A nested TypeMeta is data, but the upstream function leaves it empty.
+		// Upstream's fuzzer leaves every TypeMeta empty. Fill it, because conversion must preserve a nested TypeMeta.
 		func(meta *metav1.TypeMeta, _ randfill.Continue) {
 			meta.APIVersion, meta.Kind = "example.com/v1", "Nested"
 		},
@@ -97,14 +97,14 @@ func convert(scheme *runtime.Scheme, in runtime.Object, to schema.GroupVersionKi
 	if err := scheme.Convert(in, out, nil); err != nil {
 		return nil, err
 	}
-	// The server converts objects that the watch cache shares between requests.
+	// A conversion must not modify its input, because the watch cache shares objects between requests.
 	if !equality.Semantic.DeepEqual(before, in) {
 		return nil, fmt.Errorf("the conversion to %s modified its input (-before +after):\n%s", to.Version, diff.Diff(before, in))
 	}
 	return throughJSON(out)
 }
 
-// throughJSON returns what remains of an object after it is stored or sent to a client.
+// throughJSON encodes obj as JSON and decodes it again, to drop what would be lost in storage or in a response.
 func throughJSON(obj runtime.Object) (runtime.Object, error) {
 	data, err := json.Marshal(obj)
 	if err != nil {

@@ -25,7 +25,7 @@ type (
 	spoke = coordinationv1beta1.Lease
 )
 
-// leases returns a group whose conversion to the spoke version ends with a call to after.
+// leases returns a test group of Leases. Its conversion from v1 (hub) to v1beta1 (spoke) calls after as its last step.
 func leases(after func(*hub, *spoke)) resource.Group {
 	return resource.Group{
 		Name: coordinationv1.GroupName, Version: "v1",
@@ -52,7 +52,7 @@ func leases(after func(*hub, *spoke)) resource.Group {
 	}
 }
 
-// reference is a distinct type for each Version.
+// reference is a test kind with a nested TypeMeta. The type parameter gives each API version its own Go type.
 type reference[Version any] struct {
 	metav1.TypeMeta `json:",inline"`
 

@@ -26,7 +26,7 @@ type internalTypes struct {
 	kinds map[reflect.Type]schema.GroupVersionKind
 }
 
-// newInternalTypes returns the internal types for hub. options must be those that codecs was created with.
+// newInternalTypes returns the internal types for the kinds in hub. Pass the same options that were used to create codecs.
 func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, options []serializer.CodecFactoryOptionsMutator) internalTypes {
 	types := internalTypes{Scheme: runtime.NewScheme(), decoders: map[runtime.Decoder]runtime.Decoder{}, kinds: map[reflect.Type]schema.GroupVersionKind{}}
 	for gvk, goType := range hub.AllKnownTypes() {
@@ -36,7 +36,7 @@ func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, optio
 		}
 		if internal := podtemplate.NewInternal(obj); internal != nil {
 			types.AddKnownTypeWithName(gvk, internal)
-			// If a type is in two groups, kube-apiserver uses the one that sorts first.
+			// If a Go type is registered in two API groups, use the group whose name sorts first, as kube-apiserver does.
 			if known, ok := types.kinds[goType]; !ok || gvk.Group < known.Group {
 				types.kinds[goType] = gvk
 			}
@@ -50,9 +50,9 @@ func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, optio
 	return types
 }
 
-// kindOf returns the default kind for a body that has none and is decoded into a hub object, or nil. kube-apiserver
-// takes it from the target type, which is the internal one. This applies only to patched objects; other bodies default
-// to the request's kind.
+// kindOf returns the internal GroupVersionKind of the hub object into, or nil if it has no internal type. The result is the
+// default for a body without apiVersion and kind, because kube-apiserver derives that default from the internal type that it
+// decodes into. Only patched objects need this default; other bodies default to the request's kind.
 func (t internalTypes) kindOf(into runtime.Object) *schema.GroupVersionKind {
 	if into == nil {
 		return nil
@@ -63,7 +63,7 @@ func (t internalTypes) kindOf(into runtime.Object) *schema.GroupVersionKind {
 	return nil
 }
 
-// matches reports whether gvk is the internal version of the kind of the hub object into.
+// matches reports whether gvk has the version __internal and names the same kind as the hub object into.
 func (t internalTypes) matches(gvk *schema.GroupVersionKind, into runtime.Object) bool {
 	if gvk == nil || gvk.Version != runtime.APIVersionInternal || into == nil {
 		return false
@@ -72,8 +72,8 @@ func (t internalTypes) matches(gvk *schema.GroupVersionKind, into runtime.Object
 	return internal != nil && t.AllKnownTypes()[*gvk] == reflect.TypeOf(internal).Elem()
 }
 
-// decodeInternal decodes data in the internal version and converts it into a hub object. After a strict decoding
-// error, into is still usable.
+// decodeInternal decodes data as an internal type, converts the result, and stores it in the hub object into. If it returns a
+// strict decoding error, the object has still been filled in.
 func decodeInternal(decoder runtime.Decoder, data []byte, gvk *schema.GroupVersionKind, into runtime.Object) error {
 	internal, _, strict := decoder.Decode(data, gvk, nil)
 	if strict != nil && !runtime.IsStrictDecodingError(strict) {

@@ -29,7 +29,7 @@ func (n normalizers) normalize(obj runtime.Object) error {
 	return nil
 }
 
-// requestCodecs are codecs whose decoders normalize.
+// requestCodecs is a codec factory whose decoders normalize the objects in request bodies.
 type requestCodecs struct {
 	serializer.CodecFactory
 	normalizers normalizers
@@ -69,7 +69,7 @@ func (d normalizingDecoder) Decode(data []byte, defaults *schema.GroupVersionKin
 	return obj, gvk, err
 }
 
-// convertor normalizes what it converts to the internal version.
+// convertor is an ObjectConvertor that normalizes objects after converting them to the internal version.
 type convertor struct {
 	runtime.ObjectConvertor
 	normalizers normalizers

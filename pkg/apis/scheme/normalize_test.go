@@ -113,7 +113,7 @@ func TestRequestsAreNormalized(t *testing.T) {
 	}
 }
 
-// An update converts the stored object to v1 and later compares against the original, which must be unchanged.
+// An update converts the stored object to v1 and later compares with that stored object, so conversion must not modify it.
 func TestConversionLeavesItsArgumentAsItIs(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -153,7 +153,7 @@ func TestStrictErrorComesWithANormalizedObject(t *testing.T) {
 	}
 }
 
-// A normalization error corresponds to a conversion error in kube-apiserver, so no object is returned.
+// If normalization fails, the caller gets an error and no object, as when conversion fails in kube-apiserver.
 func TestNormalizationErrorReachesTheCaller(t *testing.T) {
 	t.Parallel()
 	const (
@@ -218,7 +218,6 @@ func TestDecodingErrorIsPassedThrough(t *testing.T) {
 	}
 }
 
-// Objects without a normalizer are decoded and converted unchanged.
 func TestOtherObjectsAreLeftAlone(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
@@ -258,7 +257,7 @@ func TestConvertorsNormalizeOnlyIntoTheHub(t *testing.T) {
 				if summarize(got) != test.want {
 					t.Errorf("got %s, want %s", summarize(got), test.want)
 				}
-				// A safe convertor must leave its argument alone; an unsafe one may return it.
+				// A safe convertor must not modify its argument. An unsafe convertor may reuse the argument as its result.
 				if name == "safe" && summarize(in) != untouched {
 					t.Errorf("the argument was changed: %s", summarize(in))
 				}

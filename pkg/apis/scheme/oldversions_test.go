@@ -24,11 +24,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
-	_ "k8s.io/kubernetes/pkg/apis/apps/install"         // the oracle's scheme
-	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // the oracle's scheme
-	_ "k8s.io/kubernetes/pkg/apis/core/install"         // the oracle's scheme
-	_ "k8s.io/kubernetes/pkg/apis/extensions/install"   // the oracle's scheme
-	_ "k8s.io/kubernetes/pkg/apis/rbac/install"         // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/apps/install"         // registers upstream's types
+	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // registers upstream's types
+	_ "k8s.io/kubernetes/pkg/apis/core/install"         // registers upstream's types
+	_ "k8s.io/kubernetes/pkg/apis/extensions/install"   // registers upstream's types
+	_ "k8s.io/kubernetes/pkg/apis/rbac/install"         // registers upstream's types
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -233,7 +233,7 @@ func TestInternalVersionMatchesUpstream(t *testing.T) {
 	}
 }
 
-// kubeletRequests returns PEM requests, by description, that do or do not look like a kubelet's.
+// kubeletRequests returns PEM certificate requests, keyed by description. Only some of them look like a kubelet's request.
 func kubeletRequests(t *testing.T) map[string][]byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

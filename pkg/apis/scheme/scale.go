@@ -11,7 +11,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
-// registerScale adds the kind of the scale subresource if r has one. Like every other kind, it is its own hub.
+// registerScale registers the Scale kind if r has a scale subresource. Its v1 type also serves as its internal type.
 func registerScale(scheme *runtime.Scheme, r resource.Resource) {
 	for _, subresource := range r.Subresources {
 		if subresource.Name == "scale" {

@@ -51,7 +51,7 @@ type Served struct {
 	As schema.GroupVersion
 }
 
-// Native serves every group under its own name.
+// Native returns the groups as Served values that keep their original names.
 func Native(groups []resource.Group) []Served {
 	served := make([]Served, 0, len(groups))
 	for _, group := range groups {

@@ -37,7 +37,7 @@ func newScheme(t *testing.T, served []scheme.Served, options scheme.Options) *sc
 	return s
 }
 
-// as serves group under the given name.
+// as returns group, renamed to name.
 func as(group resource.Group, name string) scheme.Served {
 	return scheme.Served{Group: group, As: schema.GroupVersion{Group: name, Version: group.Version}}
 }

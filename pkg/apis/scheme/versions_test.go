@@ -17,7 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
-// versioned returns a group in which v2 has only DaemonSets, and v3 has no conversions.
+// versioned returns the apps group with extra versions: v2 contains only DaemonSets, and v3 has no conversion functions.
 func versioned(storage string, versions ...resource.Version) scheme.Served {
 	group := apps.Group()
 	group.Versions, group.StorageVersion = versions, storage

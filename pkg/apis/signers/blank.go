@@ -26,9 +26,9 @@ func (f rawFields) list(name string) []rawFields {
 	return items
 }
 
-// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. A blank
-// expression or subresource in a kubelet approval rule is an error, because the remaining one would approve nodes by
-// itself.
+// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. In a kubelet approval
+// rule, a blank expression or subresource is an error instead, because the other of the two checks alone would then be enough to
+// approve a node's CSR.
 func checkBlankFields(document []byte) (warnings []string, err error) {
 	var root rawFields
 	_ = json.Unmarshal(document, &root) // checkSchema reports wrong types

@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// defaultMinDuration is upstream's minimum certificate lifetime, twice its 5-minute backdating.
+	// defaultMinDuration is upstream's minimum certificate lifetime: twice the 5 minutes by which notBefore is backdated.
 	defaultMinDuration = 10 * time.Minute
 	// defaultMaxDuration is the default of kube-controller-manager's --cluster-signing-duration.
 	defaultMaxDuration = 365 * 24 * time.Hour
 )
 
-// The signer for TLS servers in the Standalone configuration, and its generated CA.
+// The names of the signer for TLS server certificates and of its generated CA, in the configuration that Standalone returns.
 const (
 	ServingSignerName = "pinnace.dev/serving"
 	ServingAuthority  = "pinnace-serving"

@@ -30,11 +30,11 @@ type PodSigner struct {
 	Authority string `json:"authority"`
 	// TrustDomain is the host part of spiffe://<trustDomain>/ns/<namespace>/sa/<service account>. Required.
 	TrustDomain string `json:"trustDomain"`
-	// MaxDuration limits spec.maxExpirationSeconds. Default: 24h.
+	// MaxDuration is the maximum certificate lifetime, even if spec.maxExpirationSeconds is higher. Default: 24h.
 	MaxDuration *Duration `json:"maxDuration,omitempty"`
-	// Keys are the allowed keys. Default: all that a kubelet generates.
+	// Keys are the allowed key types. Default: every key type that a kubelet can generate.
 	Keys []Key `json:"keys,omitempty"`
-	// Rules must all be true of the pod. The first false rule denies the request.
+	// Rules are conditions that the pod must satisfy. The first rule that evaluates to false denies the request.
 	Rules []Rule `json:"rules,omitempty"`
 }
 
@@ -51,7 +51,8 @@ func (s *PodSigner) setDefaults() {
 	}
 }
 
-// validatePodSigners adds the signer names to taken. A name has one trust bundle, so it cannot also serve CSRs.
+// validatePodSigners validates the pod signers and adds their names to taken, the set of signer names in use. A pod signer cannot
+// share its name with a CSR signer, because each name has only one trust bundle.
 func validatePodSigners(podSigners []PodSigner, authorities, taken sets.Set[string]) field.ErrorList {
 	var errs field.ErrorList
 	for i, s := range podSigners {

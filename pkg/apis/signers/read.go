@@ -23,8 +23,9 @@ func Read(content []byte) (*Configuration, error) {
 	return config, err
 }
 
-// ReadWithWarnings decodes a YAML or JSON file without applying defaults. The warnings name limits that are blank. The error lists each field
-// that is unknown, duplicated or of the wrong type. Validate checks the values, and signing.New also the CA files and expressions.
+// ReadWithWarnings decodes a YAML or JSON file without applying defaults. It returns warnings about restrictions that were left
+// blank. The error lists each field that is unknown, duplicated or of the wrong type. Values are checked later by Validate, and
+// CA files and CEL expressions by signing.New.
 func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 	checked, syntaxErr := userfile.YAML(content)
 	if syntaxErr == nil {
@@ -33,7 +34,7 @@ func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 	// Decoding continues after a syntax error where it can, to report all errors at once.
 	document, err := yaml.YAMLToJSON(content)
 	switch {
-	case err != nil && stdjson.Valid(content): // YAML lacks some of JSON's escapes
+	case err != nil && stdjson.Valid(content): // some JSON escape sequences are invalid in YAML
 		document = content
 	case err != nil && syntaxErr != nil:
 		return nil, nil, syntaxErr
@@ -52,7 +53,8 @@ func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
 	return config, warnings, nil
 }
 
-// celStringOrComment matches a CEL comment in group 1. It also matches strings, to skip the "//" of a URL.
+// celStringOrComment captures a CEL comment in group 1. It also matches string literals, so that the "//" in a quoted URL is not
+// mistaken for a comment.
 var celStringOrComment = regexp.MustCompile(`'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|(//.*)`)
 
 // checkFoldedComments finds CEL comments that hide the rest of an expression because YAML joined its lines.

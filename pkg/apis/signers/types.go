@@ -79,8 +79,9 @@ type Signer struct {
 	Usages []certificatesv1.KeyUsage `json:"usages,omitempty"`
 	// Keys are the allowed key types. Default: RSA of at least 2048 bits, ECDSA and Ed25519.
 	Keys []Key `json:"keys,omitempty"`
-	// ExtraSubjectAttributes are the subject attributes that certificates keep besides CN, serialNumber, O, OU, C, ST, L, street and
-	// postalCode, by name ("DC", "UID", "emailAddress") or OID. Listing CN or serialNumber allows more than one of it.
+	// ExtraSubjectAttributes lists the subject attributes to keep in certificates in addition to CN, serialNumber, O, OU, C, ST, L,
+	// street and postalCode. Each entry is a name ("DC", "UID", "emailAddress") or an OID. Listing CN or serialNumber allows that
+	// attribute to appear more than once.
 	ExtraSubjectAttributes []string `json:"extraSubjectAttributes,omitempty"`
 	// ExtraSANTypes are the subject alternative names that certificates keep besides DNS names, IP addresses, URIs and email addresses:
 	// "UPN", "directoryName", "registeredID", or the OID of an otherName.
@@ -94,10 +95,10 @@ type Signer struct {
 	// --crl-address serves these paths. Default: no distribution point.
 	CRLBaseURL string `json:"crlBaseURL,omitempty"`
 
-	// Rules must all be true for a CSR to be signed. The first false rule fails it.
+	// Rules are conditions that a CSR must satisfy to be signed. The first rule that evaluates to false marks the CSR as Failed.
 	Rules []Rule `json:"rules,omitempty"`
 
-	// Approval lists the rules for automatic approval, of which one must match. Default: manual approval only.
+	// Approval lists the auto-approval rules. A CSR is approved if any rule matches. Default: manual approval only.
 	Approval []Approval `json:"approval,omitempty"`
 	// Retention is how long CSRs for this signer are kept. Unset fields default to the top-level retention.
 	Retention Retention `json:"retention,omitzero"`
@@ -152,14 +153,14 @@ const (
 
 // Retention is how long a CSR is kept in each state. A CSR is also deleted when its certificate expires.
 type Retention struct {
-	// Pending applies to a CSR that is neither approved nor denied, from its creation. Default: 24h.
+	// Pending is how long a CSR that is neither approved nor denied is kept after its creation. Default: 24h.
 	Pending *Duration `json:"pending,omitempty"`
-	// Denied applies to a denied CSR, from the denial. Default: 1h.
+	// Denied is how long a CSR is kept after it is denied. Default: 1h.
 	Denied *Duration `json:"denied,omitempty"`
-	// Failed applies to a CSR with the Failed condition, from the failure. Default: 1h.
+	// Failed is how long a CSR is kept after it gets the Failed condition. Default: 1h.
 	Failed *Duration `json:"failed,omitempty"`
-	// Issued applies to a CSR with a certificate, from its approval. Default: 1h.
+	// Issued is how long a CSR that has a certificate is kept after its approval. Default: 1h.
 	Issued *Duration `json:"issued,omitempty"`
-	// Unissued applies to an approved CSR without a certificate, from its approval. Default: 24h.
+	// Unissued is how long an approved CSR that has no certificate is kept after its approval. Default: 24h.
 	Unissued *Duration `json:"unissued,omitempty"`
 }

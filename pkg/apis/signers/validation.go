@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
-// minRetention gives the requestor time to fetch the result.
+// minRetention is the shortest allowed CSR retention. It gives the requestor time to fetch the result.
 const minRetention = time.Minute
 
 // Validate validates a configuration that has its defaults applied. signing.New checks the CA files and CEL
@@ -277,7 +277,7 @@ func (s Signer) validateExtensions(path *field.Path) field.ErrorList {
 	return errs
 }
 
-// validateNameTypes checks a list of attribute or SAN types. resolve maps each spelling of a type to one name.
+// validateNameTypes checks a list of subject attribute types or SAN types. resolve returns the canonical name of a type.
 func (s Signer) validateNameTypes(names []string, resolve func(string) (string, bool), valid string, path *field.Path) field.ErrorList {
 	if len(names) > 0 && IsKubernetes(s.SignerName) {
 		return field.ErrorList{field.Forbidden(path, "not supported for kubernetes.io signers")}

@@ -5,7 +5,7 @@ package rbac
 
 import (
 	"context"
-	_ "embed" // for the policy
+	_ "embed" // for bootstrap.yaml
 	"errors"
 	"fmt"
 	"time"

@@ -49,8 +49,8 @@ func Guard(endpoints map[string]rest.Storage, a authorizer.UnconditionalAuthoriz
 	return nil
 }
 
-// endpoint lists the storage interfaces that the wrapper must preserve. That includes deleting corrupt objects, because one unreadable
-// role breaks the authorizer.
+// endpoint lists the storage interfaces that the guarded wrapper must keep implementing. They include the deletion of corrupt
+// objects, because a single unreadable role breaks the authorizer.
 type endpoint interface {
 	rest.StandardStorage
 	rest.Scoper
@@ -110,7 +110,7 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 		name, rules, aggregates = role.Name, role.Rules, isAggregate(role)
 	}
 	if before, ok := old.(*rbacv1.ClusterRole); ok && before != nil {
-		// Removing the selectors is also privileged: the role would keep rules that aggregation would otherwise remove.
+		// Removing an aggregationRule needs the same permissions as adding one, because the role then keeps its rules permanently.
 		aggregates = aggregates || isAggregate(before)
 	}
 	if err := g.confirm(ctx, rules); err != nil {
@@ -124,10 +124,10 @@ func (g *guard) checkRole(ctx context.Context, resource schema.GroupResource, ob
 
 // Limits on the cost of an escalation check.
 const (
-	// maxCompared limits the number of individual permissions that the rules expand to. Comparing this many takes 100 MB.
+	// maxCompared is the maximum number of individual permissions that a role's rules may expand to. Comparing them takes 100 MB.
 	maxCompared = 200_000
-	// maxSteps limits the number of permissions times the size of the user's own rules, to about two seconds of CPU. A user who may
-	// write roles can acquire any number of redundant rules.
+	// maxSteps limits a check to about two seconds of CPU. The step count is the number of expanded permissions multiplied by the
+	// size of the user's own rules. A user who may write roles can inflate that size with redundant rules.
 	maxSteps = 50_000_000
 	// maxText limits the total bytes of the names in the expanded permissions, because the error lists every missing permission.
 	maxText = 64 << 20
@@ -180,7 +180,7 @@ func (r resolved) words() int {
 	return words
 }
 
-// longest returns the maximum total length of the names in one of the rule's individual permissions.
+// longest returns the length in bytes of the longest individual permission that rule expands to.
 func longest(rule rbacv1.PolicyRule) int {
 	sum := 0
 	for _, names := range [][]string{rule.APIGroups, rule.Resources, rule.Verbs, rule.ResourceNames, rule.NonResourceURLs} {
@@ -211,7 +211,7 @@ func isAggregate(role *rbacv1.ClusterRole) bool {
 	return role.AggregationRule != nil && len(role.AggregationRule.ClusterRoleSelectors) > 0
 }
 
-// allPermissions returns the rules of cluster-admin. An aggregated role can grow to include any of them.
+// allPermissions returns the rules of cluster-admin. Aggregation can add any of these permissions to a role.
 func allPermissions() []rbacv1.PolicyRule {
 	all := []string{"*"}
 	return []rbacv1.PolicyRule{{Verbs: all, APIGroups: all, Resources: all}, {Verbs: all, NonResourceURLs: all}}

@@ -48,7 +48,7 @@ type endpoint interface {
 type memory struct {
 	endpoint
 	objects map[string]runtime.Object
-	// empty is the old object for an update of a missing name.
+	// empty is used as the old object when an update names an object that does not exist. list is an empty list object.
 	empty, list runtime.Object
 }
 

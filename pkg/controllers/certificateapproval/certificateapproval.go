@@ -28,7 +28,7 @@ import (
 const Name = "certificatesigningrequest-approving-controller"
 
 const (
-	// reason is upstream's reason for the condition. The Event uses it too.
+	// reason is the reason of the Approved condition, as in kube-controller-manager. It is also the reason of the Event.
 	reason = "AutoApproved"
 	// workers is the number of concurrent approvals. Each mostly waits for etcd, where concurrent writes share an fsync.
 	workers = 8
@@ -68,8 +68,8 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 	signers := c.config.Signers()
 	signer := signers.Find(csr.Spec.SignerName)
 	if signer == nil {
-		// The signing controller reports an unknown signer only after approval, so a requestor who expects automatic
-		// approval would never see that Event.
+		// Report the unknown signer here. The signing controller reports it only after approval, so a requestor who is waiting for
+		// automatic approval would never see that controller's Event.
 		if hasApprovalRules(signers) {
 			c.config.Events.Eventf(csr, corev1.EventTypeNormal, "WaitingForApproval",
 				"Signer %s is not configured; waiting for manual approval and an external signer", csr.Spec.SignerName)
@@ -149,8 +149,8 @@ func (c *Controller) approve(ctx context.Context, csr *certificatesv1.Certificat
 	return nil
 }
 
-// message returns the condition's message. For the node rules, it starts with upstream's text, which other programs
-// match.
+// message returns the message of the Approved condition. For rules that approve node CSRs, it starts with the same text as in
+// kube-controller-manager, because other programs match that text.
 func message(rule signing.Approval) string {
 	what := "Auto approving"
 	switch rule.Subresource {

@@ -37,7 +37,7 @@ const (
 	// etcd, and several times that in memory.
 	DefaultLimit = 100_000
 
-	// maxClockSkew is how far ahead the clock of an approver or signer may be. Later timestamps are ignored.
+	// maxClockSkew is how far ahead an approver's or signer's clock may be. Timestamps further in the future are ignored.
 	maxClockSkew = time.Hour
 )
 
@@ -45,15 +45,14 @@ const (
 type Config struct {
 	certificaterequests.Config
 
-	// Limit is the maximum number of CSRs. A CSR counts once more for each full 10 KiB of its size. Default:
-	// DefaultLimit.
+	// Limit is the maximum number of CSRs. Each CSR counts as 1, plus 1 per full 10 KiB of its size. Default: DefaultLimit.
 	Limit int
 }
 
 // Controller deletes CSRs.
 type Controller struct {
 	config Config
-	// lastCount is the most recent weighted count of CSRs.
+	// lastCount is the latest CSR count. Each CSR counts as 1, plus 1 per 10 KiB.
 	lastCount atomic.Int64
 }
 
@@ -102,11 +101,11 @@ const reasonExpired = "expired"
 const maxRequeueDelay = time.Hour
 
 const (
-	// maxBackdate is the longest that a signer is assumed to backdate notBefore. A CSR does not record its time of
-	// issuance.
+	// maxBackdate is the assumed maximum time between a certificate's notBefore and its issuance. The time of issuance must be
+	// estimated, because a CSR does not record it.
 	maxBackdate = time.Hour
-	// usualBackdate is how far most signers backdate notBefore. A notBefore more than this long after the approval
-	// indicates late issuance.
+	// usualBackdate is how far most signers backdate notBefore. If notBefore is more than this long after the approval, the
+	// certificate is considered to have been issued late.
 	usualBackdate = 5 * time.Minute
 )
 
@@ -143,7 +142,7 @@ func deletionTime(csr *certificatesv1.CertificateSigningRequest, retention signi
 	return end, string(state)
 }
 
-// awaitedRetention is long enough for a monthly job to fetch its certificate.
+// awaitedRetention is the minimum retention of a CSR for which isAwaited is true. It lets a monthly job fetch its certificate.
 const awaitedRetention = 32 * 24 * time.Hour
 
 // isAwaited reports whether a CSR has AwaitedAnnotation and was approved manually. Excluding automatic approval keeps
@@ -155,8 +154,8 @@ func isAwaited(csr *certificatesv1.CertificateSigningRequest) bool {
 		})
 }
 
-// estimateIssuance estimates the latest time at which a certificate was issued. That is notBefore plus usualBackdate,
-// but not before the approval. After late issuance, it allows for maxBackdate instead.
+// estimateIssuance estimates the latest time at which a certificate was issued. The estimate is notBefore plus usualBackdate, but
+// never earlier than the approval. If notBefore is long after the approval, it is notBefore plus maxBackdate.
 func estimateIssuance(certificate *x509.Certificate, approved, now time.Time) time.Time {
 	begin := certificate.NotBefore
 	switch issued := begin.Add(usualBackdate); {

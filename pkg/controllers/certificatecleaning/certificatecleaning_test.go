@@ -154,7 +154,7 @@ func finalize(client *fake.Clientset) {
 	})
 }
 
-// A flood of CSRs is cut to the limit without evicting another user's CSR, even if the flood uses finalizers.
+// When one user creates too many CSRs, even with finalizers, the cleaner enforces the limit without evicting other users' CSRs.
 func TestLimit(t *testing.T) {
 	t.Parallel()
 	config, err := signers.Read([]byte("apiVersion: pinnace.dev/v1alpha1\nkind: SignersConfiguration\n"))
@@ -214,7 +214,7 @@ func TestLimit(t *testing.T) {
 	await()
 	flood(25)
 	await()
-	// A single 1 MiB CSR exceeds the limit of 100.
+	// A 1 MiB CSR counts as more than 100 CSRs, so it exceeds the limit by itself.
 	create("large", "eve")
 	require.Until(t, "the eviction of the large CSR", func() bool {
 		_, err := client.CertificatesV1().CertificateSigningRequests().Get(t.Context(), "large", metav1.GetOptions{})

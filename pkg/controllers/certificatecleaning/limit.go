@@ -22,8 +22,8 @@ import (
 const (
 	// countPeriod is how often the CSRs are counted.
 	countPeriod = 5 * time.Second
-	// minWorkers and maxWorkers bound the concurrent deletes above the limit. maxWorkers exceeds the default
-	// --max-mutating-requests-inflight of 200, so that a flood of CSRs stays below twice the limit.
+	// minWorkers and maxWorkers bound the number of concurrent deletes while the CSR limit is exceeded. maxWorkers is higher than
+	// the default --max-mutating-requests-inflight of 200, so that the count stays below twice the limit in a flood.
 	minWorkers, maxWorkers = 8, 256
 	// informerPeriod is how often awaitObserved polls the informer cache.
 	informerPeriod = 10 * time.Millisecond
@@ -31,14 +31,14 @@ const (
 	fetchGrace = time.Minute
 	// reasonLimit is the metric label for a CSR that is deleted early because of the limit.
 	reasonLimit = "limit"
-	// bytesPerWeight is the size in bytes for which a CSR counts once more toward the limit. The limit protects
+	// bytesPerWeight is the size that counts as one additional CSR toward the limit. Size matters because the limit protects
 	// memory, and one CSR can take 1.5 MB.
 	bytesPerWeight = 10 << 10
 )
 
 // enforceLimit periodically counts the CSRs and deletes the excess, until ctx is canceled.
 func (c *Controller) enforceLimit(ctx context.Context) {
-	// A partial cache would evict pending CSRs while finished ones are still unknown.
+	// Wait for a complete cache. Otherwise pending CSRs could be evicted instead of finished CSRs that are not cached yet.
 	if !cache.WaitForCacheSync(ctx.Done(), c.config.Informer.HasSynced) {
 		return
 	}
@@ -66,7 +66,7 @@ func (c *Controller) enforceLimit(ctx context.Context) {
 // weight returns how much a CSR counts toward the limit.
 func weight(csr *certificatesv1.CertificateSigningRequest) int { return 1 + csr.Size()/bytesPerWeight }
 
-// count updates lastCount and returns the excess over the limit.
+// count recounts the CSRs, stores the total in lastCount, and returns by how much the total exceeds the limit.
 func (c *Controller) count() int {
 	number := 0
 	for _, csr := range c.requests() {
@@ -94,8 +94,7 @@ func (c *Controller) pause(took time.Duration) time.Duration {
 	return time.Duration(float64(took) * max(0, 1-float64(c.lastCount.Load())/float64(c.config.Limit)))
 }
 
-// evict concurrently deletes CSRs with a total weight of at least number, in eviction order. It stops at the first
-// error.
+// evict deletes CSRs concurrently, in eviction order, until their total weight reaches number. It stops at the first error.
 func (c *Controller) evict(ctx context.Context, number, workers int) error {
 	victims := selectVictims(c.requests(), number, time.Now())
 	gone, changed := make([]bool, len(victims)), make([]bool, len(victims))
@@ -124,8 +123,8 @@ func (c *Controller) evict(ctx context.Context, number, workers int) error {
 	return err
 }
 
-// selectVictims returns the CSRs to evict, with a total weight of at least number. Those for which recentlyIssuedLate
-// is true are chosen last.
+// selectVictims returns the CSRs to evict, whose total weight is at least number. CSRs whose certificate was issued just now,
+// long after approval (see recentlyIssuedLate), are chosen last.
 func selectVictims(requests []*certificatesv1.CertificateSigningRequest, number int, now time.Time) (victims []*certificatesv1.CertificateSigningRequest) {
 	var late []*certificatesv1.CertificateSigningRequest
 	for _, csr := range evictionOrder(requests, now) {
@@ -175,15 +174,15 @@ func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.Cert
 	}
 }
 
-// evictionOrder sorts CSRs for eviction. Finished CSRs older than fetchGrace come first, oldest first. The rest are
-// ordered so that the user with the most CSRs loses its oldest first. A client that floods the server therefore evicts
-// its own CSRs.
+// evictionOrder sorts CSRs in the order in which they are evicted. CSRs that finished more than fetchGrace ago come first, oldest
+// first. After those, the oldest CSRs of the user who has the most CSRs come first. A client that floods the server therefore
+// causes the eviction of its own CSRs.
 func evictionOrder(requests []*certificatesv1.CertificateSigningRequest, now time.Time) []*certificatesv1.CertificateSigningRequest {
 	type candidate struct {
 		csr     *certificatesv1.CertificateSigningRequest
 		awaited bool
 		since   time.Time
-		// newer is the total weight of this CSR and the same user's newer CSRs that are still awaited.
+		// newer is the total weight of this CSR and of the same user's newer CSRs, counting only candidates with awaited set.
 		newer int
 	}
 	candidates := make([]candidate, 0, len(requests))

@@ -33,7 +33,7 @@ type frozenInformer struct {
 
 func (i frozenInformer) HasSynced() bool { return i.synced }
 
-// The cache holds one CSR too many, and the server has a newer version of each.
+// The informer cache exceeds the limit by one CSR and is stale, so every delete fails with a conflict.
 func TestLimitWithStaleCache(t *testing.T) {
 	for name, test := range map[string]struct {
 		synced bool

@@ -12,8 +12,8 @@ import (
 	"k8s.io/client-go/tools/record"
 )
 
-// eventRate and eventBurst limit Events per second and at once. Conditions and metrics remain complete when Events are
-// dropped, and each Event is an object that the server stores for an hour.
+// eventRate is the sustained number of Events per second, and eventBurst is the burst size. The limit exists because the server
+// stores each Event for an hour. Dropping an Event does not affect CSR conditions or metrics.
 const (
 	eventRate  = 10
 	eventBurst = 200

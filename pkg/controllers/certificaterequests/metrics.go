@@ -19,8 +19,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// otherSigners is the label for all unconfigured signers. Clients can choose any signer name, so using it would make
-// the cardinality unbounded.
+// otherSigners is the metric label value for all unconfigured signers. Clients can choose any signer name, so using the name as
+// the label value would make the cardinality unbounded.
 const otherSigners = "other"
 
 // reasonRetried is the label for signing failures that are retried.
@@ -33,7 +33,7 @@ type Metrics struct {
 	latest                               *metrics.GaugeVec
 	stateCollector                       *stateCollector
 
-	// lock guards latestExpiry, the latest notAfter that each signer has issued.
+	// lock guards latestExpiry, which maps each signer to the latest notAfter of the certificates that it has issued.
 	lock         sync.Mutex
 	latestExpiry map[string]time.Time
 }

@@ -21,14 +21,14 @@ import (
 const (
 	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
 	firstRetry, lastRetry = 200 * time.Millisecond, 1000 * time.Second
-	// retryRate and retryBurst limit the retries of all CSRs together.
+	// retryRate (per second) and retryBurst limit the combined retry rate of all CSRs.
 	retryRate, retryBurst = 10, 100
 )
 
 // ErrNotYet makes a Queue retry a CSR with backoff, without logging an error.
 var ErrNotYet = errors.New("not yet")
 
-// Work is a CSR to handle. Noticed is when it was queued; retries do not reset it.
+// Work is a CSR to handle. Noticed is the time at which the CSR was first queued; retries do not reset it.
 type Work struct {
 	// CSR is shared with the informer cache, so copy it before modifying it.
 	CSR     *certificatesv1.CertificateSigningRequest
@@ -58,7 +58,7 @@ type run struct {
 	queue workqueue.TypedRateLimitingInterface[string]
 
 	mu sync.Mutex
-	// noticed is when each unfinished CSR was queued, by name.
+	// noticed maps the name of each CSR that is still being processed to the time at which it was first queued.
 	noticed map[string]time.Time
 }
 

@@ -21,8 +21,8 @@ import (
 // started is a running Queue.
 type started struct {
 	source *cachetesting.FakeControllerSource
-	// handled receives each call to the handler. results supplies its return values; if it is empty, the handler
-	// succeeds.
+	// handled receives the argument of each handler call. results supplies the handler's return values; if no result is queued, the
+	// handler succeeds.
 	handled chan certificaterequests.Work
 	results chan result
 	again   chan struct{}

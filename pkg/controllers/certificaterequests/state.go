@@ -31,8 +31,8 @@ const (
 	Issued State = "issued"
 )
 
-// StateOf returns a CSR's state and the lastUpdateTime of the condition that led to it, or else the creation time. For
-// Issued, that is the Approved condition. Clients can write any timestamp, so it may be in the future.
+// StateOf returns a CSR's state and the time at which it entered that state. The time is the lastUpdateTime of the relevant
+// condition (Approved, for an issued CSR), or else the creation time. Clients can set it, so it may be in the future.
 func StateOf(csr *certificatesv1.CertificateSigningRequest) (State, time.Time) {
 	approved, denied, failed := condition(csr, certificatesv1.CertificateApproved), condition(csr, certificatesv1.CertificateDenied), condition(csr, certificatesv1.CertificateFailed)
 	state, reason := Pending, (*certificatesv1.CertificateSigningRequestCondition)(nil)

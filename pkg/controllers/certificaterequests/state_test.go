@@ -31,7 +31,7 @@ func TestStateOf(t *testing.T) {
 	for name, test := range map[string]struct {
 		of    []gen.CSROption
 		state certificaterequests.State
-		// hours is the expected time of the state, in hours after creation.
+		// hours is the expected time at which the CSR entered the state, in hours after its creation.
 		hours int
 	}{
 		"new":                           {nil, certificaterequests.Pending, 0},

@@ -48,7 +48,7 @@ const (
 	// workers is the number of concurrent syncs.
 	workers = 4
 
-	// conflictRetries is the number of consecutive conflicts after which an object counts as contended.
+	// conflictRetries is the number of consecutive conflicts after which a delete may omit its resourceVersion precondition.
 	conflictRetries = 10
 
 	// firstRetry and lastRetry are the initial and maximum delays of the exponential backoff.
@@ -64,7 +64,7 @@ type Collector struct {
 	metadata  metadata.Interface
 	client    corev1client.EventsGetter
 
-	// Run sets these.
+	// The fields below are initialized by Run.
 	events  record.EventRecorder
 	kinds   kinds
 	graph   *graph

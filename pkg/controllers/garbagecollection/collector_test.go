@@ -65,7 +65,6 @@ func collect(t *testing.T, wrap func(next http.RoundTripper) http.RoundTripper) 
 	return server{T: t, apps: kubernetes.NewForConfigOrDie(config).AppsV1()}
 }
 
-// create creates a ControllerRevision.
 func (s server) create(name string, owners ...metav1.OwnerReference) *appsv1.ControllerRevision {
 	s.Helper()
 	revision := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: owners}, Revision: 1}
@@ -83,7 +82,6 @@ func (s server) garbage(name string) {
 	s.create(name, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: "nobody", UID: "nobody"})
 }
 
-// gone waits until a ControllerRevision is gone.
 func (s server) gone(name string) {
 	s.Helper()
 	s.awaitNotFound(name, func() error {
@@ -157,7 +155,7 @@ func TestFailuresAreRetried(t *testing.T) {
 	}
 }
 
-// A constantly updated object fails every delete with a resourceVersion precondition, but must still be collected.
+// If an object is updated constantly, every delete with a resourceVersion precondition fails. It must still be collected.
 func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 	t.Parallel()
 	s := collect(t, func(next http.RoundTripper) http.RoundTripper {
@@ -196,7 +194,7 @@ func (l pausedBody) Read(buffer []byte) (int, error) {
 	return n, err
 }
 
-// Removing thousands of references must not need a patch that the server rejects as too expensive.
+// Removing thousands of owner references from one object must succeed, although the server rejects expensive patches.
 func TestThousandsOfOwnersAreGone(t *testing.T) {
 	t.Parallel()
 	s := collect(t, func(next http.RoundTripper) http.RoundTripper { return next })

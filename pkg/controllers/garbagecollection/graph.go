@@ -20,13 +20,13 @@ import (
 type phase int
 
 const (
-	// alive has no deletionTimestamp.
+	// alive means that the object has no deletionTimestamp.
 	alive phase = iota
-	// terminating has a deletionTimestamp, but no garbage collection finalizer.
+	// terminating means that the object has a deletionTimestamp, but no garbage collection finalizer.
 	terminating
-	// deletingDependents is being deleted in the foreground, and waits for its dependents.
+	// deletingDependents means that the object is in foreground deletion and waits for its dependents to be deleted.
 	deletingDependents
-	// orphaning is being deleted, and waits for its dependents' references to it to be removed.
+	// orphaning means that the object is being deleted and waits until its dependents no longer refer to it.
 	orphaning
 )
 
@@ -85,8 +85,8 @@ type graph struct {
 	lock       sync.Mutex
 	objects    map[types.UID]*object
 	dependents map[types.UID]map[types.UID]struct{}
-	// unwatchedOwners are owners that are not in objects, such as Events, whose kind is not watched. They are polled
-	// instead.
+	// unwatchedOwners holds the owners that are missing from objects because their kind, such as Event, is not watched. The
+	// collector polls these owners instead.
 	unwatchedOwners map[types.UID]*object
 }
 
@@ -137,8 +137,8 @@ func (g *graph) blocked(owner types.UID) bool {
 	return false
 }
 
-// owned reports whether the graph rules out collecting o: every owner is present, matches its reference, and is not
-// being deleted in the foreground.
+// owned reports whether the graph shows that o is not garbage: every owner of o is present, matches its owner reference, and is
+// not being deleted in the foreground.
 func (g *graph) owned(o *object) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -149,8 +149,8 @@ func (g *graph) owned(o *object) bool {
 	})
 }
 
-// circular reports whether o is in a cycle of blocking references between objects in foreground deletion. It is enough
-// that the last object to be deleted detects the cycle.
+// circular reports whether o is in a cycle of blocking owner references between objects in foreground deletion. Such a cycle is
+// detected when its last member enters foreground deletion, which is early enough to break it.
 func (g *graph) circular(o *object) bool {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -181,8 +181,8 @@ func (g *graph) pollOwner(owner *object) {
 	}
 }
 
-// unwatchedOwner returns the owner to poll. It returns nil, and forgets the owner, if that is now in the graph or has
-// no dependents.
+// unwatchedOwner returns the polled owner with the given UID. If that owner is now in the graph or has no dependents left, it
+// removes the owner from unwatchedOwners and returns nil.
 func (g *graph) unwatchedOwner(uid types.UID) *object {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -263,8 +263,8 @@ type source struct {
 	reflector *cache.Reflector
 }
 
-// upTo reports whether the graph has all changes to this kind up to version, which can be the resourceVersion of any
-// kind.
+// upTo reports whether the graph contains all changes to this source's kind up to the resourceVersion version. The
+// resourceVersion may come from an object of any kind.
 func (s *source) upTo(version string) bool {
 	order, err := resourceversion.CompareResourceVersion(s.reflector.LastSyncResourceVersion(), version)
 	return err == nil && order >= 0

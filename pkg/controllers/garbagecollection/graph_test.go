@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// thing returns an object in the namespace "here" whose UID is its name. Its owners have the same kind. An owner
-// prefixed with ! is referenced by the right UID and a wrong name.
+// thing returns an object in the namespace "here" whose UID equals its name. Its owners have the same kind. If an owner's name is
+// prefixed with "!", the owner reference has the correct UID but a wrong name.
 func thing(name string, finalizer string, owners ...string) *metav1.PartialObjectMetadata {
 	out := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: "here", Name: name, UID: types.UID(name)}}
 	if finalizer != "" {
@@ -32,7 +32,7 @@ func thing(name string, finalizer string, owners ...string) *metav1.PartialObjec
 	return out
 }
 
-// fill returns a source that has listed things, and its graph.
+// fill returns a source whose initial list contained the given objects, and the resulting graph.
 func fill(t *testing.T, enqueue func(types.UID), things ...any) (*source, *graph) {
 	t.Helper()
 	version := schema.GroupVersion{Group: "example.com", Version: "v1"}

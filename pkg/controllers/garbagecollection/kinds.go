@@ -15,7 +15,6 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// kind is a served kind.
 type kind struct {
 	schema.GroupVersionKind
 	resource   schema.GroupVersionResource
@@ -42,7 +41,7 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 		return nil, err
 	}
 	return found, each(preferred, func(k *kind, verbs metav1.Verbs) {
-		k.watched = k.resource.Resource != "events" && // they are numerous and expire on their own
+		k.watched = k.resource.Resource != "events" && // Events are numerous and expire on their own
 			k.Group != pkiv1alpha1.GroupName && // the server deletes these itself, and there is one record per certificate
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
 		found[k.GroupVersionKind] = k

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	// maxOwnerGets is the number of owners that are always read individually. Reading thousands that way would starve
-	// other work.
+	// maxOwnerGets is the number of owner references up to which each owner is always read with its own GET. Above it, the
+	// collector may list the owners instead, because thousands of GETs would starve other work.
 	maxOwnerGets = 20
 	// listedPerGet is roughly how many objects the server can list in the time of one GET.
 	listedPerGet = 20
-	// assumedUnwatchedCount is the assumed number of objects of an unwatched kind.
+	// assumedUnwatchedCount is the assumed number of objects of an unwatched kind, used to estimate the cost of a list.
 	assumedUnwatchedCount = 10_000
 )
 

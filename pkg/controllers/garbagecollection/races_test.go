@@ -86,7 +86,7 @@ func (f *raceFixture) observe(m *metav1.PartialObjectMetadata) {
 	synctest.Wait()
 }
 
-// sync processes one object. Conflicts only requeue it.
+// sync processes one object. It ignores conflicts, because the collector would only requeue the object.
 func (f *raceFixture) sync(uid types.UID) {
 	f.t.Helper()
 	if err := f.process(f.t.Context(), f.graph.get(uid)); !apierrors.IsConflict(err) {
@@ -94,7 +94,8 @@ func (f *raceFixture) sync(uid types.UID) {
 	}
 }
 
-// beforeDelete calls race ahead of each delete of a Dependent, then enforces the resourceVersion precondition.
+// beforeDelete makes the fake client call race before each delete of a Dependent, and then check the delete's resourceVersion
+// precondition.
 func (f *raceFixture) beforeDelete(race func(attempt int)) (accepted *metav1.DeleteOptions) {
 	accepted, attempt := &metav1.DeleteOptions{}, 0
 	f.client.PrependReactor("delete", "dependents", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -111,7 +112,7 @@ func (f *raceFixture) beforeDelete(race func(attempt int)) (accepted *metav1.Del
 	return accepted
 }
 
-// The dependent's watch catches up while the collector lists another kind.
+// A dependent must still be orphaned if its watch event arrives while the collector is listing another kind.
 func TestOrphanWhileWatchCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newRaceFixture(t)
@@ -187,7 +188,8 @@ func TestAdoptionDuringDeleteRetry(t *testing.T) {
 	}
 }
 
-// A Background delete would strip the new finalizer and cascade to the object's own dependents.
+// If a client adds the orphan finalizer just before the collector's delete, the delete must use the Orphan policy. The Background
+// policy would remove that finalizer and delete the object's own dependents.
 func TestOrphanFinalizerAddedDuringDelete(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newRaceFixture(t)

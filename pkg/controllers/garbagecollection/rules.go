@@ -36,9 +36,8 @@ func (c *Collector) process(ctx context.Context, o *object) error {
 	return c.collect(ctx, o)
 }
 
-// finishForeground removes the foregroundDeletion finalizer of an owner that no dependent blocks. It first collects
-// the non-blocking dependents. If the owner has other finalizers it outlives this one, and they would then no longer
-// be deleted.
+// finishForeground removes the foregroundDeletion finalizer from an owner that has no blocking dependents left. It first collects
+// the non-blocking dependents. Otherwise they would not be deleted while another finalizer keeps the owner in existence.
 func (c *Collector) finishForeground(ctx context.Context, owner *object) error {
 	owner, err := c.confirm(ctx, owner)
 	if owner == nil || err != nil {
@@ -122,7 +121,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 			}
 		}
 	}
-	// Read the graph last, because upTo guarantees only its content after that call.
+	// Read the graph last. The result of upTo applies only to reads of the graph that happen after the call.
 	for _, dependent := range c.graph.dependentsOf(owner.uid) {
 		if dependents[dependent.uid] == nil {
 			dependents[dependent.uid] = dependent
@@ -131,7 +130,7 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 	return dependents, nil
 }
 
-// collect deletes an object whose owners are all gone. If some remain, it removes the references to the others.
+// collect deletes an object if all its owners are gone. If only some are gone, it removes the references to those owners.
 func (c *Collector) collect(ctx context.Context, o *object) error {
 	for range conflictRetries {
 		if err := c.tryCollect(ctx, o, false); !apierrors.IsConflict(err) {
@@ -141,7 +140,7 @@ func (c *Collector) collect(ctx context.Context, o *object) error {
 	return c.tryCollect(ctx, o, true)
 }
 
-// tryCollect is one attempt of collect, based on a fresh read of the object and its owners. delete explains contended.
+// tryCollect makes one attempt at collect, after rereading the object and its owners. For contended, see Collector.delete.
 func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) error {
 	live, err := c.read(ctx, o)
 	if live == nil || err != nil || live.DeletionTimestamp != nil || len(live.OwnerReferences) == 0 {
@@ -172,8 +171,8 @@ func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) e
 	policy := metav1.DeletePropagationBackground
 	switch {
 	case len(remaining) > 0 && len(dropped) > 0:
-		// As upstream, remove all references with the same UID. Replace the whole list, because a strategic merge
-		// patch of the removals would take the server quadratic time.
+		// Like upstream, remove every reference that has a dropped UID. Replace the whole list, because the server needs quadratic
+		// time for a strategic merge patch that removes the references individually.
 		remaining = slices.DeleteFunc(remaining, func(reference metav1.OwnerReference) bool { return dropped[reference.UID] })
 		return c.patch(ctx, o, types.MergePatchType, map[string]any{"resourceVersion": live.ResourceVersion, "ownerReferences": remaining})
 	case len(remaining) > 0:
@@ -188,7 +187,7 @@ func (c *Collector) tryCollect(ctx context.Context, o *object, contended bool) e
 	return c.delete(ctx, o, live, policy, contended)
 }
 
-// ownerMayExist polls an unwatched owner. If it is gone, it enqueues the dependents and returns false.
+// ownerMayExist reads an unwatched owner. If the owner is gone, it enqueues the owner's dependents and returns false.
 func (c *Collector) ownerMayExist(ctx context.Context, owner *object) bool {
 	live, err := c.read(ctx, owner)
 	if live != nil || err != nil {

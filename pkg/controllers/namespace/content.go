@@ -20,7 +20,7 @@ import (
 
 // deletionResult is the outcome of one attempt to empty a namespace.
 type deletionResult struct {
-	// discovery and parsing are errors in finding the resources, and deletion holds the errors in deleting them.
+	// discovery and parsing are the errors from API discovery and from parsing its result. deletion holds the delete errors.
 	discovery, parsing error
 	deletion           []error
 	// objects counts the remaining objects by resource, and finalizers counts them by finalizer.
@@ -73,8 +73,8 @@ func (f *deletionResult) count(resource schema.GroupResource, left []metav1.Part
 	}
 }
 
-// purge deletes the objects of one resource and returns those that remain. It avoids deletecollection, which takes no
-// precondition on the namespace and would empty a new namespace of the same name.
+// purge deletes the objects of one resource and returns those that remain. It avoids deletecollection, which cannot be made
+// conditional on the namespace's UID and could therefore empty a new namespace with the same name.
 func (c *Controller) purge(ctx context.Context, namespace instance, resource schema.GroupVersionResource, verbs metav1.Verbs) ([]metav1.PartialObjectMetadata, error) {
 	client := c.config.Metadata.Resource(resource).Namespace(namespace.name)
 	if !slices.Contains(verbs, "list") {
@@ -108,14 +108,16 @@ func (c *Controller) purge(ctx context.Context, namespace instance, resource sch
 	return list.Items, nil
 }
 
-// needsDelete is false for a terminating object that only waits for finalizers that a delete would not remove.
+// needsDelete reports whether a delete would affect object. It would not if the object is already terminating and is waiting only
+// for finalizers that a delete does not remove.
 func needsDelete(object *metav1.PartialObjectMetadata) bool {
 	return object.DeletionTimestamp == nil || len(object.Finalizers) == 0 ||
 		slices.Contains(object.Finalizers, metav1.FinalizerOrphanDependents) || slices.Contains(object.Finalizers, metav1.FinalizerDeleteDependents)
 }
 
-// deleteObject deletes a listed object. If the namespace still exists after the list, the object was listed in it, and
-// the preconditions keep the delete from reaching an object that has since been written in a new namespace.
+// deleteObject deletes a listed object, without affecting a recreated namespace of the same name. It first checks that the
+// original namespace still exists, which proves that the object was listed in that namespace. The delete's preconditions then
+// protect an object that has since been written in a new namespace.
 func (c *Controller) deleteObject(ctx context.Context, namespace instance, client metadata.ResourceInterface, object *metav1.PartialObjectMetadata) error {
 	for _, preconditions := range []*metav1.Preconditions{
 		{UID: &object.UID, ResourceVersion: &object.ResourceVersion},
@@ -128,7 +130,7 @@ func (c *Controller) deleteObject(ctx context.Context, namespace instance, clien
 			return ignoreNotFound(err)
 		}
 	}
-	return nil // another object has the name now
+	return nil // the name now belongs to a different object
 }
 
 // deleteOptions uses background propagation: nothing outlives its namespace, so there is nothing to orphan or wait for.

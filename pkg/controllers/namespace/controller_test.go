@@ -234,7 +234,7 @@ func runUpstream(t *testing.T, config *rest.Config, injected *faults, name strin
 	}
 }
 
-// report waits until a namespace's problem condition is True, and returns all its conditions.
+// report waits until the namespace condition of type problem is True, and returns all conditions of the namespace.
 func report(t *testing.T, config *rest.Config, name string, problem corev1.NamespaceConditionType, again func()) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config).CoreV1().Namespaces()
@@ -253,7 +253,6 @@ func report(t *testing.T, config *rest.Config, name string, problem corev1.Names
 	return text.String()
 }
 
-// gone waits until a namespace is gone.
 func gone(t *testing.T, config *rest.Config, name string, again func()) {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config).CoreV1().Namespaces()

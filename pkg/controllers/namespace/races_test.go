@@ -29,7 +29,7 @@ type roundTripperFunc func(*http.Request) (*http.Response, error)
 
 func (f roundTripperFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// interceptedController returns a controller that sends one request at a time, and calls before ahead of each.
+// interceptedController returns a controller that sends one request at a time. The before callback runs ahead of each request.
 func interceptedController(config *rest.Config, before func(*http.Request)) *namespace.Controller {
 	var mu sync.Mutex
 	intercepted := rest.CopyConfig(config)
@@ -48,8 +48,8 @@ func interceptedController(config *rest.Config, before func(*http.Request)) *nam
 	})
 }
 
-// recreate force-finalizes a namespace from the deleted helper and creates it again with three DaemonSets: "a"
-// replaces the old object of that name, "b" is applied over the old object, and "c" is new.
+// recreate force-finalizes a namespace that was set up by deleted(), and creates it again with three DaemonSets: "a" replaces the
+// old object of that name, "b" is applied over the old object, and "c" is new.
 func recreate(ctx context.Context, client kubernetes.Interface, name string) error {
 	empty := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	old, err := client.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
@@ -83,7 +83,7 @@ func recreate(ctx context.Context, client kubernetes.Interface, name string) err
 	})
 }
 
-// TestRecreatedNamespaceIsUntouched recreates the namespace before each of the controller's requests in turn.
+// The controller must not modify a namespace that is recreated during a sync. Iteration N recreates it before request N.
 func TestRecreatedNamespaceIsUntouched(t *testing.T) {
 	t.Parallel()
 	config := start(t)

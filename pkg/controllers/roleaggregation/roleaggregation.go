@@ -107,7 +107,7 @@ func (c *Controller) aggregateAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// aggregate returns the distinct rules of the roles that role selects, ordered by selector and then as in roles.
+// aggregate returns the deduplicated rules of the ClusterRoles that role selects, in selector order and then in roles order.
 func aggregate(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.PolicyRule, error) {
 	var rules []rbacv1.PolicyRule
 	known := sets.New[string]()
@@ -136,8 +136,8 @@ func ruleKey(rule rbacv1.PolicyRule) string {
 	return fmt.Sprintf("%q", [][]string{rule.Verbs, rule.APIGroups, rule.Resources, rule.ResourceNames, rule.NonResourceURLs})
 }
 
-// apply sets the rules of the cached version of a role. The UID keeps it from recreating a deleted role, and the
-// resourceVersion from overwriting one that no longer aggregates.
+// apply writes rules to a ClusterRole, using the cached UID and resourceVersion as preconditions. The UID prevents recreating a
+// deleted role, and the resourceVersion prevents overwriting a role whose aggregationRule was removed.
 func (c *Controller) apply(ctx context.Context, cached *rbacv1.ClusterRole, rules []rbacv1.PolicyRule) error {
 	role := rbacapply.ClusterRole(cached.Name).WithUID(cached.UID).WithResourceVersion(cached.ResourceVersion)
 	for _, rule := range rules {

@@ -95,8 +95,8 @@ func (c *Controller) publish(ctx context.Context, services []apiregistrationv1.A
 	return nil
 }
 
-// certificatesIn returns the certificates of a bundle as a set, because replicas that use another Secret write them in
-// a different order.
+// certificatesIn returns the certificates of a CA bundle as a set. Order is ignored, because replicas that use a different Secret
+// write the same certificates in a different order.
 func certificatesIn(bundle []byte) sets.Set[string] {
 	found := sets.New[string]()
 	// An invalid bundle is treated as empty.

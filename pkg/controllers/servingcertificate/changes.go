@@ -9,7 +9,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/rotation"
 )
 
-// describeChanges returns the log text of each change. The constants' own values are released API and cannot be reworded.
+// describeChanges returns a log message for each change. The Change strings are public API, so they cannot be reworded for logs.
 func describeChanges(changes []rotation.Change) []string {
 	texts := map[rotation.Change]string{
 		rotation.CAMade:          "generated a CA",

@@ -75,7 +75,7 @@ func TestOnKubeAPIServer(t *testing.T) {
 type installation struct {
 	admin       *kubernetes.Clientset
 	adminConfig *rest.Config
-	apiServices dynamic.ResourceInterface // as administrator
+	apiServices dynamic.ResourceInterface // a client with administrator permissions
 	user        string
 	clock       *testclock.FakeClock
 	// skewedClock is a clock that starts months ahead and is corrected by kube-apiserver's responses.
@@ -167,7 +167,6 @@ func (i *installation) allowAPIServices(t *testing.T) {
 	})
 }
 
-// register creates the APIService.
 func (i *installation) register(t *testing.T, port int) {
 	t.Helper()
 	_, err := i.apiServices.Create(t.Context(), &unstructured.Unstructured{Object: map[string]any{
@@ -196,7 +195,6 @@ func testWrongClock(t *testing.T, i *installation) {
 	}
 }
 
-// caBundle returns the APIService's spec.caBundle.
 func (i *installation) caBundle(t *testing.T) string {
 	t.Helper()
 	object, err := i.apiServices.Get(t.Context(), i.config.APIServices[0], metav1.GetOptions{})

@@ -75,8 +75,8 @@ type Config struct {
 	// APIServices names the APIServices whose caBundle is injected, provided that they refer to Service. One that does not
 	// exist yet gets its caBundle once it is created.
 	APIServices []string
-	// Optional lists the entries of APIServices that an installation's RBAC rules may not cover yet. If reading one is
-	// forbidden, it is treated as absent, so that it does not block a rotation.
+	// Optional lists the APIServices that the installed RBAC rules may not yet allow this server to read. If reading such an
+	// APIService is forbidden, it is treated as absent, so that it does not block a CA rotation.
 	Optional []string
 
 	// Clock is used for certificate validity and for the resync timer. It defaults to the real clock.
@@ -229,8 +229,8 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	defer cancel()
 	var err error
 	for range maxConflictRetries {
-		// Read the APIServices before the Secret. If another replica updates one in between, the patch conflicts instead of
-		// reverting it to an outdated caBundle.
+		// Read the APIServices before the Secret. If another replica updates an APIService between the two reads, this replica's
+		// patch fails with a conflict instead of restoring an outdated caBundle.
 		services := c.getAPIServices(ctx)
 		if err = c.reconcileSecret(ctx, services); err == nil {
 			err = c.publish(ctx, services)
@@ -280,8 +280,8 @@ func (c *Controller) reconcileSecret(ctx context.Context, services []apiregistra
 	return nil
 }
 
-// create creates an empty Secret, which any replica may fill. It uses server-side apply because RBAC can limit that,
-// unlike a POST, to one name.
+// create creates an empty Secret, which any replica may then fill. It uses server-side apply, because RBAC can restrict an apply
+// request to one resource name, which is not possible for a POST.
 func (c *Controller) create(ctx context.Context) (*corev1.Secret, error) {
 	// A Secret of type kubernetes.io/tls must have both keys.
 	empty := map[string][]byte{corev1.TLSCertKey: {}, corev1.TLSPrivateKeyKey: {}}

@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
-// Base receives the server's authorizer for the plugin that embeds it.
+// Base is embedded by admission plugins to receive and store the server's authorizer.
 type Base struct {
 	authorizer authorizer.UnconditionalAuthorizer
 }
@@ -31,8 +31,8 @@ func (b *Base) ValidateInitialization() error {
 	return nil
 }
 
-// Require returns a Forbidden error unless the request's user has verb on the signer. The permission is checked in the
-// request's API group, which may be renamed.
+// Require returns a Forbidden error unless the requesting user may perform verb on the named signer. The permission is checked in
+// the request's API group, because the server can serve certificates.k8s.io under another name.
 func Require(ctx context.Context, b Base, a admission.Attributes, verb, signerName string) error {
 	if authz.MayUseSigner(ctx, b.authorizer, a.GetUserInfo(), verb, authz.Signer{Group: a.GetResource().Group, Name: signerName}) {
 		return nil
