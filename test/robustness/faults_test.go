@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-// faults are functions by name. Each injects a fault, waits until it has had an effect, and undoes it.
+// faults maps names to functions. Each function injects a fault, waits until it has had an effect, and undoes it.
 type faults map[string]func(*run)
 
 var (
@@ -79,7 +79,7 @@ func backUp(r *run) {
 
 func killEtcdLeader(r *run) { r.Etcd.KillLeader(r.random.IntN(cluster.EtcdMembers)) }
 
-// partition leaves replica 0 with a stale etcd member while replica 1 keeps writing, and compacts what replica 0 has missed.
+// partition isolates replica 0's etcd member while replica 1 keeps writing, then compacts the revisions that replica 0 missed.
 func partition(r *run) {
 	r.Etcd.Partition()
 	r.awaitProgress(1)

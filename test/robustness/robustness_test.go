@@ -55,7 +55,7 @@ func testFaults(t *testing.T, start topology, faults faults) {
 
 	h := r.traffic.Stop()
 	h.Backups = r.backups
-	// Also check the history if the wait fails: the violations name the objects.
+	// Check the history even if the wait fails, because the violations identify the affected objects.
 	defer func() {
 		t.Log("checking", h.Summary())
 		for property, violations := range h.Check() {
@@ -134,8 +134,8 @@ func startRun(t *testing.T, start topology) *run {
 	return r
 }
 
-// awaitProgress waits until every kind of request has succeeded on the endpoints, or on all if none is given. This keeps a
-// server that does nothing from passing, and gives a slow machine the same minimum of work as a fast one.
+// awaitProgress waits until every kind of request has succeeded on the given endpoints (default: all). This prevents an
+// unresponsive server from passing, and makes slow and fast machines do the same minimum amount of work.
 func (r *run) awaitProgress(endpoints ...int) {
 	r.t.Helper()
 	progress := r.traffic.Progress(endpoints...)

@@ -40,7 +40,7 @@ func entryOwners(t *testing.T, a ts.Response) []string {
 	return out
 }
 
-// applyAs applies a body as a manager.
+// applyAs sends a server-side apply request as the given field manager.
 func (s fixture) applyAs(t *testing.T, manager, name string, fields map[string]any, queries ...string) ts.Response {
 	t.Helper()
 	body := map[string]any{"apiVersion": s.apiVersion, "kind": s.kind, "metadata": map[string]any{"name": name}}
@@ -108,7 +108,7 @@ func TestFieldsV1(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodPatch, ContentType: ts.MergePatch, Path: s.path(name), Body: `{"metadata":{"finalizers":null}}`}, http.StatusOK)
 }
 
-// TestFieldsV1CSR checks that a CSR's own fields have no manager, because each endpoint resets the fields it does not control.
+// TestFieldsV1CSR checks that a CSR's spec has no field manager, because every endpoint lists the spec as a reset field.
 func TestFieldsV1CSR(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -164,7 +164,7 @@ func TestFieldsV1AsSent(t *testing.T) {
 	})
 }
 
-// TestManagedFieldsClear covers which values clear managedFields, and later writes to the object.
+// TestManagedFieldsClear checks which patch values clear managedFields, and that tracking resumes with the next apply.
 func TestManagedFieldsClear(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -11,7 +11,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// A delete marks the namespace as terminating. Removing its last finalizer through /finalize removes it.
+// A delete marks the namespace as terminating. The namespace disappears when /finalize removes its last finalizer.
 func TestNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")

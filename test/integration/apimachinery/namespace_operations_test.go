@@ -165,8 +165,8 @@ func TestNamespaceUpdate(t *testing.T) {
 	}
 }
 
-// The main endpoint resets status but not spec.finalizers, so an applier owns the finalizers even though only a create can set
-// them.
+// The main endpoint's reset fields include status but not spec.finalizers. An applier therefore owns spec.finalizers, even though
+// this endpoint sets them only on create.
 func TestNamespaceApply(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("ns")
@@ -302,7 +302,7 @@ namespaces/status: {name: namespaces/status, singularName: "", namespaced: false
 	}
 }
 
-// TestNamespaceListAndWatch selects by name, by phase and by label.
+// TestNamespaceListAndWatch checks name, phase and label selectors.
 func TestNamespaceListAndWatch(t *testing.T) {
 	t.Parallel()
 	mark := ts.UniqueName("mark")

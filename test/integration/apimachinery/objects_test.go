@@ -63,7 +63,6 @@ func TestGenerateName(t *testing.T) {
 	})
 }
 
-// TestCreateSystemFields checks which fields the server sets on create.
 func TestCreateSystemFields(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -186,7 +185,6 @@ func written(t *testing.T, a ts.Response) map[string]any {
 	return object
 }
 
-// TestMethods covers unsupported HTTP methods.
 func TestMethods(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -253,7 +251,7 @@ func TestSizeLimits(t *testing.T) {
 	patch := func(n int) string {
 		return `{"spec":{"template":{"spec":{"containers":[{"name":"c","image":"img:1","args":["` + strings.Repeat("x", n) + `"]}]}}}}`
 	}
-	// The annotation that the server adds is not counted.
+	// The server adds an annotation of its own, which does not count toward the size limit.
 	annotations := func(n int) map[string]any {
 		object := s.object(ts.UniqueName("o"))
 		object["metadata"].(map[string]any)["annotations"] = map[string]any{"a": strings.Repeat("x", n-len("a"))}
@@ -390,7 +388,7 @@ func TestLabelsAndAnnotations(t *testing.T) {
 	})
 }
 
-// TestConcurrentWrites checks that only one of several concurrent updates of a resourceVersion succeeds.
+// TestConcurrentWrites sends concurrent updates with the same resourceVersion, and checks that only one succeeds.
 func TestConcurrentWrites(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -129,7 +129,7 @@ func isServedResource(name string) bool {
 	})
 }
 
-// servedRoots names kube-apiserver's document for each served group version.
+// servedRoots maps the path of each served group version to the file name of kube-apiserver's OpenAPI document.
 func servedRoots() map[string]string {
 	roots := map[string]string{"api/v1": "api__v1_openapi.json"}
 	for _, group := range upstreamGroups {
@@ -264,7 +264,7 @@ func TestOpenAPIV3(t *testing.T) {
 	}
 }
 
-// TestOpenAPIV2 is TestOpenAPIV3 for the single v2 document.
+// TestOpenAPIV2 runs the same comparison as TestOpenAPIV3 on the single OpenAPI v2 document.
 func TestOpenAPIV2(t *testing.T) {
 	t.Parallel()
 	served := parseDocument(t, ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/openapi/v2"}, http.StatusOK).Raw)

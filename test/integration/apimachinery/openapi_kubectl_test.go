@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// kubectlVariable names the kubectl to use instead of that on the PATH.
+// kubectlVariable is the environment variable that selects a kubectl binary other than the one in PATH.
 const kubectlVariable = "KUBECTL"
 
 // kubectlFor returns a function that runs kubectl as an administrator and returns its combined output. It skips the test if

@@ -122,8 +122,8 @@ func TestParamDelete(t *testing.T) {
 	})
 }
 
-// checkDeleteResponse expects the object if it still exists, a Status if it was removed, and the previous items for a
-// collection.
+// checkDeleteResponse checks the body of a delete response: the object if it still exists, a Status if it was removed, or the
+// list of deleted items for a collection.
 func checkDeleteResponse(t *testing.T, s fixture, o operation, a, before ts.Response, want outcome) {
 	t.Helper()
 	name, uid := before.Text("metadata.name"), before.Text("metadata.uid")
@@ -374,7 +374,7 @@ func TestParamDeleteWithFinalizer(t *testing.T) {
 	})
 }
 
-// TestParamDeletePolicyChanges checks that a propagation policy adds its finalizer and removes that of the previous policy.
+// TestParamDeletePolicyChanges checks that a delete with a new propagation policy replaces the previous policy's finalizer.
 func TestParamDeletePolicyChanges(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

@@ -99,7 +99,6 @@ func TestParamDryRunInvalid(t *testing.T) {
 	})
 }
 
-// TestParamDryRunRead checks that reads ignore dryRun.
 func TestParamDryRunRead(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

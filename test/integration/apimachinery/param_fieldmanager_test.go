@@ -180,7 +180,7 @@ func TestParamForce(t *testing.T) {
 	})
 }
 
-// checkForce lets one manager change a label that another applied.
+// checkForce checks that a second manager needs force to apply a new value for a label that the first manager owns.
 func checkForce(t *testing.T, s fixture, subresource string) {
 	t.Helper()
 	name := s.new(t).Text("metadata.name")

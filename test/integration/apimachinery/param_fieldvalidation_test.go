@@ -77,7 +77,7 @@ func (s fixture) nonStrictBodies(t *testing.T, name string) map[string]nonStrict
 	return map[string]nonStrictBody{"JSON": inJSON, "YAML": inYAML}
 }
 
-// restoreBraces restores the closing braces that Trim removed from the inner objects.
+// restoreBraces returns the closing braces of the nested objects, which Trim removes along with the outermost brace.
 func restoreBraces(object []byte) string {
 	trimmed := strings.TrimRight(string(object), "}")
 	return strings.Repeat("}", len(object)-len(trimmed)-1)
@@ -87,8 +87,8 @@ func (s fixture) strictMessage(problems string) string {
 	return s.kind + ` in version "v1" cannot be handled as a ` + s.kind + `: strict decoding error: ` + problems
 }
 
-// TestParamFieldValidation covers the three modes, and the default, for objects in JSON and YAML on every operation
-// that takes one.
+// TestParamFieldValidation checks fieldValidation=Ignore, Warn, Strict and the default, with JSON and YAML bodies, on every
+// operation that takes an object.
 func TestParamFieldValidation(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -153,7 +153,6 @@ func TestParamFieldValidationClean(t *testing.T) {
 	})
 }
 
-// TestParamFieldValidationInvalid checks that an unknown mode is rejected.
 func TestParamFieldValidationInvalid(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -281,8 +280,8 @@ func checkStrictPatch(t *testing.T, a ts.Response, patch nonStrictBody) {
 	}
 }
 
-// TestParamFieldValidationApplyUnknown checks that apply rejects unknown fields in every mode, because ownership needs a
-// schema.
+// TestParamFieldValidationApplyUnknown checks that server-side apply rejects unknown fields in every fieldValidation mode,
+// because it cannot track the ownership of fields that are not in the schema.
 func TestParamFieldValidationApplyUnknown(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

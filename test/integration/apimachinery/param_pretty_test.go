@@ -65,7 +65,7 @@ func TestParamPretty(t *testing.T) {
 	}
 }
 
-// TestParamPrettyEverywhere checks that every operation takes the parameter.
+// TestParamPrettyEverywhere checks that every operation supports the pretty parameter.
 func TestParamPrettyEverywhere(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {

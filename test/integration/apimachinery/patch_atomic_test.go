@@ -13,7 +13,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// An atomic list has one owner, so its length counts towards neither the patch cost limit nor the managedFields limit.
+// An atomic list is owned as a whole, so its length does not count toward the patch cost limit or the managedFields limit.
 func TestPatchLongAtomicList(t *testing.T) {
 	t.Parallel()
 	name := ts.UniqueName("atomic")

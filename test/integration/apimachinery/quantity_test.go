@@ -15,7 +15,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// withRequests returns a DaemonSet whose container requests resources. The quantities are JSON.
+// withRequests returns a DaemonSet whose container requests a quantity of a resource. quantity is a JSON literal.
 func withRequests(t *testing.T, s fixture, name, resource, quantity string) map[string]any {
 	t.Helper()
 	object := s.object(name)

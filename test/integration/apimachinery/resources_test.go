@@ -36,8 +36,8 @@ type example struct {
 	stub map[string]any
 	// changes is merged into stub to change every top-level field that the resource has, its status included.
 	changes map[string]any
-	// written lists, by endpoint, the reset fields that a write still changes, because kube-apiserver resets only their
-	// ownership.
+	// written lists, by endpoint, the reset fields whose values a write can still change. For these fields, kube-apiserver only
+	// prevents the writer from becoming an owner.
 	written map[string][]string
 	// key is the etcd key of the object in the namespace "default", without the object's name.
 	key string
@@ -194,7 +194,7 @@ func examples() map[string]example {
 	}
 }
 
-// servedGroups are the named groups, each with its only version. upstreamGroups are the ones that kube-apiserver also serves.
+// servedGroups lists the served API groups other than the core group. upstreamGroups lists those that kube-apiserver also serves.
 var servedGroups, upstreamGroups = namedGroups()
 
 func namedGroups() (served, upstream []string) {
@@ -220,7 +220,7 @@ func versionOf(name string) string {
 	return ""
 }
 
-// subresourcesOf returns a resource's declared subresources and its hand-written one.
+// subresourcesOf returns the subresources that a resource declares, plus the hand-written /crl of CertificateAuthorities.
 func subresourcesOf(r resource.Resource) []resource.Subresource {
 	if r.Plural == "certificateauthorities" {
 		return append(slices.Clone(r.Subresources), resource.Subresource{Name: "crl", Verbs: []string{"get"}})
@@ -311,7 +311,7 @@ func TestResourceStorage(t *testing.T) {
 		checkStored(t, etcd, config, s, row)
 		keys = append(keys, row.key)
 	})
-	// Any other key could confuse a kube-apiserver that uses the same etcd.
+	// Check for unexpected etcd keys, which could confuse a kube-apiserver that shares this etcd.
 	all, err := etcd.Get(t.Context(), "/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 	require.NoError(t, err)
 	var got []string
@@ -456,7 +456,7 @@ func checkReset(t *testing.T, c resetCase) {
 	owned := ownedBy(t, after, "writer")
 	for _, path := range c.endpoint.ResetFields {
 		compared := path
-		if path == "metadata" { // the server itself changes other parts of it
+		if path == "metadata" { // the server itself changes other metadata fields
 			compared = "metadata.labels"
 		}
 		if diff := cmp.Diff(before.Field(compared), after.Field(compared)); diff != "" && !slices.Contains(c.written[c.endpoint.Name], path) {

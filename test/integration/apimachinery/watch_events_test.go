@@ -24,8 +24,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestWatchEvents follows an object's lifecycle on every watch path. Each event matches the write's response; the last has the
-// final state and the deletion's resourceVersion.
+// TestWatchEvents creates, updates and deletes an object, and watches it through every watch URL. Each event must match the
+// response to the write. The DELETED event has the object's final state and the resourceVersion of the deletion.
 func TestWatchEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -120,7 +120,7 @@ func TestWatchSelection(t *testing.T) {
 	})
 }
 
-// TestWatchSignerName covers a watch by a field of the spec.
+// TestWatchSignerName checks a watch with a spec.signerName field selector.
 func TestWatchSignerName(t *testing.T) {
 	t.Parallel()
 	s := csrFixture(t)
@@ -170,7 +170,7 @@ func TestWatchSingleObjectPath(t *testing.T) {
 	})
 }
 
-// TestWatchFormats covers the stream in each representation.
+// TestWatchFormats checks the watch stream in each supported response format.
 func TestWatchFormats(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -257,7 +257,7 @@ func TestWatchNotAcceptable(t *testing.T) {
 	})
 }
 
-// checkTableEvents checks a stream of tables of one row each. Only the first has columns.
+// checkTableEvents checks that each watch event is a Table with one row, and that only the first has column definitions.
 func (s fixture) checkTableEvents(t *testing.T, events []ts.WatchEvent, version string) {
 	t.Helper()
 	if len(events) != 3 {

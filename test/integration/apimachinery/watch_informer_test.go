@@ -72,7 +72,7 @@ func TestWatchInformer(t *testing.T) {
 	request := func(f informers.SharedInformerFactory) cache.SharedIndexInformer {
 		return f.Certificates().V1().CertificateSigningRequests().Informer()
 	}
-	// Cases that modify objects use ones that no other case counts.
+	// Cases that create objects use their own fixtures, so that they do not change the results of other cases.
 	cases := map[string]informerCase{
 		"in all namespaces":             {informer: daemonSet, subject: daemonSetFixture(t), want: names, contains: true},
 		"in a namespace":                {informer: daemonSet, subject: daemonSets, namespace: daemonSets.namespace, want: names},
@@ -103,7 +103,7 @@ func TestWatchInformer(t *testing.T) {
 type informerCase struct {
 	informer         func(informers.SharedInformerFactory) cache.SharedIndexInformer
 	namespace, field string
-	// subject, if its kind is set, creates more objects for the informer.
+	// subject, if set, is used to create and delete an object after the informer has synced.
 	subject fixture
 	want    []string
 	// contains is set if the informer may also contain other tests' objects.
@@ -127,7 +127,7 @@ func (c informerCase) start(t *testing.T) (cache.SharedIndexInformer, *requestLo
 	// The context of the test ends before its cleanups run, so the informer has stopped by then.
 	t.Cleanup(factory.Shutdown)
 	factory.Start(t.Context().Done())
-	// Without the bookmark client-go would wait for some object to change.
+	// The sync depends on the initial-events-end bookmark. Without it, client-go would wait until an object changes.
 	timeout, done := context.WithTimeout(t.Context(), 10*time.Second)
 	defer done()
 	if !cache.WaitForCacheSync(timeout.Done(), informer.HasSynced) {
@@ -153,7 +153,8 @@ func (c informerCase) checkChanges(t *testing.T, informer cache.SharedIndexInfor
 	require.Eventually(t, has(0))
 }
 
-// cached returns the names in an informer, in the order of like. Other names come last, unless leaveOut is set.
+// cached returns the object names in the informer's cache, ordered as in like. Names that are not in like come last, or are
+// omitted if leaveOut is set.
 func cached(informer cache.SharedIndexInformer, like []string, leaveOut bool) []string {
 	var all []string
 	for _, key := range informer.GetStore().ListKeys() {

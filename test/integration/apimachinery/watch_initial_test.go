@@ -28,8 +28,8 @@ const (
 // initialEventsEnd is the annotation of the bookmark that ends the initial events.
 const initialEventsEnd = "k8s.io/initial-events-end"
 
-// emptyBookmark returns a bookmark's object, which has only a resourceVersion. Other non-zero fields come from kube-apiserver's
-// conversion to v1.
+// emptyBookmark returns the expected object of a BOOKMARK event. Besides the resourceVersion and annotations, it has the fields
+// that kube-apiserver sets when it converts an empty object to v1.
 func (s fixture) emptyBookmark(version string, annotations map[string]any) map[string]any {
 	metadata := map[string]any{"resourceVersion": version}
 	object := map[string]any{"kind": s.kind, "apiVersion": s.apiVersion, "metadata": metadata}
@@ -174,7 +174,7 @@ func TestWatchWithoutInitialEvents(t *testing.T) {
 	})
 }
 
-// TestWatchOrList checks which values of the watch parameter select a list instead.
+// TestWatchOrList checks which values of the watch parameter start a watch, and which return a list.
 func TestWatchOrList(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)
@@ -245,7 +245,7 @@ func TestWatchErrors(t *testing.T) {
 	})
 }
 
-// TestWatchLegacyPathErrors checks that the legacy paths validate their parameters as a list unless the query sets watch.
+// TestWatchLegacyPathErrors checks that the deprecated /watch/ paths apply list validation unless the query sets watch.
 func TestWatchLegacyPathErrors(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -266,8 +266,8 @@ func TestWatchLegacyPathErrors(t *testing.T) {
 	})
 }
 
-// TestWatchLegacyPathInitialEvents checks that without the watch parameter, the legacy paths send initial events from any
-// version and no closing bookmark.
+// TestWatchLegacyPathInitialEvents checks the deprecated /watch/ paths without the watch parameter. With resourceVersion unset or
+// 0, they send the initial events, but no bookmark to mark their end.
 func TestWatchLegacyPathInitialEvents(t *testing.T) {
 	t.Parallel()
 	forEachKind(t, func(t *testing.T, s fixture) {
@@ -346,7 +346,7 @@ func TestWatchTimeout(t *testing.T) {
 				watches[path] = limited{ts.StartWatch(t, ts.Request{Path: path}), seconds}
 			}
 		}
-		// With zero, the server picks a timeout of at least 30 minutes.
+		// With timeoutSeconds=0, the server picks a timeout of at least 30 minutes.
 		endless := ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", "timeoutSeconds=0", from)})
 		over := ts.StartWatch(t, ts.Request{Path: s.listPath("watch=true", "timeoutSeconds=-1", from)})
 		for path, watch := range watches {

@@ -222,7 +222,6 @@ func TestSubjectRestriction(t *testing.T) {
 	})
 }
 
-// An administrator passes the authorization checks of the signer admission plugins.
 func TestAdministratorApprovesAndSigns(t *testing.T) {
 	t.Parallel()
 	for _, signer := range []string{clientSigner, "example.com/x"} {

@@ -33,7 +33,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// eventsOf returns a request's audit events that were written before its response.
+// eventsOf returns the audit events that the server logged for a request before it sent the response.
 func eventsOf(t *testing.T, log string, a ts.Response) []auditv1.Event {
 	t.Helper()
 	content, err := os.ReadFile(log)
@@ -89,7 +89,7 @@ func webhook(t *testing.T) (*recorder, string) {
 	return r, path
 }
 
-// bodies reports which bodies an event has.
+// bodies returns an audit event's level, and whether the event has a request body and a response body.
 func bodies(event auditv1.Event) string {
 	out := string(event.Level)
 	if event.RequestObject != nil {
@@ -101,7 +101,7 @@ func bodies(event auditv1.Event) string {
 	return out
 }
 
-// This covers every audit level with both the log and the webhook backend.
+// TestAuditLevels checks every audit level with both the log backend and the webhook backend.
 func TestAuditLevels(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts a server with flags")
@@ -258,7 +258,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 			t.Errorf("the log has %s", what)
 		}
 	}
-	// Text has three possible base64 encodings, depending on its offset.
+	// Decode each base64 string instead of searching for the encoded key, whose encoding depends on its byte offset.
 	for _, run := range regexp.MustCompile(`[A-Za-z0-9+/]{40,}={0,2}`).FindAllString(string(content), -1) {
 		if decoded, err := io.ReadAll(base64.NewDecoder(base64.StdEncoding, strings.NewReader(run))); err == nil && strings.Contains(string(decoded), "PRIVATE KEY") {
 			t.Error("the log has a private key in base64")
@@ -269,7 +269,7 @@ func TestDefaultAuditPolicy(t *testing.T) {
 	}
 }
 
-// The printed default policy has the same effect when it is passed as a file.
+// Passing the output of "pinnace audit-policy" as the policy file has the same effect as the default policy.
 func TestAuditPolicyCanBeCopied(t *testing.T) {
 	t.Parallel()
 	policy, err := exec.Command(ts.Binary(t), "audit-policy").Output()

@@ -89,7 +89,7 @@ func TestSecureByDefault(t *testing.T) {
 	}
 }
 
-// The page lists exactly the defaults that are tested.
+// TestSecurityPage checks that docs/reference/security.md lists exactly the defaults that this file tests.
 func TestSecurityPage(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../../docs/reference/security.md")
@@ -116,7 +116,7 @@ func status(a ts.Response, want int) string {
 	return ""
 }
 
-// checkCodes sends a GET to each path.
+// checkCodes sends a GET to each path, and returns any differences from the expected status codes.
 func checkCodes(t *testing.T, config *rest.Config, want map[string]int) string {
 	t.Helper()
 	got := map[string]int{}

@@ -127,7 +127,7 @@ func TestApprovalByRule(t *testing.T) {
 			})
 		})
 	}
-	// Later CSRs have been approved, so the controller has also processed these.
+	// The approver has handled newer CSRs, so it has also seen the older ones that must stay pending.
 	all, err := s.requests.List(t.Context(), metav1.ListOptions{})
 	require.NoError(t, err)
 	waiting := 0

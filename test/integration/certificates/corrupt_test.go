@@ -30,7 +30,7 @@ func storeCorruptCSR(t *testing.T, etcd *clientv3.Client, client kubernetes.Inte
 		require.NoError(t, err)
 		revision = response.Header.Revision
 	}
-	// The watch cache retries its watch for 30 seconds before it relists. A compaction cuts that short.
+	// The watch cache retries its etcd watch for 30 seconds before it relists. Compacting etcd makes it relist sooner.
 	if _, err := etcd.Compact(t.Context(), revision); err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func storeCorruptCSR(t *testing.T, etcd *clientv3.Client, client kubernetes.Inte
 	})
 }
 
-// This follows docs/operations/troubleshooting.md#a-stored-object-is-corrupt.
+// The test follows the procedure in docs/operations/troubleshooting.md#a-stored-object-is-corrupt.
 func TestCorruptCSRIsReportedAndRepaired(t *testing.T) {
 	t.Parallel()
 	etcd := testserver.StartEtcd(t)

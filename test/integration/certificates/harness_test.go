@@ -36,11 +36,11 @@ type server struct {
 	config   *rest.Config
 	client   kubernetes.Interface
 	requests certificatesclient.CertificateSigningRequestInterface
-	// signers is the path of its --signers-config, "" for none.
+	// signers is the path of the --signers-config file, or "" if there is none.
 	signers string
 }
 
-// start starts a server with a signers configuration, given without apiVersion and kind. If it is empty, the default applies.
+// start starts a server. signers is a SignersConfiguration without apiVersion and kind, or "" for the default configuration.
 func start(t *testing.T, signers string, args ...string) *server {
 	t.Helper()
 	s := &server{Environment: &envtest.Environment{Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}}

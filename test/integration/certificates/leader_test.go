@@ -97,7 +97,7 @@ func TestLeaders(t *testing.T) {
 	following.Go(func() { seen.watchEtcd(ctx, t, etcd.Etcd()) })
 	defer func() { end(); following.Wait() }()
 
-	// Each client uses one replica until it stops, and then the next.
+	// Each client sends requests to one replica until that replica stops, and then switches to the next replica.
 	var asked atomic.Int64
 	stopping := make(chan struct{})
 	template := newRequest(t, "", pkix.Name{CommonName: "robot"})

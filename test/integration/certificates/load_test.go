@@ -34,8 +34,8 @@ import (
 const (
 	// leaked is the number of abandoned CSRs.
 	leaked = 100_000
-	// Latency is measured in this many windows, and the cleaner runs in every second one, so that machine noise affects both
-	// cases equally.
+	// Latency is measured in 20 windows of five seconds. The cleaner runs only in alternate windows, so that machine noise affects
+	// the results with and without it equally.
 	windows, window = 20, 5 * time.Second
 	// pause is the interval between rounds of four ordinary requests.
 	pause = 20 * time.Millisecond
@@ -94,7 +94,7 @@ func BenchmarkCleaning(b *testing.B) {
 	}
 }
 
-// paused blocks deletes while its gate is locked.
+// paused is a CSR client whose Delete calls block while gate is locked.
 type paused struct {
 	certificatesclient.CertificateSigningRequestInterface
 	gate    sync.RWMutex

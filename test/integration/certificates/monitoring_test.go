@@ -187,7 +187,7 @@ func scrapeBusyServer(t *testing.T) testutil.Metrics {
 		if err := testutil.ParseMetrics(string(content), &exported); err != nil {
 			return err.Error()
 		}
-		// The counts come from an informer, which may lag.
+		// The CSR counts in the metric come from an informer cache, which may lag.
 		counted := map[string]float64{}
 		for _, sample := range exported["pinnace_certificate_requests"] {
 			counted[string(sample.Metric["state"])] += float64(sample.Value)

@@ -98,8 +98,8 @@ func (q query) check(exported testutil.Metrics) []string {
 	return missing
 }
 
-// check requires one sample with all the selector's labels and values. For a regular expression, only the label
-// must exist, because it may select errors that a healthy server does not report.
+// check verifies that an exported sample has all of the selector's labels and values. For a regular expression matcher, only the
+// label must exist, because the matcher may select errors that a healthy server does not report.
 func (s selector) check(exported testutil.Metrics) []string {
 	samples := exported[s.metric]
 	if len(samples) == 0 {

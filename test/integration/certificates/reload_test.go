@@ -82,7 +82,7 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 	s.decide(t, csr, certificatesv1.CertificateApproved, time.Time{})
 	issuedBy("c", first)
 
-	// The configuration is unchanged, but the files that it names now contain another CA.
+	// Keep the last valid configuration, but replace the CA in the files that it references.
 	second := replaceCA(t, dir)
 	s.configure(t, with(`{name: b, expression: "true"}`))
 	issuedBy("b", second)

@@ -64,7 +64,7 @@ func (r *replica) start(t *testing.T) {
 func (r *replica) end(t *testing.T, signal os.Signal) {
 	t.Helper()
 	require.NoError(t, r.command.Process.Signal(signal))
-	_ = r.command.Wait() // it was killed
+	_ = r.command.Wait() // the error only reports the signal
 }
 
 // isLeader reports whether the replica is the leader, which approves and signs.

@@ -93,7 +93,7 @@ func TestDroppedNamesAreReported(t *testing.T) {
 	})
 }
 
-// eventsOf returns the start of each Event for a CSR, selected as by "kubectl describe".
+// eventsOf returns a prefix of the text of each Event for a CSR. It uses the same selector as "kubectl describe".
 func (s *server) eventsOf(t *testing.T, name string, most int) []string {
 	t.Helper()
 	events, err := s.client.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{

@@ -118,7 +118,7 @@ func testExistingRequest(t *testing.T, s session) {
 	}
 	ts.WriteFile(t, s.path("stale.csr"), string(request))
 	s.fails("certificate renew @tomcat --csr=@stale.csr --force --approve", "stale.csr has other names than")
-	// A signer may copy the common name, so that makes no difference.
+	// A signer may copy the common name into the DNS names, so the extra name "tomcat" does not count as a change.
 	if request, err = cert.MakeCSR(key, &pkix.Name{CommonName: "tomcat"}, []string{"tomcat", "tomcat.test"}, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +141,7 @@ func testResume(t *testing.T, s session) {
 	waiting.exits(exitFailure, "interrupted while waiting for approval of CSR slow\n.*slow.key is kept")
 	requester.fails(request+" --approve", "Resuming CSR slow\n.*forbidden.*an approver can run")
 
-	// Another request with this name neither takes over the CSR nor approves it.
+	// A different request with the same name must not reuse or approve the pending CSR.
 	other := session{t: t, kubeconfig: s.kubeconfig, dir: t.TempDir()}
 	other.ok(request+" --approve -o json", `"csr": "slow-[0-9a-f]{8}"`)
 
@@ -200,7 +200,7 @@ func testRenew(t *testing.T, s session) {
 		t.Errorf("want an equal certificate for a new key (-first +renewed):\n%s", diff)
 	}
 
-	// The certificate becomes due two seconds after it is issued.
+	// The certificate is due for renewal two seconds after it is issued.
 	watch := s.start("certificate renew @app --approve --watch --renew-before=59m58s")
 	watch.await("Renewed")
 	watch.interrupt()
@@ -229,7 +229,7 @@ func testRevoke(t *testing.T, s session) {
 
 	s.ok("certificate revoke 0123456789abcdef --authority=serving", "^Warning: no known certificate.*\nSerial number 0123456789abcdef is on the CRL of CA serving\n$")
 
-	// This user may read only the CRL.
+	// This user can detect the revocation only through the CRL.
 	s.newUser("ray", "--group=requesters").fails("certificate renew @leaked --force", "was revoked at")
 	s.fails("certificate renew @leaked --approve --new-key --watch", "was revoked at.*--force --new-key")
 	s.fails("certificate request @leaked --dns=leaked.test --approve", "was revoked at.*--new-key")
@@ -264,7 +264,7 @@ func testUser(t *testing.T, s session) {
 	s.ok("certificate revoke @bob.kubeconfig", `\(CN=bob,O=(dev|ops).O=(dev|ops)\)`)
 }
 
-// testRotate renews as a user who cannot read records, so the signer is found by its roots.
+// testRotate renews as a user who cannot read IssuedCertificates, so the command identifies the signer by its root certificates.
 func testRotate(t *testing.T, s session) {
 	requester := s.newUser("rob", "--group=requesters")
 	requester.ok("certificate request @node --dns=node.test --signer=example.com/rotating", "Issued")

@@ -26,7 +26,7 @@ func TestKubeconfigsAndListings(t *testing.T) {
 }
 
 func testKubeconfigRoots(t *testing.T, s session) {
-	// This user cannot read CAs, and the kubeconfigs of both are from before the rotation.
+	// The requester cannot read CertificateAuthorities. Both users' kubeconfigs predate the CA rotation.
 	requester, admin := s.newUser("rita", "--group=requesters"), s
 	admin.kubeconfig = s.path("copy.kubeconfig")
 	before, err := clientcmd.LoadFromFile(s.kubeconfig)
@@ -80,7 +80,7 @@ func testKubeconfigWithoutLogin(t *testing.T, s session) {
 func testListRenewals(t *testing.T, s session) {
 	serial := func(name string) string { return certid.Serial(s.verify(name).SerialNumber) }
 	old := map[string]string{}
-	// The first two are hosts that serve the same name.
+	// "forgotten" and "kept" simulate two hosts with certificates for the same DNS name.
 	for _, names := range [][2]string{{"forgotten", "twin"}, {"kept", "twin"}, {"rekeyed", "rekeyed"}, {"undone", "undone"}} {
 		s.ok("certificate request --duration=1d --approve @"+names[0]+" --dns="+names[1]+".listed.test", "Issued")
 		old[names[0]] = serial(names[0])

@@ -67,7 +67,7 @@ func testUnavailableCRL(t *testing.T, s session) {
 	s.ok("certificate request @unchecked --dns=unchecked.test --approve", "^Issued")
 	old := s.verify("unchecked")
 
-	// The check after the wait for approval counts too.
+	// The command checks the CRL again after approval, and must fail if the CRL is unavailable then.
 	waiting := requester.start("certificate renew @unchecked --force")
 	name := waiting.await(`approve (\S+)\n`)
 	status.Store(http.StatusServiceUnavailable)
@@ -88,7 +88,7 @@ func testUnavailableCRL(t *testing.T, s session) {
 }
 
 func testLateApproval(t *testing.T, s session) {
-	// approveAndDelete returns the certificate of the CSR.
+	// approveAndDelete approves a CSR, waits for its certificate, deletes the CSR and returns the certificate.
 	approveAndDelete := func(name string) string {
 		s.ok("certificate approve "+name, "approved")
 		defer s.deleteCSR(name)
@@ -102,7 +102,7 @@ func testLateApproval(t *testing.T, s session) {
 		}
 	}
 
-	// A user who cannot list records asks the cleaner to keep the CSR.
+	// If the user cannot list IssuedCertificates, the command annotates the CSR so that the cleaner keeps it.
 	const renew = "certificate renew @daily --force"
 	requester := s.newUser("dana", "--group=requesters")
 	name := requester.abandon(renew)
@@ -110,7 +110,7 @@ func testLateApproval(t *testing.T, s session) {
 		t.Errorf("the CSR is not marked as awaited: %v, %v", csr, err)
 	}
 
-	// A pending CSR can reach the end of its retention just after a run has resumed it.
+	// Simulate the cleaner deleting a pending CSR just after the command has resumed waiting for it.
 	waiting := requester.start(renew)
 	waiting.await("(?s)Resuming.*Waiting for approval")
 	s.deleteCSR(name)

@@ -98,7 +98,7 @@ func (s session) acceptsAdminFrom(key keyring.Key) bool {
 	return err == nil
 }
 
-// wantNewLeafKeys returns a function that checks that the server's leaf keys have changed since the call.
+// wantNewLeafKeys reads the server's serving and admin keys, and returns a function that checks that both have changed.
 func (s session) wantNewLeafKeys() func() {
 	serving, admin := s.read("pki/serving.key"), s.read("pki/admin.key")
 	return func() {
@@ -151,7 +151,7 @@ func TestReplaceAllOnTwoReplicas(t *testing.T) {
 	follower.verify("web")
 }
 
-// TestReplaceAndProvidedCAs has a CA of each kind that the server cannot replace.
+// TestReplaceAndProvidedCAs tests "ca replace" with each kind of CA that the server cannot replace itself.
 func TestReplaceAndProvidedCAs(t *testing.T) {
 	t.Parallel()
 	s, files := adminOf(t, t.TempDir()), t.TempDir()
@@ -206,7 +206,7 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 	})
 	t.Run("retire names a bundle that keeps the key", func(t *testing.T) {
 		s := adminOf(t, s.dir)
-		// This is what a pod signer leaves behind when it moves to another CA.
+		// Simulate the ClusterTrustBundle that a pod signer leaves behind when it switches to another CA.
 		bundles := kubernetes.NewForConfigOrDie(config).CertificatesV1().ClusterTrustBundles()
 		bundle, err := bundles.Create(t.Context(), &certificatesv1.ClusterTrustBundle{
 			ObjectMeta: metav1.ObjectMeta{Name: "example.com:pods:web", Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace"}},

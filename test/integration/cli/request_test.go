@@ -34,7 +34,7 @@ func (s session) writeRequest(name string, template x509.CertificateRequest, ext
 	ts.WriteFile(s.t, s.path(name+".csr"), string(der))
 }
 
-// issuerAndUsages describes NAME.crt.
+// issuerAndUsages returns the issuer and the usages of the certificate in NAME.crt.
 func (s session) issuerAndUsages(name string) string {
 	s.t.Helper()
 	chain, err := certfiles.ReadCertificates(s.path(name + ".crt"))
@@ -47,7 +47,7 @@ func testRequestFile(t *testing.T, s session) {
 		keyUsage, altNames, extendedUsage = 15, 17, 37
 
 		server, client, smartCard = "06082b06010505070301", "06082b06010505070302", "060a2b060104018237140202"
-		// DNS:n.test and the UPN n@a.test
+		// namesWithUPN is a subjectAltName extension with the DNS name n.test and the user principal name n@a.test.
 		namesWithUPN = "3022" + "82066e2e74657374" + "a018060a2b060104018237140203a00a0c086e40612e74657374"
 		custom       = "--signer=example.org/file"
 	)
@@ -107,7 +107,7 @@ func testSecondRequest(t *testing.T, s session) {
 		}
 	}
 
-	// This user cannot read the record, and the roots belong to a whole domain.
+	// The command cannot infer the signer: this user cannot read the IssuedCertificate, and the roots apply to a whole domain.
 	require.NoError(t, os.Remove(s.path(".id.state")))
 	s.newUser("sid", "--group=requesters").fails(strings.Replace(request, "--approve", "", 1), "set --signer")
 

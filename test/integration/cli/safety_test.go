@@ -66,13 +66,13 @@ func testRevocationWhileWaiting(t *testing.T, s session) {
 	if !s.verify("late").Equal(old) {
 		t.Error("a new certificate for the revoked key is installed")
 	}
-	// The other command's key survives that.
+	// The failure of the first command must not remove the new key that the second command generated.
 	s.ok("certificate approve "+newKeyCSR, "approved")
 	newKey.exits(0, "Renewed")
 	s.verify("late")
 }
 
-// testEmergencyRotation retires a root between two runs of a user who cannot read records.
+// testEmergencyRotation retires a root certificate between two commands of a user who cannot read IssuedCertificates.
 func testEmergencyRotation(t *testing.T, s session) {
 	requester := s.newUser("ruth", "--group=requesters")
 	for _, name := range []string{"intact", "lost"} {
@@ -82,7 +82,7 @@ func testEmergencyRotation(t *testing.T, s session) {
 	s.ok("certificate revoke @lost.crt", "^Revoked")
 	requester.fails("certificate renew @lost", "was revoked at")
 	s.ok("ca rotate urgent --publish-for=0s", "signs now")
-	// A copy without the state file, which has both roots.
+	// Copy the certificate and key without the state file. The copy's CA file has both the old and the new root.
 	for _, ending := range []string{".key", ".crt"} {
 		ts.WriteFile(t, s.path("copy"+ending), s.read("intact"+ending))
 	}

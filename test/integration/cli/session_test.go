@@ -42,7 +42,7 @@ func (s session) in(t *testing.T) session {
 
 func (s session) path(name string) string { return filepath.Join(s.dir, name) }
 
-// output is what a command writes while the test reads it.
+// output collects a command's output, and is safe to read while the command runs.
 type output struct {
 	mu   sync.Mutex
 	text strings.Builder
@@ -68,7 +68,8 @@ type running struct {
 	code           chan int
 }
 
-// start runs a command line, in which @ stands for the session's directory. Only the arguments in more can have spaces.
+// start runs a command line in the background. In it, @ stands for the session's directory. line is split at spaces, so pass
+// arguments that contain spaces in more.
 func (s session) start(line string, more ...string) *running {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*ts.Timeout)
 	r := &running{t: s.t, interrupt: cancel, code: make(chan int, 1)}
@@ -99,7 +100,7 @@ func (r *running) await(pattern string) (found string) {
 	return found
 }
 
-// exits checks the exit code, and standard error followed by standard output. It returns standard output.
+// exits waits for the command, checks its exit code, and matches pattern against stderr followed by stdout. It returns stdout.
 func (r *running) exits(code int, pattern string) string {
 	r.t.Helper()
 	if got := <-r.code; got != code || !regexp.MustCompile("(?s)"+pattern).MatchString(r.text()) {
@@ -147,7 +148,7 @@ func (s session) newUser(name, flags string) session {
 	return s
 }
 
-// authenticatesAs checks who the session's user is.
+// authenticatesAs checks that the server authenticates the session's kubeconfig as the given user.
 func (s session) authenticatesAs(name string) {
 	s.t.Helper()
 	config, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)

@@ -45,7 +45,6 @@ type owner struct {
 	name string
 	// blocks sets blockOwnerDeletion.
 	blocks bool
-	// modify modifies the reference.
 	modify func(*metav1.OwnerReference)
 }
 
@@ -230,7 +229,6 @@ func (f *graph) want(states map[string]string) {
 	}
 }
 
-// action is an action on an object in a graph.
 type action func(f *graph)
 
 // remove deletes an object, unless the garbage collector already has.
@@ -256,7 +254,6 @@ func change(name string, metadata func(*graph) map[string]any) action {
 	}
 }
 
-// removeFinalizers removes an object's finalizers.
 func removeFinalizers(name string) action {
 	return change(name, func(*graph) map[string]any { return map[string]any{"finalizers": nil} })
 }

@@ -40,8 +40,8 @@ func TestNamespacesAreDeleted(t *testing.T) {
 		members []member
 		// prepare runs before the deletion.
 		prepare action
-		// wantConditions holds the expected conditions while the deletion is blocked, or nil if it is not. removeFinalizers runs after they are
-		// checked.
+		// wantConditions holds the expected conditions while the deletion is blocked, or nil if nothing blocks it. removeFinalizers
+		// runs after the conditions are checked.
 		wantConditions   report
 		removeFinalizers action
 	}{
@@ -98,7 +98,7 @@ func TestNamespacesAreDeleted(t *testing.T) {
 	}
 }
 
-// The controller does not empty a namespace whose finalizer a user has removed.
+// If a user removes a namespace's finalizer, the namespace controller does not delete the objects in it.
 func TestNamespacesWithoutFinalizers(t *testing.T) {
 	onEach(t, func(t *testing.T, config *rest.Config) {
 		f, later := newGraph(t, config, member{name: "a"}), newGraph(t, config)

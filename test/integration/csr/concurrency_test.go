@@ -33,7 +33,6 @@ func concurrently(t *testing.T, calls ...ts.Request) []ts.Response {
 	return responses
 }
 
-// codes returns the sorted status codes.
 func codes(responses []ts.Response) []int {
 	out := []int{}
 	for _, a := range responses {

@@ -121,7 +121,7 @@ func TestCSRCreateDropsServerOwnedFields(t *testing.T) {
 		"apiVersion": "certificates.k8s.io/v1",
 		"kind":       "CertificateSigningRequest",
 		"metadata": map[string]any{
-			// Upstream's strategy leaves the generation of a CertificateSigningRequest alone, so the client's stays.
+			// As in kube-apiserver, the server does not manage a CSR's generation, so it stores the value that the client sent.
 			"name": name, "generation": float64(7), "labels": map[string]any{"team": "dev"}, "annotations": map[string]any{"note": "kept"},
 			"finalizers":      []any{"example.com/hold"},
 			"ownerReferences": []any{map[string]any{"apiVersion": "v1", "kind": "Node", "name": "n1", "uid": "u1"}},
@@ -145,7 +145,6 @@ func hubPackage() string {
 	return "v1"
 }
 
-// badRequest returns a 400 error.
 func badRequest(message string) ts.StatusSummary {
 	return ts.StatusSummary{Code: http.StatusBadRequest, Reason: "BadRequest", Message: message}
 }
@@ -375,7 +374,6 @@ func TestCSRNames(t *testing.T) {
 	}
 }
 
-// This covers invalid and unusual names in the URL.
 func TestCSRNamesInURLs(t *testing.T) {
 	t.Parallel()
 	missing := func(quoted string) ts.StatusSummary {

@@ -74,8 +74,7 @@ var csrModified = ts.StatusSummary{
 		"please apply your changes to the latest version and try again",
 }
 
-// expectEvents waits for the next events of a watch and fails the test unless they are want, each "TYPE name". It returns
-// the last.
+// expectEvents checks that the next watch events match want, where each entry is "TYPE name". It returns the last event.
 func expectEvents(t *testing.T, w *ts.Watcher, want ...string) ts.WatchEvent {
 	t.Helper()
 	var last ts.WatchEvent

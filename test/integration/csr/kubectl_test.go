@@ -16,7 +16,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// checkKubectl runs kubectl and fails the test unless want comes of it; $CSR and $NAME stand for the object of that name.
+// checkKubectl runs kubectl and compares its output with want. In want, $NAME expands to name, and $CSR to "type/name".
 func checkKubectl(t *testing.T, k ts.Kubectl, name string, want ts.Output, stdin string, arguments ...string) {
 	t.Helper()
 	fill := strings.NewReplacer("$CSR", "certificatesigningrequest.certificates.k8s.io/"+name, "$NAME", name)

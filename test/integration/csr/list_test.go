@@ -21,7 +21,7 @@ import (
 type csrSet struct {
 	// one and other are the signer names, and label is the value of the label "family".
 	one, other, label string
-	// a and b use the signer one, and c uses other. a and c have the label color=red.
+	// a, b and c are CSR names. a and b use the signer f.one, and c uses f.other. a and c have the label color=red.
 	a, b, c string
 	// version is the resourceVersion of c, which was created last.
 	version string

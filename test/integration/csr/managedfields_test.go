@@ -189,14 +189,14 @@ func TestCSRApplyConditions(t *testing.T) {
 	}
 	ts.WantOwnership(t, a, approver)
 
-	// Apply merges conditions by type, so the signer need not repeat the approval. The endpoint resets the signer's ownership.
+	// Apply merges conditions by type, so the signer need not repeat the approval. /status does not make it the owner of Failed.
 	a = apply("?fieldManager=sgn", ts.WithConditions(ts.Condition("Failed")), "status")
 	if diff := cmp.Diff([]string{"Approved=True", "Failed=True"}, ts.Conditions(a)); a.Code != http.StatusOK || diff != "" {
 		t.Errorf("got %d, conditions (-want +got):\n%s", a.Code, diff)
 	}
 	ts.WantOwnership(t, a, approver)
 
-	// Failed has no manager, so removing the approval leaves no conditions.
+	// No manager owns Failed, so withdrawing the approval would remove both conditions.
 	a = apply("?fieldManager=appr", map[string]any{}, "approval")
 	ts.WantCSRInvalid(t, a, name,
 		`status.conditions: Forbidden: updates may not remove a condition of type "Approved"`,
@@ -220,7 +220,7 @@ func TestCSRApplyConflicts(t *testing.T) {
 		// first and second are what two managers apply; want is the error of the second.
 		first, second map[string]any
 		want          ts.StatusSummary
-		// forced is checked on the response when the second uses force.
+		// forced checks the response when the second manager applies with force=true.
 		forced func(t *testing.T, name string, a ts.Response)
 	}{
 		"a label of the object": {

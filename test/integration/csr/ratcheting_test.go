@@ -77,7 +77,7 @@ func TestCSRRatcheting(t *testing.T) {
 		stored gen.CSROption
 		// label lists the errors for a label update through any endpoint. It is empty if the violation is tolerated.
 		label []string
-		// change is a merge patch for /approval or /status that touches the invalid field, and rejected lists its errors.
+		// change is a merge patch that touches the invalid field. It is sent to endpoint, and refused lists the expected errors.
 		endpoint string
 		change   map[string]any
 		refused  []string
@@ -175,7 +175,8 @@ func TestCSRRatcheting(t *testing.T) {
 		})
 	}
 
-	// /status defaults the missing timestamps, which counts as modifying the approval. It fails until /approval has set them.
+	// /status fills in missing timestamps, which counts as modifying the approval. Writes to /status therefore fail until a write to
+	// /approval has set the timestamps.
 	t.Run("an approval without times", func(t *testing.T) {
 		t.Parallel()
 		csr := gen.CSR(ts.UniqueName("csr"), gen.Approved())

@@ -167,9 +167,9 @@ func TestCSRSignerName(t *testing.T) {
 	part := func(whole, segment, text string) string {
 		return invalid(whole, fmt.Sprintf("validating label %q: %s", segment, text))
 	}
-	// Three labels of 63 characters, one of 61 and three dots.
+	// The domain has the maximum length of 253: three labels of 63 characters, one of 61, and three dots.
 	domain := strings.Join([]string{strings.Repeat("a", 63), strings.Repeat("b", 63), strings.Repeat("c", 63), strings.Repeat("d", 61)}, ".")
-	// With the domain and the slash, 571 bytes.
+	// domain + "/" + path is 571 bytes, the maximum length of a signer name.
 	path := strings.Repeat("s", 253) + "." + strings.Repeat("t", 63)
 	long := strings.Repeat("s", 254)
 
@@ -299,7 +299,7 @@ func TestCSRExpirationSeconds(t *testing.T) {
 		return undecodable("json: cannot unmarshal " + kind + " into Go struct field CertificateSigningRequestSpec.spec.expirationSeconds of type int32")
 	}
 	tests := map[string]struct {
-		// value is JSON.
+		// value is the field's value, encoded as JSON.
 		value string
 		// stored is what is read back when the request is accepted.
 		stored  any

@@ -67,7 +67,7 @@ func TestCSRWatch(t *testing.T) {
 	}
 }
 
-// This checks the initial events. The event of a later change proves that there were no others.
+// TestCSRWatchStart checks a watch's initial events. It then changes a CSR: if that event comes next, there were no extra events.
 func TestCSRWatchStart(t *testing.T) {
 	t.Parallel()
 	const (

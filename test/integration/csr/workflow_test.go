@@ -40,7 +40,7 @@ func clientset(t *testing.T) *kubernetes.Clientset {
 	return client
 }
 
-// This requests, approves, signs and fetches a certificate with client-go's helpers.
+// TestCSRLifecycle requests, approves, signs and fetches a certificate with client-go's helpers.
 func TestCSRLifecycle(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), ts.Timeout)

@@ -44,7 +44,8 @@ f:spec:
 `
 )
 
-// withoutTime returns the entry of an apply that changed only managedFields. Entries without a time sort first.
+// withoutTime removes the time from an expected entry. An apply that changes only managedFields sets no time, and such entries
+// sort first.
 func withoutTime(entry any) any {
 	delete(entry.(map[string]any), "time")
 	return entry
@@ -57,7 +58,7 @@ func TestDaemonSetManagedFieldsByEndpoint(t *testing.T) {
 	path := ts.DaemonSetPath(ns, "d")
 	status := "{apiVersion: apps/v1, kind: DaemonSet, metadata: {labels: {l: '1'}}, spec: {minReadySeconds: 8}, status: {numberReady: 4}}"
 
-	// Apply through the main endpoint resets status, through /status the spec.
+	// An apply to the main endpoint ignores status, and an apply to /status ignores the spec.
 	main := ts.ManagedFieldsEntry(t, "a", "Apply", "", appliedFields)
 	ts.WantManagedFields(t, ts.Send(t, ts.Apply(path, "a", ts.DaemonSet(t, "d", ts.Merge("status: {numberReady: 4}")))), http.StatusCreated, main)
 	applied := ts.Send(t, ts.Apply(path+"/status", "b", status))
@@ -66,7 +67,7 @@ func TestDaemonSetManagedFieldsByEndpoint(t *testing.T) {
 	wantDaemonSet(t, applied, http.StatusOK, ns, ts.Merge("status: {numberReady: 4}"), ts.Metadata("labels: {l: '1'}"))
 	ts.WantUnchanged(t, applied, ts.MustSend(t, ts.Apply(path+"/status", "b", status)))
 
-	// The same for updates.
+	// Updates ignore the same fields.
 	updated := ts.Send(t, ts.Patch(ts.MergePatch, path+"/status?fieldManager=c", `{"status":{"numberAvailable":3},"spec":{"minReadySeconds":3}}`))
 	byController := ts.ManagedFieldsEntry(t, "c", "Update", "status", "{f:status: {f:numberAvailable: {}}}")
 	ts.WantManagedFields(t, updated, http.StatusOK, main, ofStatus, byController)
@@ -112,7 +113,7 @@ func TestDaemonSetApplyConflicts(t *testing.T) {
 	ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns) + "?fieldManager=p", Body: ts.DaemonSet(t, "d")}, http.StatusCreated)
 	const ready = "{apiVersion: apps/v1, kind: DaemonSet, spec: {minReadySeconds: %d}}"
 
-	// A manager is identified by its name and operation, so an apply can conflict with an update of the same name.
+	// A manager is identified by its name and operation, so an apply can conflict with an update by the same manager name.
 	ts.MustSend(t, ts.Patch(ts.MergePatch, path+"?fieldManager=m2", `{"spec":{"minReadySeconds":4}}`))
 	ts.WantFailure(t, ts.Send(t, ts.Apply(path, "m2", fmt.Sprintf(ready, 5))), ts.ApplyConflict(
 		`Apply failed with 1 conflict: conflict with "m2" using apps/v1: .spec.minReadySeconds`,
@@ -172,7 +173,7 @@ func TestDaemonSetApplyStatusConflicts(t *testing.T) {
 	ts.WantManagedFields(t, without, http.StatusOK, main, labels)
 	wantDaemonSet(t, without, http.StatusOK, ns, ts.Metadata("labels: {l: '1'}"))
 
-	// Conditions are a map by type.
+	// Conditions are merged by type.
 	condition := "{apiVersion: apps/v1, kind: DaemonSet, status: {conditions: [{type: %s, status: '%s'}]}}"
 	ts.MustSend(t, ts.Apply(path+"/status", "c", fmt.Sprintf(condition, "X", "True")))
 	both := ts.Send(t, ts.Apply(path+"/status", "d", fmt.Sprintf(condition, "Z", "True")))
@@ -235,7 +236,7 @@ func TestDaemonSetApplyKeyedLists(t *testing.T) {
 	})
 }
 
-// TestDaemonSetApplyToManyLabels covers an object whose field count grows by half once managedFields are added.
+// TestDaemonSetApplyToManyLabels applies to an object with so many labels that managedFields add 50% to its field count.
 func TestDaemonSetApplyToManyLabels(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

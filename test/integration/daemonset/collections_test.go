@@ -157,7 +157,6 @@ func TestDaemonSetDeleteCollectionWithBody(t *testing.T) {
 		generation: 2, deletionTimestamp: TIME, deletionGracePeriodSeconds: 0}`))
 }
 
-// TestDaemonSetWatch covers every watch URL.
 func TestDaemonSetWatch(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -254,8 +253,8 @@ func TestDaemonSetWatchFromNow(t *testing.T) {
 	}
 }
 
-// TestDaemonSetWatchBookmarks covers the bookmark that ends the initial events. Because of upstream's internal type, its object
-// has the template generation annotation and an empty spec and status.
+// TestDaemonSetWatchBookmarks checks the bookmark that ends the initial events. kube-apiserver converts the bookmark's object
+// from its internal type, which adds the template generation annotation and an empty spec and status.
 func TestDaemonSetWatchBookmarks(t *testing.T) {
 	t.Parallel()
 	bookmark := ts.FromYAML(t, `
@@ -290,7 +289,7 @@ status: {currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberSchedule
 				for i := range count {
 					want = append(want, ts.WatchEvent{Type: "ADDED", Object: ts.CreateDaemonSet(t, ns, fmt.Sprintf("d%d", i)).Object})
 				}
-				// A consistent list waits for the watch cache, which a watch from version 0 does not.
+				// Send a consistent list to let the watch cache catch up. A watch with resourceVersion=0 does not wait for the cache.
 				ts.MustSend(t, ts.Get(ts.DaemonSetsPath(ns)))
 				w := ts.Watch(t, ts.DaemonSetsPath(ns)+"?watch=1&timeoutSeconds=30&"+test.query)
 				var got []ts.WatchEvent

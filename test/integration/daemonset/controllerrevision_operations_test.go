@@ -25,7 +25,7 @@ func createRevision(t *testing.T, namespace, name string, changes ...ts.Mutation
 	return ts.MustSend(t, ts.Request{Method: http.MethodPost, Path: ts.RevisionsPath(namespace), Body: controllerRevision(t, name, changes...)}, http.StatusCreated)
 }
 
-// wantRevision compares the response with the object of createRevision, named r, with the mutations applied.
+// wantRevision checks that the response is the ControllerRevision "r" from createRevision, with the mutations applied.
 func wantRevision(t *testing.T, a ts.Response, code int, namespace string, changes ...ts.Mutation) {
 	t.Helper()
 	ts.WantCode(t, a, code)
@@ -55,7 +55,7 @@ func TestControllerRevisionLifecycle(t *testing.T) {
 	wantRevision(t, ts.Send(t, ts.Patch(ts.JSONPatch, path, `[{"op":"replace","path":"/revision","value":5}]`)), http.StatusOK, ns, revision("5"), ts.Metadata("labels: {a: b}"))
 	wantRevision(t, ts.Send(t, ts.Apply(path, "m&force=true", "{apiVersion: apps/v1, kind: ControllerRevision, revision: 6}")), http.StatusOK, ns, revision("6"), ts.Metadata("labels: {a: b}"))
 
-	// The strategy does not manage the generation: a create accepts any value, and an update keeps it.
+	// The server does not manage the generation: a create stores the client's value, and an update cannot change it.
 	counted := createRevision(t, ns, "counted", ts.Metadata("generation: 7"))
 	ts.WantField(t, counted, "metadata.generation", "7")
 	ts.WantUnchanged(t, counted, ts.MustSend(t, ts.Patch(ts.MergePatch, ts.RevisionsPath(ns)+"/counted", `{"metadata":{"generation":9}}`)))

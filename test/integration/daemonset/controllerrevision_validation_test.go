@@ -10,7 +10,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestControllerRevisionCreateRejected checks every cause of an error, in order.
+// TestControllerRevisionCreateRejected checks the validation errors for invalid objects, including their order.
 func TestControllerRevisionCreateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

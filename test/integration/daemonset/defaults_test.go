@@ -10,8 +10,8 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetDefaults sends a minimal DaemonSet with changes applied, and compares the whole result. want is its difference
-// from the defaulted minimal object.
+// TestDaemonSetDefaults creates a minimal DaemonSet with the mutations in sent. The response must equal the defaulted minimal
+// DaemonSet with the mutations in want.
 func TestDaemonSetDefaults(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ sent, want []ts.Mutation }{

@@ -155,7 +155,6 @@ func TestDaemonSetDeleteRejected(t *testing.T) {
 	})
 }
 
-// TestDaemonSetDeletePreconditions deletes with preconditions that are met.
 func TestDaemonSetDeletePreconditions(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

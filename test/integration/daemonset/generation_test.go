@@ -33,8 +33,8 @@ func TestDaemonSetTemplateGenerationOnCreate(t *testing.T) {
 	}
 }
 
-// TestDaemonSetGenerations checks that only spec changes increment the generation, and only template changes the template
-// generation.
+// TestDaemonSetGenerations checks that only spec changes increment metadata.generation, and that only pod template changes
+// increment the template generation annotation.
 func TestDaemonSetGenerations(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -86,7 +86,7 @@ func TestDaemonSetGenerations(t *testing.T) {
 	}
 }
 
-// TestDaemonSetGenerationsOnUpdate checks that an update without the annotation and defaults is a no-op.
+// TestDaemonSetGenerationsOnUpdate checks that omitting the template generation and defaulted fields from an update is a no-op.
 func TestDaemonSetGenerationsOnUpdate(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

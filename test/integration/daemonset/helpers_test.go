@@ -33,8 +33,8 @@ func container(text string) ts.Mutation {
 	}
 }
 
-// wantPatchRejected checks the error for a patch whose result cannot be decoded. The message quotes the patch if value is a
-// string, and otherwise the patched object as JSON.
+// wantPatchRejected checks the error for a patch whose result cannot be decoded. value is what the error message must quote:
+// either the patch as a string, or the patched object.
 func wantPatchRejected(t *testing.T, a ts.Response, value any, cause string) {
 	t.Helper()
 	const beginning, prefix = ` "" is invalid: patch: `, "Invalid value: "
@@ -67,7 +67,6 @@ func wantPatchRejected(t *testing.T, a ts.Response, value any, cause string) {
 	ts.WantFailure(t, a, ts.Failure{Code: http.StatusUnprocessableEntity, Reason: "Invalid", Message: message, Details: string(details)})
 }
 
-// wantWarnings compares the warnings of a response.
 func wantWarnings(t *testing.T, a ts.Response, want ...string) {
 	t.Helper()
 	if diff := cmp.Diff(want, a.Warnings()); diff != "" {

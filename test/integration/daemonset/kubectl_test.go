@@ -47,7 +47,7 @@ func TestKubectlApplyPortsOfTwoProtocols(t *testing.T) {
 	wantPorts(t, ns, "d", "[{containerPort: 53, protocol: TCP, name: t}, {containerPort: 53, protocol: UDP, name: u}]")
 }
 
-// This applies a list in which two ports temporarily have the same merge key.
+// TestKubectlApplyPortTwice applies a list in which two ports temporarily have the same merge key.
 func TestKubectlApplyPortTwice(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -108,8 +108,8 @@ func TestKubectlRollout(t *testing.T) {
 	}
 }
 
-// restartUntilSameSecond restarts x repeatedly. Each restart increments both generations, until two fall in the same second and
-// kubectl refuses to send the empty patch.
+// restartUntilSameSecond restarts the DaemonSet "x" until two restarts fall in the same second, when kubectl refuses to send the
+// empty patch. Each successful restart must increment the generation and the template generation.
 func restartUntilSameSecond(t *testing.T, k ts.Kubectl, ns string) {
 	t.Helper()
 	generation := 1
@@ -134,7 +134,7 @@ func restartUntilSameSecond(t *testing.T, k ts.Kubectl, ns string) {
 	})
 }
 
-// TestKubectlRolloutHistory lists ControllerRevisions like the DaemonSet controller's, and rolls back to one.
+// TestKubectlRolloutHistory lists ControllerRevisions that mimic the DaemonSet controller's, and rolls back to one of them.
 func TestKubectlRolloutHistory(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -168,7 +168,7 @@ func TestKubectlRolloutHistory(t *testing.T) {
 	k.WantError(t, "error: unable to find specified revision 7 in history", "rollout", "undo", "ds/x", "--to-revision=7")
 }
 
-// TestKubectlDeleteCascade runs without a garbage collector.
+// TestKubectlDeleteCascade checks kubectl delete --cascade on a server that runs no garbage collector.
 func TestKubectlDeleteCascade(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -239,7 +239,6 @@ func TestKubectlApplyMigrates(t *testing.T) {
 	}
 }
 
-// TestKubectlDaemonSet covers other common kubectl commands.
 func TestKubectlDaemonSet(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -265,7 +265,7 @@ func TestDaemonSetApplyFieldValidation(t *testing.T) {
 	})
 }
 
-// TestDaemonSetPatchAccepted compares the whole object: want is what differs from the minimal one.
+// In TestDaemonSetPatchAccepted, want lists the expected differences between the patched and the minimal DaemonSet.
 func TestDaemonSetPatchAccepted(t *testing.T) {
 	t.Parallel()
 	generations := func(object, template string) ts.Mutation {

@@ -103,7 +103,7 @@ func TestDaemonSetPutAccepted(t *testing.T) {
 	}
 }
 
-// Exactly one of many concurrent updates of a resourceVersion succeeds.
+// Of many concurrent updates with the same resourceVersion, exactly one succeeds.
 func TestDaemonSetPutConcurrently(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

@@ -10,7 +10,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetStatusRejected checks every cause of an error, in order.
+// TestDaemonSetStatusRejected checks the validation errors for an invalid status, including their order.
 func TestDaemonSetStatusRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -56,7 +56,7 @@ func TestDaemonSetStatusRejected(t *testing.T) {
 	}
 }
 
-// TestDaemonSetStatusAccepted compares the whole object: want is what differs from the minimal one.
+// In TestDaemonSetStatusAccepted, want lists the expected differences between the patched and the minimal DaemonSet.
 func TestDaemonSetStatusAccepted(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -124,7 +124,7 @@ func TestDaemonSetStatusPut(t *testing.T) {
 	main := ts.MustSend(t, ts.Patch(ts.MergePatch, path, `{"status":{"numberReady":1}}`))
 	ts.WantUnchanged(t, set, main)
 
-	// An empty status still has the counters that are never omitted. The labels are replaced by the body's, which has none.
+	// An empty status still has the counters that are never omitted. The PUT also removes the labels, because its body has none.
 	wantDaemonSet(t, put(), http.StatusOK, ns)
 	wantDaemonSet(t, put(ts.Spec("{minReadySeconds: 50, selector: {matchLabels: {app: other}}}"), ts.Metadata("annotations: {deprecated.daemonset.template.generation: '50', a: b}")),
 		http.StatusOK, ns, ts.Metadata("annotations: {a: b}"))
@@ -137,7 +137,6 @@ func TestDaemonSetStatusPut(t *testing.T) {
 	wantDaemonSet(t, ts.Send(t, ts.Get(path+"/status")), http.StatusOK, ns, ts.Metadata("annotations: {a: b}"))
 }
 
-// /status applies strict field validation like the main endpoint.
 func TestDaemonSetStatusStrict(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)

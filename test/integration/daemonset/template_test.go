@@ -10,7 +10,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetWarnings checks the warnings on create and update. An update repeats them only if it changes the template.
+// TestDaemonSetWarnings checks warnings on create and update. An update returns them only if it changes the pod template.
 func TestDaemonSetWarnings(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -303,7 +303,7 @@ func TestDaemonSetDisabledFields(t *testing.T) {
 	}
 }
 
-// TestDaemonSetEnabledFields sends fields of recent features that are on by default.
+// TestDaemonSetEnabledFields checks that the server keeps fields whose feature gates are enabled by default.
 func TestDaemonSetEnabledFields(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ sent, want []ts.Mutation }{

@@ -11,7 +11,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestDaemonSetCreateRejected checks every cause of an error, in order.
+// TestDaemonSetCreateRejected checks the validation errors for invalid objects, including their order.
 func TestDaemonSetCreateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
@@ -742,14 +742,14 @@ func TestDaemonSetCreateAccepted(t *testing.T) {
 	}
 }
 
-// TestDaemonSetUpdateRejected checks every cause of an error, in order.
+// TestDaemonSetUpdateRejected checks the validation errors for invalid updates, including their order.
 func TestDaemonSetUpdateRejected(t *testing.T) {
 	t.Parallel()
 	ns := ts.NewNamespace(t)
 	const unequal = "spec.template.metadata.labels: Invalid value: {\"app\":\"x\"}: `selector` does not match template `labels`"
 	surge := []ts.Mutation{ts.Spec("updateStrategy: {rollingUpdate: {maxSurge: 25%, maxUnavailable: 0}}")}
 	tests := map[string]struct {
-		// created mutates the existing object.
+		// created lists the mutations to apply when the object is created, before the patch.
 		created []ts.Mutation
 		// patch is a strategic merge patch if strategic is set, and otherwise a JSON merge patch.
 		patch     string

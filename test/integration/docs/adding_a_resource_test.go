@@ -30,7 +30,7 @@ const maxLines = 60
 // file matches a source file in the guide: its path in backquotes, followed by a Go block.
 var file = regexp.MustCompile("(?m)^`([^`]+\\.go)`\n```go\n((?s:.*?))^```$")
 
-// TestAddingAResource follows the guide in a copy of the module.
+// TestAddingAResource runs the steps of the guide to adding a resource in a copy of this module.
 func TestAddingAResource(t *testing.T) {
 	t.Parallel()
 	require.Long(t)

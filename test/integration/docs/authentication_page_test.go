@@ -19,7 +19,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestAuthenticationPage runs the examples against a local OIDC issuer.
+// TestAuthenticationPage runs the commands on the authentication page against a local OIDC issuer.
 func TestAuthenticationPage(t *testing.T) {
 	t.Parallel()
 	var token string

@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// TestReadme runs the quick start. The prebuilt binary and envtest replace "make run".
+// TestReadme runs the README's quick start. Instead of running "make run", it starts the server with envtest.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the page is about Pinnace")

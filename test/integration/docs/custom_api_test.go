@@ -15,7 +15,7 @@ import (
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-// TestCustomAPITutorial goes from an empty directory outside the checkout to kubectl.
+// TestCustomAPITutorial follows the tutorial in an empty directory outside the repository, up to using the new API with kubectl.
 func TestCustomAPITutorial(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
@@ -36,14 +36,14 @@ func TestCustomAPITutorial(t *testing.T) {
 	for _, command := range setup[1:] {
 		inModule(t, dir, "export GOBIN='"+bin+`'; PATH="$GOBIN:$PATH"; `+strings.ReplaceAll(command, "~/pinnace", "'"+root+"'"))
 	}
-	// "go run" would hide the server's process from the test.
+	// Build the binary, because with "go run" the server would be a child process that the test cannot control.
 	inModule(t, dir, "go build -ldflags=-w -o server .")
 	ts.StartBinary(t, filepath.Join(dir, "server"), filepath.Join(dir, "data"))
 	for i, output := range runSession(t, dir, steps) {
 		checkStep(t, tutorial, steps[i], output)
 	}
 
-	// Compile the module's own test without linking a second server.
+	// Compile the generated module's tests without linking them, to avoid linking the server a second time.
 	inModule(t, dir, "go list -export -test .")
 	if manifests := inModule(t, dir, "kubectl kustomize deploy"); !strings.Contains(manifests, "name: v1alpha1.toys.example.com") {
 		t.Errorf("the manifests have no APIService:\n%s", manifests)

@@ -17,11 +17,11 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// page is a document whose commands run in an empty directory. The test replaces the one that starts the server with envtest.
+// page is a documentation page whose commands run in an empty directory. envtest replaces the command that starts the server.
 type page struct {
 	// path is relative to the root of the module.
 	path string
-	// tools are the programs that it needs besides bash and kubectl.
+	// tools are the programs that the page's commands need besides bash and kubectl.
 	tools []string
 	// programs is a directory to add to PATH.
 	programs string
@@ -29,7 +29,8 @@ type page struct {
 	usesCLI bool
 	// edit changes the text of the page. It may be nil.
 	edit func(string) string
-	// before is called in the directory before the server starts, and after when it is ready. Both may be nil.
+	// before is called with the working directory before the server starts. after is called once the server is ready. Both may be
+	// nil.
 	before func(dir string)
 	after  func(*rest.Config)
 }

@@ -28,7 +28,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-// backdatedCSR describes a backdated CSR.
 type backdatedCSR struct {
 	conditions []certificatesv1.RequestConditionType
 	// expires is the certificate's remaining lifetime, or zero for no certificate.

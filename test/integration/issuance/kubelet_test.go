@@ -88,8 +88,8 @@ func (k *kubelet) certificate() *tls.Certificate {
 // awaitNewCertificate runs the kubelet until its certificate differs from before.
 func (k *kubelet) awaitNewCertificate(t *testing.T, before *tls.Certificate) *tls.Certificate {
 	t.Helper()
-	// The kubelet requests certificates during startup, and exits if there is no container runtime. This socket delays that by
-	// not responding.
+	// The kubelet requests its certificate during startup, but exits if there is no container runtime. This fake CRI socket never
+	// responds, which delays the exit.
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "unix", filepath.Join(k.dir, "cri.sock"))
 	require.NoError(t, err)
 	runtime := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, call grpc.ServerStream) error {

@@ -35,7 +35,7 @@ const (
 	bootstrapGroup = "system:bootstrappers"
 	// nodesGroup is the group in node certificates.
 	nodesGroup = "system:nodes"
-	// requestorsGroup may only create CSRs.
+	// requestorsGroup is a group whose members may only create CSRs.
 	requestorsGroup = "developers"
 	// servingCALifetime is the lifetime of the serving CA. It is shorter than the default lifetime of a certificate.
 	servingCALifetime = 30 * 24 * time.Hour
@@ -45,9 +45,9 @@ const (
 type server struct {
 	// config authenticates as an administrator.
 	config *rest.Config
-	// clients signs client certificates, and serving signs kubelet serving certificates.
+	// clients is the CA for client certificates, and serving is the CA for kubelet serving certificates.
 	clients, serving pki.KeyPair
-	// namesRules is set if approval messages name the matching rule.
+	// namesRules is true if the server includes the name of the matching rule in its approval messages.
 	namesRules bool
 	// etcd is a client of the server's etcd.
 	etcd *clientv3.Client
@@ -55,7 +55,7 @@ type server struct {
 	clean func(context.Context) error
 }
 
-// servers are set by TestMain.
+// servers are the servers under test. TestMain sets them.
 var servers = map[string]*server{}
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }

@@ -143,7 +143,7 @@ func awaitNewCertificate(t *testing.T, manager certificate.Manager, before *tls.
 	return current
 }
 
-// storeOld stores a node certificate that is 90% through its lifetime in the manager's directory.
+// storeOld writes a node certificate to the certificate manager's directory. 90% of the certificate's lifetime has elapsed.
 func (s *server) storeOld(t *testing.T, name, dir string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

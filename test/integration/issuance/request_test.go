@@ -61,7 +61,6 @@ func newEd25519() (crypto.Signer, error) {
 	return key, err
 }
 
-// create creates the CSR and returns the stored object.
 func (r request) create(t *testing.T, client kubernetes.Interface) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	if r.key == nil {

@@ -32,7 +32,7 @@ type signing struct {
 func TestSigning(t *testing.T) {
 	tables := map[string]map[string]signing{apiClient: clientSignings(), kubeletClient: kubeletClientSignings(), kubeletServing: kubeletServingSignings()}
 	onEach(t, func(t *testing.T, s *server) {
-		// An administrator is authorized for every certificate, so its CSRs would not wait for manual approval.
+		// Create the CSRs as an ordinary user, because an administrator's CSRs could be approved automatically.
 		client, requestor := s.as(t, ""), s.as(t, "ann", requestorsGroup)
 		for signer, table := range tables {
 			for name, test := range table {

@@ -98,7 +98,7 @@ func TestBackupUnderLoadAndRestoreOnRestart(t *testing.T) {
 	}
 	_ = p.Stop(t, syscall.SIGKILL)
 
-	// The replaced data is a complete data directory, whose last write may be only in the WAL.
+	// The restore keeps the replaced data as a complete data directory. Its last write may exist only in the write-ahead log.
 	replaced, _ := filepath.Glob(filepath.Join(dir, "replaced-*"))
 	if len(replaced) != 1 {
 		t.Fatalf("replaced data: %v", replaced)
@@ -125,7 +125,7 @@ func TestRecoveryOfAnIncompleteDataDirectory(t *testing.T) {
 	dir := t.TempDir()
 	db, segment := dir+"/etcd/member/snap/db", dir+"/etcd/member/wal/0000000000000000-0000000000000000.wal"
 	p := ts.StartProcess(t, dir)
-	// As in a tar of a running server, the WAL is copied before the database.
+	// Copy the write-ahead log before the database, as can happen when tar archives a running server's data directory.
 	oldSegment, err := os.ReadFile(segment)
 	check(err)
 	check(p.CreateNamespace(t, "only-in-db"))

@@ -105,7 +105,7 @@ func rewrite(t *testing.T, config *rest.Config) {
 	ts.MustSend(t, ts.Request{Config: config, Method: http.MethodPatch, Path: ts.CSRPath("x"), ContentType: ts.MergePatch, Body: body})
 }
 
-// stored describes any problem with the values in etcd.
+// stored returns an error message unless the CSR's value in etcd starts with prefix and has no plaintext PEM.
 func stored(t *testing.T, etcd *clientv3.Client, prefix string) string {
 	t.Helper()
 	found, err := etcd.Get(t.Context(), "/registry/certificatesigningrequests/x")

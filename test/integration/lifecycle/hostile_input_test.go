@@ -76,8 +76,8 @@ func (b *monitoredServer) checkReady(t *testing.T) {
 	ts.MustSend(t, ts.Request{Config: b.config, Method: http.MethodGet, Path: "/readyz", Accept: "*/*"}, http.StatusOK)
 }
 
-// checkHealthy checks that the server is ready and has not grown by more than maxGrowth. It releases unused memory after a few
-// seconds.
+// checkHealthy checks that the server is ready and that its memory use has grown by at most maxGrowth. It polls, because the
+// server takes a few seconds to release unused memory.
 func (b *monitoredServer) checkHealthy(t *testing.T) {
 	t.Helper()
 	b.checkReady(t)
@@ -243,7 +243,7 @@ func manyOperations(namespace string) map[string]hostile {
 	}
 }
 
-// directives returns strategic merge patches just below the size limit.
+// directives returns strategic merge patches that are just below the request size limit.
 func directives(namespace string) map[string]hostile {
 	fill := func(before, item, after string) string {
 		var out strings.Builder
@@ -320,7 +320,7 @@ func costly(namespace string) map[string]hostile {
 	return out
 }
 
-// disguised returns requests that are as expensive as those of costly, but look cheap.
+// disguised returns requests that look cheap, but are as expensive to process as the requests from costly.
 func disguised(namespace string) map[string]hostile {
 	numbered := func(count int, item string) string {
 		var out strings.Builder

@@ -39,7 +39,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// dedicatedServer returns a server in its own process, unless it is external, because metrics and profiles are per process.
+// dedicatedServer starts a server in its own process, because metrics and profiles are per process. If the tests use an external
+// server, it returns that server instead.
 func dedicatedServer(t *testing.T) *rest.Config {
 	t.Helper()
 	if ts.External() {
@@ -375,7 +376,7 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
-// TestIssuedCertificateMetrics checks that certificates are counted by whether they have the requested lifetime.
+// TestIssuedCertificateMetrics checks the counters of issued certificates, and of those that have the requested lifetime.
 func TestIssuedCertificateMetrics(t *testing.T) {
 	t.Parallel()
 	config := dedicatedServer(t)
@@ -423,7 +424,6 @@ func TestExpiryMetrics(t *testing.T) {
 	}
 }
 
-// The health check metrics serve as service level indicators.
 func TestHealthMetrics(t *testing.T) {
 	t.Parallel()
 	config := dedicatedServer(t)
@@ -499,7 +499,7 @@ type collector struct {
 
 func (c *collector) handle(_ any, stream grpc.ServerStream) error {
 	method, _ := grpc.MethodFromServerStream(stream)
-	// The message preserves the request's content as unknown fields.
+	// Decoding into Empty keeps the whole request as unknown protobuf fields.
 	var request emptypb.Empty
 	if err := stream.RecvMsg(&request); err != nil {
 		return err

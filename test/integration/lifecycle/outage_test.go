@@ -31,7 +31,7 @@ func TestEtcdQuorumLoss(t *testing.T) {
 	}
 	etcd := &kube.Cluster{Assets: assets, Dir: t.TempDir(), EtcdOnly: true, EtcdMembers: 3}
 	require.NoError(t, etcd.Start(t.Context()))
-	defer func() { _ = etcd.Stop(context.WithoutCancel(t.Context())) }() // reports the killed members
+	defer func() { _ = etcd.Stop(context.WithoutCancel(t.Context())) }() // the error only reports the killed members
 	p := ts.StartProcess(t, t.TempDir(), "--etcd-servers="+etcd.EtcdEndpoint())
 	wantSigning(t, p.Config) // the server now holds the leader Lease
 	members := etcd.Processes()
@@ -81,7 +81,7 @@ func TestShutdownWithBlockedAuditSink(t *testing.T) {
 	policy := filepath.Join(t.TempDir(), "policy.yaml")
 	ts.WriteFile(t, policy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]\n")
 	p := ts.StartProcess(t, t.TempDir(), "--audit-log-path="+namedPipe(t).Name(), "--audit-log-mode=batch", "--audit-policy-file="+policy)
-	for range 10 { // more than a pipe holds
+	for range 10 { // enough output to fill the pipe buffer
 		ts.MustSend(t, ts.Request{Config: p.Config, Method: http.MethodGet, Path: "/version?padding=" + strings.Repeat("x", 64<<10)})
 	}
 	if err := p.Stop(t, syscall.SIGTERM); err != nil || !strings.Contains(p.Stderr.String(), "buffered events are lost") {

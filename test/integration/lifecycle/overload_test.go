@@ -77,7 +77,7 @@ func startAfter(t *testing.T, setup string, args ...string) *ts.Process {
 	t.Helper()
 	script := filepath.Join(t.TempDir(), "pinnace")
 	content := fmt.Appendf(nil, "#!/bin/sh -e\n%s\nexec %q \"$@\"\n", setup, ts.Binary(t))
-	// A child of a parallel test must not inherit the open file, or running it fails with ETXTBSY.
+	// Block forks while writing. If a parallel test's child process inherited the open file, running it would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	err := os.WriteFile(script, content, 0o700)
 	syscall.ForkLock.RUnlock()
@@ -117,7 +117,7 @@ func TestListFloodDoesNotStarveOthers(t *testing.T) {
 	defer cancel()
 	var client *http.Client
 	for i := range 600 {
-		if i%100 == 0 { // the stream limit of a connection
+		if i%100 == 0 { // a connection allows at most 100 streams
 			client = separateClient(t, ts.WithToken(p.Config, "busy-token"))
 			if err := expectStatus(ctx, client, http.StatusOK, http.MethodGet, p.Config.Host+"/livez?exclude=etcd", ""); err != nil {
 				t.Error(err)
@@ -137,7 +137,7 @@ func TestListFloodDoesNotStarveOthers(t *testing.T) {
 		requests.Go(func() error {
 			return errors.Join(
 				expectStatus(ctx, aliceClient, http.StatusOK, http.MethodGet, p.Config.Host+path+"/ds-0", ""),
-				// The etcd check has a timeout, so it would make this a test of the machine's speed.
+				// Exclude the etcd check, because it can time out on a slow machine.
 				expectStatus(ctx, probeClient, http.StatusOK, http.MethodGet, p.Config.Host+"/livez?exclude=etcd", ""))
 		})
 	}
@@ -152,7 +152,7 @@ func TestListFloodDoesNotStarveOthers(t *testing.T) {
 
 func TestUnreadListLosesItsSeats(t *testing.T) {
 	t.Parallel()
-	// One seat for LISTs, and a minute in the queue.
+	// These flags allow one list request at a time, and let other list requests wait in the queue for up to a minute.
 	p := ts.StartProcess(t, t.TempDir(), "--max-requests-inflight=10", "--request-timeout=4m", "--controllers=")
 	path := ts.RevisionsPath("default")
 	ts.MustSend(t, ts.Request{

@@ -80,7 +80,7 @@ func TestProcessKillKeepsAcknowledgedWrites(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	p := ts.StartProcess(t, dir)
-	// The first write is synchronous, because a busy machine may complete none before the kill.
+	// Do the first write synchronously, because on a busy machine no background write may finish before the server is killed.
 	require.NoError(t, p.CreateNamespace(t, "n0"))
 	acknowledged := make(chan int, 1)
 	go func() {
@@ -159,7 +159,7 @@ func TestProcessStartupErrors(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	// The parallel subtests run after this function returns.
+	// Use Cleanup instead of defer, because the parallel subtests run after this function returns.
 	t.Cleanup(func() { _ = listener.Close() })
 	_, port, err := net.SplitHostPort(listener.Addr().String())
 	require.NoError(t, err)
@@ -168,7 +168,7 @@ func TestProcessStartupErrors(t *testing.T) {
 	tests := map[string]struct {
 		args []string
 		code int
-		// want has a pattern for each line, except for the last line of a usage error.
+		// want has a pattern for each line of output. The last line of a usage error needs no pattern.
 		want []string
 	}{
 		"the port is in use": {

@@ -214,7 +214,7 @@ func TestStorageCompatibility(t *testing.T) {
 	}
 }
 
-// awaitNamespace waits until the other server's namespace cache has the namespace.
+// awaitNamespace waits until the namespace cache of server s has the test namespace, which the other server created.
 func awaitNamespace(t *testing.T, s side) {
 	t.Helper()
 	revisions := interchangeKinds(t)["ControllerRevision"]
@@ -224,7 +224,7 @@ func awaitNamespace(t *testing.T, s side) {
 	})
 }
 
-// testInterchange creates an object through the server from, and performs all other operations through to.
+// testInterchange creates an object through the "from" server, and sends all other requests to the "to" server.
 func testInterchange(t *testing.T, kind interchangeKind, from, to side) {
 	ctx, name := t.Context(), strings.ToLower("from-"+from.name)
 	created, err := kind.on(from).Create(ctx, kind.named(t, name), metav1.CreateOptions{})
@@ -275,7 +275,7 @@ func testInterchange(t *testing.T, kind interchangeKind, from, to side) {
 	}
 }
 
-// sameOnBoth checks that both servers return the object from the write's response.
+// sameOnBoth checks that a get on each server returns want, the object that the last write returned.
 func sameOnBoth(t *testing.T, kind interchangeKind, want *unstructured.Unstructured, sides ...side) {
 	t.Helper()
 	for _, s := range sides {

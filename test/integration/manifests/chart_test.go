@@ -124,7 +124,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 	}
 	for _, dir := range dirs {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
-			// The overlays get etcd's Secrets from a script.
+			// Skip certificate generation in the chart, because the overlays rely on a script to create etcd's Secrets.
 			got := normalize(t, renderChart(t, append(values[filepath.Base(dir)], "--set=etcd.generateCertificates=false")...))
 			overlay, err := exec.CommandContext(t.Context(), filepath.Join(assets, "kubectl"), "kustomize", dir).Output()
 			require.NoError(t, err)
@@ -196,7 +196,7 @@ func TestChartCustomizesPod(t *testing.T) {
 	got := containerOf(t, renderChart(t, "--values=testdata/custom-values.yaml"), "pinnace").pod
 	var want corev1.Pod
 	require.NoError(t, yaml.UnmarshalStrict(text, &want))
-	// TestChartMatchesOverlays covers these fields.
+	// Ignore the fields that TestChartMatchesOverlays already checks.
 	c := &got.Spec.Containers[0]
 	got.Spec.SecurityContext, c.SecurityContext, c.Ports, c.StartupProbe, c.ReadinessProbe = nil, nil, nil, nil, nil
 	if diff := cmp.Diff(&want, got); diff != "" {

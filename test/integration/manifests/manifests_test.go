@@ -102,7 +102,7 @@ func (k tools) install(t *testing.T, dir string) []byte {
 	t.Helper()
 	manifests := k.render(t, dir)
 	k.apply(t, manifests)
-	// Nothing serves these APIServices, which would slow down later kubectl commands.
+	// Delete the APIServices afterwards. They have no backend, so they would slow down later kubectl commands.
 	t.Cleanup(func() {
 		if _, err := k.run(t, nil, "delete", "apiservices", "--selector=app.kubernetes.io/name=pinnace"); err != nil {
 			t.Error(err)
@@ -157,7 +157,7 @@ func TestCluster(t *testing.T) {
 	if err != nil || len(overlays) == 0 {
 		t.Fatalf("there are no overlays: %v", err)
 	}
-	// renamed-demo adds permissions that would remain, so it is applied after the other overlays' permissions are checked.
+	// The renamed-demo overlay adds permissions that are never removed, so apply it after checking the other overlays.
 	demo := filepath.Join(artifacts, "overlays", "renamed-demo")
 	for _, dir := range append(overlays, filepath.Join(artifacts, "standalone")) {
 		if dir == demo {

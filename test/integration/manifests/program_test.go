@@ -196,7 +196,7 @@ func checkPermissionsSuffice(t *testing.T, k tools) {
 func (k tools) connectAPIServices(t *testing.T, port int) {
 	t.Helper()
 	require.NoError(t, k.cluster.Route(t.Context(), "pinnace-system", "pinnace", port))
-	// The Service in the manifests cannot be applied over this one.
+	// Delete the Service that Route created, because a later apply of the Service in the manifests would fail.
 	t.Cleanup(func() {
 		if _, err := k.run(t, nil, "delete", "service", "pinnace", "--namespace=pinnace-system"); err != nil {
 			t.Error(err)

@@ -22,7 +22,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// TestRevocationTakesFullEffect covers the inputs whose effect goes beyond one certificate file.
+// TestRevocationTakesFullEffect checks effects beyond rejecting one certificate, such as on its key, the audit log and watches.
 func TestRevocationTakesFullEffect(t *testing.T) {
 	t.Parallel()
 	dir, auditLog := t.TempDir(), filepath.Join(t.TempDir(), "audit.log")
@@ -41,7 +41,7 @@ func TestRevocationTakesFullEffect(t *testing.T) {
 			})
 		},
 		"watch": func(t *testing.T) {
-			// The lifetime leaves a busy machine time to open the watch.
+			// The certificate lasts ten seconds, so that even a busy machine can open the watch before it expires.
 			s.as(issueOffline(t, dir, "brief", 10*time.Second)).openWatch(t)()
 		},
 	} {
@@ -57,7 +57,7 @@ func (s server) issueForKeyOf(t *testing.T, signer string, c credential) credent
 	return s.awaitCertificate(t, s.approvedCSRForKey(t, signer, c.Subject.CommonName, c.keyPEM), c.keyPEM)
 }
 
-// wantRecord checks the revocation reason of a record, which is empty for a valid certificate.
+// wantRecord checks the revocation reason in a certificate's IssuedCertificate. The reason is empty for a valid certificate.
 func (s server) wantRecord(t *testing.T, c credential, want pkiv1alpha1.RevocationReason) {
 	t.Helper()
 	record, err := s.pki.IssuedCertificates().Get(t.Context(), c.serial(), metav1.GetOptions{})
@@ -151,7 +151,7 @@ func testSerialNumberForms(t *testing.T, s server) {
 func testRepeatRepairsRecord(t *testing.T, s server) {
 	web := s.issue(t, servingSigner, "interrupted.test")
 	s.mustRevoke(t, web)
-	// This simulates a server that was killed before it updated the record.
+	// Simulate a server that was killed before it updated the IssuedCertificate.
 	record, err := s.pki.IssuedCertificates().Get(t.Context(), web.serial(), metav1.GetOptions{})
 	require.NoError(t, err)
 	record.Status = pkiv1alpha1.IssuedCertificateStatus{}

@@ -43,7 +43,6 @@ const (
 
 func TestMain(m *testing.M) { os.Exit(ts.Main(context.Background(), m)) } //nolint:forbidigo // TestMain has no context
 
-// server is a connection to a server.
 type server struct {
 	config *rest.Config
 	kube   kubernetes.Interface
@@ -109,7 +108,7 @@ func newCredential(t *testing.T, certPEM, keyPEM []byte) credential {
 
 func (c credential) serial() string { return certid.Serial(c.SerialNumber) }
 
-// approvedCSR creates and approves a CSR for 10 minutes. It returns the key too.
+// approvedCSR creates and approves a CSR that requests a lifetime of 10 minutes. It returns the CSR and its private key.
 func (s server) approvedCSR(t *testing.T, signer, name string) (*certificatesv1.CertificateSigningRequest, []byte) {
 	t.Helper()
 	keyPEM, err := keyutil.MakeEllipticPrivateKeyPEM()
@@ -158,7 +157,7 @@ func (s server) awaitCertificate(t *testing.T, approved *certificatesv1.Certific
 	return issued
 }
 
-// storeExternally stores any certificate in a new CSR, as an external signer can.
+// storeExternally writes an arbitrary certificate to the status of a new CSR, as an external signer could.
 func (s server) storeExternally(t *testing.T, certPEM []byte, options metav1.UpdateOptions) error {
 	t.Helper()
 	approved, _ := s.approvedCSR(t, externalSigner, "external.test")
@@ -253,7 +252,7 @@ func (s server) revoker(t *testing.T, signers ...string) server {
 	return connect(config)
 }
 
-// awaitKeys waits until a CA has acted on its spec and its keys are in the given phases.
+// awaitKeys waits until a CertificateAuthority's spec has been reconciled and its keys are in the given phases.
 func (s server) awaitKeys(t *testing.T, authority string, phases ...pkiv1alpha1.KeyPhase) (keys []pkiv1alpha1.AuthorityKey) {
 	t.Helper()
 	require.Eventually(t, func() error {

@@ -107,7 +107,7 @@ func TestMemoryLimit(t *testing.T) {
 	w.Stop()
 	stop()
 
-	// The old versions alone would exceed the limit, in the watch cache and in etcd's log.
+	// Update one Secret so often that its old versions alone would exceed the memory limit, in the watch cache and etcd's log.
 	churned, err := secrets.Create(ctx, secret("churned", 1_000_000), metav1.CreateOptions{})
 	require.NoError(t, err)
 	for range 130 {
@@ -132,7 +132,7 @@ func TestMemoryLimit(t *testing.T) {
 			t.Errorf("got %d Secrets, want %d", len(list.Items), stored)
 		}
 	}
-	// Each of these watches starts with all Secrets, and its client reads none.
+	// Each watch sends all Secrets as initial events, which the client never reads.
 	burst, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	for range 50 {

@@ -32,7 +32,7 @@ import (
 type link struct {
 	net.Listener
 	mu sync.Mutex
-	// up is done while the link is cut.
+	// up is a context that is canceled when the link is cut.
 	up   context.Context
 	down context.CancelFunc
 }
@@ -163,7 +163,7 @@ func TestUnreadableRevocation(t *testing.T) {
 		t.Errorf("the metric does not count two unreadable revocations: %v", err)
 	}
 
-	// One is repaired by revoking again, and the other by deleting it.
+	// Repair one unreadable revocation by revoking the certificate again, and delete the other.
 	repaired, err := s.revoke(t, spec{Certificate: string(ada.certPEM), Reason: pkiv1alpha1.ReasonSuperseded})
 	require.NoError(t, err)
 	unsafe := metav1.DeleteOptions{IgnoreStoreReadErrorWithClusterBreakingPotential: new(true)}

@@ -28,7 +28,7 @@ func configMap(name string, size int) *corev1.ConfigMap {
 	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, BinaryData: map[string][]byte{"data": make([]byte, size)}}
 }
 
-// protobufClient is much faster than JSON for large objects.
+// protobufClient returns a client that uses protobuf, which is much faster than JSON for large objects.
 func protobufClient(config *rest.Config) kubernetes.Interface {
 	config = rest.CopyConfig(config)
 	config.ContentType, config.DisableCompression = runtime.ContentTypeProtobuf, true
@@ -65,7 +65,7 @@ func TestFullDatabase(t *testing.T) {
 			held, err = configMaps.Create(ctx, held, metav1.CreateOptions{})
 			require.NoError(t, err)
 
-			// Old revisions exceed the quota, and are discarded.
+			// The old revisions from these updates would exceed the quota, so the server must compact them.
 			for range 40 {
 				held.BinaryData["data"][0]++
 				held, err = configMaps.Update(ctx, held, metav1.UpdateOptions{})

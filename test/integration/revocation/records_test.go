@@ -147,7 +147,7 @@ func TestCleanup(t *testing.T) {
 	s := start(t, &envtest.Environment{DataDir: dir, Args: []string{"--certificate-record-retention=0"}})
 	kept := s.issue(t, loginSigner, "kept")
 	s.mustRevoke(t, kept)
-	// This simulates a server that was killed between the revocation and the update of the record.
+	// Simulate a server that was killed after storing the revocation, but before updating the IssuedCertificate.
 	record := s.records(t, "")[0]
 	record.Status = pkiv1alpha1.IssuedCertificateStatus{}
 	_, err := s.pki.IssuedCertificates().UpdateStatus(t.Context(), &record, metav1.UpdateOptions{})

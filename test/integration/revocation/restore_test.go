@@ -123,7 +123,7 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			s.mustRevoke(t, ada)
 			s.mustRevoke(t, admin)
 			s.kill(t)
-			// With the database file of the backup, all later writes are only in the write-ahead log.
+			// Put back the database file from the backup, so that all later writes exist only in the write-ahead log.
 			db := filepath.Join(s.dir, "etcd/member/snap/db")
 			if variant != "twice" {
 				require.NoError(t, os.WriteFile(db, snapshotIn(t, archive), 0o600))

@@ -32,7 +32,7 @@ import (
 
 type spec = pkiv1alpha1.CertificateRevocationSpec
 
-// issueOffline signs a client certificate with the CA in a data directory, so it has no record.
+// issueOffline signs a client certificate directly with a data directory's CA, so no IssuedCertificate exists for it.
 func issueOffline(t *testing.T, dataDir, name string, lifetime time.Duration) credential {
 	t.Helper()
 	ca, err := pki.LoadCA(filepath.Join(dataDir, "pki"))
@@ -196,13 +196,13 @@ func TestRevokeAdministrator(t *testing.T) {
 	dir := t.TempDir()
 	process := ts.StartProcess(t, dir)
 	earlier := newCredential(t, process.Config.CertData, process.Config.KeyData)
-	// Renewal keeps the key.
+	// Make the server renew its admin certificate, which reuses the private key.
 	require.NoError(t, process.Stop(t, syscall.SIGTERM))
 	require.NoError(t, os.Remove(filepath.Join(dir, "pki/admin.crt")))
 	s := connect(ts.StartProcess(t, dir).Config)
 	require.NoError(t, s.as(earlier).login(t.Context()))
 
-	// A serial number alone revokes just that certificate.
+	// Revoking by serial number affects only that certificate, not others with the same key.
 	_, err := s.revoke(t, spec{SerialNumber: earlier.serial(), Authority: "pinnace"})
 	require.NoError(t, err)
 	s.as(earlier).awaitUnauthorized(t)

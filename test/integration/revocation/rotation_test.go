@@ -36,7 +36,7 @@ import (
 const (
 	pending, active, retiring = pkiv1alpha1.KeyPending, pkiv1alpha1.KeyActive, pkiv1alpha1.KeyRetiring
 
-	// These are arguments of patchAuthority.
+	// Formats of CertificateAuthority spec patches, for use with patchAuthority.
 	rotateLater = `{"rotateKeyID":%q,"publishFor":"1h"}`
 	rotateNow   = `{"rotateKeyID":%q,"publishFor":"0s"}`
 	retireNow   = `{"retireKeyIDs":[%q]}`
@@ -57,7 +57,7 @@ func wantIssuer(t *testing.T, c credential, want string) {
 	}
 }
 
-// TestRotationSurvivesKills kills the server in each phase.
+// TestRotationSurvivesKills kills the server in each phase of a CA rotation, and checks that the rotation continues.
 func TestRotationSurvivesKills(t *testing.T) {
 	t.Parallel()
 	const authority = "pinnace-serving"
@@ -80,7 +80,7 @@ func TestRotationSurvivesKills(t *testing.T) {
 
 	s.patchAuthority(t, authority, rotateNow, oldKey)
 	keys := s.awaitKeys(t, authority, retiring, active)
-	// Records may be incomplete, so the signer's maxDuration counts.
+	// Some certificates may have no IssuedCertificate, so the old key stays trusted for the signer's maxDuration.
 	if retireAt := time.Now().Add(90 * 24 * time.Hour); keys[1].ID != newKey || keys[0].NextPhaseTime.Sub(retireAt).Abs() > time.Hour {
 		t.Errorf("keys = %+v, want %s to sign and the old key to retire at %s", keys, newKey, retireAt)
 	}
@@ -118,7 +118,8 @@ func TestForgedRecordDoesNotKeepARoot(t *testing.T) {
 	}
 }
 
-// TestOwnCARotatesOnAllReplicas follows the trust bundle with a new connection for every request.
+// TestOwnCARotatesOnAllReplicas rotates the server's own CA. Throughout, new TLS connections that use the published trust bundle
+// must succeed on both replicas.
 func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 	t.Parallel()
 	const authority = "pinnace"
@@ -169,7 +170,7 @@ func TestOwnCARotatesOnAllReplicas(t *testing.T) {
 	for i, replica := range replicas {
 		replica.config.CAData = s.config.CAData
 		require.NoError(t, replica.as(awaitAdmin(t, dirs[i], "pinnace-ca-2")).login(t.Context()))
-		// TLS clients do not send a certificate from a CA that the server no longer names.
+		// The response can also be 403: a TLS client omits its certificate if the server no longer lists the issuing CA.
 		require.Eventually(t, func() error {
 			if err := replica.as(ada).login(t.Context()); !apierrors.IsUnauthorized(err) && !apierrors.IsForbidden(err) {
 				return errors.Join(errors.New("a certificate of the retired key is still accepted"), err)

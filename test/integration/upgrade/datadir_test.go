@@ -64,7 +64,7 @@ func testDataDir(t *testing.T, release string) {
 	}
 }
 
-// TestReleasedPKIFiles loads the certificates exactly as recorded, which needs a fake clock and therefore no server.
+// TestReleasedPKIFiles loads each release's certificate files unmodified. This needs a fake clock, so it starts no server.
 func TestReleasedPKIFiles(t *testing.T) { eachRelease(t, releases, testPKIFiles) }
 
 func testPKIFiles(t *testing.T, release string) {
@@ -88,7 +88,7 @@ func startStandalone(t *testing.T, dir, program string, args ...string) *envtest
 	env := &envtest.Environment{
 		Program: program,
 		DataDir: filepath.Join(dir, "data"),
-		// The retention keeps the recorded certificates and revocations after they expire.
+		// A long retention keeps the fixture's IssuedCertificates and CertificateRevocations after the certificates expire.
 		Args: append(args, "--signers-config="+filepath.Join(dir, "signers.yaml"), "--certificate-record-retention=1752000h"),
 	}
 	_, err := env.Start(t.Context())
@@ -117,8 +117,8 @@ func isFixture(object unstructured.Unstructured) bool {
 	return strings.HasPrefix(object.GetName(), "fixture") || object.GetKind() == "IssuedCertificate" || object.GetKind() == "CertificateRevocation"
 }
 
-// checkObjects requires every recorded object to exist, and the fixture's own to be unchanged. The server may update the
-// objects that it manages, such as the bootstrap roles.
+// checkObjects checks that every recorded object still exists, and that the objects created for the fixture are unchanged. The
+// server may update the objects that it manages, such as the bootstrap roles.
 func checkObjects(t *testing.T, config *rest.Config, recorded []byte) {
 	t.Helper()
 	var released map[string][]unstructured.Unstructured
@@ -139,7 +139,7 @@ func checkObjects(t *testing.T, config *rest.Config, recorded []byte) {
 	}
 }
 
-// checkBindings uses the permissions that the stored roles grant.
+// checkBindings verifies that the stored role bindings still grant access.
 func checkBindings(t *testing.T, env *envtest.Environment) {
 	t.Helper()
 	config, err := env.AddUser("operator", "auditors")
@@ -157,7 +157,7 @@ func checkBindings(t *testing.T, env *envtest.Environment) {
 	}
 }
 
-// checkSigner requires the custom signer to keep its CA and its policy.
+// checkSigner verifies that the custom signer still uses the same CA and enforces the same policy.
 func checkSigner(t *testing.T, config *rest.Config, ca []byte) {
 	t.Helper()
 	const dnsName = "sensor.devices.example.com"

@@ -24,7 +24,7 @@ import (
 var (
 	// releases are the released commits, oldest first.
 	releases = []string{"ca6d837", "09c8497"}
-	// releasesWithRotation also have key rings, pki.pinnace.dev objects, backups and client commands.
+	// releasesWithRotation are the releases whose fixtures also have key rings, pki.pinnace.dev objects, backups and CLI files.
 	releasesWithRotation = releases[1:]
 )
 
@@ -102,8 +102,8 @@ func shifted(t *testing.T, certificate []byte, ca tls.Certificate, shift time.Du
 	return encoded
 }
 
-// setRingAge is setCertificateAge for a CA with several keys. It also moves the schedule of the rotation. It does not
-// use package keyring, so that the files keep their released format.
+// setRingAge is like setCertificateAge, for a CA with several keys. It also shifts the rotation schedule. It does not use package
+// keyring, so that the files keep their released format.
 func setRingAge(t *testing.T, dir string, age time.Duration) {
 	t.Helper()
 	var ring map[string]any

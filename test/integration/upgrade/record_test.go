@@ -28,10 +28,10 @@ var (
 	recordRelease = flag.String("record-release", "", "the commit of that binary")
 )
 
-// managedResources have only objects that the server creates and updates.
+// managedResources lists the resources whose objects are all created and updated by the server.
 var managedResources = []string{"certificateauthorities.pki.pinnace.dev", "clustertrustbundles.certificates.k8s.io"}
 
-// TestFixtures checks that the tests cover every recorded release, after recording one if asked to.
+// TestFixtures checks that the tests cover every recorded release. If recordWith is set, it first records a new fixture.
 func TestFixtures(t *testing.T) {
 	if *recordWith != "" {
 		require.NoError(t, os.MkdirAll(filepath.Join("testdata", *recordRelease), 0o755))
@@ -100,8 +100,8 @@ func (r *recorder) rotate(t *testing.T) {
 	r.run(t, "ca", "rotate", "web", "--publish-for=8760h")
 }
 
-// recordDataDir archives a data directory of the released binary, the objects as that binary served them, a backup,
-// the files of its client commands, and the rings that it shares through external etcd.
+// recordDataDir runs the released binary and archives its data directory, its API responses, a backup, the files that its client
+// commands wrote, and the CA key rings that it stored in external etcd.
 func recordDataDir(t *testing.T) {
 	t.Helper()
 	r := newRecorder(t)

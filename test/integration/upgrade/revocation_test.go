@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset"
 )
 
-// TestReleasedCertificates covers certificates and CAs from a release that kept no records.
+// TestReleasedCertificates checks certificates and CAs from a release that did not create IssuedCertificates.
 func TestReleasedCertificates(t *testing.T) {
 	dir := unpack(t, dataDirFixture(releases[0]))
 	setCertificateAge(t, filepath.Join(dir, serverPKI), time.Hour)

@@ -53,7 +53,7 @@ func checkRing(t *testing.T, ring keyring.Ring, dir string) {
 	}
 }
 
-// TestReleasedBackup restores the archive, and continues its rotation and its revocation.
+// TestReleasedBackup restores a release's backup, and checks that its revocation still applies and its CA rotation continues.
 func TestReleasedBackup(t *testing.T) {
 	eachRelease(t, releasesWithRotation, func(t *testing.T, release string) {
 		dir := unpack(t, dataDirFixture(release))
@@ -87,7 +87,7 @@ func TestReleasedBackup(t *testing.T) {
 		require.NoError(t, err)
 		_, err = authorities.Patch(t.Context(), ca.Name, types.MergePatchType, []byte(`{"spec":{"publishFor":"0s"}}`), metav1.PatchOptions{})
 		require.NoError(t, err)
-		// How long the key in between stays depends on the age of the fixture.
+		// Ignore the second of the three keys, because the time of its retirement depends on the age of the fixture.
 		want := []string{ring.Keys[0].ID() + " Retiring", ring.Keys[2].ID() + " Active"}
 		require.Eventually(t, func() error {
 			ca, err := authorities.Get(t.Context(), "web", metav1.GetOptions{})
@@ -103,7 +103,7 @@ func TestReleasedBackup(t *testing.T) {
 	})
 }
 
-// TestReleasedSharedRings loads a CA from external etcd into a replica that has only the server's own.
+// TestReleasedSharedRings checks that a replica with no local files for a CA loads the key ring that a release stored in etcd.
 func TestReleasedSharedRings(t *testing.T) {
 	eachRelease(t, releasesWithRotation, func(t *testing.T, release string) {
 		dir, etcd := unpack(t, dataDirFixture(release)), ts.StartEtcd(t)

@@ -38,7 +38,7 @@ func Aggregated(t *testing.T, config Config) *Cluster {
 	c.GroupSuffix, c.SignerName = "pinnace.dev", "example.com/robustness"
 	host := &kube.Cluster{}
 	c.check(host.Start(t.Context()))
-	// Stop reports an error if it had to kill kube-apiserver, which is not under test.
+	// Ignore the error: Stop returns one if it had to kill kube-apiserver, which is not under test.
 	t.Cleanup(func() { _ = host.Stop(t.Context()) })
 	admin, err := host.User("admin", "system:masters")
 	c.check(err)
@@ -57,7 +57,7 @@ func Aggregated(t *testing.T, config Config) *Cluster {
 			"--tls-cert-file="+c.writeFile(filepath.Join(dir, "tls.crt"), chain),
 			"--tls-private-key-file="+c.writeFile(filepath.Join(dir, "tls.key"), key),
 			"--signers-config="+c.writeFile(filepath.Join(dir, "signers.yaml"), []byte(signersConfig)))
-		// The aggregator keeps using one connection, so clients also go to each replica directly.
+		// The aggregator reuses one connection and so reaches only one replica. Clients therefore also call each replica directly.
 		server.Admin = rest.CopyConfig(admin)
 		server.Admin.Host, server.Admin.CAData = "https://"+addresses[i], chain
 		c.add(server)

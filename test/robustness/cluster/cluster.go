@@ -27,7 +27,7 @@ import (
 )
 
 const (
-	// awaitTimeout only detects a hang. Most waits take a few seconds.
+	// awaitTimeout is long because it exists only to detect a hang. Most waits take a few seconds.
 	awaitTimeout = 5 * time.Minute
 	// attemptTimeout bounds one check of a condition, and is also the interval of progress messages.
 	attemptTimeout = 30 * time.Second
@@ -39,7 +39,7 @@ type Config struct {
 	Binary string
 	// LogDir gets one log file per process.
 	LogDir string
-	// Flags are added to those of each standalone server.
+	// Flags are extra command-line flags for each standalone server.
 	Flags []string
 	// QuotaBytes, if set, is the size at which the database is full.
 	QuotaBytes int
@@ -49,11 +49,11 @@ type Config struct {
 type Cluster struct {
 	Config
 	Servers []*Server
-	// Endpoints are the Servers, in order, followed by the aggregator if there is one.
+	// Endpoints has a client config for each of the Servers, in order, followed by one for kube-apiserver in aggregated mode.
 	Endpoints []*rest.Config
 	// Etcd is nil if etcd is embedded.
 	Etcd *Etcd
-	// GroupSuffix is set in aggregated mode.
+	// GroupSuffix is the value of --api-group-suffix. It is empty in standalone mode.
 	GroupSuffix string
 	// SignerName is a signer that the servers run.
 	SignerName string
@@ -67,7 +67,7 @@ type Server struct {
 	*Process
 	DataDir string
 	Admin   *rest.Config
-	// Link is the server's network path to etcd. Only Linked sets it.
+	// Link is the server's network path to etcd. It is nil unless the cluster was started with Linked.
 	Link *Link
 }
 

@@ -62,7 +62,8 @@ func (c *Cluster) startEtcd() {
 	e.awaitHealthy()
 }
 
-// flagFor connects replica 0 to member 0 and replica 1 to the others, so that Partition leaves a replica on each side.
+// flagFor returns a replica's --etcd-servers flag. Replica 0 uses member 0 and replica 1 uses the other members, so that
+// Partition leaves one replica on each side.
 func (e *Etcd) flagFor(replica int) string {
 	if replica == 0 {
 		return "--etcd-servers=" + e.members[0].clientURL

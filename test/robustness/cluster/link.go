@@ -40,7 +40,7 @@ func (c *Cluster) startLink() *Link {
 	return l
 }
 
-// Cut closes all connections, and new ones until Heal.
+// Cut closes all open connections, and closes every new connection until Heal is called.
 func (l *Link) Cut() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

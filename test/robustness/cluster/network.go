@@ -21,7 +21,7 @@ import (
 type peerNetwork struct {
 	mu       sync.Mutex
 	isolated string
-	// cancels end the requests from and to each member. Most are long-lived streams.
+	// cancels holds, for each member, the functions that cancel its requests in both directions. Most are long-lived streams.
 	cancels map[string][]context.CancelFunc
 }
 

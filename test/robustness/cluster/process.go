@@ -25,7 +25,7 @@ type Process struct {
 
 	command *exec.Cmd
 	exited  chan struct{}
-	// mayExit is set once a fault is expected to end the process.
+	// mayExit is true if the test has injected a fault that is expected to terminate the process.
 	mayExit bool
 }
 
@@ -93,7 +93,7 @@ func (p *Process) running() bool {
 	}
 }
 
-// crashed returns an error if the process has exited without a fault.
+// crashed returns an error if the process has exited unexpectedly.
 func (p *Process) crashed() error {
 	if p.mayExit || p.running() {
 		return nil

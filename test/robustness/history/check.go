@@ -16,7 +16,7 @@ import (
 // Property is a guarantee of the server. docs/development/robustness.md defines each one.
 type Property string
 
-// The properties.
+// The properties that Check verifies.
 const (
 	Linearizability Property = "linearizability"
 	Revisions       Property = "revisions"
@@ -84,7 +84,7 @@ func (x *index) checkRevisions(report reportFunc) {
 	}
 }
 
-// checkDurability finds both lost writes and objects that a controller deleted wrongly; a client cannot tell them apart.
+// checkDurability reports lost writes, and objects that a controller wrongly deleted. To a client, both look the same.
 func (x *index) checkDurability(report reportFunc) {
 	deletable := sets.New[types.UID]()
 	for _, deletion := range x.Deletions {
@@ -123,7 +123,7 @@ func (x *index) checkWatches(report reportFunc) {
 			}
 		}
 	}
-	// The response to a delete has no revision, so a deletion that all watches missed shows when the name is reused.
+	// Delete responses have no revision, so a deletion that all watches missed is detectable only when the name is reused.
 	latest := map[Key]change{}
 	for _, c := range x.changes {
 		if old, found := latest[c.Key]; found && !old.deleted && old.UID != c.UID && x.watched(c.Resource, old.Revision, c.Revision) {
@@ -183,8 +183,8 @@ func (x *index) checkCertificates(report reportFunc) {
 	}
 }
 
-// checkBackups infers the revision of each backup, which restoring hides. It is that of the newest item, or of a later
-// deletion.
+// checkBackups checks that each backup matches the state at some revision. A restore hides the backup's revision, so it is
+// inferred: it is the revision of the newest object, or of a later deletion.
 func (x *index) checkBackups(report reportFunc) {
 	for _, backup := range x.Backups {
 		revision := backup.MinRevision
@@ -194,7 +194,7 @@ func (x *index) checkBackups(report reportFunc) {
 			}
 		}
 		err := x.compareWithState(revision, backup.Lists...)
-		// A deletion that no watch reported lies between two known changes.
+		// The backup may include a deletion that no watch reported, so also try the revision just before each later change.
 		matches := func(next change) bool { return x.compareWithState(next.Revision-1, backup.Lists...) == nil }
 		if err != nil && !slices.ContainsFunc(x.between(revision, math.MaxInt64-1), matches) {
 			report("backup matches no revision; at %d it %v", revision, err)

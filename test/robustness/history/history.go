@@ -26,7 +26,7 @@ const (
 
 // History is the record of one run.
 type History struct {
-	// Operations are the requests on contended DaemonSets, including failed ones.
+	// Operations are the requests for the DaemonSets that clients modify concurrently, including failed requests.
 	Operations []Operation
 	// Responses are the objects returned by successful writes and gets.
 	Responses []Object
@@ -51,9 +51,9 @@ type Object struct {
 	Revision int64
 	// Digest is a hash of the object's contents.
 	Digest string
-	// Value is the space-separated IDs of the operations that produced a DaemonSet.
+	// Value lists the IDs of the operations that produced this version of a DaemonSet, separated by spaces.
 	Value string `json:",omitempty"`
-	// Approved and Certificate, a hash, are the status of a CSR.
+	// Approved reports whether a CSR is approved. Certificate is a hash of its status.certificate.
 	Approved    bool   `json:",omitempty"`
 	Certificate string `json:",omitempty"`
 }
@@ -67,7 +67,7 @@ func (o Object) String() string { return fmt.Sprintf("%s/%s@%d", o.Resource, o.N
 // overwritten unseen, and the history shows whether a request without a response was committed.
 type Verb string
 
-// The verbs.
+// The supported values of Verb.
 const (
 	Get    Verb = "get"
 	Create Verb = "create"
@@ -101,7 +101,7 @@ type Operation struct {
 	// Precondition is the version that Update and Delete require.
 	Precondition Object `json:",omitzero"`
 	Outcome      Outcome
-	// Value is that of the object in the response.
+	// Value is the Object.Value of the DaemonSet in the response.
 	Value string
 }
 
@@ -110,7 +110,7 @@ type List struct {
 	Interval
 	Client   int
 	Resource Resource
-	// Consistent lists ask for the latest state. Others ask for at least MinRevision, or for exactly that.
+	// A Consistent list requests the latest state. Other lists request at least MinRevision, or exactly MinRevision if Exact is set.
 	Consistent, Exact bool
 	MinRevision       int64
 
@@ -118,7 +118,7 @@ type List struct {
 	Items    []Object
 }
 
-// Watch is one stream of all changes to a resource after revision From, which comes from a recorded List or Watch.
+// Watch is one stream of all changes to a resource after revision From. An earlier recorded List or Watch ended at From.
 type Watch struct {
 	Resource Resource
 	From     int64
@@ -139,7 +139,7 @@ type Event struct {
 	Object Object
 }
 
-// Deletion permits an object to disappear: a client tried to delete it, its only owner or its namespace.
+// Deletion records that an object may disappear, because a client tried to delete the object, its only owner or its namespace.
 type Deletion struct {
 	UID types.UID
 	// Acknowledged means that the request succeeded, so the object must disappear.
@@ -148,7 +148,7 @@ type Deletion struct {
 
 // Backup is the contents of a restored backup.
 type Backup struct {
-	// MinRevision was acknowledged before the backup began.
+	// MinRevision is a revision that the server acknowledged before the backup began, so the backup must include it.
 	MinRevision int64
 	Lists       []List
 }

@@ -19,7 +19,8 @@ import (
 // searchTimeout bounds the search for a linearization, which normally takes milliseconds.
 const searchTimeout = 3 * time.Minute
 
-// apply is the specification of one DaemonSet. Its state is its value, or "" if it does not exist.
+// apply models one DaemonSet: it returns an operation's outcome and the next state. The state is the DaemonSet's Value, or "" if
+// it does not exist.
 func apply(state string, op Operation) (Outcome, string) {
 	switch {
 	case op.Verb == Create && state == "":
@@ -59,7 +60,8 @@ func model() porcupine.Model {
 	}
 }
 
-// effectiveOperations drops the requests with an unknown outcome that did not commit. Each would double the search space.
+// effectiveOperations returns all operations except those that have an unknown outcome and did not commit. Each of those would
+// double the search space.
 func (x *index) effectiveOperations() []Operation {
 	written, deleted := sets.New[string](), sets.New[types.UID]()
 	lastValue := map[types.UID]string{}
@@ -80,7 +82,7 @@ func (x *index) effectiveOperations() []Operation {
 		case op.Outcome != Unknown, written.Has(op.ID):
 			effective = append(effective, op)
 		case op.Verb == Delete && !exists && !deleted.Has(uid) && lastValue[uid] == op.Precondition.Value:
-			// Of several candidates, the earliest can take effect whenever a later one could.
+			// If several deletes could have committed, keep the earliest: its time window includes those of the later ones.
 			deleted.Insert(uid)
 			effective = append(effective, op)
 		}
@@ -138,7 +140,7 @@ func (h *History) Visualize(dir string) error {
 	return nil
 }
 
-// Summary counts what the checks examine.
+// Summary returns counts of the operations, events and other records that the checks examine.
 func (h *History) Summary() string {
 	x := newIndex(h)
 	var committed, events, certificates int

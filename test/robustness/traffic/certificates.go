@@ -27,7 +27,7 @@ import (
 func (c *client) certificateRequester() step {
 	request, rivalCertificate, err := newRequestAndCertificate()
 	c.must(err)
-	// The first certificate may be for a CSR that was created before counting began.
+	// Require two certificates, because the first may be for a CSR that was created before counting began.
 	issued := c.require("certificates issued", 2)
 	type plan struct {
 		decision certificatesv1.RequestConditionType
@@ -52,7 +52,7 @@ func (c *client) certificateRequester() step {
 		if plan.race {
 			_, err := patchStatus("status", fmt.Sprintf(`{"certificate": %q}`, base64.StdEncoding.EncodeToString(rivalCertificate)))
 			if apierrors.IsInvalid(err) {
-				return nil // Pinnace's signer won
+				return nil // Pinnace's signer issued the certificate first
 			}
 			return err
 		}

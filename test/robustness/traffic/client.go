@@ -26,7 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-// requestTimeout frees a client from a stuck request. A timeout is an unknown outcome, not a violation.
+// requestTimeout limits how long a client waits for a response. A timeout is an unknown outcome, not a violation.
 const requestTimeout = 30 * time.Second
 
 // client sends one request at a time to one endpoint.
@@ -50,7 +50,7 @@ func (c *client) uniqueName() string {
 	return fmt.Sprintf("c%d-%d", c.id, c.names)
 }
 
-// path returns the URL of everything that clients write to a resource.
+// path returns the URL path of the collection that holds the clients' objects of a resource.
 func (c *client) path(resource history.Resource) string {
 	suffix := strings.TrimSuffix("."+c.config.GroupSuffix, ".")
 	switch resource {
@@ -96,7 +96,7 @@ func (c *client) do(ctx context.Context, resource history.Resource, request *res
 	return object, nil
 }
 
-// outcomeOf classifies the result of a request on the named object. A 404 for the route says nothing about the object.
+// outcomeOf classifies the result of a request for the named object. A 404 counts as NotFound only if it refers to that object.
 func outcomeOf(name string, err error) history.Outcome {
 	if err == nil {
 		return history.OK

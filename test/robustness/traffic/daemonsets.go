@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-// daemonSetNames is small so that clients contend.
+// daemonSetNames is the number of DaemonSet names that all clients share. It is small so that their writes conflict.
 const daemonSetNames = 4
 
 // daemonSetWriter reads a random DaemonSet, and then creates, updates, patches or deletes it.
@@ -25,7 +25,7 @@ func (c *client) daemonSetWriter() step {
 	return func(ctx context.Context) error {
 		name := fmt.Sprintf("ds-%d", c.random.IntN(daemonSetNames))
 		if c.random.IntN(4) == 0 {
-			// A slow endpoint could lose every race for the shared names.
+			// Sometimes use a name that is private to this endpoint, because a slow endpoint could lose every race for shared names.
 			name = fmt.Sprintf("ds-%d", daemonSetNames+c.endpoint)
 		}
 		write := history.Operation{Name: name, Verb: verbs[c.random.IntN(len(verbs))], ID: c.uniqueName()}

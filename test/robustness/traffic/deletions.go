@@ -17,8 +17,8 @@ import (
 
 const namespacesPath = "/api/v1/namespaces"
 
-// ownerDeleter gives work to the garbage collector and the namespace controller. A failed request ends the step, and the
-// objects created until then must survive.
+// ownerDeleter returns a step that deletes owners and namespaces, to exercise the garbage collector and the namespace controller.
+// A failed request ends the step, and the objects that it has already created must not disappear.
 func (c *client) ownerDeleter() step {
 	var steps []step
 	add := func(name string, run step) {

@@ -13,7 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-// lister lists with each kind of resourceVersion, with and without pagination.
+// lister returns a step that sends list requests with each resourceVersionMatch mode, with and without pagination.
 func (c *client) lister() step {
 	listed := map[metav1.ResourceVersionMatch]func(){
 		"":                                      c.require("consistent lists", 2),
@@ -43,7 +43,7 @@ func (c *client) lister() step {
 	}
 }
 
-// list fills in the response to the request that list describes. A limit of 0 disables pagination.
+// list sends the request that the list argument describes, and returns it with the results. A limit of 0 disables pagination.
 func (c *client) list(ctx context.Context, list history.List, limit int) (history.List, error) {
 	list.Client, list.Call = c.id, c.now()
 	for token := ""; ; {

@@ -23,7 +23,7 @@ import (
 // Config configures the clients.
 type Config struct {
 	Seed uint64
-	// Endpoints serve the same data. Each gets its own clients.
+	// Endpoints are client configs for servers that share the same data. Each endpoint gets its own clients.
 	Endpoints []*rest.Config
 	// GroupSuffix is set in aggregated mode, where Pinnace has no ConfigMaps and no garbage collector.
 	GroupSuffix string
@@ -44,7 +44,7 @@ type Traffic struct {
 
 	mu       sync.Mutex
 	history  history.History
-	revision int64 // the highest in a response
+	revision int64 // the highest revision seen in any response
 	// counts is how often each activity has succeeded, and goals how often it must do so to show progress.
 	counts, goals map[activity]int
 	lastErrors    map[int]error // by endpoint
@@ -57,7 +57,7 @@ type activity struct {
 	name     string
 }
 
-// anyEndpoint is the endpoint of clients that move between them. They need to make progress only when all are up.
+// anyEndpoint marks clients that switch between endpoints. They must make progress only when all endpoints are up.
 const anyEndpoint = -1
 
 // step is one iteration of a client.
@@ -91,7 +91,7 @@ func (t *Traffic) startClients(ctx context.Context, endpoint int) {
 		t.clients++
 		c := &client{Traffic: t, id: t.clients, endpoint: endpoint, rest: t.endpoints[endpoint], random: rand.New(rand.NewPCG(t.config.Seed, uint64(t.clients)))}
 		next := newStep(c)
-		// The total rate does not depend on the number of endpoints.
+		// Scale the pause so that the total request rate does not depend on the number of endpoints.
 		t.running.Go(func() { c.repeat(ctx, pace*time.Duration(len(t.endpoints)), next) })
 	}
 	for range 3 {
@@ -124,7 +124,7 @@ func (c *client) repeat(ctx context.Context, pace time.Duration, next step) {
 	}
 }
 
-// Burst makes the clients pause only minimally for a while. It returns immediately.
+// Burst shortens the clients' pauses between requests for the given duration. It returns immediately.
 func (t *Traffic) Burst(duration time.Duration) {
 	t.bursts.Add(1)
 	time.AfterFunc(duration, func() { t.bursts.Add(-1) })

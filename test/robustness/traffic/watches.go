@@ -17,11 +17,11 @@ import (
 	"github.com/pinnace-io/pinnace/test/robustness/history"
 )
 
-// watcher behaves like an informer: it gets the initial state, resumes each watch where the last one ended, and starts
-// over after 410 Gone.
+// watcher behaves like an informer: it gets the initial state, resumes each watch where the last one ended, and starts over after
+// 410 Gone.
 //
-// A roaming watcher moves to a random endpoint every few seconds. The others stay connected, so a watch that silently
-// stalls fails Progress.
+// A roaming watcher moves to a random endpoint every few seconds. Other watchers stay connected, so that the Progress check fails
+// if a watch silently stalls.
 func (c *client) watcher(resource history.Resource, roaming bool) step {
 	name := "events of " + string(resource)
 	if roaming {

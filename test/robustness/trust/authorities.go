@@ -48,7 +48,7 @@ func (r *run) rotate(ca authority) error {
 	return nil
 }
 
-// retire retires a key that has a valid certificate.
+// retire retires a CA key that signed a certificate that is still valid.
 func retire(r *run) error {
 	ca := pick(r, loginCA(), loginCA(), servingCA())
 	if _, err := r.request(r.must, ca); err != nil {
@@ -71,7 +71,7 @@ func replaceOne(r *run) error {
 	return r.replace(ca.name, ca)
 }
 
-// replaceAll responds to the leak of backups that were taken during a rotation.
+// replaceAll replaces all CAs, as an operator would after the leak of a backup that was taken during a rotation.
 func replaceAll(r *run) error {
 	if err := r.publishRoot(loginCA()); err != nil {
 		return err
@@ -85,7 +85,7 @@ func replaceAll(r *run) error {
 	return nil
 }
 
-// replace must discard every key that the CAs have ever had.
+// replace runs "pinnace ca replace", which must retire every key that the given CAs have ever had.
 func (r *run) replace(argument string, cas ...authority) error {
 	var keys []string
 	for key, ca := range r.caKeys {
@@ -96,7 +96,7 @@ func (r *run) replace(argument string, cas ...authority) error {
 	p := r.anyReplica()
 	commands := [][]string{{"ca", "replace", argument}}
 	if help, _ := r.command(r.t.Context(), r.Cluster.Binary, "ca", "--help").Output(); !bytes.Contains(help, []byte("  replace ")) {
-		// Releases without the command document this procedure.
+		// Older releases have no "ca replace". Their documentation says to rotate and then retire each CA.
 		commands = nil
 		for _, ca := range cas {
 			commands = append(commands, []string{"ca", "rotate", ca.name, "--publish-for=0s"}, []string{"ca", "retire", ca.name})
@@ -133,8 +133,8 @@ func (r *run) keysIn(p *replica, ca authority, phase pkiv1alpha1.KeyPhase) (ids 
 	return ids
 }
 
-// provideCA puts a root that looks like a generated one, and is due for rotation, in the data directories. The server
-// must leave it alone. The step removes the CA again.
+// provideCA adds a user-provided CA to the data directories. It looks like a generated CA and is due for rotation, but the server
+// must not modify it. The step removes the CA afterwards.
 func provideCA(r *run) error {
 	name := r.newName("devices")
 	certificatePEM, keyPEM := r.newOldRoot(name + "-ca")
@@ -171,7 +171,7 @@ func provideCA(r *run) error {
 	return errors.Join(errs...)
 }
 
-// writeSigners configures the CAs of the model, and one more if extra is not empty.
+// writeSigners writes a signers configuration with the model's CAs, plus a CA named extra if extra is not empty.
 func (r *run) writeSigners(extra string) {
 	if extra != "" {
 		extra = "{name: " + extra + "}"

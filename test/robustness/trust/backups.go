@@ -49,7 +49,7 @@ func backUp(r *run) error {
 	return nil
 }
 
-// restoreAndRotate loses the record of a certificate, and then rotates the key that signed it.
+// restoreAndRotate restores a backup that lacks a certificate's IssuedCertificate, then rotates the key that signed it.
 func restoreAndRotate(r *run) error {
 	r.do("back up")
 	ca, p := pick(r, allCAs()...), r.anyReplica()
@@ -68,7 +68,8 @@ func restoreOldest(r *run) error {
 	return r.restore(p, r.backups[p][0])
 }
 
-// restore leaves the model unchanged: a restore must undo no revocation or retirement, and distrust no certificate.
+// restore restores a backup. The model stays unchanged, because a restore must not undo a revocation or a key retirement, or
+// invalidate a certificate.
 func (r *run) restore(p *replica, archive string) error {
 	r.stop(p, pick(r, syscall.SIGTERM, syscall.SIGKILL))
 	defer p.Start()
@@ -127,7 +128,7 @@ func (r *run) newOldRoot(commonName string) (certificatePEM, keyPEM []byte) {
 	}, nil)
 }
 
-// sign certifies a new key. If issuer is nil, the certificate is self-signed.
+// sign returns a certificate for a new key, and that key. If issuer is nil, the certificate is self-signed.
 func (r *run) sign(template *x509.Certificate, issuer *tls.Certificate) (certificatePEM, keyPEM []byte) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	r.check(err)

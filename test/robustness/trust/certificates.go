@@ -47,11 +47,11 @@ func revoke(r *run) error {
 	return r.revoke(r.must, c, c.name+".crt")
 }
 
-// revokeByNumber uses each notation that tools print.
+// revokeByNumber revokes certificates by hexadecimal serial number, by decimal serial number and by fingerprint.
 func revokeByNumber(r *run) error {
 	var errs []error
 	for _, notation := range []string{"hexadecimal", "decimal", "fingerprint"} {
-		// Only a new certificate is sure to have a record.
+		// Request a new certificate, because a restore may have removed the IssuedCertificates of older ones.
 		c, err := r.request(r.must, pick(r, allCAs()...))
 		if err != nil {
 			return err
@@ -124,7 +124,7 @@ func revokeAdmin(r *run) error {
 	}
 	r.compromised[publicKeyOf(c.Leaf)] = true
 	r.verify()
-	// After the loss of a data directory, the audit log is the only list of what must be revoked again.
+	// The audit log must have the serial number: if the data directory is lost, it is the only list of revoked certificates.
 	return r.retry(func() error {
 		log, err := os.ReadFile(filepath.Join(r.Cluster.LogDir, auditFile))
 		if err == nil && !bytes.Contains(log, []byte(c.serial())) {

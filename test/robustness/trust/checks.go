@@ -30,8 +30,8 @@ type check struct {
 	always bool
 }
 
-// checks starts with those that read nothing from etcd. A read waits for a replica to reconnect, and so would hide what
-// the replica accepts until then.
+// checks returns all checks, starting with those that do not read from etcd. An etcd read blocks until the replica reconnects, so
+// later checks would miss certificates that the replica wrongly accepts in the meantime.
 func checks() []check {
 	return []check{
 		{name: "logins", run: checkLogins, always: true},
@@ -44,10 +44,10 @@ func checks() []check {
 	}
 }
 
-// view is what a replica publishes. checkCRLs and checkReadiness fill it for the later checks.
+// view holds the CA and certificate state that a replica serves. checkCRLs and checkReadiness fill it for the later checks.
 type view struct {
 	*replica
-	// bundles and crls are PEM. A CRL is missing if the replica refused it.
+	// bundles and crls hold each CA's trust bundle and CRLs as PEM. crls has no entry if the request for the CRL failed.
 	bundles, crls map[authority][]byte
 	keys          map[authority][]pkiv1alpha1.AuthorityKey
 	// records has the state of each IssuedCertificate, by serial number.
@@ -57,7 +57,7 @@ type view struct {
 
 	// fail reports a difference from the model, which is a violation if it is observed after the deadline.
 	fail func(deadline time.Time, format string, args ...any)
-	// limit is the deadline for results that have no stated bound.
+	// limit is the deadline for checks whose result has no documented time limit.
 	limit time.Time
 }
 
@@ -201,14 +201,14 @@ func lists(crl *x509.RevocationList, serial *big.Int) bool {
 	return slices.ContainsFunc(crl.RevokedCertificateEntries, func(entry x509.RevocationListEntry) bool { return entry.SerialNumber.Cmp(serial) == 0 })
 }
 
-// dropsEntry reports whether a client would prefer next, although it lacks an entry of previous.
+// dropsEntry reports whether next lacks an entry of previous, even though its CRL number is at least as high.
 func dropsEntry(previous, next *x509.RevocationList) bool {
 	return next.Number.Cmp(previous.Number) >= 0 &&
 		slices.ContainsFunc(previous.RevokedCertificateEntries, func(entry x509.RevocationListEntry) bool { return !lists(next, entry.SerialNumber) })
 }
 
-// checkRoots checks that no retired root is published, and that no root is scheduled to leave before a valid certificate
-// expires. It also waits for replicas to agree, so that the next step starts from a known state.
+// checkRoots checks that no retired root is published, and that no root is scheduled for removal while a certificate still needs
+// it. It also waits for replicas to agree, so that the next step starts from a known state.
 func checkRoots(r *run, v *view) {
 	for _, ca := range allCAs() {
 		for _, key := range v.keys[ca] {

@@ -29,7 +29,7 @@ import (
 
 const (
 	pkiPath = "/apis/pki.pinnace.dev/v1alpha1/"
-	// requestTimeout ends one attempt. A timeout is never a violation by itself.
+	// requestTimeout is the time limit for one attempt of a request. A timeout alone is never a violation.
 	requestTimeout = 15 * time.Second
 
 	signersFile, auditFile = "signers.yaml", "audit.log"
@@ -41,7 +41,7 @@ type replica struct {
 	name string
 	// cutAt is when the replica lost etcd, or zero if it is connected.
 	cutAt time.Time
-	// observer and editor use tokens, which no step invalidates.
+	// observer and editor are clients that authenticate with tokens, so revocations and rotations do not affect them.
 	observer, editor *client
 	// open has a connection for each certificate that stays open between steps.
 	open map[*certificate]*client
@@ -77,10 +77,10 @@ type client struct {
 }
 
 func (r *run) newClient(p *replica, certificate *tls.Certificate) *client {
-	// A client that distrusted the server would hide what the server accepts. checkServer verifies its certificate.
+	// Skip verification, so that logins can be tested even if the server's certificate is bad. checkServerKeys verifies it.
 	config := &tls.Config{InsecureSkipVerify: true}
 	if certificate != nil {
-		// Unlike Certificates, this also sends a certificate from a CA that the server does not ask for.
+		// Unlike tls.Config.Certificates, this callback sends the certificate even if the server does not list its CA.
 		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return certificate, nil }
 	}
 	return &client{ctx: r.t.Context(), url: p.Admin.Host, transport: &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true}}

@@ -22,13 +22,13 @@ import (
 )
 
 const (
-	// quotaBytes leaves external etcd enough space beside the reserve for revocations.
+	// quotaBytes is the database quota. It leaves external etcd enough space in addition to what is reserved for revocations.
 	quotaBytes = 32 << 20
 	configMaps = "/api/v1/namespaces/default/configmaps"
 )
 
-// kill kills a replica as soon as it enforces a revocation, which is usually before the command returns. The user then
-// repeats the command.
+// kill kills a replica as soon as it enforces a revocation, which is usually before the revoke command returns. It then repeats
+// the command, as a user would.
 func kill(r *run) error {
 	c, err := r.anyValid(loginCA())
 	if err != nil {
@@ -82,8 +82,8 @@ func partition(r *run) error {
 	return err
 }
 
-// elect kills the etcd leader while a user keeps logging in to each replica, until a replica that no longer confirmed its
-// revocations would have noticed.
+// elect kills the etcd leader and checks that logins keep working on each replica. It keeps logging in for the staleness period,
+// after which a replica that had lost etcd would reject them.
 func elect(r *run) error {
 	c, err := r.anyValid(loginCA())
 	if err != nil {
@@ -145,7 +145,7 @@ func fillDatabase(r *run) error {
 	}
 	p := r.anyReplica()
 	var errs []error
-	// Smaller objects fill what the larger ones leave.
+	// Use decreasing sizes, so that smaller objects fill the remaining space.
 	for _, size := range []int{512 << 10, 32 << 10, 2 << 10} {
 		errs = append(errs, r.retry(func() error { return fill(p, size) }))
 	}
@@ -163,7 +163,7 @@ func fillDatabase(r *run) error {
 	return errors.Join(errs...)
 }
 
-// fill returns nil once a write is refused for lack of space.
+// fill creates ConfigMaps of the given size, and returns nil once a write is refused for lack of space.
 func fill(p *replica, size int) error {
 	full := regexp.MustCompile(`(?i)quota|space exceeded|full`)
 	for range 2 * quotaBytes / size {

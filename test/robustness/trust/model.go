@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// staleness is the documented time for which a replica may use its revocations without confirming them with etcd.
+// staleness is the documented maximum time that a replica may use its cached revocations without checking etcd.
 const staleness = 10 * time.Second
 
 // authority is a generated CA and its signer.
@@ -23,13 +23,13 @@ func loginCA() authority   { return authority{"pinnace", "kubernetes.io/kube-api
 func servingCA() authority { return authority{"pinnace-serving", "pinnace.dev/serving"} }
 func allCAs() []authority  { return []authority{loginCA(), servingCA()} }
 
-// certificate is one that the test has the key of.
+// certificate is a certificate whose private key the test has.
 type certificate struct {
 	tls.Certificate
 	// name is unique. The files name.crt and name.key never change.
 	name string
 	ca   authority
-	// issued is false for a certificate that has no CSR. Such a certificate is not guaranteed to keep working.
+	// issued is true if the certificate was issued through a CSR. Other certificates are not guaranteed to keep working.
 	issued bool
 	// revoked is set once a command has acknowledged the revocation.
 	revoked bool
@@ -42,23 +42,23 @@ type model struct {
 	certificates []*certificate
 	// backups are the archives of each replica, oldest first.
 	backups map[*replica][]string
-	// caKeys has the CA of each CA key that has ever been seen, by subject key ID. retired has those that are distrusted.
+	// caKeys maps the subject key ID of every CA key seen so far to its CA. retired has the IDs of keys that are no longer trusted.
 	caKeys  map[string]authority
 	retired map[string]bool
 	// signedWith has the CA keys from backups with which the test has signed a certificate.
 	signedWith map[string]bool
 	// compromised has the public keys that were revoked with the reason keyCompromise.
 	compromised map[string]bool
-	// archived has the file names of the serving and administrator's keys in backups, by public key. discarded has the ones that
-	// were backed up before a replacement of all CAs.
+	// archived maps the public key of each serving or admin key in a backup to its file name. discarded is the subset that was
+	// backed up before all CAs were replaced, which the server must no longer use.
 	archived, discarded map[string]string
 	// crls has the distinct CRLs of each CA key.
 	crls map[string][]*x509.RevocationList
 	// unreadable is set while etcd has a revocation that cannot be decoded. Replicas may then be unavailable.
 	unreadable bool
 
-	// acknowledged is when the last command that distrusts certificates returned. handler is the replica on which it must
-	// have had its effect by then, if any.
+	// acknowledged is when the last command that invalidates certificates returned. handler, if set, is the replica that must
+	// already enforce that command's result at that time.
 	acknowledged time.Time
 	handler      *replica
 }
@@ -90,7 +90,7 @@ func (m *model) distrust(c *certificate) string {
 // valid reports whether a certificate must be accepted. None expires during a test.
 func (m *model) valid(c *certificate) bool { return c.issued && m.distrust(c) == "" }
 
-// rejectBy returns when a replica must reject a distrusted certificate at the latest.
+// rejectBy returns the deadline for a replica to start rejecting a distrusted certificate. The zero time means immediately.
 func (m *model) rejectBy(c *certificate, replica *replica) time.Time {
 	if c.rejected || replica == m.handler {
 		return time.Time{}
@@ -105,5 +105,5 @@ func (m *model) settle() {
 	}
 }
 
-// serial returns the serial number as OpenSSL and the records have it.
+// serial returns the serial number in hexadecimal, as in OpenSSL's output and in IssuedCertificates.
 func (c *certificate) serial() string { return hex.EncodeToString(c.Leaf.SerialNumber.Bytes()) }

@@ -28,18 +28,18 @@ import (
 // Config configures Run.
 type Config struct {
 	Cluster cluster.Config
-	// Start selects the topology.
+	// Start starts the cluster, and so determines its topology.
 	Start func(*testing.T, cluster.Config) *cluster.Cluster
 	// Seed selects the order and the targets of the steps. Each of the Rounds runs every step that the topology supports.
 	Seed   uint64
 	Rounds int
-	// The sequence is divided among Shards clusters. Shard is the index of this one.
+	// Shards is the number of clusters that the steps are divided among. Shard is the index of this run's cluster.
 	Shard, Shards int
 	// Steps, if set, replaces the random sequence of a round.
 	Steps []string
 	// KeepGoing continues after a violation, and reports each one once.
 	KeepGoing bool
-	// Patience is how long to wait for a result that has no stated bound.
+	// Patience is how long to wait for a result that has no documented time limit.
 	Patience time.Duration
 }
 
@@ -96,7 +96,7 @@ func (r *run) plan() []string {
 	}
 	names = slices.Repeat(names, r.Rounds)
 	rand.New(rand.NewPCG(r.Seed, 0)).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
-	// The first backup predates everything and the last step restores it, so every sequence tries to undo all its steps.
+	// The first step takes a backup and the last step restores it, which tests that a restore undoes none of the steps between.
 	plan := []string{"back up"}
 	for i := r.Shard; i < len(names); i += r.Shards {
 		plan = append(plan, names[i])
@@ -209,7 +209,7 @@ func (r *run) newName(prefix string) string {
 	return fmt.Sprint(prefix, "-", r.names)
 }
 
-// check stops the test after an error that is not Pinnace's.
+// check stops the test on an error in the test's own code or environment, as opposed to a violation by Pinnace.
 func (r *run) check(err error) {
 	r.t.Helper()
 	if err != nil {

@@ -5,8 +5,8 @@
 
 package trust
 
-// step runs commands or injects a fault, and updates the model with what was acknowledged. It returns an error if a
-// command had the wrong result. The checks run after each step, and after each step that it runs in turn.
+// step runs commands or injects a fault, and records the acknowledged results in the model. It returns an error if a command had
+// the wrong result. The checks run after every step, including steps that another step calls.
 type step struct {
 	name string
 	run  func(*run) error
@@ -16,7 +16,7 @@ type step struct {
 
 func steps() []step {
 	return []step{
-		// certificates.go
+		// Steps defined in certificates.go.
 		{name: "issue", run: issue},
 		{name: "renew", run: renew},
 		{name: "revoke", run: revoke},
@@ -24,18 +24,18 @@ func steps() []step {
 		{name: "revoke a key", run: revokeKey},
 		{name: "reuse a compromised key", run: reuseKey},
 		{name: "revoke the administrator", run: revokeAdmin},
-		// authorities.go
+		// Steps defined in authorities.go.
 		{name: "publish a new root", run: publishRoot},
 		{name: "rotate", run: rotate},
 		{name: "retire", run: retire},
 		{name: "replace one CA", run: replaceOne},
 		{name: "replace all CAs", run: replaceAll},
 		{name: "provide a CA", run: provideCA},
-		// backups.go
+		// Steps defined in backups.go.
 		{name: "back up", run: backUp},
 		{name: "restore and rotate", run: restoreAndRotate},
 		{name: "restore the oldest backup", run: restoreOldest},
-		// faults.go
+		// Steps defined in faults.go.
 		{name: "kill", run: kill},
 		{name: "fill the database", run: fillDatabase},
 		{name: "partition", run: partition, external: true},
