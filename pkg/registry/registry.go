@@ -42,12 +42,12 @@ type Deps struct {
 	Clock clock.PassiveClock
 	// Authorizer checks permissions. Calling it is the only I/O that a strategy may do.
 	Authorizer authorizer.Authorizer
-	// The review APIs use these: Rules lists a user's permissions, Authenticator checks a token, and Audiences applies
-	// to a TokenReview that names no audience.
+	// The next three fields are for the review APIs. Rules lists a user's permissions, Authenticator verifies a token, and Audiences
+	// is the default for a TokenReview that specifies no audience.
 	Rules         authorizer.RuleResolver
 	Authenticator authenticator.Request
 	Audiences     authenticator.Audiences
-	// TTL is how long expiring objects, such as Events, are kept after their last change. It is used in whole seconds.
+	// TTL is how long expiring objects, such as Events, are kept after their last change. Its resolution is one second.
 	TTL time.Duration
 	// RESTOptions provides the storage backend of each resource.
 	RESTOptions generic.RESTOptionsGetter

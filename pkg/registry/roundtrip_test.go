@@ -86,7 +86,6 @@ func (r servedResource) mediaTypes() []string {
 	return types
 }
 
-// newScheme returns a scheme with all served groups.
 func newScheme(t *testing.T) *scheme.Scheme {
 	t.Helper()
 	var groups []resource.Group
@@ -125,7 +124,7 @@ func (r servedResource) external(t *testing.T, seed int64) runtime.Object {
 	return obj
 }
 
-// random returns the result of external, normalized and converted to the hub type.
+// random returns a random object like the external method does, but normalized and converted to the hub type.
 func (r servedResource) random(t *testing.T, seed int64) runtime.Object {
 	t.Helper()
 	obj := r.external(t, seed)
@@ -142,7 +141,6 @@ func (r servedResource) random(t *testing.T, seed int64) runtime.Object {
 	return obj
 }
 
-// info returns the serializer for a media type.
 func info(t *testing.T, negotiated runtime.NegotiatedSerializer, mediaType string) runtime.SerializerInfo {
 	t.Helper()
 	found, ok := runtime.SerializerInfoForMediaType(negotiated.SupportedMediaTypes(), mediaType)

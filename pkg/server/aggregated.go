@@ -47,7 +47,7 @@ const apiServiceLookupTimeout = 30 * time.Second
 // admission configuration.
 type aggregatedMode struct {
 	*Config
-	// cluster connects to the cluster's kube-apiserver.
+	// cluster is the client config for the host cluster's kube-apiserver.
 	cluster *rest.Config
 }
 
@@ -59,8 +59,8 @@ func newAggregatedMode(c *Config) (mode, error) {
 	return aggregatedMode{Config: c, cluster: cluster}, nil
 }
 
-// selectGroups skips standalone-only groups. With --api-group-suffix it renames the others; without, it keeps those
-// that kube-apiserver does not serve itself.
+// selectGroups chooses the groups to serve, and always skips standalone-only groups. With --api-group-suffix, it serves all other
+// groups under their new names. Without the flag, it serves only the groups that kube-apiserver does not serve itself.
 func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.Group) error {
 	o := m.options.Cluster
 	client, err := dynamic.NewForConfig(m.cluster)
@@ -99,8 +99,8 @@ func (m aggregatedMode) selectGroups(ctx context.Context, available []registry.G
 	return nil
 }
 
-// selectPKIGroup serves pki.pinnace.dev only if this server serves CSRs. selectGroups has already decided that, because
-// certificates.k8s.io precedes it in the list.
+// selectPKIGroup adds pki.pinnace.dev to the served groups if this server serves CSRs. That is already known at this point,
+// because selectGroups processes certificates.k8s.io first.
 func (m aggregatedMode) selectPKIGroup(group registry.Group) {
 	if _, err := m.servedAs(certificatesv1.SchemeGroupVersion); err != nil {
 		return
@@ -140,7 +140,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	name := service + "." + namespace
 	var apiServices, optional []string
 	for _, group := range m.Served {
-		// The manifests of earlier releases do not grant access to this APIService.
+		// The PKI APIService is optional, because the manifests of earlier releases do not grant access to it.
 		if group.Name == pkiv1alpha1.GroupName {
 			optional = append(optional, apiServiceName(group.As))
 		}
@@ -161,7 +161,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	})
 }
 
-// coreClientConfig connects to the cluster.
+// coreClientConfig returns a client config for the host cluster.
 func (m aggregatedMode) coreClientConfig() *rest.Config {
 	config := rest.CopyConfig(m.cluster)
 	config.ContentType = runtime.ContentTypeProtobuf
@@ -237,7 +237,7 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 	return m.addManager(name, manager)
 }
 
-// leaderElection uses a Lease in the cluster, named after the server's Service.
+// leaderElection returns a configuration that uses a Lease in the host cluster, named after the server's Service.
 func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
 	namespace, service := m.options.Cluster.ServiceName()
 	return &controllermanager.LeaderElectionConfig{

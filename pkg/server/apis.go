@@ -17,8 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// installAPIs creates the REST storage of every group and installs its routes. server.Destroy releases the storage,
-// also after an error.
+// installAPIs creates the REST storage of every group and installs its routes. server.Destroy releases the storage, even if
+// installAPIs returned an error.
 func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 	var apis []endpoints.API
 	for i, group := range c.Groups {

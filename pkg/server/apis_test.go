@@ -45,7 +45,7 @@ func (s wrappedShips) List(ctx context.Context, options *metainternalversion.Lis
 }
 
 func (s wrappedShips) Watch(ctx context.Context, options *metainternalversion.ListOptions) (watch.Interface, error) {
-	if isGuest(options) { // the garbage collector also watches
+	if isGuest(options) { // ignore other watches, such as the garbage collector's
 		s.watches.Add(1)
 	}
 	events, err := s.Store.Watch(ctx, options)

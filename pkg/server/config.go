@@ -89,19 +89,19 @@ type mode interface {
 	selectGroups(ctx context.Context, available []registry.Group) error
 	// prepareCertificates returns the serving certificate: the one from --tls-cert-file, or a generated one.
 	prepareCertificates(ctx context.Context) (genericoptions.GeneratableKeyCert, error)
-	// coreClientConfig connects to the server that stores Namespaces and the other objects that admission reads.
+	// coreClientConfig returns a client config for the server that stores Namespaces and the other objects that admission reads.
 	coreClientConfig() *rest.Config
 	// configure sets up authentication, authorization and the mode's components. client uses coreClientConfig.
 	configure(ctx context.Context, client kubernetes.Interface) error
-	// leaderElection locates the Lease of the named controllers. It returns nil if there can be no other replica.
+	// leaderElection returns the Lease settings for the named controllers, or nil if the server cannot have other replicas.
 	leaderElection(name string) *controllermanager.LeaderElectionConfig
 }
 
 // components holds the settings, hooks and tasks that a mode adds to the server. Every field is optional.
 type components struct {
-	// proxied adapts responses to being forwarded by kube-aggregator.
+	// proxied is true if clients reach the server through kube-aggregator. Responses are then adapted for proxying.
 	proxied bool
-	// failFast responds with 503 instead of waiting while etcd is unreachable.
+	// failFast makes the server respond with 503 instead of waiting while etcd is unreachable.
 	failFast bool
 	serving  serving.Config
 	// ruleResolver serves SelfSubjectRulesReviews.
@@ -155,7 +155,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, others ...regist
 		return nil, err
 	}
 
-	// The lock comes first: it protects both the database and the certificates from a second process.
+	// Lock the data directory first, to protect both the database and the certificates from a second process.
 	if o.NeedsDataDir() {
 		if err := c.openDataDir(ctx); err != nil {
 			return nil, err

@@ -154,7 +154,6 @@ func TestConfigClose(t *testing.T) {
 	dir := t.TempDir()
 	c := newConfig(t, completed(t, dir, nil))
 	port := portOf(t, c.listener)
-	// A second server cannot use the directory, even on another port.
 	_, err := NewConfig(t.Context(), completed(t, dir, nil))
 	if err == nil || !strings.Contains(err.Error(), dir) {
 		t.Errorf("error is %v, want one that names %s", err, dir)

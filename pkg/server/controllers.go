@@ -57,7 +57,8 @@ func (c *Config) servedAs(native schema.GroupVersion) (schema.GroupVersion, erro
 	return schema.GroupVersion{}, fmt.Errorf("the cluster serves %s itself: set --api-group-suffix to serve it under a different group name", native)
 }
 
-// servedRESTClient connects an in-process controller to a built-in group of this server, which may be renamed.
+// servedRESTClient returns a client with which a controller reaches a built-in group of this server, even if the group is
+// renamed.
 func (c *Config) servedRESTClient(native schema.GroupVersion, userAgent string) (rest.Interface, error) {
 	served, err := c.servedAs(native)
 	if err != nil {

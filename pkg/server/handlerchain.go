@@ -20,7 +20,7 @@ import (
 func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserver.Config) http.Handler {
 	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Proxied: c.proxied}
 
-	// These see only authorized requests.
+	// The following filters run after authorization, so they see only authorized requests.
 	handler = c.writes.Track(handler)
 	handler = watchhandler.WithRoutes(handler, c.watches)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
@@ -42,7 +42,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	// Authorization, flow control, impersonation, audit, authentication, timeouts and panic recovery.
 	handler = genericapiserver.DefaultBuildHandlerChain(handler, config)
 
-	// These run before authentication and audit, so they must never reject a request.
+	// The following filters run before authentication and audit, so they must never reject a request.
 	if c.proxied {
 		handler = filters.WithProxyDetection(handler)
 	}

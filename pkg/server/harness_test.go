@@ -68,7 +68,7 @@ func checkLeaks(t *testing.T) {
 		// Certificate file providers create a work queue that is shut down only if the server has run.
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*Typed[...]).updateUnfinishedWorkLoop"),
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*delayingType[...]).waitingLoop"),
-		// An object count requested from a starting watch cache waits for three seconds.
+		// A request for the object count of a watch cache that is still starting leaves this goroutine for three seconds.
 		goleak.IgnoreTopFunction("k8s.io/apiserver/pkg/storage/cacher.(*watchCache).waitUntilFreshLocked.func2"),
 	}
 	t.Cleanup(func() {
@@ -100,7 +100,6 @@ func usedPort(t *testing.T) int {
 	return portOf(t, listener)
 }
 
-// freePort returns a port that is currently free.
 func freePort(t *testing.T) int {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")

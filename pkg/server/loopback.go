@@ -38,8 +38,8 @@ func (c *Config) loopbackConfig() *rest.Config {
 	return config
 }
 
-// attachLoopback routes in-process requests to the handler that follows authorization. They produce no trace spans, so
-// with tracing enabled they use the network instead.
+// attachLoopback sends in-process requests directly to authorized, the handler that runs after authorization. Such requests
+// produce no trace spans, so they go over the network instead if tracing is enabled.
 func (c *Config) attachLoopback(authorized http.Handler, config *genericapiserver.Config) {
 	if c.options.Tracing == nil || c.options.Tracing.ConfigFile == "" {
 		c.inProcess.Attach(authorized, config)

@@ -81,7 +81,7 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 		{http.MethodGet, namespaces + "/missing", "", http.StatusNotFound},
 		{http.MethodPost, namespaces + "?dryRun=All", `{"metadata":{"name":"a"},"unknown":1}`, http.StatusCreated},
 		{http.MethodPost, namespaces, `{"metadata":{"name":"Invalid"}}`, http.StatusUnprocessableEntity},
-		{http.MethodDelete, namespaces + "/default", "", http.StatusForbidden}, // by admission
+		{http.MethodDelete, namespaces + "/default", "", http.StatusForbidden}, // rejected by admission
 	} {
 		want := roundTrip(c.extensionClientConfig(), true, test.method, test.path, test.body)
 		got := roundTrip(c.controllerClientConfig(), false, test.method, test.path, test.body)
@@ -96,7 +96,7 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 	}
 }
 
-// A status update that is in flight at shutdown must still be able to record its certificate.
+// A CSR status update that is in flight at shutdown must still be able to create its IssuedCertificate with a nested request.
 func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))
@@ -106,7 +106,7 @@ func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 	entered := make(chan struct{})
 	s.Generic.Handler.NonGoRestfulMux.HandleFunc("/outer", func(w http.ResponseWriter, r *http.Request) {
 		close(entered)
-		// The wait group refuses additions once the drain has begun.
+		// Wait until draining begins, at which point the wait group rejects Add.
 		for group := s.Generic.NonLongRunningRequestWaitGroup; group.Add(1) == nil; {
 			group.Done()
 		}

@@ -26,12 +26,10 @@ type Ship struct {
 	Port              string `json:"port,omitempty"`
 }
 
-// DeepCopyObject implements runtime.Object.
 func (s *Ship) DeepCopyObject() runtime.Object {
 	return &Ship{TypeMeta: s.TypeMeta, ObjectMeta: *s.ObjectMeta.DeepCopy(), Port: s.Port}
 }
 
-// OpenAPIModelName returns the name of the OpenAPI definition.
 func (Ship) OpenAPIModelName() string { return "test.fleet.v1.Ship" }
 
 // ShipList is a list of Ships.
@@ -41,7 +39,6 @@ type ShipList struct {
 	Items           []Ship `json:"items"`
 }
 
-// DeepCopyObject implements runtime.Object.
 func (l *ShipList) DeepCopyObject() runtime.Object {
 	list := &ShipList{TypeMeta: l.TypeMeta, ListMeta: *l.ListMeta.DeepCopy()}
 	for _, ship := range l.Items {
@@ -50,7 +47,6 @@ func (l *ShipList) DeepCopyObject() runtime.Object {
 	return list
 }
 
-// OpenAPIModelName returns the name of the OpenAPI definition.
 func (ShipList) OpenAPIModelName() string { return "test.fleet.v1.ShipList" }
 
 // shipStrategy accepts every object.

@@ -54,7 +54,7 @@ func TestReadyImpliesBootstrapRoles(t *testing.T) {
 	if decision != authorizer.DecisionAllow {
 		t.Errorf("discovery is not allowed: %s, %v", reason, err)
 	}
-	// This rule reaches admin through view and edit.
+	// The admin role gets this rule through aggregation: from view to edit, and from edit to admin.
 	admin, err := roles.Lister().Get("admin")
 	require.NoError(t, err)
 	read := rbacv1.PolicyRule{APIGroups: []string{"apps"}, Resources: []string{"daemonsets"}, Verbs: []string{"list"}}

@@ -114,7 +114,7 @@ func newServerOf(t *testing.T, c *Config, change func(*spyBackend)) (*Server, *j
 	return s, j
 }
 
-// run runs s in the background until stop is called, and returns what Run returned.
+// run runs s in the background. The returned function stops the server and returns the result of Run.
 func run(t *testing.T, s *Server) (stop func() error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -133,7 +133,6 @@ func run(t *testing.T, s *Server) (stop func() error) {
 	return wait
 }
 
-// ready waits until s is ready.
 func ready(t *testing.T, s *Server) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -369,7 +368,7 @@ func (c *countedConn) Close() error {
 func TestStopIsQuick(t *testing.T) {
 	t.Parallel()
 	var shortest time.Duration
-	for range 3 { // the machine may be busy
+	for range 3 { // try up to three times, because the machine may be busy
 		s, _ := newServer(t, nil)
 		stop := run(t, s)
 		ready(t, s)

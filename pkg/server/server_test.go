@@ -130,7 +130,7 @@ func (*empty) New() runtime.Object { return &metav1.Status{} }
 // Destroy implements rest.Storage.
 func (*empty) Destroy() {}
 
-// If the last group fails, the storage of the earlier groups must be destroyed.
+// If creating the storage of the last group fails, the storage of the earlier groups must be destroyed.
 func TestNewDestroysStorageOnError(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, completed(t, t.TempDir(), nil))
@@ -318,10 +318,10 @@ func TestStorageName(t *testing.T) {
 	}
 }
 
-// Kubernetes resources use kube-apiserver's keys. Other keys include the group, so equal names do not collide.
+// Built-in resources use kube-apiserver's etcd keys. Other keys include the API group, so resources of one name do not collide.
 func TestKeysOfResources(t *testing.T) {
 	t.Parallel()
-	navy := fleet() // with the same Go types
+	navy := fleet() // a second group with the same Go types
 	navy.Name = "navy.example.com"
 	c, err := NewConfig(t.Context(), completed(t, t.TempDir(), nil), fleet(), navy)
 	require.NoError(t, err)

@@ -73,7 +73,7 @@ func TestShutdownClosesStalledConnections(t *testing.T) {
 			ready(t, s)
 			config, err := rest.TLSConfigFor(s.loopback)
 			require.NoError(t, err)
-			// Flow control lets the server send only one byte.
+			// The HTTP/2 flow control window lets the server send only one byte.
 			client := &http.Client{Transport: &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{MaxReceiveBufferPerStream: 1}}}
 			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/openapi/v2", nil)
 			require.NoError(t, err)

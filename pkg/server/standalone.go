@@ -76,7 +76,7 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 	return servingCert, nil
 }
 
-// coreClientConfig connects to this server.
+// coreClientConfig returns a client config for this server.
 func (m standaloneMode) coreClientConfig() *rest.Config { return m.controllerClientConfig() }
 
 func (m standaloneMode) configure(ctx context.Context, client kubernetes.Interface) error {
@@ -212,7 +212,7 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 	return nil
 }
 
-// leaderElection uses a Lease in this server's kube-system namespace. Embedded etcd allows only one replica.
+// leaderElection uses a Lease in this server's kube-system namespace. It returns nil with embedded etcd, which has no replicas.
 func (m standaloneMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
 	if m.options.Embedded() {
 		return nil
@@ -220,7 +220,7 @@ func (m standaloneMode) leaderElection(name string) *controllermanager.LeaderEle
 	return &controllermanager.LeaderElectionConfig{ClientConfig: m.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name}
 }
 
-// newCSRControllers returns nil if --controllers selects none of them.
+// newCSRControllers returns the CSR controllers that --controllers enables, or nil if it enables none.
 func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.Controllers, error) {
 	config := pkicontrollers.StandaloneConfig{
 		ClientConfig: m.coreClientConfig(),

@@ -78,8 +78,8 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		return err
 	}
 	c.backend = external
-	// Reclaim space only if Pinnace manages this etcd. It does not if compaction is disabled, and in aggregated mode the
-	// etcd may be the cluster's.
+	// Reclaim space only if Pinnace manages this etcd. That is not the case if compaction is disabled, or in aggregated mode, where
+	// the etcd may belong to the host cluster.
 	c.capacity = capacity.New(capacity.Config{Database: external, QuotaBytes: o.QuotaBytes, Reclaim: compaction > 0 && o.Cluster == nil})
 	return waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/stack"
 )
 
-// deep has as many frames as the handlers of a request.
+// deep recurses to the given depth, to simulate the call stack of a request's handlers.
 //
 //go:noinline
 func deep(frames int) (last byte) {

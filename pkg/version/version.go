@@ -20,7 +20,7 @@ const (
 	kubernetesModule = "k8s.io/kubernetes"
 	etcdModule       = "go.etcd.io/etcd/server/v3"
 
-	// Test binaries have no module list in their build information, so these are the fallback. A test checks them against go.mod.
+	// These versions are used in test binaries, whose build information lists no modules. A test checks them against go.mod.
 	kubernetesVersion = "v1.37.2"
 	etcdVersion       = "v3.7.3"
 )

@@ -154,7 +154,6 @@ func TestGetPrefersStampedVersion(t *testing.T) {
 	}
 }
 
-// The fallback versions must match go.mod.
 func TestFallbackVersionsMatchGoMod(t *testing.T) {
 	t.Parallel()
 	file, err := os.ReadFile(filepath.Join("..", "..", "go.mod"))

@@ -54,7 +54,7 @@ func TestIssuedCertificates(t *testing.T) {
 		}
 	}
 
-	// A signer that refuses everything, or everything unusual, would pass the checks above.
+	// Check the share of issued certificates: a signer that refuses all CSRs, or all unusual CSRs, would pass the checks above.
 	t.Logf("seed %d: issued %d of %d, with %v", *seed, issued, total, features)
 	if issued < total/3 || issued > total*4/5 {
 		t.Errorf("issued %d of %d, want between one third and four fifths", issued, total)
@@ -79,7 +79,7 @@ func load(t *testing.T, g generator, c chain, policy signers.Signer) (*signing.S
 	return signing.New(t.Context(), config, signing.Options{})
 }
 
-// issueAndCheck returns nil if the request is refused.
+// issueAndCheck requests a certificate for r, checks it and returns it. It returns nil if the signer refuses the request.
 func issueAndCheck(t *testing.T, signer *signing.Signer, c chain, policy signers.Signer, r request) *x509.Certificate {
 	result, err := signer.Issue(r.csr())
 	if refusal, ok := errors.AsType[*signing.Refusal](err); ok && refusal.Reason != "" && refusal.Message != "" {

@@ -16,7 +16,7 @@ import (
 type chain struct {
 	certificates []*x509.Certificate // root first
 	key          crypto.Signer
-	// suspect is set if the chain has a feature for which loading may fail.
+	// suspect is true if the chain has an unusual feature, so that the signer is allowed to reject it when loading.
 	suspect bool
 }
 

@@ -128,7 +128,7 @@ func require(t *testing.T, properties map[string]bool) {
 	}
 }
 
-// checkGo verifies at the last second of the leaf, which fails if a CA expires earlier.
+// checkGo verifies the chain with crypto/x509 at the leaf's last valid second, so it fails if a CA expires before the leaf.
 func checkGo(t *testing.T, root *x509.Certificate, issued []*x509.Certificate) {
 	options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: issued[0].NotAfter}
 	options.Roots.AddCert(root)
@@ -147,7 +147,7 @@ func checkOpenSSL(t *testing.T, c chain, leaf *x509.Certificate, issuedPEM []byt
 	file := writeFile(t, issuedPEM)
 	args := []string{"verify", "-trusted", writeFile(t, encodePEM("CERTIFICATE", c.certificates[0].Raw)), "-untrusted", file}
 	if !slices.ContainsFunc(c.certificates, func(ca *x509.Certificate) bool { return ca.KeyUsage == 0 }) {
-		args = append(args, "-x509_strict") // which requires key usages in CAs
+		args = append(args, "-x509_strict") // this flag requires CAs to have a key usage extension
 	}
 	known := map[x509.ExtKeyUsage]string{
 		x509.ExtKeyUsageServerAuth: "sslserver", x509.ExtKeyUsageClientAuth: "sslclient", x509.ExtKeyUsageTimeStamping: "timestampsign",
@@ -180,7 +180,8 @@ func checkZlint(t *testing.T, leaf *x509.Certificate) {
 	checkLints(t, zlint.LintCertificateEx(parsed, rfcLints), lint.Error, 20)
 }
 
-// checkLints fails for each result at or above failAt, and if too few lints passed to show that zlint ran.
+// checkLints fails the test for each zlint result of severity failAt or higher. It also fails if fewer than minPassed lints
+// passed, which suggests that zlint did not run.
 func checkLints(t *testing.T, results *zlint.ResultSet, failAt lint.LintStatus, minPassed int) {
 	t.Helper()
 	passed := 0

@@ -143,7 +143,7 @@ func (s san) der() []byte {
 		return tlv(0x86, []byte(s.value))
 	case "IP":
 		var content []byte
-		for address := range strings.SplitSeq(s.value, "/") { // a constraint also has a mask
+		for address := range strings.SplitSeq(s.value, "/") { // in a name constraint, a mask follows the address
 			content = append(content, netip.MustParseAddr(address).AsSlice()...)
 		}
 		return tlv(0x87, content)
@@ -155,7 +155,7 @@ func (s san) der() []byte {
 	return tlv(0xa0, must(asn1.Marshal(oid(s.kind))), tlv(0xa0, tlv(asn1.TagUTF8String, []byte(s.value))))
 }
 
-// encodeSANs returns the value of the extension, or nil for no names.
+// encodeSANs returns the value of the subjectAltName extension, or nil if sans is empty.
 func encodeSANs(sans []san) []byte {
 	if len(sans) == 0 {
 		return nil

@@ -24,7 +24,7 @@ const (
 	startTimeout = 2 * time.Minute
 	// suiteFile is built from hack/kube/conformance by "make conformance".
 	suiteFile = "bin/conformance.test"
-	// nodes is the minimum for the DaemonSet rollback test.
+	// nodes is the number of nodes in the cluster. The DaemonSet rollback test needs at least two.
 	nodes = 2
 )
 
@@ -33,7 +33,7 @@ type suite struct {
 	name string
 	// apiServerArgs turn the tested group off in kube-apiserver, so only Pinnace can answer.
 	apiServerArgs []string
-	// controllers is a flag of kube-controller-manager.
+	// controllers is the --controllers flag to pass to kube-controller-manager.
 	controllers string
 	ginkgoArgs  []string
 }

@@ -60,7 +60,7 @@ func verifyIssued(sh *shell, get, name, ca string) {
 	}
 }
 
-// signNative returns the name of the CSR.
+// signNative creates and approves a certificates.k8s.io CSR, verifies the issued certificate, and returns the CSR's name.
 func signNative(sh *shell, kubectl string) string {
 	name := createCSR(sh, kubectl, "certificates.k8s.io", clientSigner)
 	sh.run(kubectl + ` certificate approve ` + name)
@@ -87,18 +87,18 @@ func signRenamed(sh *shell) {
 	sh.retry(`kubectl get events --field-selector=involvedObject.name=` + name + ` -o name | grep .`)
 }
 
-// signAutomatically needs the signer in testdata/approval.yaml.
+// signAutomatically checks that a CSR is signed without manual approval. It needs the signer in testdata/approval.yaml.
 func signAutomatically(sh *shell, group string) {
 	name := createCSR(sh, "kubectl", group, deviceSigner)
 	verifyIssued(sh, `kubectl get certificatesigningrequests.`+group, name, devicesCA(sh))
 }
 
-// cleanUpCSRs also shows that Pinnace reloads the ConfigMap.
+// cleanUpCSRs shortens the retention period and checks that Pinnace deletes issued CSRs without being restarted.
 func cleanUpCSRs(sh *shell) {
 	sh.run(`kubectl get ` + renamedCSRs + ` -o name | grep .`)
 	sh.preserves(`kubectl get `+serverPods+uids, func() {
 		sh.run(sh.docs(helmPage, "Upgrade", 1) + ` --set=signersConfig.retention.issued=1m`)
-		// A change to a pod makes the kubelet update its volumes at once.
+		// Annotating a pod makes the kubelet refresh its ConfigMap volumes immediately.
 		sh.run(`kubectl annotate --overwrite ` + serverPods + ` example.com/refresh=$RANDOM`)
 		sh.eventually(`kubectl get `+renamedCSRs+` -o name`, "")
 	})

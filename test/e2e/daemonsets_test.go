@@ -13,7 +13,7 @@ const (
 	agent       = " daemonsets.apps.pinnace.dev/agent -n demo "
 	nativeAgent = " daemonsets.apps/agent -n demo "
 	agentPods   = " pods -l app=agent -n demo "
-	// uids also prints deletion timestamps, so that a terminating object counts as changed.
+	// uids prints UIDs and deletion timestamps, so that the output changes if an object is replaced or terminating.
 	uids            = ` -o 'jsonpath={..metadata.uid}{..metadata.deletionTimestamp}'`
 	projectedReason = ` -o 'jsonpath={.status.conditions[?(@.type=="Projected")].reason}'`
 )
@@ -50,7 +50,7 @@ func setUpdateStrategy(sh *shell, strategy string) {
 	sh.run(`kubectl patch` + agent + `--patch='spec: {updateStrategy: {` + strategy + `}}'`)
 }
 
-// A version that never becomes ready stops a rollout exactly at its limit.
+// updateWithMaxUnavailable checks that a rollout whose pods never become ready stops after replacing maxUnavailable pods.
 func updateWithMaxUnavailable(sh *shell) {
 	setUpdateStrategy(sh, "rollingUpdate: {maxUnavailable: 2}")
 	updateAgent(sh, "unready", closedPort)
@@ -135,7 +135,7 @@ func deleteAndOrphan(sh *shell) {
 	})
 }
 
-// recreateAgent checks that a new source takes over an existing native DaemonSet only on request.
+// recreateAgent checks that a new Pinnace DaemonSet adopts an existing apps/v1 DaemonSet only when the user requests adoption.
 func recreateAgent(sh *shell) {
 	sh.retry(`kubectl apply -n demo -f testdata/agent.yaml`)
 	sh.eventually(`kubectl get`+agent+projectedReason, "NameConflict")

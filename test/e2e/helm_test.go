@@ -11,7 +11,7 @@ import (
 // workloads is a script whose output changes if a native DaemonSet or pod in demo is replaced or deleted.
 const workloads = `kubectl get daemonsets.apps,pods -n demo` + uids
 
-// keysAndData is a script whose output must survive upgrades and reinstallation.
+// keysAndData is a script whose output must not change during an upgrade or a reinstallation.
 var keysAndData = secretChecksum("pinnace-serving pinnace-etcd-server pinnace-etcd-client pinnace-ca-devices pinnace-ca-pods pinnace-projection") +
 	`; kubectl get` + agent + uids + `; ` + workloads
 
@@ -23,14 +23,14 @@ func installStandaloneChart(sh *shell) {
 	sh.preserves(`standalone get csr`+certificates, func() { sh.run(upgrade + ` --reset-then-reuse-values; ` + awaitStandalone) })
 }
 
-// installTakeoverChart checks that Pinnace's signer and kube-controller-manager's work side by side.
+// installTakeoverChart checks that Pinnace's signer and kube-controller-manager's signer both work in the same cluster.
 func installTakeoverChart(sh *shell) {
 	sh.run(sh.docs(helmPage, "Takeover", 1) + ` --values=testdata/approval.yaml`)
 	signAutomatically(sh, "certificates.k8s.io")
 	signTakeover(sh)
 }
 
-// installWithExternalEtcd runs the volumes and Secrets of the previous step's etcd outside Helm.
+// installWithExternalEtcd redeploys the previous step's etcd outside Helm, and installs the chart with it as an external etcd.
 func installWithExternalEtcd(sh *shell) {
 	sh.retry(`kubectl apply -f testdata/agent.yaml`)
 	stopChart(sh)
@@ -41,7 +41,7 @@ func installWithExternalEtcd(sh *shell) {
 	}
 	sh.run(`ETCD_SERVERS=` + strings.Join(servers, ",") + `; ` + sh.docs(helmPage, "External etcd", 1) + ` --values=testdata/approval.yaml`)
 	signAutomatically(sh, "certificates.pinnace.dev")
-	// The prefix separates this release's objects from the earlier one's.
+	// This release uses a different etcd key prefix, so it does not see the objects of the earlier release.
 	sh.expect(`kubectl get daemonsets.apps.pinnace.dev -o name`, "")
 }
 
@@ -51,7 +51,7 @@ func upgradeChart(sh *shell) {
 	})
 	downloadCRL(sh)
 	signAutomatically(sh, "certificates.pinnace.dev")
-	// The old pods must trust a certificate from the new leader.
+	// Replace one pod. The remaining pods must trust its certificate, which the new leader issues.
 	sh.run(`kubectl delete pods -n demo -l app=greeter --field-selector=spec.nodeName=$CLUSTER-worker`)
 	sh.eventually(`kubectl get pods -n demo -l app=greeter -o 'jsonpath={..containerStatuses[0].ready}'`, "true true true")
 	callGreeters(sh)
@@ -77,7 +77,7 @@ func reinstallChart(sh *shell) {
 	sh.preserves(keysAndData, func() { reinstall(sh, "cp -a data backup") })
 }
 
-// restoreEtcd checks that the backup from the previous step does not roll a workload back.
+// restoreEtcd checks that restoring the previous step's etcd backup does not roll back a running DaemonSet.
 func restoreEtcd(sh *shell) {
 	updateAgent(sh, "v2", openPort)
 	awaitAgent(sh, "v2 v2 v2", 3, 3)

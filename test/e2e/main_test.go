@@ -19,7 +19,7 @@ var (
 	keep      = flag.Bool("keep", false, "do not delete the cluster of a failed scenario")
 	skipBuild = flag.Bool("skip-build", false, "use the images of an earlier run")
 
-	// interrupted ends the current command on SIGINT, so that the test fails and deletes its cluster.
+	// interrupted is canceled on SIGINT. That stops the current command, so that the test fails and deletes its cluster.
 	interrupted context.Context
 )
 
@@ -81,7 +81,7 @@ func (s scenario) run(t *testing.T) {
 		sh.check(os.RemoveAll(sh.dir))
 		sh = newShell(t, s.name)
 	} else {
-		// Fails if no cluster was kept. Without a kubeconfig, kubectl would use localhost:8080.
+		// Fail early if no earlier run left a cluster. Without a kubeconfig, kubectl would use localhost:8080.
 		sh.run(`kind export kubeconfig`)
 	}
 	defer tearDown(*sh)

@@ -67,7 +67,8 @@ func uninstallOverlay(overlay string) func(*shell) {
 	}
 }
 
-// checkUninstalled deletes namespaces, which a leftover APIService or finalizer would block.
+// checkUninstalled checks that no Pinnace objects remain. It also deletes namespaces, which a leftover APIService or finalizer
+// would block.
 func checkUninstalled(sh *shell) {
 	sh.expect(`kubectl get apiservices,clusterroles,clusterrolebindings,roles,rolebindings -A -l app.kubernetes.io/name=pinnace -o name`, "")
 	sh.run(`kubectl create namespace empty; kubectl delete namespace empty demo --ignore-not-found`)

@@ -17,7 +17,7 @@ func revokeStandalone(sh *shell) {
 	sh.retry(`pinnace_standalone certificate list --state=revoked | grep web.example.test`)
 }
 
-// verifyWithCRL returns a script that verifies NAME.crt against the current roots and CRLs of the CA devices.
+// verifyWithCRL returns a script that verifies <name>.crt against the current roots and CRLs of the CA named "devices".
 func verifyWithCRL(name string) string {
 	return `pinnace ca bundle ` + deviceSigner + ` > devices.crt; pinnace ca crl devices > devices.crl
 		openssl verify -crl_check -CRLfile devices.crl -CAfile devices.crt ` + name + `.crt 2>&1`
@@ -36,7 +36,8 @@ func revokeRenamed(sh *shell) {
 	sh.retry(`pinnace certificate list --state=revoked | grep CN=lost`)
 }
 
-// rotateCA checks that both roots are trusted after the switch, and that the earlier revocation still applies.
+// rotateCA rotates a CA key, and checks that the old and new roots are both trusted and that the earlier revocation still
+// applies.
 func rotateCA(sh *shell) {
 	sh.run(`pinnace ca rotate devices --publish-for=2s`)
 	sh.eventually(`kubectl get `+devicesAuthority+` -o 'jsonpath={.status.keys[*].phase}'`, "Retiring Active")
@@ -55,7 +56,7 @@ func downloadCRL(sh *shell) {
 	sh.expectError(`openssl verify -crl_check -CRLfile retiring.crl -CAfile lost-ca.crt lost.crt`, "certificate revoked")
 }
 
-// recordNative checks the record of a certificate that kube-controller-manager signs.
+// recordNative checks that Pinnace creates an IssuedCertificate for a certificate that kube-controller-manager signs.
 func recordNative(sh *shell) {
 	name := signNative(sh, "kubectl")
 	sh.expect(`kubectl get issuedcertificates -o 'jsonpath={.items[?(@.spec.request.name=="`+name+`")].spec.issuedBy}'`,
@@ -66,7 +67,7 @@ func recordNative(sh *shell) {
 // mountTrustBundle checks that the kubelet projects the roots that Pinnace publishes for a signer.
 func mountTrustBundle(sh *shell) {
 	sh.run(`kubectl apply -f testdata/trust-bundle.yaml; kubectl wait --for=condition=Ready --timeout=5m pod/trust-bundle`)
-	// The image has no program that prints a file.
+	// Read the file from the node, because the pod's image has no program that can print it.
 	uid := sh.run(`kubectl get pod trust-bundle -o 'jsonpath={.metadata.uid}'`)
 	sh.expect(`docker exec $CLUSTER-control-plane cat /var/lib/kubelet/pods/`+uid+`/volumes/kubernetes.io~projected/roots/ca.crt`,
 		sh.run(`base64 -d <<<`+devicesCA(sh)))

@@ -31,7 +31,7 @@ func buildImages(sh *shell) {
 	if _, err := sh.try(`git cat-file -e ` + previousRelease); err != nil {
 		sh.Fatalf(`the upgrade steps need commit %s; run "git fetch --unshallow": %v`, previousRelease, err)
 	}
-	// The manifests name pinnace:dev, so an IMAGE from the caller must not apply.
+	// Unset the caller's IMAGE variable, because the manifests refer to the image pinnace:dev.
 	sh.run(`cd "$ROOT"; unset IMAGE MAKEFLAGS; ` + sh.docs(mtlsPage, "Build the images", 1))
 	sh.run(`git -C "$ROOT" archive ` + previousRelease + ` | docker build --tag=pinnace:previous -`)
 }

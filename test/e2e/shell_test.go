@@ -87,7 +87,7 @@ func (sh *shell) try(script string) (string, error) {
 	return strings.TrimSpace(stdout.String()), err
 }
 
-// announce logs what is about to happen, and then the elapsed time until the returned function is called.
+// announce logs the action that is about to start, and then periodically logs the elapsed time until done is called.
 func (sh *shell) announce(what string) (done func()) {
 	fmt.Fprintln(sh.Output(), time.Now().Format(time.TimeOnly), what)
 	started, stop := time.Now(), make(chan struct{})

@@ -19,8 +19,8 @@ func installPrevious(sh *shell, overlay string) {
 		kubectl kustomize previous/artifacts/overlays/` + overlay + ` | sed s/pinnace:dev/pinnace:previous/ | kubectl apply -f -`)
 }
 
-// underWrites creates objects throughout an action, and fails if an acknowledged write is lost. It returns the length of the
-// longest run of failed writes.
+// underWrites keeps creating objects while action runs, and fails the test if an acknowledged write is lost. It returns the
+// largest number of consecutive failed writes.
 func underWrites(sh *shell, kubectl, group string, action func()) (longestOutage int) {
 	create := kubectl + ` create --request-timeout=30s -o name --validate=false -f - <<<'{"apiVersion": "` + group + `/v1",
 		"kind": "ControllerRevision", "metadata": {"generateName": "write-"}, "revision": 1, "data": {}}'`
@@ -98,7 +98,7 @@ func enableFeatures(sh *shell) {
 
 func upgradeStandalone(sh *shell) {
 	installPrevious(sh, "standalone-nodeport")
-	// That release has no command that prints the kubeconfig.
+	// Read the kubeconfig from the volume, because the previous release has no command that prints it.
 	sh.run(awaitStandalone + `; in_volume pinnace-standalone data-pinnace-0 'cat pinnace/admin.kubeconfig' > standalone.kubeconfig`)
 	underWrites(sh, "standalone", "apps", func() { sh.run(sh.docs(kindPage, "Standalone", 2)) })
 	sh.expect(`kubectl get pod pinnace-0 -n pinnace-standalone -o 'jsonpath={.spec.containers[0].image}'`, "pinnace:dev")

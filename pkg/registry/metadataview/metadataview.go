@@ -27,8 +27,8 @@ func With(ctx context.Context) context.Context { return context.WithValue(ctx, k
 // In reports whether ctx was marked by With.
 func In(ctx context.Context) bool { return ctx.Value(key{}) != nil }
 
-// MayBeRequested reports whether an Accept header mentions PartialObjectMetadata. It is a cheap precheck: false is
-// final, but true must be confirmed by content negotiation.
+// MayBeRequested reports whether an Accept header mentions PartialObjectMetadata. It is only a quick check: if it returns true,
+// the caller must confirm the result by content negotiation.
 func MayBeRequested(accept string) bool { return strings.Contains(accept, "PartialObjectMetadata") }
 
 // Store applies a view function to the objects that it returns, if the request's context was marked by With. T is the
@@ -99,8 +99,8 @@ func (s *Store[T, P]) Watch(ctx context.Context, options *metainternalversion.Li
 	}
 	return newWatch(ctx, out, func(event watch.Event) watch.Event {
 		if shared, ok := event.Object.(runtime.CacheableObject); ok {
-			// The watch cache shares one encoding among watchers. Unwrap the object, because this watcher needs a
-			// different one.
+			// The watch cache shares one encoding of the object among all watchers. Unwrap the object, because this watcher must encode a
+			// modified copy.
 			event.Object = shared.GetObject()
 		}
 		event.Object = s.object(ctx, event.Object)

@@ -72,7 +72,7 @@ func newDaemonSet(name string) *appsv1.DaemonSet {
 	return ds
 }
 
-// check verifies that obj has the template generation annotation only if the view was not applied.
+// check verifies that obj lacks the template generation annotation if viewed is true, and has it otherwise.
 func check(t *testing.T, what string, obj runtime.Object, viewed bool) {
 	t.Helper()
 	ds, ok := obj.(*appsv1.DaemonSet)
@@ -155,7 +155,6 @@ func checkAllVerbs(ctx context.Context, t *testing.T, s *storage.Storage, name s
 	check(t, "delete", must(held, err), viewed)
 }
 
-// selecting returns list options that select one object by name.
 func selecting(name string) (*metainternalversion.ListOptions, error) {
 	out := &metainternalversion.ListOptions{}
 	err := metainternalversion.Convert_v1_ListOptions_To_internalversion_ListOptions(&metav1.ListOptions{FieldSelector: "metadata.name=" + name}, out, nil)

@@ -20,8 +20,8 @@ type viewedWatch struct {
 	stop     sync.Once
 }
 
-// newWatch takes ownership of incoming. The watch also ends when ctx does, because k8s.io/apiserver does not call Stop
-// on a watch that it fails to start serving.
+// newWatch returns a watch that applies view to the events of incoming, and takes ownership of incoming. The watch also ends when
+// ctx is done, because k8s.io/apiserver does not call Stop on a watch that it fails to start serving.
 func newWatch(ctx context.Context, incoming watch.Interface, view func(watch.Event) watch.Event) watch.Interface {
 	ctx, end := context.WithCancel(ctx)
 	w := &viewedWatch{incoming: incoming, view: view, result: make(chan watch.Event), end: end}
@@ -29,7 +29,7 @@ func newWatch(ctx context.Context, incoming watch.Interface, view func(watch.Eve
 	return w
 }
 
-// ResultChan is closed when the incoming watch ends or this one is stopped.
+// ResultChan implements watch.Interface. The channel is closed when the incoming watch ends or Stop is called.
 func (w *viewedWatch) ResultChan() <-chan watch.Event { return w.result }
 
 // Stop ends the watch, even if an event is waiting to be read.

@@ -28,13 +28,14 @@ type Config[T strategy.Object] struct {
 	Parent rest.Patcher
 	// Resource is the parent resource, in its hub version.
 	Resource schema.GroupVersionResource
-	// ReplicasPaths locates the desired replica count in every API version. Scaling drops the managedFields of any other version.
+	// ReplicasPaths gives the path of the desired replica count in each API version. Scaling drops the managedFields entries of
+	// versions that are not listed.
 	ReplicasPaths managedfields.ResourcePathMappings
 	// Replicas returns the desired and the observed replica count.
 	Replicas func(obj T) (desired, observed int32)
 	// SetReplicas sets the desired replica count.
 	SetReplicas func(obj T, replicas int32)
-	// Selector returns the replicas' label selector. It may be nil.
+	// Selector returns the label selector of the replicas. This field is optional.
 	Selector func(obj T) (string, error)
 }
 
@@ -77,7 +78,7 @@ func (r *REST[T]) Get(ctx context.Context, name string, options *metav1.GetOptio
 func (r *REST[T]) Update(
 	ctx context.Context, name string, info rest.UpdatedObjectInfo, _ rest.ValidateObjectFunc, admit rest.ValidateObjectUpdateFunc, _ bool, options *metav1.UpdateOptions,
 ) (runtime.Object, bool, error) {
-	// Admission plugins expect the kind that the client sent.
+	// Convert the parent objects to Scales, because admission plugins expect the kind that the client sent.
 	admitScales := func(ctx context.Context, parent, oldParent runtime.Object) error {
 		updated, err := r.config.scaleOf(parent)
 		if err != nil {
@@ -144,7 +145,7 @@ func (u parentUpdate[T]) UpdatedObject(ctx context.Context, oldParent runtime.Ob
 	if errs := validation.ValidateNonnegativeField(int64(updated.Spec.Replicas), field.NewPath("spec", "replicas")); len(errs) > 0 {
 		return nil, apierrors.NewInvalid(schema.GroupKind{Group: autoscalingv1.GroupName, Kind: "Scale"}, parent.GetName(), errs)
 	}
-	// The store checks this for PUT, but a patch has no preconditions.
+	// Check the UID here, because the store checks it only for a PUT. A patch has no UID precondition.
 	if updated.UID != "" && updated.UID != parent.GetUID() {
 		return nil, apierrors.NewConflict(c.Resource.GroupResource(), parent.GetName(),
 			fmt.Errorf("the request is for UID %s, but the object has UID %s", updated.UID, parent.GetUID()))

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/scale"
 )
 
-// oneObjectStore stands in for etcd. The tests of examples/fleet cover field ownership on a real server.
+// oneObjectStore is a fake store with a single object. The tests of examples/fleet cover field ownership on a real server.
 type oneObjectStore struct {
 	rest.Patcher
 	obj runtime.Object

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 )
 
-// DeclarativeValidation is rest.DeclarativeValidation with the errors of hand-written validation limited to MaxErrors.
-// Generated strategies embed it.
+// DeclarativeValidation wraps rest.DeclarativeValidation and keeps at most MaxErrors hand-written validation errors. Generated
+// strategies embed it.
 type DeclarativeValidation struct{ rest.DeclarativeValidation }
 
 // NewDeclarativeValidation returns a DeclarativeValidation that runs the validation functions registered in scheme.

@@ -19,7 +19,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Declarative validation returns the same errors as upstream, also for a subresource, and works on copies.
+// Declarative validation returns the same errors as upstream, also for a subresource, and validates copies of the caller's
+// objects.
 func TestDeclarativeValidation(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()

@@ -33,12 +33,13 @@ type Interface[T Object] interface {
 	DeclarativeValidationConfig() rest.DeclarativeValidationConfig
 }
 
-// Default is the strategy of a kind that has no hand-written one. It adds the naming rule of custom resources to Base.
+// Default is used for kinds without a hand-written strategy. It extends Base with the name validation of custom resources.
 type Default[T Object] struct{ Base[T] }
 
 // Validate validates the metadata. The name must be a DNS subdomain.
 func (Default[T]) Validate(_ context.Context, obj T) field.ErrorList {
-	// The store checks the namespace against the resource's scope, and validates metadata on update.
+	// Infer the scope from the object: the store already checks the namespace against the resource's scope. It also validates
+	// metadata on update.
 	namespaced := obj.GetNamespace() != ""
 	return validation.ValidateObjectMetaAccessor(obj, namespaced, validation.NameIsDNSSubdomain, field.NewPath("metadata"))
 }

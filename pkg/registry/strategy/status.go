@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// WithoutStatus extends the main endpoint's strategy to ignore the status in requests. next runs afterwards, so it can set an
-// initial status. T must have a Status field.
+// WithoutStatus wraps next, the strategy of the main endpoint, so that the status in requests is ignored. next runs after the
+// status is reset, so it can set an initial status. T must have a Status field.
 func WithoutStatus[T Object](next Interface[T]) Interface[T] { return withoutStatus[T]{next} }
 
 type withoutStatus[T Object] struct{ Interface[T] }
@@ -26,7 +26,7 @@ func (s withoutStatus[T]) PrepareForCreate(ctx context.Context, obj T) {
 }
 
 func (s withoutStatus[T]) PrepareForUpdate(ctx context.Context, obj, old T) {
-	// next may modify obj, so it must not share memory with old.
+	// Copy the status, so that the wrapped strategy can modify obj without affecting old.
 	structField(obj, "Status").Set(structField(old.DeepCopyObject(), "Status"))
 	s.Interface.PrepareForUpdate(ctx, obj, old)
 }
@@ -39,10 +39,10 @@ type onlyStatus[T Object] struct{ Interface[T] }
 func (s onlyStatus[T]) PrepareForUpdate(ctx context.Context, obj, old T) {
 	updated := old.DeepCopyObject().(T)
 	structField(updated, "Status").Set(structField(obj, "Status"))
-	// The store and the field manager have already set these for this request.
+	// Keep the resourceVersion and managedFields that the store and the field manager have set for this request.
 	updated.SetResourceVersion(obj.GetResourceVersion())
 	updated.SetManagedFields(obj.GetManagedFields())
-	// Validation rejects a request that is meant for an earlier object of the same name.
+	// Keep the request's UID, so that validation rejects a request meant for an earlier object with the same name.
 	updated.SetUID(obj.GetUID())
 	reflect.ValueOf(obj).Elem().Set(reflect.ValueOf(updated).Elem())
 	s.Interface.PrepareForUpdate(ctx, obj, old)
@@ -64,7 +64,7 @@ func (s withConditions[T]) ValidateUpdate(ctx context.Context, obj, old T) field
 		return errs
 	}
 	for _, err := range metavalidation.ValidateConditions(s.conditions(obj), field.NewPath("status", "conditions")) {
-		// Declarative validation treats Condition as opaque, so it has no matching error.
+		// Declarative validation does not look inside a Condition, so it reports no error that could replace this one.
 		err.CoveredByDeclarative = false
 		errs = append(errs, err)
 	}

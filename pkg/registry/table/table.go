@@ -109,8 +109,8 @@ func (c convertor[T]) rows(obj runtime.Object, include metav1.IncludeObjectPolic
 
 func (c convertor[T]) row(obj T, include metav1.IncludeObjectPolicy) metav1.TableRow {
 	shown := obj
-	// The view also applies to includeObject=None, which keeps the metadata of the bookmark that ends the initial
-	// events.
+	// Apply the MetadataView even with includeObject=None, because that option still sends the metadata of the bookmark that ends a
+	// watch's initial events.
 	if view, ok := c.columns.(MetadataView[T]); ok && include != metav1.IncludeObject {
 		shown = view.Metadata(obj)
 	}

@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// chunk is the size of each write. Upstream writes each item separately, which costs an HTTP/2 frame and a wait per
-// item.
+// chunk is the number of bytes that are buffered before each write to the response. Upstream writes each list item separately,
+// which costs one HTTP/2 frame and one blocking write per item.
 const chunk = 64 << 10
 
 // prefix is the magic number of the Kubernetes protobuf encoding.
@@ -53,7 +53,7 @@ func (e jsonEncoder) Encode(obj runtime.Object, w io.Writer) error {
 	if !ok {
 		return fmt.Errorf("encoding list: expected items to be the last field, but the JSON ends with %q", frame.Bytes()[max(0, frame.Len()-len(end)):])
 	}
-	// k8s.io/apiserver recognizes a streamed list, which it may compress, by this short first write.
+	// Keep the first write short: k8s.io/apiserver uses it to recognize a streamed list, which it may compress.
 	if _, err := w.Write(start[:1]); err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, me
 		head = appendHeader(head[:0], of)
 		size += len(head) + of
 	}
-	// k8s.io/apiserver recognizes a streamed list, which it may compress, by this short first write.
+	// Keep the first write short: k8s.io/apiserver uses it to recognize a streamed list, which it may compress.
 	if _, err := w.Write([]byte(prefix)); err != nil {
 		return err
 	}
@@ -142,7 +142,7 @@ func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, me
 	return out.Flush()
 }
 
-// writeItems writes items, whose encoded sizes are given.
+// writeItems writes the encoded items to out. sizes[i] is the encoded size of items[i].
 func (e protobufEncoder) writeItems(out io.Writer, items []item, sizes []int) error {
 	var head, fresh []byte
 	for i, size := range sizes {

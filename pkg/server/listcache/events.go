@@ -29,13 +29,13 @@ type encoderKey struct {
 	version schema.GroupVersion
 }
 
-// Watches returns codecs for watches. They pass each cache miss to run, which must wait for it, so that the deep stack that
-// encoding needs can be on another goroutine.
+// Watches returns codecs for watch events. On a cache miss, they pass the encoding function to run, which must return only after
+// the function completes. This lets the caller run encoding, which needs a large stack, on another goroutine.
 func (c Codecs) Watches(run func(func())) WatchCodecs {
 	return WatchCodecs{Codecs: c, run: run, versioned: &sync.Map{}}
 }
 
-// Begin activates the cache for a watch that sends initial events, which is equivalent to a list.
+// Begin activates the cache for the type of object. Call it for a watch that sends initial events, which is equivalent to a list.
 func (c WatchCodecs) Begin(object runtime.Object) {
 	for _, cache := range c.caches {
 		if !cache.kinds[reflect.TypeOf(object)] {
@@ -77,7 +77,7 @@ func (c WatchCodecs) encoderFor(encoder runtime.Encoder, version schema.GroupVer
 	return upstream
 }
 
-// eventEncoder is the part that is common to JSON and protobuf.
+// eventEncoder holds the state that the JSON and protobuf event encoders have in common.
 type eventEncoder struct {
 	runtime.Encoder
 	cache   *cache
@@ -111,7 +111,7 @@ func (e jsonEvents) Encode(obj runtime.Object, w io.Writer) error {
 		return e.encodeEvent(event, w)
 	}
 	key, cacheable := e.cache.key(obj)
-	// List items have no kind and apiVersion; the object of an event starts with them.
+	// Cached list items have no kind and apiVersion, but the object in an event must start with these fields.
 	start := fmt.Appendf(nil, `{"kind":%q,"apiVersion":%q,`, reflect.TypeOf(obj).Elem().Name(), e.version)
 	if cacheable {
 		if encoded := e.cache.load(key); encoded != nil {
@@ -128,7 +128,7 @@ func (e jsonEvents) Encode(obj runtime.Object, w io.Writer) error {
 	return write(w, all)
 }
 
-// encodeEvent wraps encoded JSON in an event. The upstream encoder would scan it again.
+// encodeEvent writes a WatchEvent whose object is already JSON. It avoids the upstream encoder, which would rescan that JSON.
 func (e jsonEvents) encodeEvent(event *metav1.WatchEvent, w io.Writer) error {
 	switch watch.EventType(event.Type) {
 	case watch.Added, watch.Modified, watch.Deleted, watch.Bookmark, watch.Error:

@@ -104,7 +104,7 @@ func TestInitialEventsFillCache(t *testing.T) {
 	}
 }
 
-// Several watches may encode and store the same event concurrently.
+// An object counts toward the cache size only once, even if several watches encode and store it concurrently.
 func TestAnObjectCountsOnce(t *testing.T) {
 	c := newCache(nil, DefaultSize)
 	c.activate()

@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	// DefaultSize is the cache size per media type, in bytes: two generations of 10,000 CSRs.
+	// DefaultSize is the cache size per media type, in bytes. Each of the cache's two generations then holds 10,000 CSRs.
 	DefaultSize = 64 << 20
-	// idleTimeout is the time after the last list at which the cache is emptied.
+	// idleTimeout is how long the cache keeps its entries after the last list request.
 	idleTimeout = 5 * time.Minute
-	// minGenerationAge is the minimum time between generation changes.
+	// minGenerationAge is the minimum time before the cache's young generation may become the old generation.
 	minGenerationAge = time.Minute
 	// overhead is the approximate size of an entry without its encoded bytes.
 	overhead = 200
@@ -36,9 +36,9 @@ type Codecs struct {
 	caches   []*cache // one per caching encoder
 }
 
-// New returns codecs that cache up to size bytes each of JSON and protobuf for the types of objects. The kind of each must be
-// the name of its Go type. Objects of these types must be served as stored, and never modified in place. Watches
-// must encode each type in only one version.
+// New returns codecs that cache the encodings of the types in objects, up to size bytes for JSON and size bytes for protobuf. The
+// kind of each type must equal its Go type name. Objects of these types must be served as stored, and never modified in place.
+// Watches must encode each type in only one API version.
 func New(codecs runtime.NegotiatedSerializer, objects []runtime.Object, size int) Codecs {
 	kinds := map[reflect.Type]bool{}
 	for _, object := range objects {
@@ -77,15 +77,15 @@ type key struct {
 	resourceVersion string
 }
 
-// identity is equal for unmodified copies of one decoded object.
+// identity identifies a decoded object. Unmodified copies of that object have the same identity.
 type identity struct {
 	// uid is the address of the UID string. Deep copies share it; an object that is decoded again does not.
 	uid *byte
-	// Copies may lack annotations or managedFields, as the audit log's do.
+	// The numbers of annotations and managedFields entries distinguish copies that omit them, such as the audit log's copies.
 	annotations, managedFields int32
 }
 
-// key returns false for an object that cannot be cached.
+// key returns the cache key of object, or false if the object cannot be cached.
 func (c *cache) key(object runtime.Object) (key, bool) {
 	kind := reflect.TypeOf(object)
 	if !c.kinds[kind] || object.GetObjectKind().GroupVersionKind() != (schema.GroupVersionKind{}) {
@@ -106,7 +106,7 @@ func (c *cache) key(object runtime.Object) (key, bool) {
 	}, true
 }
 
-// item is a list item. It does not reference the encoded bytes, which a stalled client would otherwise keep from being freed.
+// item is a list item. It holds no reference to the encoded bytes, so that a stalled client cannot prevent them from being freed.
 type item struct {
 	key    key
 	object runtime.Object
@@ -120,8 +120,9 @@ type entry struct {
 
 func (k entry) size() int { return len(k.encoded) + overhead }
 
-// cache has two generations. When the young one is full it becomes the old one, and entries that were not used since the last
-// change are dropped. minGenerationAge keeps a scan that is larger than the cache from evicting everything.
+// cache stores encoded objects in a young and an old generation. When the young generation is full, it replaces the old one,
+// which drops the entries that were not used since the previous replacement. minGenerationAge prevents a list that is larger than
+// the cache from evicting everything.
 type cache struct {
 	kinds map[reflect.Type]bool
 	// limit is the size of a generation in bytes.
@@ -129,7 +130,7 @@ type cache struct {
 
 	mu         sync.Mutex
 	young, old map[identity]entry
-	size       int // of the young generation
+	size       int // bytes in the young generation
 	youngSince time.Time
 	lastUsed   time.Time
 	idleTimer  *time.Timer // nil while the cache is inactive and empty
@@ -181,7 +182,8 @@ func (c *cache) get(k key) []byte {
 	if found.key != k {
 		return nil
 	}
-	// Promotion must not start a generation: the same list may need more entries from the old one.
+	// Copy the entry to the young generation only if it fits. Starting a new generation would drop old entries that the same list
+	// may still need.
 	if c.size+found.size() <= c.limit {
 		c.put(found)
 	}

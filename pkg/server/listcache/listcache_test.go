@@ -197,7 +197,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 		t.Fatalf("a full cache holds %d bytes, want %d; first entry cached: %v", held(), limit/2, c.get(first.key) != nil)
 	}
 	for i := range 500 {
-		if i%25 == 0 { // half a generation
+		if i%25 == 0 { // 25 entries fill half a generation
 			c.youngSince = c.youngSince.Add(-minGenerationAge)
 		}
 		c.put(newEntry(1000))
@@ -222,7 +222,7 @@ func TestTheCacheHasALimit(t *testing.T) {
 	}
 }
 
-// A scan that is larger than the cache evicts nothing, and is itself cached in part.
+// Listing more objects than the cache can hold evicts nothing, and some of those objects are still cached.
 func TestScanResistance(t *testing.T) {
 	small, large := sets("a", "b"), sets(make([]string, 100)...)
 	for name, read := range map[string]func(*testing.T, Codecs){
@@ -268,7 +268,7 @@ func TestScanResistance(t *testing.T) {
 	}
 }
 
-// A client that stalls near the end of a list does not pin its bytes, and other clients get cache hits.
+// A client that stalls in the middle of a list does not keep cached bytes from being freed, and other clients get cache hits.
 func TestStalledReader(t *testing.T) {
 	list := sets(make([]string, 1000)...)
 	for i := range list.Items {
@@ -329,7 +329,6 @@ type blockingWriter struct {
 	once       sync.Once
 }
 
-// Write implements io.Writer.
 func (w *blockingWriter) Write(data []byte) (int, error) {
 	if w.after -= len(data); w.after < 0 {
 		w.once.Do(func() { close(w.begun) })
@@ -398,7 +397,7 @@ func TestCompression(t *testing.T) {
 			for _, accept := range []string{"application/json", "application/vnd.kubernetes.protobuf"} {
 				responses := map[string]string{}
 				for who, codecs := range map[string]runtime.NegotiatedSerializer{"ours": newCodecs(t, DefaultSize), "theirs": upstreamCodecs(t)} {
-					encode(t, codecs, usual, test.list) // so that the next one is cached
+					encode(t, codecs, usual, test.list) // fill the cache for the next request
 					r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 					r.Header.Set("Accept", accept)
 					r.Header.Set("Accept-Encoding", "gzip")

@@ -15,7 +15,7 @@ import (
 
 // Backup configures scheduled backups of the data directory.
 type Backup struct {
-	// Dir receives the archives. Empty disables the schedule.
+	// Dir is the directory for the backup archives. If it is empty, scheduled backups are disabled.
 	Dir string
 	// Interval is the time between backups.
 	Interval time.Duration

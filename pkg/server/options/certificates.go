@@ -14,7 +14,7 @@ import (
 
 // Certificates configures the records of issued certificates, and CRLs.
 type Certificates struct {
-	// RecordRetention is how long after a certificate expires its record and revocation are deleted.
+	// RecordRetention is how long the IssuedCertificate and CertificateRevocation are kept after a certificate expires.
 	RecordRetention time.Duration
 	// CRLAddress is the host:port on which CRLs are served over plain HTTP. Empty disables the listener.
 	CRLAddress string

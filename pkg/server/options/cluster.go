@@ -27,7 +27,7 @@ const (
 	// aggregatedShutdownDelay is how long the server keeps serving after shutdown begins. It gives kube-aggregator time to
 	// observe that the pod has left the Service's endpoints.
 	aggregatedShutdownDelay = 10 * time.Second
-	// longestAPIServicePrefix, followed by the group suffix, is the longest APIService name.
+	// longestAPIServicePrefix is the part of the longest APIService name that precedes the group suffix.
 	longestAPIServicePrefix = "v1.certificates."
 )
 
@@ -36,7 +36,7 @@ const (
 type Cluster struct {
 	// Kubeconfig is the path of the host cluster's kubeconfig. If empty, the pod's service account is used.
 	Kubeconfig string
-	// GroupSuffix renames the served groups: with pinnace.dev apps becomes apps.pinnace.dev. Empty means native names.
+	// GroupSuffix renames the served groups: with "pinnace.dev", apps becomes apps.pinnace.dev. If empty, groups keep their names.
 	GroupSuffix string
 	// Service is the namespace/name of the Service through which kube-aggregator reaches the server. The generated serving
 	// certificate is valid for its DNS names.
@@ -67,7 +67,7 @@ func NewAggregated() (*Options, error) {
 		Authorization:  genericoptions.NewDelegatingAuthorizationOptions(),
 	}
 	o.Authentication = nil
-	o.Controllers = nil // the cluster runs them
+	o.Controllers = nil // the host cluster runs these controllers
 	o.SecureServing.BindAddress = net.IPv4zero
 	// kube-aggregator sends all requests over one HTTP/2 connection. An occasional GOAWAY spreads them across replicas.
 	o.ServerRun.GoawayChance = 0.001

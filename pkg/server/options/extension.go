@@ -28,7 +28,7 @@ type Extension struct {
 	// Name is the name of the command, a DNS label such as "fleet". It determines the default data directory, and the
 	// default Service and serving Secret in aggregated mode.
 	Name string
-	// Version is the version of the server. The command defaults it to that of the main module.
+	// Version is the version of the server. If it is empty, the command uses the version of the main Go module.
 	Version string
 	// Description is the first line of the command's help.
 	Description string
@@ -94,7 +94,7 @@ func (o *Options) Extend(e Extension) error {
 	return nil
 }
 
-// maxNameLength keeps the default namespace, <name>-system, a DNS label.
+// maxNameLength ensures that the default namespace, <name>-system, is a valid DNS label.
 const maxNameLength = validation.DNS1035LabelMaxLength - len("-system")
 
 func (e Extension) validate() error {

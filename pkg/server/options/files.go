@@ -68,7 +68,7 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 	return CompletedOptions{&completedOptions{Options: o}}, copies, nil
 }
 
-// validateFiles checks the files before startup, which would stop at the first error and not name the flag.
+// validateFiles checks the configuration files in advance. Startup would report only the first error, without naming the flag.
 func validateFiles(o *Options) []error {
 	var errs []error
 	check := func(flags string, err error) { errs = append(errs, withFlag(flags, splitErrors(err))...) }

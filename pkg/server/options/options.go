@@ -33,7 +33,7 @@ import (
 const (
 	// DefaultPort is the default HTTPS port.
 	DefaultPort = 7443
-	// StoragePrefix is the default etcd key prefix. It equals kube-apiserver's, so each can read the other's data.
+	// StoragePrefix is the default etcd key prefix. kube-apiserver uses the same prefix, so either server can read the other's data.
 	StoragePrefix = "/registry"
 	// DefaultQuota is the default storage quota of embedded etcd, in bytes. It is the largest that etcd recommends.
 	DefaultQuota = 8 << 30
@@ -212,7 +212,7 @@ func (o *Options) Complete() (CompletedOptions, error) {
 	return CompletedOptions{&completedOptions{Options: completed}}, nil
 }
 
-// Extension returns the argument of Extend, or the zero value.
+// Extension returns the Extension that was passed to Extend, or the zero value if Extend was not called.
 func (o *Options) Extension() Extension { return o.extension }
 
 // Embedded reports whether the server uses embedded etcd.

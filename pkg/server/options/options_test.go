@@ -24,7 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
-// The list has both Pinnace's own defaults and the upstream defaults that Pinnace relies on.
+// This test checks both Pinnace's own defaults and the upstream defaults that Pinnace relies on.
 func TestStandaloneDefaults(t *testing.T) {
 	o := newStandalone(t)
 	got := map[string]any{

@@ -79,7 +79,7 @@ func splitErrors(err error) []error {
 	if errors.As(err, &several) {
 		return several.Errors()
 	}
-	// errors.Join writes one error per line. An error with several %w verbs is a single message.
+	// Split only errors from errors.Join, which contain newlines. An error with several %w verbs is a single message.
 	if joined, ok := err.(interface{ Unwrap() []error }); ok && strings.Contains(err.Error(), "\n") {
 		var errs []error
 		for _, part := range joined.Unwrap() {
@@ -119,7 +119,7 @@ func validateServing(o *Options) []error {
 	serving := *o.SecureServing.SecureServingOptions
 	if port := serving.BindPort; port < 0 || port > 65535 {
 		errs = append(errs, fmt.Errorf("--secure-port %d must be between 0 and 65535, inclusive; 0 picks a free port", port))
-		// Use a valid port, so that k8s.io/apiserver does not report it again with its own meaning of 0 (no listener).
+		// Substitute a valid port, so that k8s.io/apiserver does not report a second error in which 0 means "no listener".
 		serving.BindPort = DefaultPort
 	}
 	if (serving.ServerCert.CertKey.CertFile == "") != (serving.ServerCert.CertKey.KeyFile == "") {

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// maxSteps is the cost limit of a patch. A step takes about a nanosecond.
+	// maxSteps is the maximum estimated cost of a patch. All costs are in steps, and one step takes about a nanosecond.
 	maxSteps = 1_500_000_000
 
 	// comparisonCost is the cost of comparing two items of a merged list.
@@ -27,12 +27,13 @@ const (
 	maxReorderFactor = 20
 	// shiftCost is the cost of shifting one list item for an insertion or a removal.
 	shiftCost = 15
-	// decodeCost is the cost of decoding one byte, per enclosing list or map. It also allocates 3 bytes.
+	// decodeCost is the cost of decoding one byte, paid once for each list or map that encloses it. Each pass also allocates 3
+	// bytes.
 	decodeCost = 25
-	// encodeCost is the cost of encoding one byte, per enclosing list or map.
+	// encodeCost is the cost of encoding one byte, paid once for each list or map that encloses it.
 	encodeCost = 10
 
-	// uncheckedSize is the combined size of patch and object below which no patch approaches the limit.
+	// uncheckedSize is the combined size of patch and object, in bytes, up to which a patch is too cheap to need an estimate.
 	uncheckedSize = 12 << 10
 )
 
@@ -45,13 +46,13 @@ type Estimator struct {
 	sets   Sets
 }
 
-// NewEstimator returns an Estimator without registered kinds. Where no schema describes a field, it counts every map, every
-// list of maps, and the lists named in sets.
+// NewEstimator returns an Estimator with no registered kinds. For fields without a schema, the Estimator assumes that every map,
+// every list of maps, and every list named in sets is merged item by item.
 func NewEstimator(sets Sets) *Estimator {
 	return &Estimator{byType: map[reflect.Type]fieldType{}, byKind: map[schema.GroupVersionKind]fieldType{}, sets: sets}
 }
 
-// Register adds the schema that converter has for empty, a typed object with only its apiVersion and kind set.
+// Register looks up the schema of a kind in converter and records it. empty is a typed object with only apiVersion and kind set.
 func (e *Estimator) Register(converter managedfields.TypeConverter, empty runtime.Object) error {
 	kind := empty.GetObjectKind().GroupVersionKind()
 	value, err := converter.ObjectToTyped(empty)
@@ -63,7 +64,7 @@ func (e *Estimator) Register(converter managedfields.TypeConverter, empty runtim
 	return nil
 }
 
-// Check is Estimator.Check without schemas, which has to count atomic lists and maps in a server-side apply too.
+// Check is like Estimator.Check, but has no schemas, so it also counts atomic lists and maps in a server-side apply.
 //
 // Deprecated: Use Estimator.Check.
 func Check(kind types.PatchType, patch []byte, object runtime.Object, sets Sets) error {

@@ -52,7 +52,7 @@ func managed(d *appsv1.DaemonSet) *appsv1.DaemonSet {
 	return d
 }
 
-// sets returns the set fields of the served kinds.
+// sets returns the names of the fields that have list type "set" in the served kinds.
 func sets() patchcost.Sets {
 	return patchcost.SetsOf(openapi.GetOpenAPIDefinitions(func(string) spec.Ref { return spec.Ref{} }))
 }

@@ -16,7 +16,7 @@ type document struct {
 	squares int64
 }
 
-// measure scans valid JSON once. Levels below deepest do not count as decoded.
+// measure returns the statistics of valid JSON content. Nesting levels beyond deepest do not add to document.read.
 func measure(content []byte, deepest int) document {
 	var d document
 	// One entry per open list or map.

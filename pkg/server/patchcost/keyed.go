@@ -23,14 +23,14 @@ const (
 	// MaxKeyed is the maximum length of a single associative list or granular map. Tracking the ownership of that many items takes
 	// about half a second.
 	MaxKeyed = 15_000
-	// minItemSize is the minimum size of such an item in protobuf, in bytes.
+	// minItemSize is the minimum protobuf size, in bytes, of an item in an associative list or granular map.
 	minItemSize = 5
 )
 
 // Sets holds the names of fields with list type "set".
 type Sets map[string]bool
 
-// SetsOf returns the set fields in OpenAPI definitions.
+// SetsOf returns the names of the fields that have list type "set" in the OpenAPI definitions.
 func SetsOf(definitions map[string]common.OpenAPIDefinition) Sets {
 	sets := Sets{}
 	for _, definition := range definitions {
@@ -51,13 +51,13 @@ func isSet(list spec.Extensions) bool {
 	return kind == "set" || !declared && !keyed && strings.HasPrefix(strategy, "merge")
 }
 
-// Keyed is Estimator.Keyed without schemas, which has to count atomic lists and maps too.
+// Keyed is like Estimator.Keyed, but has no schemas, so it also counts atomic lists and maps.
 //
 // Deprecated: Use Estimator.Keyed.
 func Keyed(object runtime.Object, sets Sets) (int, error) { return NewEstimator(sets).Keyed(object) }
 
-// Keyed returns the length of a single list that would cost the field manager as much as all associative lists and granular
-// maps in object. A result of at most MaxKeyed may be an overestimate.
+// Keyed estimates the field manager's cost for all associative lists and granular maps in object. The cost is expressed as the
+// length of a single, equally expensive list. Results up to MaxKeyed may be overestimates.
 func (e *Estimator) Keyed(object runtime.Object) (int, error) {
 	if sized, ok := object.(interface{ Size() int }); ok && sized.Size() <= MaxKeyed*minItemSize {
 		return sized.Size() / minItemSize, nil
@@ -65,7 +65,7 @@ func (e *Estimator) Keyed(object runtime.Object) (int, error) {
 	return e.count(object, nil)
 }
 
-// count is Keyed for object merged with a decoded apply configuration, which may be nil.
+// count returns the Keyed estimate for the result of merging configuration, a decoded apply configuration or nil, into object.
 func (e *Estimator) count(object runtime.Object, configuration any) (int, error) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
@@ -97,12 +97,12 @@ func (e *Estimator) keyedAfterApply(kind types.PatchType, patch []byte, object r
 		err = yaml.Unmarshal(patch, &configuration)
 	}
 	if err != nil {
-		return 0, nil // the patch handler reports it
+		return 0, nil // the patch handler reports the malformed patch
 	}
 	return e.count(object, configuration)
 }
 
-// maxItems returns how many items a configuration without aliases has at most.
+// maxItems returns an upper bound on the number of items in an apply patch that has no YAML aliases.
 func maxItems(kind types.PatchType, patch []byte) int {
 	if kind != types.ApplyYAMLPatchType {
 		return len(patch)
@@ -115,13 +115,13 @@ func maxItems(kind types.PatchType, patch []byte) int {
 	return most
 }
 
-// hasAliases reports whether a configuration may expand to more items than maxItems finds: it may use YAML aliases, or is not
-// UTF-8.
+// hasAliases reports whether an apply patch may have more items than maxItems returns, either because it may contain YAML aliases
+// or because it is not UTF-8.
 func hasAliases(kind types.PatchType, patch []byte) bool {
 	return kind == types.ApplyYAMLPatchType && (bytes.IndexByte(patch, 0) >= 0 || hasName(patch, '&') && hasName(patch, '*'))
 }
 
-// hasName reports whether mark is followed by a YAML anchor name anywhere. In embedded shell scripts it rarely is.
+// hasName reports whether patch contains mark followed by a YAML anchor name. The & and * in embedded shell scripts rarely match.
 func hasName(patch []byte, mark byte) bool {
 	for {
 		at := bytes.IndexByte(patch, mark) + 1

@@ -25,7 +25,7 @@ const (
 func strategicMergePatchCost(patch []byte, object runtime.Object) (int64, error) {
 	var changes map[string]any
 	if err := json.Unmarshal(patch, &changes); err != nil {
-		return 0, nil // the patch handler reports it
+		return 0, nil // the patch handler reports the malformed patch
 	}
 	stored, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
@@ -47,7 +47,7 @@ func strategicMergePatchCost(patch []byte, object runtime.Object) (int64, error)
 type change struct {
 	// patches is the number of patches that set the field.
 	patches int64
-	// maps are the patches for a map, and items those for the items of a list of maps.
+	// maps holds the patches if the field is a map. items holds the patches to its elements if the field is a list of maps.
 	maps, items []map[string]any
 	// The numbers of ordinary items, $patch directives and $setElementOrder entries.
 	written, deleted, ordered int
@@ -59,8 +59,8 @@ type change struct {
 	replaced bool
 }
 
-// comparisons returns the number of item comparisons needed to merge patches into a map in order. Duplicate merge keys give
-// several patches. If sorted is true, it includes the cost of reordering.
+// comparisons returns the number of list item comparisons needed to merge patches into object, one after another. There are
+// several patches when a list repeats a merge key. If sorted is true, the result includes the cost of reordering lists.
 func comparisons(object map[string]any, patches []map[string]any, schema strategicpatch.LookupPatchMeta, sorted bool) int64 {
 	var sum int64
 	for field, c := range changes(patches) {
@@ -114,7 +114,7 @@ func nestedComparisons(items []any, changes []map[string]any, key string, schema
 		object, _ := item.(map[string]any)
 		if name := mergeKeyOf(object, key); len(patches[name]) > 0 {
 			sum += comparisons(object, patches[name], schema, sorted)
-			// Further items with that key are left alone.
+			// The patches apply only to the first item with this merge key.
 			delete(patches, name)
 		}
 	}
@@ -156,7 +156,7 @@ func (c *change) sorting(items []any, key string) int64 {
 	return sum
 }
 
-// mergeKeyOf returns the merge key of a map, or the item itself. It returns nil if that is not comparable.
+// mergeKeyOf returns the merge key value if item is a map, and otherwise item itself. It returns nil for an incomparable value.
 func mergeKeyOf(item any, key string) any {
 	if m, ok := item.(map[string]any); ok {
 		item = m[key]
@@ -178,8 +178,8 @@ func changes(patches []map[string]any) map[string]*change {
 			list, _ := value.([]any)
 			field, order := strings.CutPrefix(name, orderOf)
 			field, deletion := strings.CutPrefix(field, deleteFrom)
-			// Deleting primitives is cheap. A $deleteFromPrimitiveList with maps merges them instead, and an empty one
-			// sorts the stored list, so both must be counted.
+			// Skip a $deleteFromPrimitiveList of primitive values, which is cheap. Count the other forms: with maps, the directive merges
+			// those maps, and with an empty list, it sorts the stored list.
 			if deletion && len(list) > 0 && !slices.ContainsFunc(list, isMap) {
 				continue
 			}

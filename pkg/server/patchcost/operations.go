@@ -19,9 +19,9 @@ type operations struct {
 	shifts, growing, copies int64
 	// longest is the length of the longest stored or written list.
 	longest int
-	// depth is the maximum nesting of the result, and reach the deepest level that is accessed.
+	// depth is the maximum nesting depth of the patched object. reach is the deepest level that an operation accesses.
 	depth, reach int
-	// read is document.read for the values that the patch writes.
+	// read is the number of bytes scanned to decode the values that the patch writes. See document.read.
 	read int64
 	// relocates is true if a value is moved or copied, which can change its depth.
 	relocates bool
@@ -33,7 +33,7 @@ const maxOperations = 10_000
 func jsonPatchCost(patch []byte, object runtime.Object) (int64, error) {
 	decoded, err := jsonpatch.DecodePatch(patch)
 	if err != nil || len(decoded) > maxOperations {
-		return 0, nil // the patch handler reports it
+		return 0, nil // the patch handler reports the malformed patch
 	}
 	stored, err := json.Marshal(object)
 	if err != nil {
@@ -52,7 +52,7 @@ func jsonPatchCost(patch []byte, object runtime.Object) (int64, error) {
 	if o.relocates {
 		written = (all + copied) * int64(min(o.depth, maxDepth))
 	}
-	// On average, half of the additions precede an operation.
+	// An average operation runs after half of the additions, so it sees a list that has grown by o.growing/2 items.
 	return shiftCost*o.shifts*(int64(o.longest)+o.growing/2) + decodeCost*o.read + encodeCost*written, nil
 }
 
@@ -89,7 +89,7 @@ func (o *operations) add(operation jsonpatch.Operation) {
 	}
 }
 
-// shift returns 1 if path may be a list index.
+// shift returns 1 if the last segment of path is a number, and so may be a list index. Otherwise it returns 0.
 func shift(path string) int64 {
 	if _, err := strconv.Atoi(path[strings.LastIndexByte(path, '/')+1:]); err != nil {
 		return 0

@@ -21,7 +21,7 @@ type fieldType struct {
 }
 
 func (t fieldType) child(ref smdschema.TypeRef, parent smdschema.ElementRelationship) fieldType {
-	atom, _ := t.schema.Resolve(ref) // an unresolved type is an unknown one
+	atom, _ := t.schema.Resolve(ref) // a type that cannot be resolved is treated as unknown
 	return fieldType{t.schema, atom, t.inAtomic || parent == smdschema.Atomic}
 }
 
@@ -45,7 +45,7 @@ func (t fieldType) item() fieldType {
 	return t.child(t.List.ElementType, t.List.ElementRelationship)
 }
 
-// key identifies an item of this type in an associative list with the given key fields. An item of a set is its own key.
+// key returns a string that identifies item in an associative list with the key fields names. In a set, the item is its own key.
 func (t fieldType) key(item any, names []string) string {
 	fields, ok := item.(map[string]any)
 	if !ok || t.Map == nil {
@@ -98,12 +98,12 @@ func (e *Estimator) mapSquares(t fieldType, live, applied map[string]any) float6
 }
 
 func (e *Estimator) listSquares(t fieldType, name string, live, applied []any) float64 {
-	// Schema validation indexes an associative list even below an atomic one, so inAtomic does not exempt it.
+	// Count an associative list even inside an atomic value, because schema validation still indexes its items.
 	if t.List != nil && t.List.ElementRelationship == smdschema.Associative {
 		return e.associativeSquares(t, live, applied)
 	}
 	if t.List == nil && name == "managedFields" {
-		return 0 // atomic in every kind
+		return 0 // this field is atomic in every kind
 	}
 	itemType := t.item()
 	sumOf := func(items []any) (sum float64) {
@@ -125,7 +125,8 @@ func (e *Estimator) listSquares(t fieldType, name string, live, applied []any) f
 	return sum
 }
 
-// associativeSquares counts an item that is in both lists once, so that a configuration that was accepted can be applied again.
+// associativeSquares is like squares, for an associative list. An item that is in both lists counts only once, so that reapplying
+// an accepted configuration does not exceed the limit.
 func (e *Estimator) associativeSquares(t fieldType, live, applied []any) float64 {
 	itemType := t.item()
 	unmatched := map[string][]any{}

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// Format encodes the events of a resource, to the same bytes as k8s.io/apiserver/pkg/endpoints/handlers/watch.go.
+// Format encodes the watch events of a resource. Its output is identical to that of k8s.io/apiserver/pkg/endpoints/handlers.
 type Format struct {
 	object, event runtime.Encoder
 	framer        runtime.Framer
@@ -34,7 +34,7 @@ func NewFormat(codecs runtime.NegotiatedSerializer, info runtime.SerializerInfo,
 type event struct {
 	Type    watch.EventType
 	version uint64
-	// bytes is the encoded size. It counts toward the group's total, which all points to, until the event is released.
+	// bytes is the encoded size of this event. all points to the group's total, which includes bytes until release is called.
 	bytes atomic.Int64
 	all   *atomic.Int64
 
@@ -48,7 +48,7 @@ type event struct {
 type frame struct {
 	format *Format
 	all    []byte
-	// size excludes the framing.
+	// size is the length of the encoded event in bytes, without the framing.
 	size int
 }
 
@@ -98,7 +98,7 @@ func (e *event) cached(format *Format) (frame, bool) {
 	return frame{}, false
 }
 
-// release removes the event's current and future encodings from the group's total.
+// release subtracts the event's size from the group's total, and prevents later encodings of the event from being counted.
 func (e *event) release() { e.all.Add(-max(0, e.bytes.Swap(math.MinInt64/2))) }
 
 func (f *Format) encode(kind watch.EventType, object runtime.Object) (frame, error) {

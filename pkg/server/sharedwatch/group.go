@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	// The history that is retained for subscribers that join with an older resource version.
+	// These limit the past events that a group retains for subscribers that join with an older resource version.
 	historyEvents, historyBytes = 100, 1 << 20
-	// How far the group reads ahead of its fastest subscriber. A watch may start with the watch cache's whole history.
+	// These limit how far a group reads ahead of its fastest subscriber, as when the watch cache replays its whole history.
 	maxPendingEvents, maxPendingBytes = 1000, 16 << 20
-	// How far a subscriber may fall behind before it is terminated.
+	// These limit how far a subscriber may fall behind before its watch is terminated.
 	maxLagEvents, maxLagBytes = 10 * maxPendingEvents, maxPendingBytes
 )
 
@@ -33,9 +33,9 @@ type group struct {
 	shutdown <-chan struct{}
 	// added signals events that have not been dispatched. It is closed after the last event.
 	added chan struct{}
-	// begin starts collect and dispatch when the first subscriber joins.
+	// begin starts the collect and dispatch goroutines when the first subscriber joins.
 	begin sync.Once
-	// paused is true while collect waits for subscribers, and consumed signals that they may have made progress.
+	// paused is true while collect waits for subscribers to catch up. consumed wakes collect when they may have read more events.
 	paused   atomic.Bool
 	consumed chan struct{}
 
@@ -47,7 +47,7 @@ type group struct {
 	bytes atomic.Int64
 	// The buffer has every event in the resource version range (since, version].
 	since, version uint64
-	// Elements of subscribers are never overwritten either, so a copy of the slice can be read without the lock.
+	// subscribers is never modified in place, so a copy of the slice header can be read without the lock.
 	subscribers []*subscriber
 	// done is true once no more events will be added.
 	done bool
@@ -93,7 +93,7 @@ func (g *group) isBacklogged() bool {
 func (g *group) positions() (slowest, fastest int64) {
 	slowest, fastest = math.MaxInt64, g.first
 	for _, s := range g.subscribers {
-		if next := s.next.Load(); next >= g.first { // otherwise it has missed events and will be terminated
+		if next := s.next.Load(); next >= g.first { // skip subscribers that missed events and will be terminated
 			slowest, fastest = min(slowest, next), max(fastest, next)
 		}
 	}
@@ -150,7 +150,7 @@ func (g *group) dispatch() {
 		fresh, subscribers := g.events[max(0, dispatched-g.first):], g.subscribers
 		dispatched = g.first + int64(len(g.events))
 		g.lock.RUnlock()
-		// A larger batch is replayed history, which is encoded on demand.
+		// Encode only small batches in advance. A large batch is replayed history, which subscribers encode on demand.
 		if len(fresh) <= historyEvents {
 			for _, e := range fresh {
 				for _, s := range subscribers {
@@ -160,14 +160,15 @@ func (g *group) dispatch() {
 				}
 			}
 		}
-		g.trim(false) // subscribers have not had a chance to read the new events
+		g.trim(false) // not strict, because subscribers have not had a chance to read the new events
 		for _, s := range subscribers {
 			s.wake()
 		}
 	}
 }
 
-// trim drops consumed events beyond the history limits and, if strict, events that only lagging subscribers need.
+// trim drops the events that all subscribers have read, except for the retained history. If strict is true, it also drops unread
+// events that exceed the lag limits, provided that the fastest subscriber has read them.
 func (g *group) trim(strict bool) {
 	g.lock.Lock()
 	defer g.lock.Unlock()
@@ -223,7 +224,7 @@ func (g *group) leave(s *subscriber) {
 	}
 }
 
-// batch is a run of events for one subscriber.
+// batch is a sequence of consecutive events for one subscriber.
 type batch struct {
 	events []*event
 	// first is the sequence number of events[0].
@@ -267,10 +268,10 @@ type subscriber struct {
 	after     uint64
 	deadline  time.Time
 	bookmarks bool
-	// joined is the sequence number of the first event added after the subscriber, and next that of the next one to read.
+	// joined is the sequence number of the first event added after the subscriber joined. next is that of the next event to read.
 	joined int64
 	next   atomic.Int64
-	// woken signals new events, a timer or cancellation.
+	// woken is signaled when events are added, a timer fires or the request is canceled.
 	woken chan struct{}
 	// buffer has the events that are being written.
 	buffer []*event

@@ -93,7 +93,7 @@ func (r *Request) Serve(w http.ResponseWriter, req *http.Request) (written int) 
 }
 
 func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) {
-	// The filters' response wrappers only need the headers, and would add cost to each event.
+	// Bypass the ResponseWriter wrappers of the HTTP filters. They need only the headers, and would slow down each event.
 	w = responsewriter.GetOriginal(w)
 	flusher, ok := w.(http.Flusher)
 	if !ok {
@@ -156,7 +156,7 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 	}
 }
 
-// at sets fired and wakes the subscriber at the given time.
+// at starts a timer that sets fired and wakes the subscriber at the given time.
 func (s *subscriber) at(when time.Time, fired *atomic.Bool) (stop func() bool) {
 	return time.AfterFunc(time.Until(when), func() { fired.Store(true); s.wake() }).Stop
 }

@@ -40,7 +40,7 @@ import (
 type source struct {
 	storage.Interface
 	lock sync.Mutex
-	// begun holds every watch that was started. first, if set, is the first event of each.
+	// begun holds every watch that was started. first, if set, is sent as the first event of every watch.
 	begun []*watch.RaceFreeFakeWatcher
 	first *watch.Event
 }
@@ -83,7 +83,6 @@ func pod(version int) *examplev1.Pod {
 	return &examplev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p", ResourceVersion: strconv.Itoa(version)}}
 }
 
-// watchParams describes a watch request.
 type watchParams struct {
 	namespace, name, key, labels string
 	after                        int
@@ -227,7 +226,7 @@ type testServer struct {
 	shutdown shutdown
 	// started counts the requests that have opened a watch.
 	started *atomic.Int32
-	// holder is a subscriber that keeps the group alive without holding back any event.
+	// holder is a subscriber that keeps the group open, but does not prevent events from being dropped.
 	holder *Request
 }
 
@@ -363,7 +362,7 @@ func TestNothingIsMissed(t *testing.T) {
 		watching.Go(func() {
 			got := received(t, server, fmt.Sprintf("bookmarks&timeout=1m&after=%d", after))
 			if slices.Equal(got, []string{"404 Not Found"}) {
-				return // its events left the history before it joined
+				return // the group dropped the requested events before this subscriber joined
 			}
 			testServer.Add(1)
 			seen := after
@@ -496,7 +495,7 @@ func TestLargeEventsAreNotKept(t *testing.T) {
 		large.Annotations = map[string]string{"a": strings.Repeat("x", maxLagBytes/32)}
 		server.upstream.Add(large)
 	}
-	// Sending more now could put the large events into a batch so long that it is not encoded in advance.
+	// Wait until the large events are encoded. Sending more now could make the batch too long to be encoded in advance.
 	for full := false; !full; time.Sleep(time.Millisecond) {
 		server.group.lock.RLock()
 		full = server.group.first > 0 || server.group.bytes.Load() > maxLagBytes

@@ -32,14 +32,14 @@ func NewStorage(inner storage.Interface, resource schema.GroupResource, newFunc 
 	return &Storage{Interface: inner, resource: resource, newFunc: newFunc, unshared: map[watchKey]int{}, groups: map[watchKey]*group{}}
 }
 
-// watchKey is equal for watches that can be shared. It includes namespace and name because the watch cache reads them from the
-// context.
+// watchKey identifies a set of identical watches, which can be shared. It includes namespace and name because the watch cache
+// reads them from the request context.
 type watchKey struct {
 	key, namespace, name, labels, fields string
 	recursive                            bool
 }
 
-// Watch implements storage.Interface. The first request for a watchKey gets its own watch; later ones share a second.
+// Watch implements storage.Interface. The first request for a watchKey gets an unshared watch. Later requests share one watch.
 func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOptions) (watch.Interface, error) {
 	r := requestFrom(ctx)
 	after, err := storage.APIObjectVersioner{}.ParseResourceVersion(opts.ResourceVersion)

@@ -34,7 +34,7 @@ func sendToBoth(t *testing.T, config *rest.Config, c call) reply {
 	return ours
 }
 
-// daemonSet returns a minimal valid DaemonSet with the given labels.
+// nativeDaemonSet returns a minimal valid apps/v1 DaemonSet with the given labels.
 func nativeDaemonSet(name, labels string) string {
 	return "{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: " + name + ", labels: {" + labels + "}}, spec: {selector: {matchLabels: {app: x}}, " +
 		"template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: 'img:1'}]}}}}"

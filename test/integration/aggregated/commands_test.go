@@ -36,7 +36,7 @@ func TestCertificateCommands(t *testing.T) {
 		}
 	})
 	require.NoError(t, cluster.StartControllerManager(t.Context(), "--controllers=certificatesigningrequest-signing-controller"))
-	// try matches standard error followed by standard output, and returns the latter.
+	// try runs a command line, checks its exit code, matches pattern against stderr followed by stdout, and returns stdout.
 	try := func(code int, line, pattern string) ([]byte, error) {
 		var stdout, stderr bytes.Buffer
 		got := app.Execute(t.Context(), append(strings.Fields(line), "--kubeconfig="+cluster.Kubeconfig()), &stdout, &stderr)
@@ -80,7 +80,7 @@ func TestCertificateCommands(t *testing.T) {
 	run(0, "ca crl web", "BEGIN X509 CRL")
 	run(0, "ca rotate web", "Published the new root")
 
-	// The CA "web" is removed, and the pod signer moves to another CA.
+	// The rest of the test removes the CA "web" and moves the pod signer to another CA.
 	shell := func(script string) string {
 		t.Helper()
 		command := exec.CommandContext(t.Context(), "sh", "-c", script)

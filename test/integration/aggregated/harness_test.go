@@ -94,7 +94,7 @@ func send(t *testing.T, config *rest.Config, c call) reply {
 		t.Fatalf("%s %s: %v", c.method, c.path, err)
 	}
 	out := reply{code: response.StatusCode, header: response.Header, raw: raw}
-	// Tests use raw if the body is not a JSON object.
+	// Ignore the error: if the body is not a JSON object, tests read out.raw instead.
 	_ = json.Unmarshal(raw, &out.object)
 	return out
 }

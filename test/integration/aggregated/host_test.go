@@ -91,8 +91,8 @@ func (h *host) start(ctx context.Context) (err error) {
 	return h.cluster.StartControllerManager(ctx, "--use-service-account-credentials=true", kube.TakeoverControllers)
 }
 
-// awaitDiscovery waits until the replicas receive traffic and their groups are discoverable. Controllers repeat discovery only
-// every 30 seconds.
+// awaitDiscovery waits until the replicas receive traffic and their groups are discoverable. A controller that starts earlier
+// would miss the groups until it repeats discovery 30 seconds later.
 func (h *host) awaitDiscovery(ctx context.Context) error {
 	if err := h.recheckAvailability(ctx); err != nil {
 		return err
@@ -178,7 +178,6 @@ func (h *host) addReplica(ctx context.Context) error {
 	return err
 }
 
-// stop stops the components that have started.
 func (h *host) stop(ctx context.Context) error {
 	var errs []error
 	for _, r := range h.replicas {

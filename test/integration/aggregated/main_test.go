@@ -75,7 +75,6 @@ func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Clu
 	return cluster, server, nil
 }
 
-// startAggregated starts Pinnace in aggregated mode for a cluster.
 func startAggregated(ctx context.Context, cluster *kube.Cluster, args ...string) (*envtest.Environment, error) {
 	config, err := cluster.User("admin", "system:masters")
 	if err != nil {

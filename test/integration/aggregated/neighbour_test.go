@@ -108,7 +108,7 @@ func (h *host) testQuota(t *testing.T) {
 	require.Eventually(t, func() error {
 		err := used("2")
 		if err != nil {
-			// The controller may have counted before its cache had both objects.
+			// Change the quota to force a recount, because the controller may have counted before its cache had both objects.
 			hard++
 			mustSend(t, h.config, call{method: http.MethodPatch, path: quota, contentType: mergePatch, body: fmt.Sprintf("{spec: {hard: {%s: %d}}}", counted, hard)})
 		}
@@ -129,7 +129,8 @@ func (h *host) testGarbageCollection(t *testing.T, policy, owners, dependents st
 			name, owner.text("apiVersion"), owner.text("kind"), uid)
 	}
 	h.create(t, dependents, "finalizers: [example.com/hold], "+owned("dependent", owner.text("metadata.uid")))
-	// Once the garbage collector deletes this later object, whose owner is missing, it has also seen the dependent.
+	// Create an object with a missing owner. Once the garbage collector deletes it, the collector has also seen the earlier
+	// dependent.
 	h.create(t, dependents, owned("garbage", "nobody"))
 	h.awaitCode(t, http.StatusNotFound, call{path: dependents + "/garbage"})
 	owners, dependents = owners+"/owner", dependents+"/dependent"
@@ -337,12 +338,12 @@ func (h *host) testFullOutage(t *testing.T) {
 	h.awaitNamespaceDeleted(t, in)
 }
 
-// awaitNamespaceDeleted waits until a deleted namespace is gone. The namespace controller backs off, but retries when the namespace
-// changes.
+// awaitNamespaceDeleted waits until a deleted namespace is gone. It first modifies the namespace, which makes the namespace
+// controller retry immediately instead of backing off.
 func (h *host) awaitNamespaceDeleted(t *testing.T, namespace string) {
 	t.Helper()
 	path := namespaces + "/" + namespace
-	// The namespace may already be gone.
+	// Ignore the response, because the namespace may already be gone.
 	send(t, h.config, call{method: http.MethodPatch, path: path, contentType: mergePatch, body: "{metadata: {annotations: {example.com/look: again}}}"})
 	h.awaitCode(t, http.StatusNotFound, call{path: path})
 }

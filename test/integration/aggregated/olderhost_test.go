@@ -18,7 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
-// olderHostEnv names a kube-apiserver binary from before Kubernetes 1.36. Without it, the current one emulates 1.34.
+// olderHostEnv is the environment variable with the path of a kube-apiserver older than Kubernetes 1.36. If it is not set, the
+// current kube-apiserver emulates 1.34.
 const olderHostEnv = "PINNACE_TEST_OLDER_KUBE_APISERVER"
 
 func TestOlderHost(t *testing.T) {

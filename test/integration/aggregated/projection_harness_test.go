@@ -24,13 +24,13 @@ import (
 const (
 	projectionPrefix = "projection.pinnace.dev/"
 	adoptPatch       = `{metadata: {annotations: {` + projectionPrefix + `adopt: "true"}}}`
-	// The namespace "unbound" is enabled, but has no RoleBinding for Pinnace.
+	// Projection is enabled for the namespace "unbound", but that namespace has no RoleBinding for Pinnace.
 	enableProjection = "--daemonset-namespaces=agents,unbound,deleted-enabled,deleted-disabled,deleted-uninstalled"
 	projectionEtcd   = "/pinnace"
 )
 
-// projectionCluster has the real DaemonSet controller and two simulated nodes. Pinnace runs behind it with only the
-// permissions from the manifests and docs/operations/daemonsets.md.
+// projectionCluster is a cluster with the real DaemonSet controller and two simulated nodes. Pinnace runs in aggregated mode with
+// only the permissions from the manifests and docs/operations/daemonsets.md.
 type projectionCluster struct {
 	*kube.Cluster
 	admin             *rest.Config
@@ -114,7 +114,7 @@ func (c *projectionCluster) kubectl(t *testing.T, stdin string, args ...string) 
 	return string(out)
 }
 
-// user returns a user of the namespace "agents" with all verbs on sources, and the given ones on native DaemonSets.
+// user returns a new user who, in the namespace "agents", has all verbs on Pinnace DaemonSets and nativeVerbs on apps/v1 ones.
 func (c *projectionCluster) user(t *testing.T, nativeVerbs string) *rest.Config {
 	t.Helper()
 	const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/agents/"
@@ -164,7 +164,8 @@ func (c *projectionCluster) deleteNamespace(t *testing.T, name string) {
 	c.awaitGone(t, "/api/v1/namespaces/"+name)
 }
 
-// runAll runs subtests concurrently, each with a source of its name. They mostly wait, so -parallel should not apply.
+// runAll runs subtests concurrently, and passes each a Pinnace DaemonSet named after it. The subtests mostly wait, so they are
+// not limited by -parallel.
 func (c *projectionCluster) runAll(t *testing.T, tests map[string]func(*testing.T, daemonSetRef)) {
 	var wg sync.WaitGroup
 	for name, test := range tests {
@@ -173,7 +174,7 @@ func (c *projectionCluster) runAll(t *testing.T, tests map[string]func(*testing.
 	wg.Wait()
 }
 
-// daemonSetRef names a source or a native DaemonSet. Its methods act as an administrator, and fail the test on error.
+// daemonSetRef refers to a Pinnace or apps/v1 DaemonSet. Its methods act as an administrator, and fail the test on error.
 type daemonSetRef struct {
 	t                      *testing.T
 	cluster                *projectionCluster
@@ -202,13 +203,13 @@ func (d daemonSetRef) etcdKey() string {
 	return projectionEtcd + "/" + d.group + "/daemonsets/" + d.namespace + "/" + d.name
 }
 
-// manifest has the image agent:1. metadata is a list of further fields.
+// manifest returns the YAML of a DaemonSet with the image agent:1. metadata holds additional metadata fields.
 func (d daemonSetRef) manifest(metadata string) string {
 	return fmt.Sprintf(`{apiVersion: %s/v1, kind: DaemonSet, metadata: {name: %s, %s}, spec: {selector: {matchLabels: {app: %[2]s}},
 		template: {metadata: {labels: {app: %[2]s}}, spec: {containers: [{name: agent, image: "agent:1"}]}}}}`, d.group, d.name, metadata)
 }
 
-// ownedByNamespace returns metadata with a controller that exists.
+// ownedByNamespace returns YAML for an owner reference that makes the DaemonSet's Namespace its controller.
 func (d daemonSetRef) ownedByNamespace() string {
 	uid := d.do(call{path: "/api/v1/namespaces/" + d.namespace}).text("metadata.uid")
 	return fmt.Sprintf("ownerReferences: [{apiVersion: v1, kind: Namespace, name: %s, uid: %q, controller: true}]", d.namespace, uid)
@@ -238,14 +239,14 @@ func (d daemonSetRef) create(metadata string) {
 	d.do(call{method: http.MethodPost, path: d.collection(), body: d.manifest(metadata)})
 }
 
-// start creates a source and waits for its pods.
+// start creates the Pinnace DaemonSet and waits for its pods.
 func (d daemonSetRef) start() {
 	d.t.Helper()
 	d.create("")
 	d.awaitRollout()
 }
 
-// patchCall returns a merge patch. suffix is a subresource or a query.
+// patchCall returns a merge patch request for d. suffix is appended to the path, and is a subresource or a query string.
 func (d daemonSetRef) patchCall(suffix, body string) call {
 	return call{method: http.MethodPatch, path: d.path() + suffix, contentType: mergePatch, body: body}
 }
@@ -265,7 +266,7 @@ func (d daemonSetRef) delete(policy string) {
 	d.do(call{method: http.MethodDelete, path: d.path() + "?propagationPolicy=" + policy})
 }
 
-// remove deletes in the background and waits until the object is gone.
+// remove deletes the DaemonSet with background propagation and waits until it is gone.
 func (d daemonSetRef) remove() {
 	d.t.Helper()
 	d.delete("Background")
@@ -302,7 +303,7 @@ func (d daemonSetRef) awaitProblem(reason, message string) *appsv1.DaemonSet {
 	})
 }
 
-// resync clears the conditions, so that the next one proves that the controller has seen all earlier writes.
+// resync clears the status conditions. When a condition reappears, the controller has seen all earlier writes.
 func (d daemonSetRef) resync() {
 	d.t.Helper()
 	d.do(d.patchCall("/status", "{status: {conditions: null}}"))
@@ -315,7 +316,7 @@ func (d daemonSetRef) awaitEvent(reason, message string) {
 	d.cluster.await(d.t, path, message, func(a reply) bool { return strings.Contains(a.text("items.0.message"), message) })
 }
 
-// expect checks the image and the generation, which would reveal a temporary change or a deletion.
+// expect checks the DaemonSet's image and generation. The generation reveals a change that was reverted, or a deletion.
 func (d daemonSetRef) expect(image string, generation int64) {
 	d.t.Helper()
 	ds := d.get()

@@ -15,8 +15,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
-// prepareRestarts starts the DaemonSets of the later phases. It saves the etcd values of some in backup, and then
-// changes them.
+// prepareRestarts creates the DaemonSets for the later test phases. For some of them, it saves the etcd value in backup and then
+// changes the DaemonSet, so that the backup is outdated.
 func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]string) {
 	sources := []daemonSetRef{c.source(t, "agent").in("deleted-disabled"), c.source(t, "agent").in("deleted-uninstalled")}
 	for _, name := range []string{"untouched", "edited", "deleted-unchecked", "outdated", "outdated-deleted", "resurrected"} {
@@ -45,7 +45,7 @@ func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]stri
 	disowned.awaitRollout()
 }
 
-// stored returns the value of a source in etcd.
+// stored returns the raw etcd value of a Pinnace DaemonSet.
 func (d daemonSetRef) stored() string {
 	d.t.Helper()
 	response, err := d.cluster.Etcd().Get(d.t.Context(), d.etcdKey())
@@ -55,8 +55,8 @@ func (d daemonSetRef) stored() string {
 	return string(response.Kvs[0].Value)
 }
 
-// testDisabled runs without the flag. Like an old replica, the server then stores whatever a user of the renamed
-// group sends. testRestored checks that none of it has an effect.
+// testDisabled runs Pinnace without --daemonset-namespaces. Like a replica of an older release, the server then stores whatever a
+// user of the renamed group sends. testRestored checks that those writes do not affect native DaemonSets.
 func (c *projectionCluster) testDisabled(t *testing.T) {
 	c.serve(t)
 	terminating := c.source(t, "agent").in("deleted-disabled")
@@ -75,11 +75,11 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 	if diff := cmp.Diff(created, stored.get()); diff != "" || len(created.Finalizers) > 0 || len(created.Annotations) != 1 {
 		t.Errorf("without the flag, a new DaemonSet was modified: %v\n%s", created.ObjectMeta, diff)
 	}
-	// Last, so that the next server still finds the finalizer.
+	// Delete this DaemonSet last, so that it still has its finalizer when the next server starts.
 	mustSend(t, unprivileged, call{method: http.MethodDelete, path: c.source(t, "deleted-unchecked").path()})
 }
 
-// testRestored enables projection again, with the values of backup in etcd and all admission plugins disabled.
+// testRestored writes backup to etcd, and restarts Pinnace with projection enabled and all admission plugins disabled.
 func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string) {
 	for key, value := range backup {
 		if _, err := c.Etcd().Put(t.Context(), key, value); err != nil {
@@ -89,7 +89,7 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 	c.serve(t, enableProjection, "--disable-admission-plugins="+strings.Join(admission.ClusterOrder(), ","))
 	notStarted := func(t *testing.T, source daemonSetRef) {
 		source.awaitProblem("NotAuthorized", "adopt=true")
-		// A privileged user's unrelated write is not an approval.
+		// An unrelated write by a privileged user must not authorize the projection.
 		if warning := source.patch("{metadata: {labels: {a: b}}}").header.Get("Warning"); !strings.Contains(warning, "not projected") {
 			t.Errorf("warning = %q, want one that says the DaemonSet is not projected", warning)
 		}
@@ -121,7 +121,7 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			source.native().expect("agent:1", 1)
 		},
 		"outdated": func(_ *testing.T, source daemonSetRef) {
-			// The source stays outdated even when its generation overtakes the one that the copy came from.
+			// The source stays outdated even after its generation exceeds the generation from which the native DaemonSet was copied.
 			for limit := range 3 {
 				source.resync()
 				source.awaitProblem("SourceOutdated", "restore")
@@ -138,7 +138,7 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			source.native().expect("agent:2", 2)
 		},
 		"disowned": func(_ *testing.T, source daemonSetRef) {
-			source.remove() // as the garbage collector would if the former owner were gone
+			source.remove() // simulates garbage collection after the former owner is deleted
 			source.native().expect("agent:1", 1)
 		},
 		"resurrected": func(_ *testing.T, source daemonSetRef) {

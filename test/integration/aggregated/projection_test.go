@@ -154,7 +154,7 @@ func testCopyDrift(_ *testing.T, source daemonSetRef) {
 	native.awaitEvent("Reverted", "daemonsets.apps.pinnace.dev/drift")
 	native.expect("agent:1", 3)
 	source.resync()
-	source.awaitRollout() // reports generation 1, not the copy's
+	source.awaitRollout() // the status reports the source's generation, 1, and not the native DaemonSet's
 
 	uid := native.get().UID
 	native.delete("Background")
@@ -199,7 +199,7 @@ func testAdoptingOtherSelector(_ *testing.T, source daemonSetRef) {
 	native.expect("agent:1", 1)
 }
 
-// awaitPolicy waits until a dry run shows that the policy for d is in effect.
+// awaitPolicy waits until an admission policy applies to d, that is, until the response to a dry-run create contains effect.
 func (d daemonSetRef) awaitPolicy(effect string) {
 	d.t.Helper()
 	manifest := strings.Replace(d.manifest(""), "agent:1", "agent:2", 1)
@@ -232,7 +232,7 @@ func testMutatedCopy(_ *testing.T, source daemonSetRef) {
 	source.awaitRollout()
 	source.resync()
 	source.awaitRollout()
-	source.native().expect("agent:1", 2) // every write would increment the generation
+	source.native().expect("agent:1", 2) // any extra write by Pinnace would have incremented the generation
 }
 
 func testCopyMutatedOnCreate(_ *testing.T, source daemonSetRef) {
@@ -260,7 +260,7 @@ func testAdoptingOwnedDaemonSet(t *testing.T, source daemonSetRef) {
 	if got := native.get().OwnerReferences; len(got) > 0 {
 		t.Fatalf("the adopted copy has the owners %v", got)
 	}
-	// An earlier release may have left owners on a copy.
+	// An earlier release may have left owner references on the native DaemonSet. Pinnace must remove them.
 	native.patch("{metadata: {" + owners + "}}")
 	native.await("the removal of the owner", func(ds *appsv1.DaemonSet) bool { return len(ds.OwnerReferences) == 0 })
 	native.expect("agent:1", 1)
@@ -325,7 +325,7 @@ func testProjectionPermissions(t *testing.T, source daemonSetRef) {
 		}
 	}
 
-	// Status needs no native permission, and cannot change the spec or the record.
+	// A status update needs no write access to native DaemonSets, and cannot change the spec or the record annotation.
 	mustSend(t, c.user(t, "get"), source.patchCall("/status",
 		"{metadata: {annotations: {"+projectionPrefix+"record: forged}}, spec: {minReadySeconds: 1}, status: {conditions: null}}"))
 	source.awaitRollout()
@@ -394,7 +394,7 @@ func testUnprojectedNamespaces(t *testing.T, source daemonSetRef) {
 	unbound.remove()
 }
 
-// The namespace controller deletes resources in no particular order. This test uses the worst case.
+// The namespace controller deletes resources in no particular order. This test deletes the RoleBindings first, the worst case.
 func testTerminatingProjectedNamespace(t *testing.T, source daemonSetRef) {
 	source = source.in("deleted-enabled")
 	source.start()

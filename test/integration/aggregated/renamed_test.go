@@ -89,8 +89,8 @@ func TestRenamedResponses(t *testing.T) {
 		return `{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: a}, spec: {selector: {matchLabels: {app: x}}, ` + change +
 			`template: {metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: "img:1"}]}}}}`
 	}
-	// The managers' names are in chronological order, so their order does not depend on whether two writes fall in the same
-	// second.
+	// The field manager names sort in the order of the writes, so the order of managedFields is the same whether or not two writes
+	// happen in the same second.
 	for _, step := range []struct {
 		what string
 		code int
@@ -123,7 +123,7 @@ func TestRenamedResponses(t *testing.T) {
 		{"withdraw an approval", http.StatusUnprocessableEntity, merge(nativeCSRsPath+"/"+in+"/approval", "{status: {conditions: []}}")},
 		{"apply a status", http.StatusOK, apply(nativeCSRsPath+"/"+in+"/status?fieldManager=eve", "{apiVersion: certificates.k8s.io/v1, "+
 			"kind: CertificateSigningRequest, status: {certificate: "+base64.StdEncoding.EncodeToString(gen.RobotCertificate())+"}}")},
-		// Pinnace's CSR tables have more columns than kube-apiserver's. The parity corpus compares the common ones.
+		// Skip CSR tables, which have more columns in Pinnace. The parity tests compare the columns that both servers have.
 		{"CSR metadata", http.StatusOK, call{path: nativeCSRsPath + "/" + in, accept: part}},
 		{"delete a request", http.StatusOK, call{method: http.MethodDelete, path: nativeCSRsPath + "/" + in}},
 		{"read a deleted object", http.StatusNotFound, call{path: nativeCSRsPath + "/" + in}},
@@ -192,7 +192,7 @@ func withoutShortNames(resources []any) []any {
 	return resources
 }
 
-// filterItems returns the list items whose field has the given value.
+// filterItems returns the list items for which keep accepts the value of field.
 func filterItems(list any, field string, keep func(string) bool) []any {
 	all, _ := list.([]any)
 	return slices.DeleteFunc(slices.Clone(all), func(item any) bool { return !keep(reply{object: item.(map[string]any)}.text(field)) })
@@ -211,8 +211,8 @@ func encoded(t *testing.T, object any) reply {
 // groupVersionKinds is the OpenAPI extension that lists the kinds of a definition.
 const groupVersionKinds = "x-kubernetes-group-version-kind"
 
-// Pinnace's definitions have distinct names and leave the host's unchanged. The aggregator merges definitions that share a name,
-// and renames one if they differ.
+// Pinnace's OpenAPI definitions must have their own names and leave the host's definitions unchanged. kube-aggregator merges
+// definitions that have the same name, and renames one of them if their contents differ.
 func TestRenamedOpenAPIV2(t *testing.T) {
 	config := admin(t)
 	before := decoded(t, shared.openAPI)

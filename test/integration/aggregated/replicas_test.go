@@ -52,7 +52,7 @@ func startReplica(ctx context.Context, service *endpoints, args ...string) (*rep
 		return nil, err
 	}
 	r := &replica{address: strings.TrimPrefix(s.URL(), "https://"), ended: make(chan struct{})}
-	// On a busy machine, the Service may take longer than any fixed delay to remove the endpoint.
+	// Delay shutdown until the Service has removed this endpoint. On a busy machine, no fixed delay is long enough.
 	err = s.Generic.AddPreShutdownHook("endpoints", func() error {
 		return service.await(func(ready []*replica) bool { return !slices.Contains(ready, r) })
 	})
@@ -69,7 +69,6 @@ func startReplica(ctx context.Context, service *endpoints, args ...string) (*rep
 	return r, service.await(func(ready []*replica) bool { return slices.Contains(ready, r) })
 }
 
-// stop shuts a replica down and waits until it has stopped.
 func (r *replica) stop() error {
 	r.signal()
 	select {
@@ -165,7 +164,7 @@ func (e *endpoints) await(enough func(ready []*replica) bool) error {
 	return nil
 }
 
-// pick returns the ready replicas in turn, nil if there is none.
+// pick returns the next ready replica in round-robin order, or nil if none is ready.
 func (e *endpoints) pick() *replica {
 	e.lock.Lock()
 	defer e.lock.Unlock()

@@ -18,7 +18,7 @@ import (
 
 const renamedPKI = "/apis/pki.pinnace.dev/v1alpha1"
 
-// wantRevocation revokes a certificate of the CA "devices" by its record.
+// wantRevocation revokes a certificate of the CA "devices" by serial number, and checks that the CRL lists it.
 func (s signingServer) wantRevocation(t *testing.T) {
 	t.Helper()
 	path := s.request(t, "example.com/device")
@@ -53,7 +53,7 @@ func (s signingServer) wantRotation(t *testing.T) {
 		key := awaitText(t, s.server, path, "status.keys.0.id", "").text("status.keys.0.id")
 		mustSend(t, s.server, merge(path, `{spec: {publishFor: 0s, rotateKeyID: "`+key+`"}}`))
 	}
-	// The bundles are read as soon as the new roots count as published, before they sign.
+	// Read the trust bundles as soon as the status lists the new keys. The new roots must be published before they sign.
 	for _, authority := range []string{"devices", "pods"} {
 		awaitText(t, s.server, renamedPKI+"/certificateauthorities/"+authority, "status.keys.1.id", "")
 	}

@@ -98,7 +98,7 @@ type signingServer struct {
 	group, namespace string
 }
 
-// as authenticates to the server with a client certificate of the host.
+// as returns a copy of s that authenticates to Pinnace with the client certificate of user, a user of the host cluster.
 func (s signingServer) as(user *rest.Config) signingServer {
 	s.server = rest.CopyConfig(s.server)
 	s.server.CertData, s.server.KeyData = user.CertData, user.KeyData
@@ -133,7 +133,7 @@ func (s signingServer) wantIssued(t *testing.T, path string) {
 	verifyClientCertificate(t, decodeBase64(t, issued), decodeBase64(t, secret.field("data").(map[string]any)["tls.crt"].(string)))
 }
 
-// events is the path of a CSR's Events in the host.
+// events returns the host cluster path that lists the Events of the CSR at path.
 func (s signingServer) events(path string) string {
 	return "/api/v1/namespaces/default/events?fieldSelector=involvedObject.apiVersion=" + s.group + "/v1,involvedObject.name=" + filepath.Base(path)
 }
@@ -233,7 +233,7 @@ podSigners:
 	t.Run("rotates its CAs", s.wantRotation)
 }
 
-// requestPodCertificate creates a node with a pod, requests the shortest certificate as its kubelet, and returns the path.
+// requestPodCertificate creates a node and a pod, requests a minimum-lifetime certificate as the kubelet, and returns its path.
 func requestPodCertificate(t *testing.T, ns, account string) string {
 	t.Helper()
 	node, core := ns+"-"+account, "/api/v1/namespaces/"+ns
@@ -250,7 +250,7 @@ func requestPodCertificate(t *testing.T, ns, account string) string {
 		nodeName: %s, podUID: %q, serviceAccountUID: %q, nodeUID: %q, stubPKCS10Request: %s}}`,
 		account, node, podUID, accountUID, nodeUID, base64.StdEncoding.EncodeToString(stub.Bytes)))
 	kubelet := user(t, "system:node:"+node, "system:nodes")
-	require.Eventually(t, func() error { // admission reads from caches
+	require.Eventually(t, func() error { // retry, because admission reads from informer caches that may lag
 		if a := send(t, kubelet, c); a.code != http.StatusCreated {
 			return fmt.Errorf("%d: %s", a.code, a.raw)
 		}
@@ -259,7 +259,7 @@ func requestPodCertificate(t *testing.T, ns, account string) string {
 	return c.path + "/" + account
 }
 
-// TestSignersInTakeover also covers a host that has no PodCertificateRequests.
+// TestSignersInTakeover tests signers when Pinnace serves certificates.k8s.io itself, and the host has no PodCertificateRequests.
 func TestSignersInTakeover(t *testing.T) {
 	h := needHost(t)
 	s := signingServer{host: h.config, group: certificatesv1.GroupName, namespace: h.newNamespace(t)}
@@ -285,7 +285,7 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 	}
 }
 
-// TestCASecretRace lets one replica create the Secret between another's read and write.
+// TestCASecretRace covers the race in which one replica creates the CA Secret between another replica's read and write.
 func TestCASecretRace(t *testing.T) {
 	t.Parallel()
 	ns, client := namespace(t), kubernetes.NewForConfigOrDie(admin(t)).CoreV1()

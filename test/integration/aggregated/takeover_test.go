@@ -193,8 +193,8 @@ func (h *host) testNodeApprovalNeedsPermission(t *testing.T) {
 	}
 }
 
-// testCleaner runs kube-controller-manager's CSR cleaner with its own permissions. Inside kube-controller-manager it runs
-// only hourly.
+// testCleaner runs the upstream CSR cleaner in the test process, with the permissions of its service account. The cleaner inside
+// kube-controller-manager cannot be tested, because it runs only once an hour.
 func (h *host) testCleaner(t *testing.T) {
 	t.Parallel()
 	request, _ := pemRequest(t, "old")
@@ -228,7 +228,6 @@ func (h *host) testCleaner(t *testing.T) {
 	h.awaitCode(t, http.StatusNotFound, call{path: path})
 }
 
-// expired returns an expired certificate.
 func expired(t *testing.T) []byte {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

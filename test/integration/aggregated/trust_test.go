@@ -32,14 +32,13 @@ import (
 
 const frontProxy = "front-proxy-client"
 
-// as returns config with a certificate.
+// as returns a copy of config that authenticates with the given client certificate.
 func as(config *rest.Config, certificate pki.KeyPair) *rest.Config {
 	out := rest.CopyConfig(config)
 	out.CertData, out.KeyData = certificate.CertPEM, certificate.KeyPEM
 	return out
 }
 
-// issue makes a client certificate.
 func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyPair {
 	t.Helper()
 	out, err := ca.IssueClient(name, groups, time.Hour)
@@ -210,7 +209,7 @@ func newWebhook(t *testing.T) *webhook {
 	return w
 }
 
-// caPEM returns the CA bundle that verifies w.
+// caPEM returns the CA bundle that verifies the certificate of server.
 func caPEM(server *httptest.Server) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 }
@@ -248,7 +247,7 @@ func TestTrust(t *testing.T) {
 // trustSteps holds the state that the steps of TestTrust share.
 type trustSteps struct {
 	cluster *kube.Cluster
-	// ours is the client config for a Pinnace that requires allowed front proxy names.
+	// ours is the client config for a Pinnace server that accepts only front proxies listed in requestheader-allowed-names.
 	ours *rest.Config
 }
 
@@ -328,7 +327,7 @@ func (c *trustSteps) testFrontProxyCAChange(t *testing.T) {
 	c.awaitCode(t, proxy, http.StatusOK)
 	c.awaitCode(t, c.cluster.FrontProxyClient(), http.StatusOK)
 	require.Eventually(t, func() error {
-		// kube-apiserver adds its own CA back once a minute.
+		// Publish the new CA on every attempt, because kube-apiserver adds its own CA back once a minute.
 		c.publish(t, proxyAuthorities, string(next.CertPEM))
 		if a := asAdmin(t, c.ours, c.cluster.FrontProxyClient()); a.code != http.StatusUnauthorized {
 			return fmt.Errorf("the previous CA is still trusted: %d", a.code)

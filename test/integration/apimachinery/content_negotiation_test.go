@@ -97,7 +97,8 @@ func TestResponseEncodings(t *testing.T) {
 	})
 }
 
-// withoutVolatileFields removes the differences between two dry runs of one write, and between a JSON list and one that client-go decoded.
+// withoutVolatileFields removes the fields that differ between two dry runs of the same write, or between a JSON list and the
+// same list decoded by client-go.
 func withoutVolatileFields(object map[string]any) map[string]any {
 	out := maps.Clone(object)
 	if items, ok := out["items"].([]any); ok {
@@ -324,7 +325,7 @@ func TestNotAcceptable(t *testing.T) {
 	})
 }
 
-// TestAcceptable covers how the server chooses among several acceptable media types.
+// TestAcceptable checks how the server chooses among several media types in an Accept header.
 func TestAcceptable(t *testing.T) {
 	t.Parallel()
 	const m = ";g=meta.k8s.io;v=v1"
@@ -418,7 +419,7 @@ func TestPartialObjectMetadata(t *testing.T) {
 	})
 }
 
-// goType returns the Go type that error messages name. kube-apiserver uses its internal types.
+// goType returns the Go type name that appears in error messages. kube-apiserver reports its internal types instead of v1 types.
 func (s fixture) goType(suffix string) string {
 	if !ts.External() {
 		return "*v1." + s.kind + suffix

@@ -46,7 +46,7 @@ func TestDiscoveryAPIVersions(t *testing.T) {
 	}
 }
 
-// TestDiscoveryGroups covers the group list and each group. Like kube-aggregator's, the list has no server addresses.
+// TestDiscoveryGroups checks /apis and each /apis/<group>. As in kube-aggregator, the group list has no server addresses.
 func TestDiscoveryGroups(t *testing.T) {
 	t.Parallel()
 	list := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: "/apis"}, http.StatusOK)
@@ -136,7 +136,7 @@ func TestDiscoveryResources(t *testing.T) {
 		if a.Text("kind") != "APIResourceList" || a.Text("groupVersion") != version {
 			t.Errorf("%s: got a %s of %s", path, a.Text("kind"), a.Text("groupVersion"))
 		}
-		// The legacy list has no apiVersion.
+		// The resource list of the core group, /api/v1, has no apiVersion.
 		if want := map[bool]any{true: nil, false: "v1"}[path == "/api/v1"]; a.Field("apiVersion") != want {
 			t.Errorf("%s: apiVersion = %v, want %v", path, a.Field("apiVersion"), want)
 		}
@@ -177,7 +177,6 @@ func discovered(r resource.Resource) map[string]any {
 	return out
 }
 
-// TestDiscoveryAggregated covers the aggregated discovery document.
 func TestDiscoveryAggregated(t *testing.T) {
 	t.Parallel()
 	want := map[string]map[string]map[string]any{}

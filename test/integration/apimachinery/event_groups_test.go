@@ -45,8 +45,8 @@ func TestEventManagersPerGroup(t *testing.T) {
 	}
 }
 
-// TestEventOfAnOldVersion checks that events.k8s.io/v1beta1, which may be stored but is not served, is distinguished from an
-// unknown version.
+// TestEventOfAnOldVersion checks that the server treats events.k8s.io/v1beta1 differently from an unknown version. That version
+// is not served, but may exist in storage.
 func TestEventOfAnOldVersion(t *testing.T) {
 	t.Parallel()
 	body := oldEvent(ts.UniqueName("event"))

@@ -29,7 +29,7 @@ type fixture struct {
 	root string
 	// subresources lists the kind's subresources. Each supports get, update and patch.
 	subresources []string
-	// label is the value of the label "test" of every object.
+	// label is the value of the "test" label on every object that the fixture creates.
 	label string
 	// spec is a valid spec. number is the name of an optional int32 field in it.
 	spec   map[string]any
@@ -38,7 +38,7 @@ type fixture struct {
 	config *rest.Config
 }
 
-// forEachKind runs test for every kind that has all common operations, concurrently.
+// forEachKind runs test concurrently for each kind that supports all of the common API operations.
 func forEachKind(t *testing.T, test func(t *testing.T, s fixture)) {
 	t.Helper()
 	t.Run("CertificateSigningRequest", func(t *testing.T) {
@@ -124,7 +124,6 @@ func (s fixture) get(t *testing.T, name string) ts.Response {
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK)
 }
 
-// exists reports whether an object exists.
 func (s fixture) exists(t *testing.T, name string) bool {
 	t.Helper()
 	return ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.path(name)}, http.StatusOK, http.StatusNotFound).Code == http.StatusOK
@@ -251,7 +250,7 @@ func patches() map[string]operation {
 	}
 }
 
-// labelWritten returns the object before with the label written=yes.
+// labelWritten returns a copy of the object in the response before, with the label written=yes added.
 func labelWritten(_ fixture, before ts.Response) any {
 	var object map[string]any
 	data, err := json.Marshal(before.Object)
@@ -276,7 +275,6 @@ func forEachOperation(t *testing.T, operations map[string]operation, test func(t
 	}
 }
 
-// allOperations merges the given maps of operations.
 func allOperations(operations ...map[string]operation) map[string]operation {
 	out := map[string]operation{}
 	for _, m := range operations {

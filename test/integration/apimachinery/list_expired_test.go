@@ -26,8 +26,8 @@ const (
 	versionTooOld = "The resourceVersion for the provided list is too old."
 )
 
-// compactedServer returns a server and a resourceVersion that it compacts. The API cannot trigger compaction, so this restarts
-// Pinnace with a short interval. An external server must have run long enough.
+// compactedServer returns a server's client config and a resourceVersion that the server will compact. The API cannot trigger
+// compaction, so this restarts Pinnace with a short compaction interval. An external server must already have compacted.
 func compactedServer(t *testing.T) (*rest.Config, int64) {
 	t.Helper()
 	if ts.External() {
@@ -50,7 +50,7 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 			"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name}}}, http.StatusCreated)
 	}
 	old := namespace("old")
-	// After the restart, the watch cache starts after this write, so it cannot serve the earlier version.
+	// Write again. After the restart, the watch cache's history begins at this write, so it cannot serve the older version.
 	namespace("newer")
 	version, err := strconv.ParseInt(old.Text("metadata.resourceVersion"), 10, 64)
 	require.NoError(t, err)
@@ -64,8 +64,8 @@ func compactedServer(t *testing.T) (*rest.Config, int64) {
 	return config, version
 }
 
-// TestListExpired checks that a compacted resourceVersion gets 410, and that an expired continue token is replaced by one for
-// the latest state.
+// TestListExpired checks that a list at a compacted resourceVersion fails with 410, and that the response to an expired continue
+// token contains a new token that resumes with the latest data.
 func TestListExpired(t *testing.T) {
 	t.Parallel()
 	config, old := compactedServer(t)

@@ -189,7 +189,7 @@ func TestListLimit(t *testing.T) {
 			a := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: s.listPath(tc.query)}, http.StatusOK)
 			more := a.Text("metadata.continue") != ""
 			if s.namespace == "" && tc.items == 4 {
-				// Other tests' objects may follow a full page.
+				// Ignore a continue token: the server may return one after a full page because other tests' objects follow.
 				more = false
 			}
 			if len(a.Names()) != tc.items || more != tc.more {
@@ -256,8 +256,8 @@ func TestListContinueErrors(t *testing.T) {
 	})
 }
 
-// TestListContinueWithoutConsistency covers the token with version -1 that an expired list returns: it continues from the key
-// at the latest state.
+// TestListContinueWithoutConsistency checks that a continue token with resourceVersion -1, returned after expiry, resumes from
+// its start key using the latest data.
 func TestListContinueWithoutConsistency(t *testing.T) {
 	t.Parallel()
 	s := daemonSetFixture(t)

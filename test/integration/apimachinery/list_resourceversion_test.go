@@ -65,7 +65,7 @@ func TestListResourceVersion(t *testing.T) {
 				t.Errorf("%s: got version %s, want %s: %v", sentence, version, first, err)
 			}
 		}
-		// The watch cache serves these. It may lag, but is never older than the requested version.
+		// The watch cache serves the following lists. Its data may lag, but is never older than the requested version.
 		for sentence, tc := range map[string]state{
 			"NotOlderThan an old version":           {"resourceVersionMatch=NotOlderThan&resourceVersion=" + first, now},
 			"old version":                           {"resourceVersion=" + first, now},
@@ -210,7 +210,7 @@ func TestListGetResourceVersion(t *testing.T) {
 				}
 				got := ts.MustSend(t, ts.Request{Method: http.MethodGet, Path: ts.WithQuery(path, query)}, http.StatusOK)
 				if query == "resourceVersion="+before.Text("metadata.resourceVersion") {
-					// The watch cache may not have seen the change yet, and the old object is new enough.
+					// The watch cache may not have seen the change yet. The old object is valid too, because it meets the minimum version.
 					if got.Text("metadata.resourceVersion") == before.Text("metadata.resourceVersion") {
 						continue
 					}

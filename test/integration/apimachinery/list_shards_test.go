@@ -31,7 +31,7 @@ func shardRange(field, start, end string) string {
 // hashOf returns the shard hash of a value.
 func hashOf(value string) string { return "0x" + sharding.HashField(value) }
 
-// after returns the next hash, which is the exclusive end of a range that contains one hash.
+// after returns hash plus one. The range from hash to this exclusive end contains only hash.
 func after(t *testing.T, hash string) string {
 	t.Helper()
 	var n uint64

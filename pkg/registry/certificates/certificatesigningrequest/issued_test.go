@@ -27,7 +27,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// status is a fake endpoint that updates old to obj.
+// status is a fake /status endpoint that simulates an update from old to obj.
 type status struct {
 	StatusEndpoint
 	obj, old runtime.Object
@@ -109,7 +109,6 @@ func TestCountIssued(t *testing.T) {
 	}
 }
 
-// Objects other than CSRs are ignored.
 func TestCountIssuedIgnoresOtherKinds(t *testing.T) {
 	t.Parallel()
 	issued := registered()
@@ -121,7 +120,7 @@ func TestCountIssuedIgnoresOtherKinds(t *testing.T) {
 	}
 }
 
-// registered returns metrics in a new registry. Unregistered metrics do not count.
+// registered returns new metrics that are registered in a new registry. An unregistered metric ignores increments.
 func registered() issuedMetrics {
 	i := newIssuedMetrics()
 	metrics.NewKubeRegistry().MustRegister(i.requested, i.honored)

@@ -17,7 +17,7 @@ type StatusStrategy struct {
 	clock clock.PassiveClock
 }
 
-// NewStatusStrategy returns the strategy for /status. now provides missing condition timestamps.
+// NewStatusStrategy returns the strategy for /status. It uses the clock now to fill in missing condition timestamps.
 func NewStatusStrategy(main Strategy, now clock.PassiveClock) StatusStrategy {
 	return StatusStrategy{Strategy: main, clock: now}
 }

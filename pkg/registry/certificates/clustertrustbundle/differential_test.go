@@ -97,7 +97,7 @@ func internal(t *testing.T, b *bundle) *upstream.ClusterTrustBundle {
 	return out
 }
 
-// describe includes the flags that control how declarative and hand-written errors are merged.
+// describe formats errs for comparison, including the flags that control how declarative and hand-written errors are merged.
 func describe(errs field.ErrorList) []string {
 	var out []string
 	for _, err := range errs {
@@ -144,7 +144,7 @@ func TestValidationMatchesUpstream(t *testing.T) {
 	}
 }
 
-// Upstream reports several duplicates in map order, so this case has no differential test.
+// Upstream reports multiple duplicate certificates in random order, so this test does not compare with upstream.
 func TestDuplicatesAreReportedInOrder(t *testing.T) {
 	t.Parallel()
 	first, second := string(gen.RobotAuthority()), newCA(t)

@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy validates bundles. The ClusterTrustBundleAttest admission plugin checks who may write one for a signer.
+// Strategy validates ClusterTrustBundles. The ClusterTrustBundleAttest admission plugin checks who may write a signer's bundles.
 type Strategy struct {
 	strategy.Base[*certificatesv1.ClusterTrustBundle]
 }

@@ -80,7 +80,7 @@ type outcome struct {
 	Code      int32
 	Immediate bool
 	Returned  *corev1.Namespace
-	Left      *corev1.Namespace // in the store afterwards
+	Left      *corev1.Namespace // the Namespace that remains in the store after the request
 }
 
 func TestDeleteAsUpstream(t *testing.T) {
@@ -326,8 +326,8 @@ func comparable(ns *corev1.Namespace) *corev1.Namespace {
 	return out
 }
 
-// sameTime checks that upstream's deletionTimestamp is recent, and then replaces it with the fake clock's for
-// comparison.
+// sameTime checks that upstream's deletionTimestamp is recent, and then replaces it with the time of the fake clock, so that the
+// two outcomes can be compared.
 func sameTime(t *testing.T, ours, upstreams *outcome) {
 	t.Helper()
 	for _, pair := range [][2]*corev1.Namespace{{ours.Returned, upstreams.Returned}, {ours.Left, upstreams.Left}} {

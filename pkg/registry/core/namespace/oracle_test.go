@@ -116,8 +116,8 @@ func (b backends) put(t *testing.T, ns *corev1.Namespace) {
 	require.NoError(t, b.upstreamRaw.Create(t.Context(), key, internal(t, ns), nil, 0))
 }
 
-// requestContext returns the context of a request for the namespace x. As in the server, its request namespace is also
-// x.
+// requestContext returns the context of a request for the Namespace object named "x". As in the real server, the namespace of the
+// request is also set to "x".
 func requestContext(t *testing.T, finalize bool) context.Context {
 	t.Helper()
 	info := &request.RequestInfo{IsResourceRequest: true, APIVersion: "v1", Resource: "namespaces", Name: "x"}

@@ -41,8 +41,8 @@ func (Strategy) Validate(_ context.Context, ns *corev1.Namespace) field.ErrorLis
 	return core.ValidateNamespace(ns)
 }
 
-// Canonicalize sets the kubernetes.io/metadata.name label. Defaulting also sets it, but runs before generateName is
-// resolved.
+// Canonicalize sets the kubernetes.io/metadata.name label. Defaulting also sets the label, but runs too early for an object whose
+// name comes from generateName.
 func (Strategy) Canonicalize(ns *corev1.Namespace) {
 	core.LabelWithName(ns)
 }

@@ -56,6 +56,6 @@ func (s Strategy) WarningsOnUpdate(ctx context.Context, secret, _ *corev1.Secret
 	return s.WarningsOnCreate(ctx, secret)
 }
 
-// Type is the value of the "type" field selector. It is a function because registry-gen would index a plain field. The
-// watch cache gives watches on an indexed field small buffers, and most Secrets share a few types.
+// Type returns the value of the "type" field selector. It is a function so that registry-gen does not index the field: the watch
+// cache gives small buffers to watches on an indexed field, which is unsuitable when most Secrets have one of a few types.
 func Type(secret *corev1.Secret) string { return string(secret.Type) }

@@ -16,8 +16,8 @@ import (
 
 var keyIDPattern = regexp.MustCompile(`^[0-9a-f]{16}$`)
 
-// Strategy validates the format of rotation requests. Only the CA controller knows which keys exist, so it reports the
-// requests that it cannot carry out.
+// Strategy validates only the format of key rotation requests. Only the CA controller knows which keys exist, so that controller
+// reports the requests that cannot be carried out.
 type Strategy struct {
 	strategy.Default[*pkiv1alpha1.CertificateAuthority]
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// maxCertificateBytes allows for the longest chain that a signer issues.
+// maxCertificateBytes is the maximum size of spec.certificate. It is large enough for the longest chain that a signer issues.
 const maxCertificateBytes = 512 << 10
 
 // Strategy makes revocations immutable, so that they cannot be undone.
@@ -71,7 +71,7 @@ func validateLifetime(revocation *pkiv1alpha1.CertificateRevocation) (errs field
 	return errs
 }
 
-// ValidateSpec checks that a spec identifies a certificate in exactly one way.
+// ValidateSpec validates a spec, which must identify the certificate either by spec.certificate or by spec.serialNumber.
 func ValidateSpec(spec pkiv1alpha1.CertificateRevocationSpec) field.ErrorList {
 	var errs field.ErrorList
 	path := field.NewPath("spec")

@@ -16,10 +16,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-// maxShownSANs keeps a row readable.
+// maxShownSANs is the maximum number of subject alternative names shown in a table row.
 const maxShownSANs = 3
 
-// Columns shows records in tables.
+// Columns defines the table columns of IssuedCertificates.
 type Columns struct{ clock clock.PassiveClock }
 
 // NewColumns returns the columns. The clock decides whether a certificate has expired.

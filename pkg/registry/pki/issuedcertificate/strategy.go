@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
-// Strategy restricts who creates records and makes their spec immutable, because a record's signerName determines who
-// may revoke the certificate.
+// Strategy restricts who can create IssuedCertificates and makes their spec immutable, because spec.signerName determines who may
+// revoke the certificate.
 type Strategy struct {
 	strategy.Default[*pkiv1alpha1.IssuedCertificate]
 }
@@ -32,7 +32,8 @@ func (Strategy) PrepareForCreate(_ context.Context, record *pkiv1alpha1.IssuedCe
 	record.ManagedFields = nil
 }
 
-// Validate accepts records from the server, and from administrators who restore them.
+// Validate validates a new IssuedCertificate. Its creator must be in system:masters: the server, or an administrator restoring
+// it.
 func (s Strategy) Validate(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) field.ErrorList {
 	errs, spec := append(s.Default.Validate(ctx, record), validateOwners(record)...), field.NewPath("spec")
 	if creator, ok := request.UserFrom(ctx); !ok || !slices.Contains(creator.GetGroups(), user.SystemPrivilegedGroup) {

@@ -23,8 +23,8 @@ var _ table.Columns[*rbacv1.ClusterRoleBinding] = Columns{}
 // NewColumns returns columns that compute ages from the given clock.
 func NewColumns(now clock.PassiveClock) Columns { return Columns{clock: now} }
 
-// Definitions implements table.Columns. Subjects appear only in wide output. As upstream, the description of Role
-// comes from v1beta1.
+// Definitions implements table.Columns. Subjects appear only in wide output. As in kube-apiserver, the description of the Role
+// column is taken from the v1beta1 API.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	return []metav1.TableColumnDefinition{

@@ -29,7 +29,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
-	_ "k8s.io/kubernetes/pkg/apis/rbac/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/rbac/install" // registers the RBAC types for the upstream stores
 	clusterrolestorage "k8s.io/kubernetes/pkg/registry/rbac/clusterrole/storage"
 	clusterrolebindingstorage "k8s.io/kubernetes/pkg/registry/rbac/clusterrolebinding/storage"
 	rolestorage "k8s.io/kubernetes/pkg/registry/rbac/role/storage"
@@ -146,7 +146,7 @@ func (s store) internal(t *testing.T, obj runtime.Object) runtime.Object {
 	return out
 }
 
-// Both stores produce the same object, errors, warnings and table row. synctest freezes the clock for both.
+// Pinnace's and upstream's stores produce the same object, errors, warnings and table row. synctest freezes the clock for both.
 func TestStoresMatchUpstream(t *testing.T) {
 	t.Parallel()
 	for _, kind := range gen.RBACKinds() {
