@@ -82,7 +82,7 @@ func (v *inspection) lastStarted(ctx context.Context, services []apiService) tim
 	return out
 }
 
-// namespaces checks for unavailable APIServices of other servers. Namespace deletion cannot finish until every API group responds.
+// namespaces checks for unavailable APIServices of other servers, because they prevent namespace deletion from finishing.
 func namespaces(ctx context.Context, v *inspection) ([]Finding, error) {
 	all, err := v.apiServices(ctx)
 	if err != nil {

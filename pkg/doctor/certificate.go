@@ -124,7 +124,7 @@ func (v *inspection) verifyChain(chain []*x509.Certificate, from string, service
 	return v.checkExpiry(verified, now)
 }
 
-// checkExpiry reports when the first of the certificates expires, and warns if its renewal is overdue.
+// checkExpiry reports the earliest expiry in the verified chain, and warns if that certificate's renewal is overdue.
 func (v *inspection) checkExpiry(verified []*x509.Certificate, now time.Time) Finding {
 	first := slices.MinFunc(verified, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 	left := first.NotAfter.Sub(now)
@@ -133,7 +133,7 @@ func (v *inspection) checkExpiry(verified []*x509.Certificate, now time.Time) Fi
 		remaining = left.Round(time.Minute).String()
 	}
 	out := Finding{Status: OK, Message: fmt.Sprintf("trusted for %s, expires in %s", v.serverName(), remaining)}
-	// Pinnace and cert-manager renew when a third of the lifetime is left.
+	// Pinnace and cert-manager renew when a third of the lifetime is left, so with only a quarter left the renewal is overdue.
 	if left < first.NotAfter.Sub(first.NotBefore)/4 {
 		out.Status, out.Message = Warning, out.Message+": it should have been renewed"
 		out.Remedy = "check Pinnace's log for renewal errors; with --tls-cert-file, check the tool that renews the files"
@@ -143,9 +143,9 @@ func (v *inspection) checkExpiry(verified []*x509.Certificate, now time.Time) Fi
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it prefers a TLS
-// handshake to the Secret. Otherwise it prefers the Secret, because a handshake works only from inside the cluster. A damaged Secret
-// is always an error, because a new replica could not start with it.
+// servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it tries a TLS
+// handshake before the Secret. For other Services it tries the Secret first, because a handshake works only from inside the
+// cluster. A damaged Secret is always an error, because a new replica could not start with it.
 func (v *inspection) servingChain(ctx context.Context, s *apiService) (chain []*x509.Certificate, from string, err error) {
 	service, err := v.service(ctx)
 	if err != nil {
@@ -173,7 +173,8 @@ func (v *inspection) servingChain(ctx context.Context, s *apiService) (chain []*
 	}
 }
 
-// storedChain returns the certificate chain in the serving Secret. If there is none to use, absent says why. err wraps errDamaged.
+// storedChain returns the certificate chain in the serving Secret. If the Secret is unused, unreadable or empty, absent gives the
+// reason. If its certificate cannot be parsed, err wraps errDamaged.
 func (v *inspection) storedChain(ctx context.Context) (chain []*x509.Certificate, absent, err error) {
 	// If the pods cannot be listed, assume that they do not set --tls-cert-file.
 	if pods, _ := v.pods(ctx); hasTLSCertFile(pods) {

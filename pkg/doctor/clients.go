@@ -65,7 +65,6 @@ func NewClients(config *rest.Config) (Clients, error) {
 	return Clients{Kube: typed, Paths: httpGetter{client: client, address: strings.TrimSuffix(address.String(), "/")}}, nil
 }
 
-// httpGetter implements Getter with an HTTP client.
 type httpGetter struct {
 	client  *http.Client
 	address string

@@ -42,7 +42,7 @@ func TestOnKubeAPIServer(t *testing.T) {
 	if _, err := kube.Assets(); err != nil {
 		t.Skipf("not tested with a real kube-apiserver: %v", err)
 	}
-	// Not kube.TakeoverArgs: testNative creates a pod that needs the PodCertificateRequest feature gate.
+	// kube.TakeoverArgs is not used because it disables the PodCertificateRequest feature gate, which a pod in testNative needs.
 	l := &testCluster{cluster: &kube.Cluster{Args: []string{"--runtime-config=certificates.k8s.io/v1=false"}}}
 	require.NoError(t, l.cluster.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, l.cluster.Stop(context.WithoutCancel(t.Context()))) })
@@ -58,7 +58,7 @@ func TestOnKubeAPIServer(t *testing.T) {
 	t.Run("faults", l.testFaults)
 }
 
-// target selects the installation to examine and the user. The zero value is the default installation and an administrator.
+// target selects the installation to examine and the user to run as. The zero value means the default installation and an admin.
 type target struct {
 	as *rest.Config
 	doctor.Config
@@ -171,7 +171,7 @@ func (l *testCluster) testRenamed(t *testing.T) {
 			`ok       certificate   trusted for pinnace\.pinnace-system\.svc, expires in \d\d days`,
 			`ok       front-proxy   Pinnace trusts front-proxy-client as the front proxy`},
 			permissions...),
-			`\w+ +discovery     Pinnace .*`, // slow on a busy machine
+			`\w+ +discovery     Pinnace .*`, // any status, because discovery can be slow on a busy machine
 			`ok       storage       Pinnace reads from its etcd within .* m?s`,
 			`ok       clock         the clocks of Pinnace and kube-apiserver agree`,
 			`ok       namespaces    no other APIService blocks namespace deletion`,
@@ -180,7 +180,7 @@ func (l *testCluster) testRenamed(t *testing.T) {
 	}
 	l.expect(t, target{}, healthy(`skipped  permissions   Service pinnace-system/pinnace selects no pods, .*`))
 	l.addReadyPod(t)
-	// envtest runs the server as an administrator, so it works although the service account has no permissions.
+	// The server works although its service account has no permissions, because envtest gives it administrator credentials.
 	report := l.expect(t, target{}, healthy(
 		`problem  permissions   service account pinnace-system:pinnace may not create tokenreviews and subjectaccessreviews: it cannot delegate .* → .*: kubectl create clusterrolebinding .*`,
 		`problem  permissions   .* may not get, list, watch configmaps/extension-apiserver-authentication: it cannot read .* → .*: kubectl --namespace kube-system create rolebinding .*`,

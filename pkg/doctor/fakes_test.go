@@ -39,7 +39,7 @@ type fakeCluster struct {
 	err  error
 	// refuse injects errors into requests of the typed client.
 	refuse func(verb, resource string) error
-	// forbidden is the only "RESOURCE" or "VERB RESOURCE" that SubjectAccessReviews deny.
+	// forbidden is the permission that SubjectAccessReviews deny, as "RESOURCE" or "VERB RESOURCE". All others are allowed.
 	forbidden string
 	server    *doctor.Server
 }

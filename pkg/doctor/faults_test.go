@@ -107,7 +107,7 @@ func (l *testCluster) register(t *testing.T, p *fakeServer, group, version strin
 		"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": map[string]any{"name": version + "." + group}, "spec": spec,
 	})
 	t.Cleanup(func() {
-		// The test may have removed it.
+		// Ignore the error, because the test may already have deleted the APIService.
 		_ = l.client.Discovery().RESTClient().Delete().AbsPath(apiServicesPath, version+"."+group).Do(context.WithoutCancel(t.Context())).Error()
 	})
 }
@@ -127,10 +127,10 @@ func (l *testCluster) post(t *testing.T, path string, object map[string]any) {
 	require.NoError(t, l.client.Discovery().RESTClient().Post().AbsPath(path).Body(body).Do(t.Context()).Error())
 }
 
-// testFaults injects one fault into each installation.
+// testFaults checks the report for each kind of fault, using a separate installation per fault.
 func (l *testCluster) testFaults(t *testing.T) {
 	for name, test := range map[string]struct {
-		// fault runs before the installation is registered, and later runs once it is available.
+		// The fault hook runs before the APIServices are registered. The later hook runs once they are available.
 		fault func(t *testing.T, p *fakeServer)
 		later func(t *testing.T, p *fakeServer)
 		// want is a pattern for the report. NAME stands for the installation's name.
@@ -282,7 +282,7 @@ func skewedDate(ahead time.Duration) func(http.ResponseWriter, *http.Request) bo
 	}
 }
 
-// testStorage stops the external etcd of a real server.
+// testStorage checks the report for a real server whose external etcd has stopped.
 func (l *testCluster) testStorage(t *testing.T) {
 	etcd := &kube.Cluster{EtcdOnly: true}
 	require.NoError(t, etcd.Start(t.Context()))

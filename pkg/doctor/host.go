@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// hostReadiness checks that kube-apiserver is ready. An unready one serves requests, but publishes no endpoint for the
+// hostReadiness checks that kube-apiserver is ready. An unready kube-apiserver serves requests, but publishes no endpoint for the
 // "kubernetes" Service, so pods cannot reach it.
 func hostReadiness(ctx context.Context, v *inspection) ([]Finding, error) {
 	response, err := v.Paths.Get(ctx, "/readyz")
@@ -38,7 +38,7 @@ func hostReadiness(ctx context.Context, v *inspection) ([]Finding, error) {
 		finding.Message += ": " + summarizeNames(failed) + " failed"
 	}
 	if slices.Contains(failed, "informer-sync") {
-		// Only the path of a single check reveals the reason.
+		// /readyz hides the reason for a failure, so query the individual check's endpoint.
 		detail, err := v.Paths.Get(ctx, "/readyz/informer-sync")
 		if err == nil && strings.Contains(string(detail.Body), podCertificate) {
 			finding.Message += "; it waits for PodCertificateRequests, which are not served after a takeover"
@@ -48,11 +48,11 @@ func hostReadiness(ctx context.Context, v *inspection) ([]Finding, error) {
 	return []Finding{finding}, nil
 }
 
-// useRenamedGroups is the remedy for a takeover that removes a kind which the cluster needs.
+// useRenamedGroups is the suggested fix when taking over a native API group removes a kind that the cluster needs.
 const useRenamedGroups = "return the group to kube-apiserver, and run Pinnace with renamed groups (--api-group-suffix)"
 
-// takeover checks that the control plane can work without the native groups that Pinnace has taken over. It does not need
-// Pinnace to be available, because these faults keep Pinnace's pods from starting.
+// takeover checks that the control plane still works after Pinnace has taken over native API groups. The check runs even if
+// Pinnace is unavailable, because the faults that it detects prevent Pinnace's pods from starting.
 func takeover(ctx context.Context, v *inspection) ([]Finding, error) {
 	services, err := v.ownAPIServices(ctx)
 	if err != nil {
@@ -72,7 +72,7 @@ func takeover(ctx context.Context, v *inspection) ([]Finding, error) {
 	if !takenOver(certificatesv1.GroupName) {
 		return out, nil
 	}
-	// kubeadm's static pods have this label. The flags of other control planes are not visible.
+	// This label selects kubeadm's static pods. On other control planes, the component flags cannot be read through the API.
 	pods, err := v.Kube.CoreV1().Pods(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: "component=kube-controller-manager"})
 	if err != nil {
 		return out, err

@@ -29,7 +29,7 @@ import (
 type inspection struct {
 	Clients
 	Config
-	// clockOffset is how far kube-apiserver's clock, which decides certificate validity, is ahead of the local one.
+	// clockOffset is how far kube-apiserver's clock is ahead of the local one. It is used to check certificate validity.
 	clockOffset time.Duration
 	// all caches the cluster's APIServices.
 	all []apiService
@@ -102,7 +102,7 @@ func (v *inspection) ownAPIServices(ctx context.Context) ([]apiService, error) {
 	return slices.DeleteFunc(slices.Clone(all), func(s apiService) bool { return !v.pointsToService(&s) }), err
 }
 
-// group is a group version that Pinnace serves. The field "as" is its name in this cluster.
+// group is a group version that Pinnace serves. The field "as" is the group version under which this cluster exposes it.
 type group struct {
 	resource.Group
 	as schema.GroupVersion
@@ -134,7 +134,7 @@ func (v *inspection) groups(ctx context.Context) ([]group, error) {
 	}
 	suffix, available := v.GroupSuffix, v.Server.groups()
 	for _, s := range all {
-		// An out-of-tree group such as apps.example.com only looks renamed.
+		// Do not infer a suffix from an out-of-tree group such as apps.example.com, whose name only resembles a renamed group.
 		declared := slices.ContainsFunc(available, func(g registry.Group) bool { return g.Name == s.Spec.Group })
 		if suffix == "" && v.pointsToService(&s) && !declared {
 			suffix = suffixOf(s.groupVersion())
@@ -197,7 +197,7 @@ func (v *inspection) pods(ctx context.Context) ([]corev1.Pod, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A Service that was patched to an external name keeps its selector.
+	// A Service that was changed to type ExternalName keeps its selector, although no pods back it.
 	if len(pods.Items) == 0 && service.Spec.Type == corev1.ServiceTypeExternalName {
 		return nil, errOutside
 	}

@@ -16,8 +16,8 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// kinds checks for kinds that are no longer served because Pinnace took over a native group. An APIService routes every kind of its
-// group version.
+// kinds checks for kinds that are no longer served because Pinnace took over a native group. An APIService routes the whole group
+// version to Pinnace, including kinds that Pinnace does not implement.
 func kinds(ctx context.Context, v *inspection) ([]Finding, error) {
 	groups, err := v.reachable(ctx)
 	if err != nil || len(groups) == 0 {
@@ -74,8 +74,8 @@ func (v *inspection) missingKinds(ctx context.Context, gv schema.GroupVersion) (
 	return out, nil
 }
 
-// shadowedBundles warns if ClusterTrustBundles are served in both v1 and v1beta1. Earlier Pinnace releases lacked the kind and needed
-// v1beta1.
+// shadowedBundles warns if ClusterTrustBundles are served in both v1 and v1beta1. Earlier Pinnace releases did not serve the
+// kind, so clusters had to enable v1beta1 in kube-apiserver.
 func (v *inspection) shadowedBundles(ctx context.Context, gv schema.GroupVersion) []Finding {
 	for _, version := range []schema.GroupVersion{certificatesv1beta1.SchemeGroupVersion, gv} {
 		// missingKinds has already reported any error.

@@ -25,7 +25,7 @@ type requirement struct {
 	// impact describes what fails if a permission is missing. status is the severity, Problem by default.
 	impact string
 	status Status
-	// A minor requirement is reported only if no other permission is missing.
+	// minor means that the requirement is reported only if no other permission is missing.
 	minor           bool
 	remedy, command string
 }
@@ -33,7 +33,7 @@ type requirement struct {
 // permission is a set of verbs on one resource.
 type permission struct {
 	group, resource, subresource string
-	namespace, name              string // empty for all
+	namespace, name              string // empty matches all namespaces or names
 	verbs                        []string
 }
 
@@ -44,8 +44,8 @@ const (
 	takeoverManifests = "-f artifacts/components/takeover/rbac.yaml"
 )
 
-// grantedBy sets the remedy to applying the given manifests. They bind only the service account pinnace-system/pinnace, so any other
-// account gets a description instead of a command.
+// grantedBy sets the remedy to applying the given manifests. The manifests grant permissions only to the service account
+// pinnace-system/pinnace, so for any other account the remedy is a description instead of a command.
 func (d requirement) grantedBy(account string, files ...string) requirement {
 	if account != "pinnace-system:pinnace" {
 		d.remedy = "grant it the permissions that the service account pinnace-system:pinnace gets from kubectl apply " + strings.Join(files, ", ")

@@ -31,7 +31,7 @@ func readiness(ctx context.Context, v *inspection) ([]Finding, error) {
 	case errors.Is(err, errOutside) && services[0].isAvailable():
 		return v.externalReadiness(ctx, &services[0])
 	case errors.Is(err, errOutside), apierrors.IsNotFound(err):
-		return nil, nil // the availability check reports it
+		return nil, nil // the availability check reports this case
 	case err != nil:
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func podReadiness(pods []corev1.Pod) []Finding {
 		return pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 	})
 	if len(pods) == 0 {
-		return nil // the availability check reports it
+		return nil // the availability check reports this case
 	}
 	var unready []string
 	for _, pod := range pods {

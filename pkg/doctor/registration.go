@@ -75,8 +75,8 @@ func missingPKI(v *inspection, pki group, groups []group, all []apiService) []Fi
 	}}
 }
 
-// autoManaged warns about APIServices that point to Pinnace but still have the label that kube-apiserver puts on its own.
-// kube-apiserver deletes or resets those (k8s.io/kube-aggregator/pkg/controllers/autoregister).
+// autoManaged warns about APIServices that point to Pinnace but still have kube-apiserver's "automanaged" label. kube-apiserver
+// deletes or resets APIServices with that label (k8s.io/kube-aggregator/pkg/controllers/autoregister).
 func autoManaged(v *inspection, all []apiService) []Finding {
 	const label = "kube-aggregator.kubernetes.io/automanaged"
 	var names []string

@@ -51,7 +51,7 @@ problem  oars   there are none
 	}
 }
 
-// Every manifest path that a remedy mentions must exist.
+// TestFiles checks that every manifest path mentioned in a remedy exists.
 func TestFiles(t *testing.T) {
 	t.Parallel()
 	sources, err := filepath.Glob("*.go")

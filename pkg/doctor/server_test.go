@@ -17,7 +17,7 @@ import (
 
 func TestCustomServer(t *testing.T) {
 	t.Parallel()
-	const name = "apps.example.com" // not a renamed apps group
+	const name = "apps.example.com" // an out-of-tree group whose name resembles a renamed apps group
 	list := []string{"list"}
 	for _, test := range []struct {
 		versions []resource.Version

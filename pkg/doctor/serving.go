@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// slowDiscovery is the latency above which discovery is reported. kubectl and many controllers wait for the slowest group.
+	// slowDiscovery is the latency above which discovery is reported as slow. Many clients wait for the slowest API group.
 	slowDiscovery = time.Second
 	// discoverySamples is the number of requests per group. Only the fastest counts, so that one slow response causes no warning.
 	discoverySamples = 3
@@ -86,7 +86,7 @@ func storage(ctx context.Context, v *inspection) ([]Finding, error) {
 				err = response.err()
 			}
 			if apierrors.IsNotFound(err) && g.as.Version != g.Version {
-				continue // only the hub version must have every kind
+				continue // a version other than the group's hub version may omit a kind
 			}
 			if err != nil {
 				return requestFailed(v, r.Plural+" cannot be listed", err)
@@ -105,7 +105,7 @@ func formatLatency(d time.Duration) string {
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// clocks compares Pinnace's clock with kube-apiserver's. Certificates, Leases and object ages depend on them.
+// clocks compares Pinnace's clock with kube-apiserver's. Clock skew affects certificate validity, Leases and object ages.
 func clocks(ctx context.Context, v *inspection) ([]Finding, error) {
 	groups, err := v.reachable(ctx)
 	if err != nil || len(groups) == 0 {

@@ -15,15 +15,15 @@ import (
 )
 
 const (
-	// signingGrace is how long an approved CSR may wait before it is reported. It covers a leader election.
+	// signingGrace is how long an approved CSR may stay unsigned before it is reported. It allows time for a leader election.
 	signingGrace = 15 * time.Second
-	// csrSample bounds the cost of the check.
+	// csrSample is the maximum number of CSRs that the check lists, to limit its cost.
 	csrSample = 500
 )
 
-// signing reports approved CSRs that no signer serves. Without --signers-config, Pinnace records no Event for them.
+// signing reports approved CSRs that no signer handles. Without --signers-config, Pinnace records no Event for such CSRs.
 func signing(ctx context.Context, v *inspection) ([]Finding, error) {
-	// Earlier checks report these errors.
+	// Ignore the error, because earlier checks have already reported it.
 	groups, _ := v.reachable(ctx)
 	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == certificatesv1.GroupName })
 	if i < 0 {

@@ -139,8 +139,8 @@ func (h *hostCluster) register(ctx context.Context, server serverInfo) error {
 	return h.awaitDiscovery(ctx, server.groupVersions)
 }
 
-// groupPriority returns the groupPriorityMinimum of an APIService. certificates.k8s.io keeps its priority in kube-apiserver, and
-// other groups sort after the built-in ones.
+// groupPriority returns the groupPriorityMinimum of an APIService. certificates.k8s.io gets the same priority as in
+// kube-apiserver, and other groups sort after the built-in groups.
 func groupPriority(group string) int64 {
 	if group == "certificates.k8s.io" {
 		return 17300
@@ -148,7 +148,7 @@ func groupPriority(group string) int64 {
 	return 1000
 }
 
-// versionPriority ranks a version above the versions of its group that the server lists later.
+// versionPriority returns an APIService's versionPriority, which is higher than that of the group's versions listed in later.
 func versionPriority(group string, later []string) int64 {
 	priority := int64(15)
 	for _, gv := range later {

@@ -35,7 +35,6 @@ func isolateTempDir(t *testing.T) string {
 	return dir
 }
 
-// checkEmpty checks that nothing is left in a directory.
 func checkEmpty(t *testing.T, dir string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -45,7 +44,7 @@ func checkEmpty(t *testing.T, dir string) {
 	}
 }
 
-// checkLeaks checks at the end of the test that no goroutine has outlived it. It can't be used in parallel.
+// checkLeaks checks at the end of the test that no goroutine has outlived it. It cannot be used in parallel tests.
 func checkLeaks(t *testing.T) {
 	t.Helper()
 	options := []goleak.Option{
@@ -54,7 +53,8 @@ func checkLeaks(t *testing.T) {
 		goleak.IgnoreAnyFunction("k8s.io/apimachinery/pkg/util/wait.Forever"),
 		// Counting objects while the watch cache starts leaves a goroutine that sleeps for three seconds.
 		goleak.IgnoreTopFunction("k8s.io/apiserver/pkg/storage/cacher.(*watchCache).waitUntilFreshLocked.func2"),
-		// k8s.io/apiserver creates the workqueue for a certificate file in advance, and shuts it down only if the server has run.
+		// k8s.io/apiserver creates the workqueue for a certificate file before the server runs, and never shuts it down if
+		// startup fails.
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*Typed[...]).updateUnfinishedWorkLoop"),
 		goleak.IgnoreTopFunction("k8s.io/client-go/util/workqueue.(*delayingType[...]).waitingLoop"),
 	}

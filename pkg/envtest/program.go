@@ -23,7 +23,7 @@ type program struct {
 	stopTimeout time.Duration
 }
 
-// start starts the program. It outlives ctx, but not this process.
+// start starts the subprocess. It keeps running after ctx is canceled, but not after this process exits.
 func (p program) start(ctx context.Context) (*instance, error) {
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	printed := &output{ready: make(chan serverInfo, 1)}
@@ -55,7 +55,7 @@ func (p program) start(ctx context.Context) (*instance, error) {
 	return i, nil
 }
 
-// String names the program and its mode.
+// String returns the program's path and subcommand.
 func (p program) String() string { return p.path + " " + p.args[0] }
 
 // maxOutput is the number of trailing output bytes that are kept for error messages.

@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// self returns the path of the test binary.
 func self(t *testing.T) string {
 	t.Helper()
 	path, err := os.Executable()
@@ -101,7 +100,7 @@ func TestProgramThatIgnoresSIGTERMIsKilled(t *testing.T) {
 	checkLeaks(t)
 	dir := isolateTempDir(t)
 	program := filepath.Join(t.TempDir(), "ignores-sigterm")
-	// The script prints a ready message with a missing kubeconfig, so Start fails and stops it.
+	// The script ignores SIGTERM. Its ready message names a kubeconfig that does not exist, so Start fails and must kill it.
 	script := "#!/bin/sh\ntrap '' TERM\nprintf '\\n  address  https://127.0.0.1:1\\n  kubeconfig  /nonexistent\\n'\nwhile :; do sleep 1; done\n"
 	require.NoError(t, os.WriteFile(program, []byte(script), 0o700))
 	e := &Environment{Program: program, StartTimeout: testTimeout, StopTimeout: time.Second}

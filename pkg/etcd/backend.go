@@ -22,13 +22,13 @@ const DefaultPrefix = "/registry"
 // DefaultCompactionInterval is kube-apiserver's default compaction interval.
 const DefaultCompactionInterval = storagebackend.DefaultCompactInterval
 
-// checkTimeout bounds one health or readiness check, kube-apiserver's default for both.
+// checkTimeout is the timeout of one health or readiness check. It equals kube-apiserver's default.
 const checkTimeout = storagebackend.DefaultHealthcheckTimeout
 
 // Backend is the server's interface to etcd. [Embedded] and [External] implement it.
 type Backend interface {
-	// Decorator builds a resource's storage: a watch cache over an etcd3 store. It overrides the transport, key prefix
-	// and compaction interval of the configuration; the caller sets the rest and calls the destroy function.
+	// Decorator builds a resource's storage: a watch cache over an etcd3 store. It overrides the storage config's transport, key
+	// prefix and compaction interval. The caller sets the other fields and must call the returned destroy function.
 	Decorator() generic.StorageDecorator
 
 	// Uncached is like Decorator, without the watch cache.
@@ -98,8 +98,8 @@ func WaitReady(ctx context.Context, backend Backend) error {
 	}
 }
 
-// namedCheck returns a health check bounded by checkTimeout. Anonymous clients can trigger checks, so they run one at a
-// time and results are cached briefly, much as in upstream's newETCD3Check.
+// namedCheck returns a health check that times out after checkTimeout. Anonymous clients can trigger checks, so only one runs at
+// a time and its result is cached briefly, as in upstream's newETCD3Check.
 func namedCheck(name string, check func(context.Context) error) healthz.HealthChecker {
 	var (
 		mu        sync.Mutex
@@ -121,7 +121,7 @@ func namedCheck(name string, check func(context.Context) error) healthz.HealthCh
 	})
 }
 
-// monitor reports the database size of one etcd. Its owner is the backend, so Close does nothing.
+// monitor reports the database size of one etcd. The backend owns the connection, so Close does nothing.
 type monitor struct {
 	size func(context.Context) (int64, error)
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd/watchprogress"
 )
 
-// withCacher adds a watch cache to a decorator. It follows genericregistry.StorageWithCacher, which cannot wrap an
-// existing storage.
+// withCacher adds a watch cache to a decorator. It is modeled on genericregistry.StorageWithCacher, which cannot be used because
+// it does not wrap an existing storage.
 func withCacher(backend Backend, uncached generic.StorageDecorator) generic.StorageDecorator {
 	return func(
 		config *storagebackend.ConfigForResource,
@@ -53,7 +53,7 @@ func withCacher(backend Backend, uncached generic.StorageDecorator) generic.Stor
 			return nil, nil, fmt.Errorf("%s: watch cache of %s: %w", backend, config.GroupResource, err)
 		}
 		delegator := cacher.NewCacheDelegator(watchCache, raw)
-		// Subresources share their resource's storage, and each of them destroys it.
+		// The destroy function must be idempotent, because a resource and its subresources share the storage and each calls it.
 		return delegator, sync.OnceFunc(func() {
 			delegator.Stop()
 			watchCache.Stop()

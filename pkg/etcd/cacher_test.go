@@ -47,8 +47,8 @@ func backends() map[string]func(t *testing.T) (Backend, *clientv3.Client) {
 	}
 }
 
-// A write to another resource leaves the watch cache behind etcd's revision. Consistent reads must still see every
-// object, without waiting for upstream's 100 ms progress period.
+// A write to another resource leaves the watch cache behind etcd's revision. Consistent reads must still return every object,
+// without waiting for the progress request that upstream sends every 100 ms.
 func TestReadsWhileOthersWrite(t *testing.T) {
 	cachermetrics.Register() // unregistered metrics record nothing
 	for name, connected := range backends() {
@@ -87,7 +87,7 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 	}
 }
 
-// A restarted watch must not receive its predecessor's progress notification ahead of its own backlog.
+// A new watch must receive its pending events first, not a progress notification that was requested for the previous watch.
 func TestProgressIsPerWatch(t *testing.T) {
 	for name, connected := range backends() {
 		t.Run(name, func(t *testing.T) {
@@ -109,7 +109,7 @@ func TestProgressIsPerWatch(t *testing.T) {
 				pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprint("p", n)}}
 				require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 				<-last.ResultChan()
-				for range 100 { // enough that some are still pending
+				for range 100 { // enough requests that some are still pending when the next watch starts
 					require.NoError(t, s.RequestWatchProgress(t.Context()))
 				}
 				next := begin(put.Header.Revision)
@@ -196,7 +196,7 @@ func TestCacherMatchesUpstream(t *testing.T) {
 	compareStorage(t, x.client, upstream, ours)
 }
 
-// compareStorage creates, updates and deletes pods, and compares the lists and watch events of two views of one etcd.
+// compareStorage creates, updates and deletes pods, and checks that two storages return the same lists and watch events.
 func compareStorage(t *testing.T, client *clientv3.Client, want, got storage.Interface) {
 	t.Helper()
 	all := storage.ListOptions{Predicate: everything(0, "")}

@@ -10,7 +10,7 @@ import (
 // KV returns a client that bypasses the registries. It is valid until Close.
 func (e *Embedded) KV() clientv3.KV { return e.client.KV }
 
-// NewWatcher returns a watcher with a stream of its own. The caller must close it.
+// NewWatcher returns a watcher that has its own watch stream. The caller must close it.
 func (e *Embedded) NewWatcher() (clientv3.Watcher, error) {
 	client, err := e.gate.NewClient(e.etcd.Server)
 	if err != nil {
@@ -29,5 +29,5 @@ func (w embeddedWatcher) Close() error {
 	return nil
 }
 
-// NewWatcher returns a watcher with a stream of its own, which may go to any member. The caller must close it.
+// NewWatcher returns a watcher that has its own watch stream, which may connect to any etcd member. The caller must close it.
 func (x *External) NewWatcher() (clientv3.Watcher, error) { return clientv3.NewWatcher(x.client), nil }

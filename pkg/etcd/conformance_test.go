@@ -102,7 +102,7 @@ func newRawStore(t *testing.T) *rawStore {
 	require.NoError(t, err)
 	t.Cleanup(closeStore)
 	s.Interface = store
-	// Keep the call that detects RangeStream out of the counts.
+	// Otherwise the store would probe for RangeStream support, which adds a call to the counts that the tests check.
 	feature.DefaultFeatureSupportChecker.MarkUnsupported(storage.RangeStream)
 	return s
 }
@@ -184,7 +184,7 @@ func increaseRV(client *clientv3.Client) storagetesting.IncreaseRVFunc {
 	}
 }
 
-// sequential reports whether a test sets process-wide feature gates or relies on a one-second TTL.
+// sequential reports whether a test cannot run in parallel, because it sets process-wide feature gates or relies on a 1s TTL.
 func sequential(name string) bool {
 	switch name {
 	case "Get", "WatchSemantics", "WatchSemanticInitialEventsExtended", "WatchListMatchSingle", "SendInitialEventsCompatible":
@@ -303,7 +303,7 @@ func TestStoreConformance(t *testing.T) {
 	}
 }
 
-// failing returns a function that makes the transformer fail.
+// failing returns a function that turns transformer failures on or off.
 func (s *rawStore) failing() func(bool) {
 	working := s.transformer.get()
 	return func(fail bool) {
@@ -336,8 +336,7 @@ func podAttrs(obj runtime.Object) (labels.Set, fields.Set, error) {
 	}, nil
 }
 
-// decorated returns a ready watch cache for pods, registered under the given resource name and destroyed at test
-// cleanup.
+// decorated returns a ready watch cache for pods, registered under the given resource name and destroyed at test cleanup.
 func decorated(t testing.TB, b Backend, resource string, namespaced bool) storage.Interface {
 	t.Helper()
 	s := pods(t, b.Decorator(), resource, namespaced)
@@ -394,8 +393,7 @@ func (s cachedStore) Create(ctx context.Context, key string, obj, out runtime.Ob
 	}
 }
 
-// TestDecoratorConformance runs upstream's suite over the storage that the server uses: the watch cache on top of the
-// store.
+// TestDecoratorConformance runs upstream's storage tests against the server's storage: the watch cache on top of the store.
 func TestDecoratorConformance(t *testing.T) {
 	onStore := func(run func(context.Context, *testing.T, storage.Interface)) func(context.Context, *testing.T, storage.Interface, *clientv3.Client) {
 		return func(ctx context.Context, t *testing.T, s storage.Interface, _ *clientv3.Client) { run(ctx, t, s) }

@@ -45,7 +45,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 		t.Errorf("got %q, want %q…%q", got, prefix, suffix)
 	}
 
-	// The error carries the same details in this process.
+	// Start in this process returns the same details, as an *InUseError.
 	_, err := Start(t.Context(), EmbeddedConfig{DataDir: dir, LockTimeout: 100 * time.Millisecond})
 	var held *InUseError
 	if !errors.As(err, &held) {
@@ -55,7 +55,7 @@ func TestDataDirHeldByAnotherProcess(t *testing.T) {
 		t.Errorf("error: %+v", held)
 	}
 
-	// Start waits for a terminating process.
+	// Start waits for the lock while the first process shuts down.
 	time.AfterFunc(300*time.Millisecond, func() { _ = first.stdin.Close() })
 	start(t, inDir(dir))
 	if code := first.exitCode(t); code != 0 {
@@ -94,7 +94,7 @@ func TestDataDirHeldByPlainEtcd(t *testing.T) {
 	db, err := bbolt.Open(etcddatadir.ToBackendFileName(dir), datadir.FileMode, nil)
 	require.NoError(t, err)
 	defer db.Close()
-	// A running etcd exits if its defragmentation file is removed.
+	// Start must not remove the other etcd's temporary defragmentation file, because that would make the other etcd exit.
 	copied := etcddatadir.ToBackendFileName(dir) + ".tmp.1"
 	writeFile(t, copied, "x")
 	defer func() {

@@ -22,8 +22,8 @@ func TestDiskFailureWhileWriting(t *testing.T) {
 		t.Errorf("exit status %d", code)
 	}
 	output := c.stderr.String()
-	// Timing decides whether the WAL or the database fails first. etcd reports the WAL segment under wal.tmp, where it
-	// was created.
+	// Either the WAL or the database can fail first, depending on timing. etcd's error names the WAL segment by its original path
+	// under wal.tmp.
 	want := regexp.MustCompile(`"Fatal etcd error; exiting. Fix the cause and restart; acknowledged writes are not lost" ` +
 		`err="(failed to save Raft hard state and entries: write ` + etcddatadir.ToWALDir(dir) + `\S*/0000000000000000-0000000000000000.wal|failed to commit tx: write ` + etcddatadir.ToBackendFileName(dir) + `): file too large" ` +
 		`logger="etcd" dataDir="` + dir + `"`)

@@ -38,16 +38,16 @@ import (
 const (
 	// DefaultQuotaBackendBytes is etcd's own default.
 	DefaultQuotaBackendBytes = 2 << 30
-	// MaxQuotaBackendBytes is twice etcd's recommended maximum. The margin is for recovering a full database whose
-	// objects cannot be deleted without a write. Startup and defragmentation slow down with size.
+	// MaxQuotaBackendBytes is twice etcd's recommended maximum. The extra space lets an operator raise the quota of a full
+	// database when deleting its objects requires a write. Startup and defragmentation take longer as the database grows.
 	MaxQuotaBackendBytes = 16 << 30
-	// MinQuotaBackendBytes fits etcd's metadata and some objects.
+	// MinQuotaBackendBytes is the smallest allowed quota. It leaves space for etcd's metadata and some objects.
 	MinQuotaBackendBytes = 16 << 20
 
 	// DefaultDefragmentBytes is the default of EmbeddedConfig.DefragmentBytes.
 	DefaultDefragmentBytes = 64 << 20
 
-	// DefaultLockTimeout gives a terminating process time to close etcd.
+	// DefaultLockTimeout is long enough for a terminating process to close etcd and release the data directory's lock.
 	DefaultLockTimeout = 5 * time.Second
 	// DefaultStartTimeout is enough to load a database of the maximum size.
 	DefaultStartTimeout = 2 * time.Minute
@@ -71,10 +71,10 @@ type EmbeddedConfig struct {
 	// storagebackend.Config. Default DefaultCompactionInterval; a negative value disables compaction.
 	CompactionInterval time.Duration
 
-	// DefragmentBytes is the unused space in the database file at which Start defragments it, provided that is at least
-	// a fifth of the file and the disk can hold a copy. That takes a few seconds per gigabyte. A running etcd is
-	// defragmented only when it is full or by Embedded.Defragment. Default DefaultDefragmentBytes; a negative value
-	// disables it.
+	// DefragmentBytes is the amount of unused space in the database file at which Start defragments the file. The unused space
+	// must also be at least a fifth of the file, and the disk must have space for a copy. Defragmentation takes a few seconds per
+	// gigabyte. After startup, etcd is defragmented only when it is full or when Embedded.Defragment is called. Default
+	// DefaultDefragmentBytes; a negative value disables defragmentation at startup.
 	DefragmentBytes int64
 
 	// LockTimeout is how long Start waits for the data directory's lock. Default DefaultLockTimeout.
@@ -161,13 +161,13 @@ const (
 	tickMilliseconds     = 20
 	electionMilliseconds = 100
 
-	// snapshotCount is the number of entries between Raft snapshots. It is a quarter of etcd's default because a
-	// restart replays them, and etcd rejects requests while more than 5000 are unapplied. catchUpEntries is small
-	// because there are no followers. Each WAL file takes 64 MB.
+	// snapshotCount is the number of Raft entries between snapshots. It is a quarter of etcd's default, because a restart replays
+	// these entries and etcd rejects requests while more than 5000 are unapplied. catchUpEntries, the number of entries kept for
+	// slow followers, is small because there are no followers. maxWALFiles is small because each WAL file takes 64 MB.
 	snapshotCount  = 2500
 	catchUpEntries = 100
 	maxWALFiles    = 2
-	// limitedSnapshotCount replaces snapshotCount under a memory limit, because an entry can take 1.5 MiB.
+	// limitedSnapshotCount replaces snapshotCount when a memory limit is set, because each Raft entry in memory can take 1.5 MiB.
 	limitedSnapshotCount = 250
 
 	// slowWarning is the threshold for slow-request warnings. etcd's default of 100 ms assumes a dedicated disk.
@@ -209,11 +209,12 @@ type Embedded struct {
 	client    *clientv3.Client
 	compactor stoppableCompactor
 	interned  intern.Pool // shared by all watch caches
-	// snapshots makes defragmentation wait for open snapshots. etcd would block all requests during that wait.
+	// snapshots makes defragmentation wait until all open snapshots are closed. If etcd did the waiting itself, it would block
+	// all requests in the meantime.
 	snapshots sync.RWMutex
 
 	ready chan struct{} // closed before Start returns
-	// errc is written only by watchServer. shutdown closes it after that has returned.
+	// errc is written only by watchServer. shutdown closes errc after watchServer has returned.
 	errc chan error
 
 	closeOnce  sync.Once
@@ -223,7 +224,7 @@ type Embedded struct {
 	background sync.WaitGroup
 }
 
-// stoppableCompactor is the compactor, whose type etcd3 does not export.
+// stoppableCompactor adds the Stop method of etcd3's unexported compactor type to etcd3.Compactor.
 type stoppableCompactor interface {
 	etcd3.Compactor
 	Stop()
@@ -272,7 +273,7 @@ func Start(ctx context.Context, config EmbeddedConfig) (*Embedded, error) {
 	return e, nil
 }
 
-// start launches etcd in the locked directory, and releases the lock if that fails, unless etcd still holds its files.
+// start launches etcd in the locked directory. On failure it releases the lock, unless etcd still has its files open.
 func (e *Embedded) start(ctx context.Context) error {
 	begin := time.Now()
 	if err := e.launch(); err != nil {
@@ -283,7 +284,7 @@ func (e *Embedded) start(ctx context.Context) error {
 		err = e.awaitInitialized(ctx)
 	}
 	if fatal := e.hook.MarkStarted(); fatal != nil {
-		return fatal // closing etcd would wait forever for the terminated goroutine
+		return fatal // etcd is not closed, because that would wait forever for the goroutine that the fatal error terminated
 	}
 	if err != nil {
 		e.closeOnce.Do(func() { close(e.closing) })
@@ -297,7 +298,7 @@ func (e *Embedded) start(ctx context.Context) error {
 	return nil
 }
 
-// verbosityStart is the verbosity of "etcd is ready". The server prints its own readiness message.
+// verbosityStart is the log verbosity of "etcd is ready", which is hidden by default because the server prints its own message.
 const verbosityStart = 2
 
 // launch runs embed.StartEtcd in its own goroutine, which logging.FatalHook may terminate.
@@ -320,7 +321,6 @@ func (e *Embedded) launch() error {
 	}
 }
 
-// awaitReady waits until etcd serves.
 func (e *Embedded) awaitReady(ctx context.Context) error {
 	timeout := time.NewTimer(e.config.StartTimeout)
 	defer timeout.Stop()
@@ -338,7 +338,7 @@ func (e *Embedded) awaitReady(ctx context.Context) error {
 	}
 }
 
-// awaitInitialized runs initialize in its own goroutine, for the same reason as launch.
+// awaitInitialized runs initialize in its own goroutine, because logging.FatalHook may terminate that goroutine.
 func (e *Embedded) awaitInitialized(ctx context.Context) error {
 	served := make(chan error, 1)
 	go func() { served <- e.initialize(ctx) }()
@@ -364,7 +364,7 @@ func (e *Embedded) initialize(ctx context.Context) error {
 		return err
 	}
 	e.registerWatchProgress()
-	// k8s.io/apiserver starts one compactor per set of endpoints, and this client has none.
+	// Create the compactor directly: k8s.io/apiserver starts one per set of endpoints, and this client has no endpoints.
 	e.compactor = etcd3.NewCompactor(client.Client, compactionInterval(e.config.CompactionInterval), clock.RealClock{}, nil)
 	return nil
 }
@@ -374,19 +374,19 @@ type progressProbe struct {
 	endpoint string
 }
 
-// Endpoints returns a name for the server in this process.
+// Endpoints returns a placeholder endpoint name for the in-process etcd.
 func (p progressProbe) Endpoints() []string { return []string{p.endpoint} }
 
-// Status returns etcd's version without calling it: the check is asynchronous and may outlive the server.
+// Status returns the version without calling etcd, because the feature check is asynchronous and may run after etcd has stopped.
 func (p progressProbe) Status(context.Context, string) (*clientv3.StatusResponse, error) {
 	return &clientv3.StatusResponse{Version: version.Version}, nil
 }
 
-// featureCheckTimeout is ample: the check is one function call.
+// featureCheckTimeout is how long to wait for k8s.io/apiserver's etcd feature check, which is only one function call.
 const featureCheckTimeout = 2 * time.Second
 
-// registerWatchProgress registers that this etcd supports RequestWatchProgress. The storage layer detects that per
-// endpoint, and would otherwise silently disable streaming lists and consistent lists from the watch cache.
+// registerWatchProgress tells k8s.io/apiserver that this etcd supports RequestWatchProgress. The storage layer detects support
+// per endpoint, and would otherwise silently disable streaming lists and consistent lists from the watch cache.
 func (e *Embedded) registerWatchProgress() {
 	// Each endpoint is checked only once, even if that check is canceled, so the name must be unique.
 	probe := progressProbe{endpoint: fmt.Sprintf("in-process:%s:%d", e.config.DataDir, time.Now().UnixNano())}
@@ -430,7 +430,7 @@ func (e *Embedded) Close(ctx context.Context) error {
 func (e *Embedded) shutdown() {
 	defer close(e.closed)
 	if e.compactor != nil {
-		e.compactor.Stop() // before its client is closed
+		e.compactor.Stop() // must stop before its client is closed
 	}
 	e.gate.Close()
 	e.etcd.Close()
@@ -466,12 +466,11 @@ func (e *Embedded) ReadyChecks() []healthz.HealthChecker {
 	return []healthz.HealthChecker{namedCheck("etcd-readiness", e.check)}
 }
 
-// check is the health check.
 func (e *Embedded) check(ctx context.Context) error {
 	return checkRead(ctx, e.client, e.config.Prefix)
 }
 
-// checkRead makes a linearizable read of the key that kube-apiserver's health check uses. It need not exist.
+// checkRead makes a linearizable read of the key that kube-apiserver's health check uses. The key does not have to exist.
 func checkRead(ctx context.Context, client *clientv3.Client, prefix string) error {
 	if _, err := client.Get(ctx, path.Join(prefix, "health")); err != nil {
 		return fmt.Errorf("error getting data from etcd: %w", err)

@@ -34,7 +34,7 @@ import (
 )
 
 const (
-	// probeInterval is how often an unready etcd is probed, and probeLogInterval how often that is logged.
+	// probeInterval is how often an unready etcd is probed. probeLogInterval is how often a failed probe is logged.
 	probeInterval    = 500 * time.Millisecond
 	probeLogInterval = 10 * time.Second
 	// keepAliveTime and keepAliveTimeout close connections to unresponsive members. They match k8s.io/apiserver.
@@ -47,9 +47,9 @@ type ExternalConfig struct {
 	// Endpoints are the members' client URLs (http, https, unix, unixs, or host:port, which is http). Required.
 	Endpoints []string
 
-	// CertFile and KeyFile are the PEM files of the client certificate; both or none.
+	// CertFile and KeyFile are the PEM files of the client certificate and its key. Set both or neither.
 	CertFile, KeyFile string
-	// CAFile is the PEM file of the CAs that sign the members' certificates. Default: the system's, for https.
+	// CAFile is the PEM file of the CAs that sign the members' certificates. If it is empty, https uses the system's CAs.
 	CAFile string
 
 	// Prefix is the key prefix of all objects. Default DefaultPrefix.
@@ -101,7 +101,7 @@ func ValidateEndpoint(endpoint string) error {
 	if strings.Contains(endpoint, "://") {
 		parsed, err := url.Parse(endpoint)
 		if err != nil {
-			return errors.Unwrap(err) // without the endpoint, which the caller names
+			return errors.Unwrap(err) // strip the endpoint from the error, because the caller adds it
 		}
 		switch parsed.Scheme {
 		case "unix", "unixs":
@@ -128,7 +128,7 @@ func ValidateEndpoint(endpoint string) error {
 // tlsConfig returns the client's TLS configuration, or nil if no file is set.
 func (c ExternalConfig) tlsConfig() (*tls.Config, error) {
 	if c.CertFile == "" && c.KeyFile == "" && c.CAFile == "" {
-		return nil, nil // the client's zero value
+		return nil, nil // the client accepts a nil TLS configuration
 	}
 	return transport.TLSInfo{CertFile: c.CertFile, KeyFile: c.KeyFile, TrustedCAFile: c.CAFile}.ClientConfig()
 }
@@ -154,8 +154,8 @@ type External struct {
 	closed    chan struct{} // closed by shutdown
 }
 
-// Connect validates config and returns without waiting for the cluster; use [WaitReady] for that. ctx provides the
-// logger. The connection outlives it, and the caller must call Close.
+// Connect validates config and returns without waiting for the cluster; use [WaitReady] to wait. ctx only provides the logger.
+// Canceling ctx does not close the connection: the caller must call Close.
 func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 	config = config.withDefaults()
 	if err := config.validate(); err != nil {
@@ -172,7 +172,7 @@ func Connect(ctx context.Context, config ExternalConfig) (*External, error) {
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints: config.Endpoints,
 		TLS:       tlsConfig,
-		// The client logs every failed attempt as a warning; the checks report the failures themselves.
+		// Discard the client's logs. It warns about every failed attempt, and the health checks already report those failures.
 		Logger:               zap.NewNop(),
 		MaxUnaryRetries:      1,
 		DialKeepAliveTime:    keepAliveTime,
@@ -253,7 +253,7 @@ func (x *External) probe(ctx context.Context) error {
 	read := func() {
 		for {
 			err := checkRead(ctx, x.client, x.config.Prefix)
-			// An election fails all pending reads. Without a retry, every replica would become unready at once.
+			// A leader election fails all pending reads. Without a retry, every replica would become unready at once.
 			if !errors.Is(err, rpctypes.ErrLeaderChanged) || ctx.Err() != nil {
 				results <- err
 				return
@@ -269,7 +269,7 @@ func (x *External) probe(ctx context.Context) error {
 		return x.diagnose(ctx, err)
 	case <-time.After(checkTimeout / 10):
 	}
-	// Hedge with a read from the next member, so that one unresponsive member does not make every replica unready.
+	// Send a second read, which goes to the next member, so that one unresponsive member does not make every replica unready.
 	go read()
 	diagnoseCtx, cancel := context.WithTimeout(ctx, checkTimeout/2)
 	defer cancel()
@@ -290,10 +290,10 @@ func (x *External) diagnose(ctx context.Context, read error) error {
 	return fmt.Errorf("etcd at %s is reachable, but has no quorum or no leader: %w", strings.Join(x.config.Endpoints, ", "), read)
 }
 
-// memberStatus queries all members concurrently and returns the first response, or the errors of all.
+// memberStatus queries all members concurrently and returns the first successful response. If all fail, it returns every error.
 func (x *External) memberStatus(ctx context.Context) (*clientv3.StatusResponse, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel() // a call to an unavailable member would last as long as ctx
+	defer cancel() // otherwise a call to an unavailable member would run until the caller's context ends
 	results := make(chan *clientv3.StatusResponse, len(x.config.Endpoints))
 	errs := make([]error, len(x.config.Endpoints))
 	var requests sync.WaitGroup

@@ -189,7 +189,7 @@ func TestExternalWithOneMemberOfTwo(t *testing.T) {
 	}
 }
 
-// The client keeps its connection to the unresponsive member and sends every second read to it.
+// Health checks must pass while one member hangs, although the client stays connected and sends every second read to that member.
 func TestExternalWithAMemberThatHangs(t *testing.T) {
 	t.Parallel()
 	address := freePort(t, "http")
@@ -280,7 +280,7 @@ func TestCheckResultsAreCached(t *testing.T) {
 	})
 }
 
-// tcpProxy forwards connections, and stalls while hang is locked.
+// tcpProxy forwards TCP connections. It stops forwarding while the hang mutex is locked.
 type tcpProxy struct {
 	net.Listener
 	to   string
@@ -347,7 +347,6 @@ func TestExternalDecorator(t *testing.T) {
 	}
 }
 
-// countingTracerProvider counts the calls to Tracer.
 type countingTracerProvider struct {
 	noop.TracerProvider
 	called atomic.Int32

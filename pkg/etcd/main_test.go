@@ -87,7 +87,7 @@ func limitFileSize() {
 // write stores numbered keys from several goroutines until the process exits, and prints each acknowledged number.
 func write(ctx context.Context, e *Embedded) {
 	var mu sync.Mutex
-	next := time.Now().UnixNano() // greater than in every earlier process
+	next := time.Now().UnixNano() // start above the numbers written by any earlier child process
 	value := strings.Repeat("v", 1000)
 	for range 8 {
 		go func() {
@@ -108,7 +108,6 @@ func write(ctx context.Context, e *Embedded) {
 	}
 }
 
-// child is a child process and its output.
 type child struct {
 	*exec.Cmd
 	stdin  io.Closer
@@ -139,7 +138,7 @@ func startChild(t *testing.T, mode, dir string, change ...func(*exec.Cmd)) *chil
 	return c
 }
 
-// fileLimit sets the limit of modes "limited start" and "limited write".
+// fileLimit sets the child's maximum file size in the modes "limited start" and "limited write".
 func fileLimit(bytes int) func(*exec.Cmd) {
 	return func(c *exec.Cmd) { c.Env = append(c.Env, fmt.Sprintf("%s=%d", childLimit, bytes)) }
 }
@@ -188,7 +187,7 @@ func (b *syncBuffer) String() string {
 	return b.buffer.String()
 }
 
-// Errors returns the entries of severity Error, which the command shows at the default verbosity.
+// Errors returns the log lines of severity Error, which pinnace prints at the default verbosity.
 func (b *syncBuffer) Errors() string {
 	return strings.Join(regexp.MustCompile(`(?m)^E.*`).FindAllString(b.String(), -1), "\n")
 }
@@ -272,7 +271,6 @@ func wantError(t *testing.T, err error, format string, args ...any) {
 	}
 }
 
-// writeFile writes a file, creating its parent directories.
 func writeFile(t *testing.T, path, content string) {
 	t.Helper()
 	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))

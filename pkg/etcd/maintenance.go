@@ -66,8 +66,8 @@ func (e *Embedded) runSpaceRecovery() {
 	}
 }
 
-// recoverSpace tries to clear a NOSPACE alarm. Defragmentation blocks all requests, so it only compacts while more than
-// 90% of the quota is in use.
+// recoverSpace tries to clear a NOSPACE alarm. While more than 90% of the quota is in use, it compacts but does not defragment,
+// because defragmentation blocks all requests.
 func (e *Embedded) recoverSpace() {
 	if len(e.etcd.Server.Alarms()) == 0 || e.gate.Enter() != nil {
 		return
@@ -96,8 +96,8 @@ func (e *Embedded) compact(ctx context.Context, revision int64) error {
 	return nil
 }
 
-// checkAlarms handles active alarms. etcd never clears NOSPACE itself, even after the quota is raised, and the API
-// server's compactor cannot help because it needs a write.
+// checkAlarms handles active alarms. etcd never clears NOSPACE itself, even after the quota is raised. The API server's compactor
+// cannot free space either, because it must first write a key.
 func (e *Embedded) checkAlarms(ctx context.Context) error {
 	for _, alarm := range e.etcd.Server.Alarms() {
 		switch alarm.Alarm {
@@ -112,9 +112,9 @@ func (e *Embedded) checkAlarms(ctx context.Context) error {
 	return nil
 }
 
-// resolveNoSpace clears the NOSPACE alarm if the database is below its quota, or can be brought below it by compaction
-// and defragmentation. Readers of old revisions must then relist. The quota applies to the file size, so a file close
-// to it is defragmented too: otherwise the next write would raise the alarm again.
+// resolveNoSpace clears the NOSPACE alarm if the database is below its quota, or if compaction and defragmentation bring it
+// below. After a compaction, clients that read old revisions must relist. The quota applies to the file size, so a file that is
+// just below the quota is also defragmented; otherwise the next write would raise the alarm again.
 func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) error {
 	status, err := e.Status(ctx)
 	if err != nil {
@@ -147,8 +147,8 @@ func (e *Embedded) resolveNoSpace(ctx context.Context, alarm *pb.AlarmMember) er
 	return nil
 }
 
-// defragmentIfWorthwhile applies EmbeddedConfig.DefragmentBytes. etcd's own option for this fails startup if the disk
-// cannot hold a copy.
+// defragmentIfWorthwhile defragments the database if its unused space reaches EmbeddedConfig.DefragmentBytes. etcd's equivalent
+// option is not used, because it fails startup if the disk has no space for a copy.
 func (e *Embedded) defragmentIfWorthwhile(ctx context.Context) error {
 	status, err := e.Status(ctx)
 	if err != nil || e.config.DefragmentBytes < 0 || status.DatabaseBytes-status.InUseBytes < max(e.config.DefragmentBytes, status.DatabaseBytes/5) {
@@ -176,7 +176,7 @@ func (e *Embedded) defragment(status Status) error {
 	return e.etcd.Server.Defragment()
 }
 
-// defragmentMemory returns the size of the largest transaction in which etcd would copy the database.
+// defragmentMemory estimates the memory that defragmentation needs, which is the size of its largest copy transaction.
 func (e *Embedded) defragmentMemory() (largest int64) {
 	const entriesPerTransaction = 10000
 	var window [entriesPerTransaction]int64
@@ -185,7 +185,7 @@ func (e *Embedded) defragmentMemory() (largest int64) {
 	tx := e.etcd.Server.Backend().ConcurrentReadTx()
 	tx.RLock()
 	defer tx.RUnlock()
-	_ = tx.UnsafeForEach(schema.Key, func(_, value []byte) error { // fails only if this function does
+	_ = tx.UnsafeForEach(schema.Key, func(_, value []byte) error { // ForEach fails only if the callback returns an error
 		oldest := &window[count%entriesPerTransaction]
 		sum += int64(len(value)) - *oldest
 		*oldest, count, largest = int64(len(value)), count+1, max(largest, sum)

@@ -52,7 +52,6 @@ func alarms(t *testing.T, e *Embedded) []string {
 	return status.Alarms
 }
 
-// raiseAlarm sets an alarm.
 func raiseAlarm(t *testing.T, e *Embedded, alarm pb.AlarmType) {
 	t.Helper()
 	_, err := e.etcd.Server.Alarm(t.Context(), &pb.AlarmRequest{
@@ -79,7 +78,7 @@ func TestFullDatabase(t *testing.T) {
 		fullLine    = `"etcd's database is full (alarm NOSPACE): only reads and deletes are accepted. Delete objects, or restart with a higher quota"`
 	)
 	for name, tt := range map[string]struct {
-		before, after int64 // the quota
+		before, after int64 // the quota in bytes, before and after the restart
 		fill          func(t *testing.T, e *Embedded)
 		cleared       bool
 		line          string
@@ -128,7 +127,7 @@ func TestFullDatabase(t *testing.T) {
 	}
 }
 
-// A database that stays full logs the remedy.
+// If the database is still full after space recovery, the log says how to fix it.
 func TestFullOfObjects(t *testing.T) {
 	t.Parallel()
 	ctx, log := captureLogs(t, 0)
@@ -154,11 +153,11 @@ func TestSpaceRecoveryAfterDeletions(t *testing.T) {
 	t.Parallel()
 	e := start(t, quota(MinQuotaBackendBytes))
 	fill(t, e)
-	e.recoverSpace() // may suffice, since old revisions take most of the space
+	e.recoverSpace() // this call alone may free enough, because old revisions take most of the space
 	_, err := e.client.Delete(t.Context(), "/", clientv3.WithPrefix())
 	require.NoError(t, err)
 	require.Until(t, "the NOSPACE alarm to clear", func() bool {
-		e.recoverSpace() // space compacted by one call is seen as free by the next
+		e.recoverSpace() // space that one call compacts counts as free only in the next call
 		return len(alarms(t, e)) == 0
 	})
 	if _, err := e.client.Put(t.Context(), "/key", "value"); err != nil || len(alarms(t, e)) != 0 {

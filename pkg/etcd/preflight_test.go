@@ -70,7 +70,7 @@ func TestKilledWhileWriting(t *testing.T) {
 	}
 }
 
-// etcd starts no matter at which point its first startup was killed.
+// etcd must start again, regardless of when during its first startup it was killed.
 func TestKilledDuringFirstStart(t *testing.T) {
 	t.Parallel()
 	discarded := 0
@@ -142,7 +142,7 @@ func frames(t *testing.T, segment string) []frame {
 	return all
 }
 
-// lastEntry returns the last entry's record.
+// lastEntry returns the last WAL record that holds a Raft entry.
 func lastEntry(t *testing.T, all []frame) frame {
 	t.Helper()
 	for n := len(all) - 1; n >= 0; n-- {
@@ -196,7 +196,7 @@ func TestDamagedLog(t *testing.T) {
 				last := all[len(all)-1]
 				damage := make([]byte, 20)
 				if sector := (last.end() - 1) / 512 * 512; sector > last.offset && sector >= last.end()-20 {
-					// Zeros would fill the record's part of its last sector and look like a torn write.
+					// Write ones, because zeros would fill the record's bytes in its last sector, which looks like a torn write.
 					damage = bytes.Repeat([]byte{1}, 20)
 				}
 				overwrite(t, segment, last.end()-20, damage)
@@ -210,7 +210,7 @@ func TestDamagedLog(t *testing.T) {
 				overwrite(t, segment, last.end()-20, make([]byte, 20))
 				return last.offset
 			},
-			// This may look like a torn write, but the database has already applied the entry.
+			// This damage may look like a torn write, but it must be reported because the database has already applied the entry.
 			"data directory %[1]s is damaged: write-ahead log %[2]s",
 		},
 		"a byte in the middle": {
@@ -515,7 +515,7 @@ func TestMissingDatabase(t *testing.T) {
 	}
 }
 
-// TestUnfinishedFirstStart covers the state after each step of a first startup.
+// TestUnfinishedFirstStart covers the data directory left behind when the first startup is interrupted after each step.
 func TestUnfinishedFirstStart(t *testing.T) {
 	t.Parallel()
 	makeWAL := func(t *testing.T, dir string) {
@@ -568,7 +568,7 @@ func TestUnfinishedFirstStart(t *testing.T) {
 	}
 }
 
-// etcd before 3.6 logged a v2 request at each startup, on which later versions exit without explanation.
+// etcd before 3.6 wrote a v2 request to the WAL at each startup. Later versions exit without explanation when they replay one.
 func TestLegacyWAL(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)

@@ -20,10 +20,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd/logging"
 )
 
-// Restore atomically creates the data of an embedded etcd from a file written by [Embedded.Snapshot] or `etcdctl
+// Restore atomically creates the data directory of an embedded etcd from a file written by [Embedded.Snapshot] or `etcdctl
 // snapshot save`. The directory must hold no data and must not be in use.
 //
-// Revisions continue from the snapshot's. Call [Renumber] afterwards if clients may have seen later ones.
+// Revisions continue from the snapshot's revision. Call [Renumber] afterwards if clients may have seen later revisions.
 func Restore(ctx context.Context, dataDir, file string) (err error) {
 	dir, err := filepath.Abs(dataDir)
 	if err != nil {
@@ -55,13 +55,13 @@ func Restore(ctx context.Context, dataDir, file string) (err error) {
 	return datadir.Sync(dir)
 }
 
-// Renumber advances restored data past every revision that clients may have seen and marks older revisions as
-// compacted, so that watches fail with 410 Gone and clients relist. It returns the new revision. The data directory
-// must not be in use.
+// Renumber raises the revision of restored data above every revision that clients may have seen, and marks older revisions as
+// compacted, so that watches fail with 410 Gone and clients relist. It returns the new revision. The data directory must not be
+// in use.
 //
-// The new revision is the Unix time in microseconds. A backup cannot record what happened after it was taken, so any
-// fixed increment would repeat revisions when it is restored twice. The clock advances faster than etcd commits writes,
-// and the result stays exact as a JSON number. The system clock must be correct.
+// The new revision is the Unix time in microseconds, so the system clock must be correct. Adding a fixed increment instead would
+// repeat revisions if the same backup were restored twice. The clock advances faster than etcd commits writes, and the value is
+// small enough to be exact as a JSON number.
 func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	e, err := Start(ctx, EmbeddedConfig{DataDir: dataDir})
 	if err != nil {
@@ -79,7 +79,7 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	defer func() { err = errors.Join(err, lock.Release()) }()
 	// etcd has applied the whole WAL, so the database file can serve as the snapshot without a further copy.
 	r := restorer{logger: e.logger, dir: dir, file: etcddatadir.ToBackendFileName(dir)}
-	// The bump is added to the newest stored revision, which can be lower than the one that a running etcd reports.
+	// revisionBump is added to the newest revision in the file, which can be lower than the revision that a running etcd reports.
 	status, err := snapshot.NewV3(zap.NewNop()).Status(r.file)
 	if err != nil {
 		return 0, fmt.Errorf("reading the revision of %s: %w", r.file, err)
@@ -98,7 +98,7 @@ func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	return revision, nil
 }
 
-// earliestPlausibleYear distinguishes a clock that was never set.
+// earliestPlausibleYear is used to detect a system clock that was never set, which reports an earlier year.
 const earliestPlausibleYear = 2020
 
 // nextRevision returns the revision at which Renumber continues.
@@ -110,7 +110,7 @@ func nextRevision(logger klog.Logger, current int64, now time.Time) (int64, erro
 		return now.UnixMicro(), nil
 	}
 	logger.Error(nil, "The stored revision is ahead of the system clock; check the clock, and restart all clients after any later restore", "revision", current)
-	return current + now.UnixMicro(), nil // still grows with each restore of this backup
+	return current + now.UnixMicro(), nil // adding the time gives each restore of this backup a higher revision
 }
 
 // restorer builds a member directory in datadir.StagingDir, from where it can be renamed into place atomically.
@@ -123,7 +123,7 @@ type restorer struct {
 	revisionBump uint64
 }
 
-// restore requires that the staging directory does not exist.
+// restore builds the member directory in the staging directory, which must not exist yet.
 func (r restorer) restore() error {
 	hook := logging.NewFatalHook(r.logger, r.dir, func(int) {})
 	restored := make(chan error, 1)

@@ -137,7 +137,7 @@ func saveSnapshot(t *testing.T, e *Embedded) string {
 	return file.Name()
 }
 
-// Every restore goes to a new directory, so nothing on disk records which revisions clients have seen.
+// Revisions must never repeat, even when each restore uses a new directory that has no record of the revisions clients have seen.
 func TestRevisionsNeverRepeat(t *testing.T) {
 	t.Parallel()
 	e := start(t)
@@ -145,7 +145,7 @@ func TestRevisionsNeverRepeat(t *testing.T) {
 	require.NoError(t, err)
 	backups := []string{saveSnapshot(t, e)}
 	closeBackend(t, e)
-	// The original backup twice, a backup of renumbered data twice, then the original again.
+	// Restore the original backup twice, then a backup of renumbered data twice, then the original again.
 	for step, backup := range []int{0, 0, 1, 1, 0} {
 		dir, seen := newDir(t), last.Header.Revision
 		require.NoError(t, Restore(t.Context(), dir, backups[backup]))

@@ -20,8 +20,8 @@ import (
 const (
 	// compactRevisionKey is where k8s.io/apiserver records the compacted revision for all replicas.
 	compactRevisionKey = "compact_rev_key"
-	// watchDelay gives watches time to read the previous values of recent changes before compaction, which would
-	// terminate them.
+	// watchDelay is the pause before compaction. It lets watches read the previous values of recently changed keys; a watch is
+	// terminated if those values are already compacted.
 	watchDelay = 100 * time.Millisecond
 )
 
@@ -37,7 +37,8 @@ func compactAll(ctx context.Context, client *clientv3.Client) error {
 		return fmt.Errorf("compacting: %w", err)
 	}
 	revisions := []int64{current.Header.Revision}
-	// Freed pages count as free only after one more commit, which compacting this write forces. A full etcd refuses it.
+	// Freed pages count as free only after another commit. Force that commit by writing a key and compacting its revision too.
+	// The error is ignored because a full etcd rejects the write.
 	if put, err := client.Put(ctx, compactRevisionKey, strconv.FormatInt(revisions[0], 10)); err == nil {
 		revisions = append(revisions, put.Header.Revision)
 	}
@@ -53,7 +54,7 @@ func compactAll(ctx context.Context, client *clientv3.Client) error {
 // Status returns the state of one member's database. Successive calls ask the members in turn. QuotaBytes is 0 if etcd is
 // too old to report it.
 func (x *External) Status(ctx context.Context) (Status, error) {
-	// The client's Status method would dial a new connection.
+	// Reuse the existing connection, because the client's Status method would dial a new one.
 	response, err := pb.NewMaintenanceClient(x.client.ActiveConnection()).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(false))
 	if err != nil {
 		return Status{}, fmt.Errorf("%s: %w", x, err)
@@ -70,8 +71,8 @@ func (x *External) Status(ctx context.Context) (Status, error) {
 	return status, nil
 }
 
-// Defragment defragments the members one at a time, each of which serves no requests meanwhile. It then clears their
-// NOSPACE alarms, which etcd raises again if the database is still full.
+// Defragment defragments the members one at a time. A member serves no requests while it is being defragmented. Defragment then
+// clears the NOSPACE alarms, which etcd raises again if the database is still full.
 func (x *External) Defragment(ctx context.Context) error {
 	for _, endpoint := range x.config.Endpoints {
 		if _, err := x.client.Defragment(ctx, endpoint); err != nil {

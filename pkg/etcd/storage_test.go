@@ -61,8 +61,8 @@ func resetFeatures(t *testing.T) {
 	t.Cleanup(func() { feature.DefaultFeatureSupportChecker = before })
 }
 
-// After a write to another resource, the watch cache catches up only if RequestWatchProgress is registered as supported
-// and the request reaches the cache's stream.
+// After a write to another resource, the watch cache catches up with etcd only if RequestWatchProgress is registered as supported
+// and the progress request is sent on the cache's own watch stream.
 func TestConsistentReadsFromTheCache(t *testing.T) {
 	cachermetrics.Register() // unregistered metrics record nothing
 	resetFeatures(t)
@@ -94,7 +94,7 @@ func TestConsistentReadsFromTheCache(t *testing.T) {
 		t.Errorf("%v lists were read from the cache, want 5", got)
 	}
 
-	// Control: without the feature, lists bypass the cache.
+	// For comparison, lists bypass the watch cache when RequestWatchProgress is not registered as supported.
 	feature.DefaultFeatureSupportChecker = feature.NewDefaultFeatureSupportChecker()
 	list(t, s, storage.ListOptions{Predicate: everything(0, "")})
 	if got := consistentReads(t, "consistentpods", "true"); got != 5 {
@@ -227,7 +227,7 @@ func TestDecoratorErrors(t *testing.T) {
 	wantError(t, build(podsPrefix, codec), "%s: storage of pods: etcdserver: server stopped", e)
 }
 
-// Subresources share their resource's storage, and each of them destroys it.
+// Destroying a storage twice must be safe, because a resource and its subresources share the storage and each destroys it.
 func TestDestroyedTwice(t *testing.T) {
 	checkLeaks(t)
 	e := start(t)
@@ -272,7 +272,7 @@ func TestRequestsAreCanceled(t *testing.T) {
 	}
 }
 
-// Compaction uses kube-apiserver's protocol, so either server can run on the data.
+// Compaction uses the same protocol as kube-apiserver, so that Pinnace and kube-apiserver can run on each other's data.
 func TestCompaction(t *testing.T) {
 	t.Parallel()
 	e := start(t, func(c *EmbeddedConfig) { c.CompactionInterval = 200 * time.Millisecond })
@@ -298,7 +298,7 @@ func TestCompactionInterval(t *testing.T) {
 	}
 }
 
-// One old etcd disables the feature for the whole process.
+// If any etcd lacks RequestWatchProgress, k8s.io/apiserver disables the feature for the whole process. Start must log this.
 func TestWatchProgressUnsupported(t *testing.T) {
 	before := feature.DefaultFeatureSupportChecker
 	feature.DefaultFeatureSupportChecker = unsupported{before}

@@ -20,8 +20,8 @@ const (
 	// period is the polling interval for changes that produce no file system event, such as a file that is deleted and recreated. It
 	// is short because a change may revoke permissions.
 	period = 10 * time.Second
-	// settleTime is how long new content must stay unchanged before it is loaded. An empty file must stay empty for emptySettleTime,
-	// because it is more often being rewritten than meant to be empty.
+	// settleTime is how long new content must stay unchanged before it is loaded. An empty file must stay empty for the longer
+	// emptySettleTime, because an empty file is usually in the middle of being rewritten.
 	settleTime      = 100 * time.Millisecond
 	emptySettleTime = 10 * time.Second
 )
@@ -38,7 +38,7 @@ type File struct {
 	Use func(ctx context.Context, content []byte) error
 }
 
-// Run reloads the file whenever it changes, until ctx is canceled. A pipe is never read again.
+// Run reloads the file whenever it changes, until ctx is canceled. If the path is a pipe, Run never reloads it.
 func (f *File) Run(ctx context.Context) {
 	if userfile.IsPipe(f.Path) {
 		<-ctx.Done()

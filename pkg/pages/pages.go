@@ -17,8 +17,8 @@ import (
 // mapping is the address range of a memory-mapped file.
 type mapping struct{ start, end uintptr }
 
-// unchanged returns the read-only mappings of a file that have no modified pages, such as those that the loader has relocated. It
-// parses /proc/PID/smaps. It also accepts /proc/PID/maps, which does not show modifications.
+// unchanged returns the read-only mappings of a file that have no modified pages. The loader's relocations, for example, modify
+// pages. The input is /proc/PID/smaps, or /proc/PID/maps, which does not show modifications.
 func unchanged(maps io.Reader, path string) ([]mapping, error) {
 	var found []mapping
 	current, changed := false, false

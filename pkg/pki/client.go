@@ -20,7 +20,7 @@ func LoadCA(dir string) (KeyPair, error) {
 	if err := restrictDir(dir); err != nil {
 		return KeyPair{}, err
 	}
-	// No lock is needed: during a rotation, ca.crt has the new certificate before ca.key changes.
+	// No lock is needed, because a CA rotation adds the new certificate to ca.crt before it replaces ca.key.
 	found, err := (&store{dir: dir, env: realEnv(clock.RealClock{})}).loadCA()
 	if err != nil {
 		return KeyPair{}, err

@@ -48,7 +48,7 @@ func (e env) write(path string, content []byte, mode os.FileMode) error {
 	return nil
 }
 
-// decodeCertificates returns the certificates of a PEM file. A block that would go unused is an error.
+// decodeCertificates returns the certificates in a PEM file. It returns an error if the file has a block that it would ignore.
 func decodeCertificates(content []byte) ([]*x509.Certificate, error) {
 	certificates, unused, err := userfile.Certificates(content)
 	if len(unused) > 0 {

@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/userfile"
 )
 
-// commonName is the name of a second cluster and context in the kubeconfig. It is the same for every server, so scripts
-// can rely on it.
+// commonName is the name of an extra cluster entry and context in the kubeconfig. The name is the same for every server, so
+// scripts can rely on it.
 const commonName = "pinnace"
 
 // WriteKubeconfig writes an admin kubeconfig for the server at an https URL, replacing any existing file. The file
@@ -47,8 +47,8 @@ func (b *Bundle) WriteKubeconfig(path, serverURL string, trusted ...[]byte) erro
 	if err != nil {
 		return fmt.Errorf("kubeconfig %s: %w", path, err)
 	}
-	// Temporary files left by a killed process contain the private key. If the directory is unreadable, the write reports
-	// it.
+	// Remove temporary files left by a killed process, because they contain the private key. Ignore the error: if the directory
+	// is unreadable, the write below fails too.
 	_ = removeTempFiles(filepath.Dir(path), tempPrefix+filepath.Base(path)+"-")
 	if isUpToDate(path, content) {
 		return nil // skip the write, which would fail on a full disk
@@ -82,7 +82,7 @@ func validateServer(serverURL string) error {
 	parsed, err := url.Parse(serverURL)
 	switch {
 	case err != nil:
-		return errors.Unwrap(err) // without the URL, which the caller names
+		return errors.Unwrap(err) // strip the URL from the error, because the caller adds it
 	case parsed.Scheme != "https" || parsed.Host == "":
 		return errors.New("not an https URL")
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
-// servingSwitchLead is how long before a root's retirement the serving certificate moves to a newer CA key. It exceeds
-// the interval between renewal checks.
+// servingSwitchLead is how long before a CA key is retired that the serving certificate is reissued with a newer CA key. It must
+// be longer than the interval between renewal checks.
 const servingSwitchLead = 24 * time.Hour
 
 // withoutRotationRoots removes the roots that a rotation has added to ca.crt.
@@ -24,9 +24,9 @@ func (s *store) withoutRotationRoots(active *x509.Certificate, others []*x509.Ce
 	}), err
 }
 
-// servingIssuer returns the CA key that signs the serving certificate: the oldest that is not about to be retired.
-// Kubeconfigs written before a rotation trust only that root, and so keep working for as long as their client
-// certificates do.
+// servingIssuer returns the CA key that signs the serving certificate: the oldest key that is not about to be retired.
+// Kubeconfigs written before a rotation trust only that key's root, so they keep working until their client certificates are no
+// longer accepted.
 func (s *store) servingIssuer(ca pair) (pair, error) {
 	keys, err := keyring.Dir(s.dir).OtherKeys(ca.Certificate)
 	for _, key := range keys {
@@ -38,9 +38,9 @@ func (s *store) servingIssuer(ca pair) (pair, error) {
 	return ca, err
 }
 
-// loadLeaf is like load, but treats a pair as missing if another key of the CA signed it. The CA key may have changed
-// because the directory leaked, so the leaf gets a new key too. The decision depends only on the certificate, which is
-// written last, so an interrupted replacement starts over.
+// loadLeaf is like load, but treats the certificate and key as missing if a different key of the same CA signed the certificate.
+// The leaf then gets a new key too, because the CA may have been rotated after the directory leaked. Only the certificate is
+// checked, and it is written last, so an interrupted replacement is repeated on the next run.
 func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 	files := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
 	content, _ := readFile(files.certFile) // load reports all errors
@@ -51,7 +51,7 @@ func (s *store) loadLeaf(name string, ca *x509.Certificate) (pair, error) {
 	return s.load(name)
 }
 
-// isOwnIssuer reports whether a certificate is from ca or from another key of a generated CA, and may be replaced.
+// isOwnIssuer reports whether a certificate is safe to replace: its issuer is ca, or another key of Pinnace's generated CA.
 func isOwnIssuer(certificate, ca *x509.Certificate) bool {
 	const authority = "pinnace"
 	return certificate.Issuer.String() == ca.Subject.String() ||

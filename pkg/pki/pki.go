@@ -176,7 +176,7 @@ func subjectAlternativeNames(config Config, env env) ([]string, []net.IP) {
 			continue
 		}
 		if v4 := ip.To4(); v4 != nil {
-			ip = v4 // the form that a parsed certificate has
+			ip = v4 // use the 4-byte form, as a parsed certificate does
 		}
 		ips = append(ips, ip)
 	}
@@ -190,7 +190,7 @@ func (s *store) ensureCA() (pair, error) {
 	if err != nil || found.Certificate != nil {
 		return found, err
 	}
-	// A key without a certificate is expected only if the first startup was killed before it issued any other certificate.
+	// A CA key without a certificate is expected only if the first startup was killed, and then no other certificate exists yet.
 	if other := s.firstExisting("serving.crt", "admin.crt"); found.Key != nil && other != "" {
 		return pair{}, fmt.Errorf("%s is missing, but its key and %s exist: restore it, or remove %s to generate a new CA, which clients must then be configured to trust",
 			found.certFile, other, found.keyFile)
@@ -238,7 +238,7 @@ func (s *store) loadAuthority() (pair, error) {
 
 // leaf describes the desired serving or admin certificate.
 type leaf struct {
-	file    string // without its extension
+	file    string // the file name without its extension
 	subject pkix.Name
 	usage   x509.ExtKeyUsage
 	names   []string

@@ -286,7 +286,7 @@ func TestEnsureRenews(t *testing.T) {
 	}
 }
 
-// opensslCA renews the CA's certificate as "openssl req -x509" does: with another encoding of the same name, and without key usages.
+// opensslCA renews the CA certificate with "openssl req -x509", which encodes the subject differently and omits key usages.
 func opensslCA(t *testing.T, f *fixture) {
 	openssl := exec.CommandContext(t.Context(), "openssl", "req", "-x509", "-key", f.path("ca.key"), "-subj", "/CN="+caName, "-days", "3650", "-out", f.path("ca.crt"))
 	if out, err := openssl.CombinedOutput(); err != nil {
@@ -336,7 +336,7 @@ func TestCertificatesDoNotOutliveTheCA(t *testing.T) {
 	}
 }
 
-// TestEnsureAfterAKill checks recovery from a first run that was killed after each file.
+// TestEnsureAfterAKill checks that Ensure recovers if its first run was killed after writing any one of the files.
 func TestEnsureAfterAKill(t *testing.T) {
 	t.Parallel()
 	files := []string{"ca.key", "ca.crt", "serving.key", "serving.crt", "admin.key", "admin.crt"}
@@ -656,7 +656,7 @@ func TestEnsureConcurrently(t *testing.T) {
 	for n := range bundles {
 		running.Go(func() {
 			var err error
-			if bundles[n], err = Ensure(Config{Dir: dir}); err != nil { // no fakes
+			if bundles[n], err = Ensure(Config{Dir: dir}); err != nil { // uses the real clock and host name
 				t.Error(err)
 			}
 		})

@@ -27,10 +27,10 @@ const (
 	keyMode  = 0o600
 	certMode = 0o644
 
-	// tempPrefix starts the names of the temporary files of atomicfile.Write.
+	// tempPrefix is the name prefix of the temporary files that atomicfile.Write creates.
 	tempPrefix = ".tmp-"
 
-	// lockTimeout bounds the wait for another process, which needs the lock for milliseconds.
+	// lockTimeout is how long to wait for the directory lock. Another process normally holds it for only milliseconds.
 	lockTimeout = 10 * time.Second
 )
 
@@ -130,7 +130,6 @@ func checkFileOwner(path string) error {
 	return checkOwner(path, info)
 }
 
-// removeTempFiles removes the temporary files of interrupted writes.
 func (s *store) removeTempFiles() error {
 	if err := removeTempFiles(s.dir, tempPrefix); err != nil {
 		return errors.Join(fmt.Errorf("directory %s cannot be read: %w", s.dir, cause(err)), s.close())
@@ -138,7 +137,6 @@ func (s *store) removeTempFiles() error {
 	return nil
 }
 
-// removeTempFiles removes the files of a directory whose names begin with prefix.
 func removeTempFiles(dir, prefix string) error {
 	entries, err := os.ReadDir(dir)
 	for _, entry := range entries {
@@ -159,8 +157,8 @@ func (s *store) logExposedKeys(ctx context.Context) {
 	}
 }
 
-// load reads a certificate and its key. The result always has the paths, and nil fields for a missing file. A
-// certificate without its key and a mismatched pair are errors.
+// load reads a certificate and its key. The result always has both file paths; the fields for a missing file are nil. It is an
+// error if the certificate has no key or does not match the key.
 func (s *store) load(name string) (pair, error) {
 	found := pair{certFile: filepath.Join(s.dir, name+".crt"), keyFile: filepath.Join(s.dir, name+".key")}
 	var err error
@@ -203,7 +201,7 @@ func (s *store) load(name string) (pair, error) {
 	switch {
 	case err != nil:
 		return pair{}, fmt.Errorf("%s and %s do not match: %s", found.certFile, found.keyFile, remedy)
-	case len(certificates) > 1 && name != "ca": // renewal would overwrite the rest
+	case len(certificates) > 1 && name != "ca": // renewal would discard the additional certificates
 		return pair{}, fmt.Errorf("%s is invalid: it has more than one certificate: %s", found.certFile, remedy)
 	case len(others) > 0:
 		return pair{}, fmt.Errorf("%s: certificate %q is not part of the chain of %q: remove it from the file", found.certFile, others[0].Subject, chain[0].Subject)

@@ -58,7 +58,7 @@ func TestUserProvidedCA(t *testing.T) {
 				}
 				return
 			}
-			// CertPEM goes into kubeconfigs.
+			// CertPEM must hold only the CA certificate, because it is embedded in kubeconfigs.
 			if !bytes.Equal(bundle.CA.CertPEM, ca.CertPEM) {
 				t.Errorf("CertPEM is %q, want only the CA certificate", bundle.CA.CertPEM)
 			}

@@ -72,8 +72,8 @@ func testConcurrentStartup(t *testing.T, i *installation) {
 	}
 }
 
-// testTwoSecrets checks that kube-apiserver trusts both CAs during a rolling update to replicas that use another
-// Secret.
+// testTwoSecrets checks that kube-apiserver trusts both CAs during a rolling update in which the old and new replicas use
+// different Secrets.
 func testTwoSecrets(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -121,7 +121,7 @@ func testEdited(t *testing.T, i *installation) {
 		t.Error("the certificate has changed")
 	}
 
-	// A deleted Secret is recreated, with a next CA.
+	// A deleted Secret is recreated with the same CA and serving certificate, and a CA rotation starts.
 	i.deleteSecret(t)
 	require.NoError(t, replica.reconcile(t.Context()))
 	after := i.stored(t)
@@ -159,7 +159,7 @@ func (o *racingSecrets) Update(ctx context.Context, secret *corev1.Secret, optio
 	return o.SecretInterface.Update(ctx, secret, options)
 }
 
-// testWriteConflicts has another replica write the Secret between this replica's read and write.
+// testWriteConflicts covers another replica writing the Secret between this replica's read and write.
 func testWriteConflicts(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	fast, slow := i.start(t), i.start(t)
@@ -189,7 +189,6 @@ func testWriteConflicts(t *testing.T, i *installation) {
 	}
 }
 
-// logRecorder records log lines.
 type logRecorder struct {
 	lock  sync.Mutex
 	lines []string
@@ -245,7 +244,7 @@ func testAPIServiceLater(t *testing.T, i *installation) {
 	require.Until(t, "the recovery to be logged", func() bool { return log.count("reconciliation recovered", "v1.later.pinnace.example") == 1 })
 }
 
-// testWatch checks that watch events trigger a reconciliation. The fake clock never advances, so polling cannot.
+// testWatch checks that watch events trigger a reconciliation. Polling cannot trigger one, because the fake clock never advances.
 func testWatch(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -320,7 +319,8 @@ func testPermissions(t *testing.T, i *installation) {
 	})
 }
 
-// testOptional upgrades the manifests after the image: the APIService and the permission for it appear while the server runs.
+// testOptional checks that the caBundle is injected when an optional APIService, and the permission to update it, are added while
+// the server runs. This happens when the image is upgraded before the manifests.
 func testOptional(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.config.Optional = i.config.APIServices
@@ -336,7 +336,6 @@ func testOptional(t *testing.T, i *installation) {
 	})
 }
 
-// testUnreachable covers an unreachable kube-apiserver.
 func testUnreachable(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)

@@ -76,8 +76,8 @@ func provided(c *Controller) []byte {
 	return block.Bytes
 }
 
-// testYears simulates three years with two replicas. Both must always be trusted by clients that have the current
-// caBundle, or one from the last 50 minutes.
+// testYears simulates three years with two replicas. A client must be able to verify both replicas at all times, even if its
+// caBundle is up to 50 minutes out of date.
 func testYears(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
@@ -151,8 +151,8 @@ func (b *backend) replica(n int) http.Handler {
 func testThroughAggregator(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)
-	// kube-apiserver uses the real time. Start the fake clock in the past, so that certificates issued in the next
-	// simulated hours are already valid there.
+	// kube-apiserver uses the real clock. Start the fake clock in the past, so that kube-apiserver accepts the certificates that
+	// are issued during the next simulated hours.
 	i.clock.SetTime(time.Now().Add(-6 * time.Hour))
 	listener := listen(t)
 	address, _ := listener.Addr().(*net.TCPAddr)
@@ -206,8 +206,8 @@ func testThroughAggregator(t *testing.T, i *installation) {
 		})
 	}
 	until("the next CA to be published", func(state rotation.State) bool { return !state.NextPublished.IsZero() })
-	// The simulated hour passes too quickly for kube-apiserver to load the new caBundle, so wait for that. It opens a new
-	// connection once it has.
+	// The simulated hour passes before kube-apiserver can load the new caBundle, so wait until it has. A new connection from
+	// kube-apiserver shows that the caBundle is loaded.
 	require.Until(t, "kube-apiserver to load the new caBundle", func() bool { return api.connection.Load() != connection })
 	api.closeConnections.Store(true)
 	until("both replicas to have a certificate from the next CA", func(state rotation.State) bool {

@@ -20,9 +20,9 @@ type objectWatch struct {
 	notifyOnDelete bool
 }
 
-// run signals changed for each event until ctx is done. That includes the initial event of a new watch, because earlier
-// changes may have been missed. The watch only reduces latency: if it fails, it is retried after resyncPeriod, and Run
-// polls at that interval anyway.
+// run signals the changed channel for each event until ctx is done. It also signals the initial event of a new watch, because
+// earlier changes may have been missed. The watch only reduces latency: a failed watch is retried after resyncPeriod, and
+// Controller.Run polls at that interval anyway.
 func (w objectWatch) run(ctx context.Context, changed chan<- struct{}) {
 	wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		events, err := w.open(ctx, metav1.SingleObject(metav1.ObjectMeta{Name: w.name}))

@@ -31,8 +31,8 @@ func Names() []string {
 	return []string{metav1.NamespaceSystem, metav1.NamespacePublic, metav1.NamespaceDefault, corev1.NamespaceNodeLease}
 }
 
-// Run creates the missing namespaces and returns any errors. It then repeats that every minute in the background until
-// ctx is canceled. The informer behind existing must have synced.
+// Run creates the missing namespaces and returns any errors. It then repeats this every minute in the background until ctx is
+// canceled. The lister's informer must already have synced.
 func Run(ctx context.Context, client corev1client.NamespaceInterface, existing corev1listers.NamespaceLister) error {
 	err := ensure(ctx, client, existing)
 	go wait.UntilWithContext(ctx, func(ctx context.Context) {
@@ -55,7 +55,7 @@ func ensure(ctx context.Context, client corev1client.NamespaceInterface, existin
 			continue
 		}
 		_, err := client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{FieldManager: manager})
-		// The lister may be stale.
+		// AlreadyExists is not an error, because the lister may be stale.
 		if err != nil && !apierrors.IsAlreadyExists(err) {
 			errs = append(errs, fmt.Errorf("creating namespace %s: %w", name, err))
 		}

@@ -21,11 +21,11 @@ const (
 	caLifetime      = 2 * 365 * 24 * time.Hour
 	servingLifetime = 90 * 24 * time.Hour
 
-	// propagation is how long a CA must be in every caBundle before it signs. Clients normally load a new bundle within a
-	// second, but their watch may hang.
+	// propagation is how long a new CA must be in every caBundle before it signs certificates. Clients normally load a new bundle
+	// within a second, but take longer if their watch hangs.
 	propagation = time.Hour
 
-	// backdate allows for clock skew.
+	// backdate is subtracted from a new certificate's NotBefore, to allow for clock skew.
 	backdate = time.Hour
 
 	caName      = "pinnace-serving-ca"
@@ -37,8 +37,8 @@ type Inputs struct {
 	Now time.Time
 	// Names are the DNS names and IP addresses that the serving certificate must have.
 	Names []string
-	// Trusted is the current PEM bundle of each client, or nil for a client whose bundle cannot be read. The bundles must
-	// be read before the state.
+	// Trusted holds the current CA bundle of each client as PEM, or nil for a client whose bundle cannot be read. The caller must
+	// read the bundles before it reads the State from the Secret.
 	Trusted [][]byte
 	// Lost is true if the Secret was missing or empty. The state is then the replica's cached copy, or the zero State.
 	Lost bool
@@ -164,7 +164,7 @@ func (t *transition) publish() {
 	case !trusted && !since.IsZero():
 		t.NextPublished = time.Time{}
 		t.record(NextCAUntrusted)
-	case trusted && (since.IsZero() || since.After(t.Now)): // a clock was set back
+	case trusted && (since.IsZero() || since.After(t.Now)): // since is in the future if a clock was set back
 		t.NextPublished = t.Now.Truncate(time.Second)
 		t.record(NextCATrusted)
 	case trusted && t.Now.Sub(since) >= propagation:

@@ -41,9 +41,9 @@ type State struct {
 	CA pki.KeyPair
 	// NextCA will replace CA. Its Certificate is nil except during a rotation.
 	NextCA pki.KeyPair
-	// NextPublished is the time since which every client's bundle has contained NextCA, or zero if one does not.
+	// NextPublished is the time since which every client's bundle has contained NextCA, or zero if any bundle lacks it.
 	NextPublished time.Time
-	// FormerCAs no longer sign, but replicas may still serve their certificates.
+	// FormerCAs are CAs that no longer sign. They stay trusted because replicas may still serve certificates that they issued.
 	FormerCAs []*x509.Certificate
 	// Serving is the serving certificate that the replicas share.
 	Serving pki.KeyPair
@@ -107,7 +107,8 @@ func Load(data map[string][]byte) (State, error) {
 	return s, nil
 }
 
-// extractCA removes the CA that matches the named key from FormerCAs, which initially holds all of ca.crt, and returns it.
+// extractCA finds the CA certificate that matches the private key in data[name], removes it from FormerCAs and returns the pair.
+// FormerCAs initially holds every certificate in ca.crt.
 func (s *State) extractCA(data map[string][]byte, name string) (pki.KeyPair, error) {
 	key, err := parseKey(data[name])
 	if err != nil {

@@ -77,7 +77,7 @@ func (w *simulation) injectFaults(changes []Change) {
 		case change == NextCAMade:
 			w.clients[w.random.IntN(len(w.clients))].unreachableUntil = w.now.Add(time.Duration(w.random.Int64N(int64(5 * day))))
 		case change == NextCASigns:
-			// Delete the Secret, possibly before the other replica has seen the switch.
+			// Delete the Secret, possibly before the other replica has seen the switch to the new CA.
 			w.deletion = w.now.Add(time.Duration(w.random.Int64N(int64(10 * time.Minute))))
 		}
 	}
@@ -87,10 +87,10 @@ func (w *simulation) injectFaults(changes []Change) {
 // certificate, and update the bundles. Other events can happen between any two steps.
 type replica struct {
 	simulation *simulation
-	offset     time.Duration // of its clock
+	offset     time.Duration // how far the replica's clock is from the simulation's
 	wake       time.Time
 	step       func()
-	state      State // cached
+	state      State // the replica's cached copy of the Secret
 	history    history
 }
 
@@ -161,7 +161,7 @@ func (r *replica) publish(bundle []byte, versions []int) {
 			c.history.begin(r.simulation.now, bundle, clientLag)
 		}
 	}
-	// The real interval is a minute. A short interval matters only during a rotation, so use days otherwise.
+	// The real controller reconciles every minute. That matters only during a rotation, so wait for days at other times.
 	usual := 4 * day
 	if r.state.NextCA.Certificate != nil {
 		usual = 5 * time.Minute

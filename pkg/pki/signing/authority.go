@@ -105,13 +105,14 @@ func (a *authority) add(i int, certificate *x509.Certificate) error {
 	return nil
 }
 
-// isRoot also accepts SHA-1, unlike CheckSignatureFrom: clients do not check the signature of a root.
+// isRoot reports whether a certificate is self-signed. Unlike CheckSignatureFrom it accepts SHA-1, because clients do not verify
+// a root's signature.
 func isRoot(certificate *x509.Certificate) bool {
 	return bytes.Equal(certificate.RawSubject, certificate.RawIssuer) &&
 		certificate.CheckSignature(certificate.SignatureAlgorithm, certificate.RawTBSCertificate, certificate.Signature) == nil
 }
 
-// subjectOf returns a certificate's subject for a message.
+// subjectOf returns a certificate's subject, formatted for use in messages.
 func subjectOf(certificate *x509.Certificate) string {
 	if subject, err := x509name.ParseDN(certificate.RawSubject); err == nil {
 		return quoted(subject.String())
@@ -136,7 +137,7 @@ func (a *authority) valid(now time.Time) error {
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// logExpiry logs a CA that cannot sign, or is in the last tenth of its lifetime, like the server's own certificates.
+// logExpiry logs a message if the CA cannot sign, or if a certificate in its chain is in the last tenth of its lifetime.
 func (a *authority) logExpiry(ctx context.Context, now time.Time) {
 	logger := klog.FromContext(ctx).WithValues("authority", a.name)
 	if err := a.valid(now); err != nil {

@@ -134,8 +134,8 @@ signers: [{signerName: example.com/robots, authority: corporate}]`, "DIR", dir),
 	}
 }
 
-// An intermediate CA is appended to issued certificates, even for kubernetes.io signers. kube-controller-manager omits
-// it, so its clients have to be configured with it.
+// The intermediate CA is appended to issued certificates, even for kubernetes.io signers. kube-controller-manager does not append
+// it, so clients there must be configured with the intermediate separately.
 func TestIntermediateIsAppended(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -153,7 +153,7 @@ signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: corporate
 	}
 }
 
-// makeCA creates a CA with the named entry of keys. It is self-signed if parent is nil.
+// makeCA creates a CA whose private key is keys[key]. The CA is self-signed if parent is nil.
 func makeCA(t testing.TB, parent *pki.KeyPair, key string, change func(*x509.Certificate)) pki.KeyPair {
 	t.Helper()
 	signer := keys[key]()
@@ -270,7 +270,7 @@ func TestGeneratedCAIsReused(t *testing.T) {
 		t.Errorf("error:\n%s\nwant:\n%s", got, want)
 	}
 
-	// If ca.crt is removed, the same key gets a new certificate, so clients with the old one still accept new leaves.
+	// If ca.crt is removed, it is reissued for the same key, so clients that trust the old ca.crt accept new certificates.
 	require.NoError(t, os.Remove(filepath.Join(dir, "devices", "ca.crt")))
 	issued, err := sign(newSigners(t, config, signing.Options{Dir: dir}), request{}.csr(t))
 	require.NoError(t, err)
@@ -327,7 +327,7 @@ func TestInvalidConfigurationGeneratesNoCA(t *testing.T) {
 	}
 }
 
-// An approaching expiry is logged. Signing fails with a temporary error once the CA is too close to it.
+// A CA's approaching expiry is logged. Shortly before the CA expires, signing fails with a temporary error.
 func TestExpiringAuthority(t *testing.T) {
 	t.Parallel()
 	own := ownCA(t)

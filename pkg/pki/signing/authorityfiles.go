@@ -30,7 +30,8 @@ func readAuthority(ctx context.Context, config signers.Authority, path *field.Pa
 	var a *authority
 	chain, others, err := userfile.OrderChain(certificates, key)
 	if err == nil {
-		// The others must continue the chain, as a cross-signed root does. Ignoring them would hide a missing intermediate.
+		// The remaining certificates must also extend the chain, as a cross-signed root does. Ignoring them would hide a missing
+		// intermediate CA.
 		a, err = newAuthority(config.Name, slices.Concat(chain, others), key)
 	}
 	if err != nil {

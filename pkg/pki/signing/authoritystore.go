@@ -19,8 +19,8 @@ type StoredCA struct{ Certificate, Key []byte }
 
 // CAStore stores generated CAs where all replicas can read them.
 type CAStore interface {
-	// Load passes the named CA to use, which validates it. If there is none, Load first stores the result of
-	// generate. It never replaces a CA.
+	// Load calls use with the named CA; use validates it. If the CA does not exist, Load first calls generate and stores the
+	// result. Load never replaces an existing CA.
 	Load(ctx context.Context, name string, generate func() (StoredCA, error), use func(StoredCA) error) error
 }
 
@@ -56,7 +56,7 @@ func parseStoredCA(name string, stored StoredCA, wanted certgen.KeyType) (*autho
 	return newAuthority(name, slices.Concat(chain, others), private)
 }
 
-// generateCA returns a root with the same profile as that of pki.EnsureAuthority.
+// generateCA returns a new root CA with the same certificate profile as the CAs that pki.EnsureAuthority generates.
 func generateCA(name string, keyType certgen.KeyType, now time.Time) (StoredCA, error) {
 	key, err := keyType.Generate()
 	if err != nil {

@@ -19,7 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
-// twoLevelCA returns a root, changed by the caller, and an unconstrained intermediate with the subject O=a.
+// twoLevelCA returns a root CA, customized by changeRoot, and an unconstrained intermediate CA with the subject O=a.
 func twoLevelCA(t *testing.T, changeRoot func(*x509.Certificate)) (root, issuing pki.KeyPair) {
 	t.Helper()
 	root = makeCA(t, nil, "ECDSA P-384", changeRoot)

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// setCRLDistributionPoint names the CRL of the signing key, so that the URL stays correct when the CA is rotated.
+// setCRLDistributionPoint sets the CRL URL. The URL identifies the signing key, so it stays correct after the CA is rotated.
 func (s *Signer) setCRLDistributionPoint(template *x509.Certificate) {
 	if base := s.config.CRLBaseURL; base != "" {
 		template.CRLDistributionPoints = []string{strings.TrimSuffix(base, "/") + "/" + s.authority.ID() + ".crl"}

@@ -29,7 +29,7 @@ func page(t *testing.T) (text string, examples []string) {
 		text += string(content)
 	}
 	for _, match := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(text, -1) {
-		if !strings.HasPrefix(match[1], "volumes:") { // part of a pod
+		if !strings.HasPrefix(match[1], "volumes:") { // skip examples that are pod spec fragments
 			examples = append(examples, match[1])
 		}
 	}

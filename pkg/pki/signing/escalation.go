@@ -38,7 +38,7 @@ func (a *authority) chainsTo(roots []*x509.Certificate, now time.Time) bool {
 	trusted, between := x509.NewCertPool(), x509.NewCertPool()
 	for _, root := range roots {
 		trusted.AddCert(root)
-		// Another certificate for the same key trusts the same signatures.
+		// A root with the same key as a CA in the chain verifies the same signatures, even if the certificates differ.
 		if slices.ContainsFunc(a.Chain, func(c *x509.Certificate) bool {
 			return bytes.Equal(c.RawSubjectPublicKeyInfo, root.RawSubjectPublicKeyInfo)
 		}) {
@@ -59,7 +59,7 @@ func (a *authority) mayChainTo(roots []*x509.Certificate) bool {
 	between := len(a.Chain) + 1
 	return !isRoot(a.Root()) &&
 		slices.ContainsFunc(roots, func(root *x509.Certificate) bool {
-			// Go applies no path length to a root without basic constraints.
+			// Go does not limit the path length below a root that has no basic constraints.
 			return !root.BasicConstraintsValid || root.MaxPathLen < 0 || root.MaxPathLen >= between
 		})
 }

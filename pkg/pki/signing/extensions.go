@@ -32,7 +32,7 @@ const (
 	oidSubjectInfoAccess   = "1.3.6.1.5.5.7.1.11"
 )
 
-// findExtension returns nil if there is no such extension.
+// findExtension returns the extension with the given OID, or nil if there is none.
 func findExtension(extensions []pkix.Extension, oid string) *pkix.Extension {
 	if i := slices.IndexFunc(extensions, func(e pkix.Extension) bool { return e.Id.String() == oid }); i >= 0 {
 		return &extensions[i]
@@ -40,7 +40,7 @@ func findExtension(extensions []pkix.Extension, oid string) *pkix.Extension {
 	return nil
 }
 
-// requestsCA reads the basic constraints of a request, which crypto/x509 does not parse.
+// requestsCA reports whether a request asks for a CA certificate in its basic constraints, which crypto/x509 does not parse.
 func requestsCA(request *x509.CertificateRequest) (bool, error) {
 	extension := findExtension(request.Extensions, oidBasicConstraints)
 	if extension == nil {
@@ -54,7 +54,8 @@ func requestsCA(request *x509.CertificateRequest) (bool, error) {
 	return constraints.IsCA, err
 }
 
-// checkBasicConstraints returns a *Refusal unless the request, its usages and the signer agree on whether it is for a CA.
+// checkBasicConstraints returns a *Refusal unless the request's basic constraints, its usages and the signer's configuration
+// agree on whether the certificate is a CA.
 func (s *Signer) checkBasicConstraints(request *x509.CertificateRequest, requested usages) error {
 	switch isCA, err := requestsCA(request); {
 	case err != nil:
@@ -69,7 +70,7 @@ func (s *Signer) checkBasicConstraints(request *x509.CertificateRequest, request
 	return nil
 }
 
-// copyExtensions returns the requested extensions that the signer allows. It returns a *Refusal if another one is critical.
+// copyExtensions returns the requested extensions that the signer allows. It returns a *Refusal if a disallowed one is critical.
 func (s *Signer) copyExtensions(request *x509.CertificateRequest, isCA bool) ([]pkix.Extension, error) {
 	var copied []pkix.Extension
 	for _, extension := range request.Extensions {
@@ -86,7 +87,7 @@ func (s *Signer) copyExtensions(request *x509.CertificateRequest, isCA bool) ([]
 	return copied, nil
 }
 
-// validateExtension checks the placement, criticality and outer structure of standard extensions. Others are opaque.
+// validateExtension checks the placement, criticality and outer structure of standard extensions. It does not inspect others.
 func validateExtension(extension pkix.Extension, isCA bool) error {
 	oid := extension.Id.String()
 	switch oid {

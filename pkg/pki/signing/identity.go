@@ -38,8 +38,8 @@ func newNamePolicy(config signers.Signer) *namePolicy {
 	return p
 }
 
-// identity holds the names of a certificate. Expressions and the certificate are built from the same identity, so nothing is signed that
-// policy cannot see.
+// identity holds the subject and SANs of a certificate. The CEL variables and the certificate are built from the same identity,
+// so the certificate has no name that the rules cannot see.
 type identity struct {
 	subject     x509name.DN
 	rawSubject  []byte
@@ -57,7 +57,7 @@ func (p *namePolicy) identity(request *x509.CertificateRequest) (*identity, erro
 	if id.rawSubject, id.droppedAttributes, err = p.filterSubject(request); err != nil {
 		return nil, err
 	}
-	// Encoding sorts multi-valued RDNs, which can change which common name is last. Policy must see the encoded order.
+	// Rules must see the subject in its encoded order. Encoding sorts multi-valued RDNs, which can change which CN is last.
 	if id.subject, err = x509name.ParseDN(id.rawSubject); err != nil {
 		return nil, err
 	}
@@ -72,7 +72,7 @@ func (p *namePolicy) identity(request *x509.CertificateRequest) (*identity, erro
 			id.droppedSANs = append(id.droppedSANs, san)
 		}
 	}
-	// An address in the subject must also be a SAN (RFC 5280, 4.1.2.6).
+	// An email address in the subject must also be a SAN (RFC 5280, 4.1.2.6).
 	for _, address := range sets.List(sets.New(id.subject.Values()[x509name.EmailAddress]...).Delete(request.EmailAddresses...)) {
 		id.sans = append(id.sans, x509name.EmailSAN(address))
 	}
@@ -88,9 +88,9 @@ func (p *namePolicy) filterSubject(request *x509.CertificateRequest) (der []byte
 	kept, dropped := requested.Filter(func(attribute x509name.Attribute) bool {
 		allowed := p.extraAttributes.Has(attribute.Type)
 		switch attribute.Type {
-		case x509name.CommonName: // a custom signer refuses the request rather than drop one
+		case x509name.CommonName: // a custom signer never drops a CN; check refuses extra CNs instead
 			return !p.kubernetes || attribute.Value == request.Subject.CommonName
-		case x509name.SerialNumber: // csr.subject.serialNumber shows only the last
+		case x509name.SerialNumber: // by default keep only the last, which rules see as csr.subject.serialNumber
 			serialNumbersLeft--
 			allowed = allowed || serialNumbersLeft == 0
 		case "O", "OU", "C", "ST", "L", "street", "postalCode":
@@ -137,7 +137,7 @@ func (p *namePolicy) check(id *identity) error {
 	case len(id.subject) == 0 && len(id.sans) == 0:
 		return refuse("the request has neither a subject nor a SAN")
 	case len(id.subject) == 0 && !slices.ContainsFunc(id.sans, x509name.SAN.IsStandard):
-		// The extension would be critical, and Go rejects it if it understands none of the names.
+		// Without a subject the SAN extension is critical, and Go rejects the certificate if it supports none of the SAN types.
 		return refuse("a request without a subject needs a DNS, IP, URI or email SAN")
 	}
 	if err := id.subject.Validate(); err != nil {
@@ -151,7 +151,7 @@ func (p *namePolicy) check(id *identity) error {
 	return nil
 }
 
-// dropped lists the requested names that the certificate omits, for a message.
+// dropped returns the requested names that the certificate omits, formatted for use in a message.
 func (id *identity) dropped() string {
 	var names []string
 	for _, attribute := range id.droppedAttributes {

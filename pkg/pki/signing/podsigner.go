@@ -52,7 +52,7 @@ type PodCertificate struct {
 	NotBefore, BeginRefreshAt, NotAfter time.Time
 }
 
-// compilePodSigners returns signers that have no authority yet.
+// compilePodSigners compiles the configured pod signers. The caller assigns their CAs later.
 func compilePodSigners(configured []signers.PodSigner) (all []*PodSigner, errs field.ErrorList) {
 	if len(configured) == 0 {
 		return nil, nil
@@ -86,7 +86,8 @@ func (s *PodSigner) Authority() string { return s.config.Authority }
 // TrustBundle returns the certificate that peers must trust, as PEM: the top of the CA's chain.
 func (s *PodSigner) TrustBundle() []byte { return userfile.EncodeCertificates(s.authority.Root()) }
 
-// checkNotClientCA rejects a CA that the cluster trusts for clients or front proxies: nobody approves pod certificates.
+// checkNotClientCA rejects a CA that the cluster trusts for client or front-proxy authentication, because pod certificates are
+// issued without approval.
 func (s *PodSigner) checkNotClientCA() error {
 	switch roots := s.clientCAs(); {
 	case s.authority.chainsTo(roots, s.clock.Now()):
@@ -108,8 +109,8 @@ func (s *PodSigner) checkNotShared(csrSigners []*Signer) error {
 	return nil
 }
 
-// checkOwnsTrustDomain rejects another pod signer with the same trust domain and root. Pods choose their signer, so
-// they could use it to bypass this signer's rules.
+// checkOwnsTrustDomain returns an error if another pod signer has the same trust domain and root CA. Pods choose their signer, so
+// a pod could use the other signer to bypass this signer's rules.
 func (s *PodSigner) checkOwnsTrustDomain(podSigners []*PodSigner) error {
 	for _, other := range podSigners {
 		if other == s || other.config.TrustDomain != s.config.TrustDomain {
@@ -137,8 +138,8 @@ func (s *PodSigner) checkDistrusts(signer string, ca *authority) error {
 	return nil
 }
 
-// Issue signs a PodCertificateRequest that kube-apiserver has validated. A *Refusal denies it, which is final for the
-// pod. Every problem with the CA is therefore an ordinary error, to be retried.
+// Issue signs a PodCertificateRequest that kube-apiserver has validated. Returning a *Refusal denies the request permanently for
+// that pod, so problems with the CA are returned as ordinary errors, which the caller retries.
 func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCertificate, error) {
 	public, err := s.admit(request)
 	if err != nil {
@@ -175,7 +176,7 @@ func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCer
 	}, nil
 }
 
-// admit applies the policy and returns the public key, which is all that is taken from the PKCS #10 request.
+// admit checks a request against the signer's policy and returns its public key. The rest of the PKCS #10 request is ignored.
 func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto.PublicKey, error) {
 	spec := request.Spec
 	if spec.SignerName != s.config.SignerName {
@@ -207,7 +208,7 @@ func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto
 	return stub.PublicKey, s.compromised.check(stub.PublicKey)
 }
 
-// setValidity uses whole seconds, because the times in the status must equal those in the certificate.
+// setValidity sets the validity period in whole seconds, because the times in the status must equal the certificate's.
 func (s *PodSigner) setValidity(template *x509.Certificate, maxSeconds *int32, now time.Time) error {
 	template.NotBefore = now.Add(-podBackdate).Truncate(time.Second)
 	remaining := s.authority.NotAfter().Sub(template.NotBefore)

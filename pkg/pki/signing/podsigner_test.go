@@ -24,7 +24,7 @@ import (
 
 const podSignerFields = "signerName: example.com/pods, authority: pods, trustDomain: example.com"
 
-// podRequest has names in its stub, which the signer must ignore.
+// podRequest returns a PodCertificateRequest whose stub PKCS #10 request has a URI SAN, which the signer must ignore.
 func podRequest(t *testing.T) *certificatesv1.PodCertificateRequest {
 	t.Helper()
 	stub := request{uris: []string{"spiffe://example.com/ns/other/sa/other"}}.csr(t).Spec.Request
@@ -33,7 +33,7 @@ func podRequest(t *testing.T) *certificatesv1.PodCertificateRequest {
 	}}
 }
 
-// fileAuthority returns an entry of authorities.
+// fileAuthority writes a CA to a file and returns the matching entry for the configuration's authorities list.
 func fileAuthority(t *testing.T, name string, ca pki.KeyPair, issuers ...*x509.Certificate) string {
 	t.Helper()
 	dir := t.TempDir()

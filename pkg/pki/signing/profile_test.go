@@ -75,7 +75,7 @@ func TestNames(t *testing.T) {
 	for name, tt := range map[string]struct {
 		signer, subject, sans string
 		wantSubject, wantSANs string // default: as requested
-		seen, refusal         string // seen is a rule that must be true
+		seen, refusal         string // seen is a CEL rule that must evaluate to true
 	}{
 		"RDN order":        {subject: "/CN=kiosk7/OU=East/O=Acme/C=DE"},
 		"repeated RDNs":    {subject: "/OU=b/OU=a/CN=Zoë"},

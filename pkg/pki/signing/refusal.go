@@ -13,7 +13,7 @@ import (
 const (
 	// RefusalReason is the reason for a CSR that the signer's policy does not allow, as in kube-controller-manager.
 	RefusalReason = "SignerValidationFailure"
-	// KeyCompromisedReason is the reason for a key whose certificate was revoked for keyCompromise.
+	// KeyCompromisedReason is the reason for a request whose key belongs to a certificate that was revoked for keyCompromise.
 	KeyCompromisedReason = "KeyCompromised"
 )
 
@@ -31,7 +31,7 @@ func (blocked keyBlocklist) check(key crypto.PublicKey) error {
 type Refusal struct {
 	// Reason is RefusalReason, KeyCompromisedReason or, for a pod, one of the reasons that PodCertificateRequest defines.
 	Reason string
-	// Message names the rule and the value.
+	// Message names the rule that the request violates and the offending value.
 	Message string
 }
 
@@ -42,7 +42,7 @@ func refuse(format string, args ...any) *Refusal {
 }
 
 const (
-	// These limits keep a condition readable, however long the request's values are.
+	// Maximum sizes of one value, one list and a whole refusal message. They keep the Failed condition readable.
 	maxValueBytes   = 100
 	maxListBytes    = 800
 	maxMessageBytes = 1024

@@ -31,7 +31,7 @@ type Signer struct {
 	compromised keyBlocklist
 }
 
-// newSigner compiles the expressions of a signer. It has no authority yet.
+// newSigner builds a signer and compiles its CEL expressions. The caller assigns its CA later.
 func newSigner(config signers.Signer, compiler compiler, path *field.Path) (*Signer, field.ErrorList) {
 	s := &Signer{config: config, names: newNamePolicy(config)}
 	s.usages, _ = newUsages(config.Usages)
@@ -59,7 +59,7 @@ func (s *Signer) Approvals() []Approval { return s.approvals }
 type Result struct {
 	// Chain is the certificate followed by the intermediate CAs, as PEM.
 	Chain []byte
-	// DroppedNames lists the requested subject attributes and SANs that the certificate omits, for a message. It is empty if there are none.
+	// DroppedNames is a readable list of the requested subject attributes and SANs that the certificate omits, if any.
 	DroppedNames string
 }
 

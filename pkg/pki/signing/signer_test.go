@@ -101,7 +101,7 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-// A signer's CA may also be one of the server's client CAs.
+// These cases cover a signer whose CA is also one of the server's client CAs.
 func TestCATrustedForClients(t *testing.T) {
 	t.Parallel()
 	var clientCAs []*x509.Certificate
@@ -128,7 +128,7 @@ func TestCATrustedForClients(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// A CA whose file has no root might chain to a client CA, because clients can send the missing intermediates.
+// If a CA's certificate file omits the root, the CA might chain to a client CA, because clients can send missing intermediates.
 func TestCAPossiblyTrustedForClients(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -226,7 +226,7 @@ signers:
 	for _, tt := range []struct {
 		signerName string
 		seconds    int32
-		want       time.Duration // from now
+		want       time.Duration // the expected time from now until the certificate expires
 	}{
 		{"example.com/a", 0, year - 5*time.Minute},
 		{"example.com/a", 600, 10 * time.Minute},
@@ -424,8 +424,8 @@ signers:
 	}
 }
 
-// A subordinate of the server's own CA could issue a certificate for any user. That is forbidden even if the server's
-// CA is user-provided.
+// A signer may not issue CA certificates from the server's own CA, even a user-provided one, because the new CA could issue a
+// client certificate for any user.
 func TestServerCAIssuesNoSubordinateCAs(t *testing.T) {
 	t.Parallel()
 	config := signers.Default()

@@ -33,7 +33,7 @@ type Options struct {
 	// Own is the server's own CA, which signers refer to as "pinnace". If it is unset, a configuration that uses it is
 	// rejected.
 	Own pki.KeyPair
-	// ClientCAs, if set, returns the CAs besides Own with which this server authenticates clients. Signers use it to
+	// ClientCAs, if set, returns the CAs other than Own that this server trusts for client authentication. Signers use them to
 	// refuse certificates that would escalate privileges.
 	ClientCAs func() []*x509.Certificate
 	// Believed is the former name of ClientCAs. If both are set, the CAs of both count.
@@ -42,7 +42,7 @@ type Options struct {
 	Believed func() []*x509.Certificate
 	// Compromised, if set, reports whether a key must not be certified.
 	Compromised func(crypto.PublicKey) bool
-	// Loaded, if set, is an earlier result of New for the same configuration. Its CAs from files are reused instead of
+	// Loaded, if set, is an earlier result of New for the same configuration. CAs that it loaded from files are reused instead of
 	// being read again.
 	Loaded *Signers
 	// Clock defaults to the real clock.
@@ -84,9 +84,9 @@ func compile(config *signers.Configuration) ([]*Signer, field.ErrorList) {
 	return all, errs
 }
 
-// New builds the signers of a configuration, which need not be defaulted and is not modified. It reads the CA files,
-// generates missing CAs, and compiles all expressions. The error lists every problem with its field path. An expired CA
-// is not an error here: New logs it, as it does a CA that is about to expire, and signing with it fails.
+// New builds the signers of a configuration, which need not be defaulted and is not modified. It reads the CA files, generates
+// missing CAs, and compiles all expressions. The error lists every problem with its field path. A CA that has expired or is about
+// to expire is only logged; signing with an expired CA fails.
 func New(ctx context.Context, config *signers.Configuration, o Options) (*Signers, error) {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
@@ -125,7 +125,7 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	}
 	for i, pod := range pods {
 		if pod.authority == nil {
-			continue // already reported
+			continue // the error from loading the CA has already been recorded
 		}
 		if err := cmp.Or(pod.checkNotClientCA(), pod.checkNotShared(all), pod.checkOwnsTrustDomain(pods)); err != nil {
 			errs = append(errs, field.Forbidden(field.NewPath("podSigners").Index(i).Child("authority"), err.Error()))
@@ -149,7 +149,7 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	return s, nil
 }
 
-// openAuthorities returns the CAs by name. complete is false if the configuration has errors; no CA is generated then.
+// openAuthorities returns the CAs by name. If complete is false, the configuration has errors and no CA is generated.
 func openAuthorities(ctx context.Context, config *signers.Configuration, o Options, complete bool) (map[string]*authority, field.ErrorList) {
 	all := map[string]*authority{}
 	var errs, problems field.ErrorList
@@ -233,7 +233,7 @@ func (s *Signers) AuthorityKey(name string) ([]*x509.Certificate, crypto.Signer)
 	return nil, nil
 }
 
-// authority returns nil if s is nil or has no such CA.
+// authority returns the named CA, or nil if s is nil or has no such CA.
 func (s *Signers) authority(name string) *authority {
 	if s != nil {
 		for _, a := range s.authorities {

@@ -17,9 +17,10 @@ import (
 )
 
 const (
-	// backdate allows for clock skew. It must be less than the shortest duration.
+	// backdate is subtracted from NotBefore to allow for clock skew. It must be less than the shortest certificate duration.
 	backdate = 5 * time.Minute
-	// Certificates shorter than this get the backdating in addition to their duration, as in kube-controller-manager.
+	// short is the duration below which backdating extends a certificate's lifetime instead of shifting it, as in
+	// kube-controller-manager.
 	short = 8 * time.Hour
 )
 
@@ -56,7 +57,7 @@ func kubernetesTemplate(request *x509.CertificateRequest, requested usages) *x50
 	}
 }
 
-// customTemplate follows the profile of RFC 5280.
+// customTemplate returns the certificate template for a custom signer, following the profile in RFC 5280.
 func (s *Signer) customTemplate(csr *parsedCSR, requested usages) (*x509.Certificate, error) {
 	id, isCA := csr.identity, requested.isCA()
 	if err := s.checkBasicConstraints(csr.request, requested); err != nil {
@@ -107,13 +108,13 @@ func (a *authority) setKeyIdentifiers(template *x509.Certificate, public crypto.
 	if template.SubjectKeyId, err = certid.SubjectKeyID(public); err != nil {
 		return err
 	}
-	if ca := a.Certificate(); len(ca.SubjectKeyId) == 0 { // otherwise crypto/x509 copies it
+	if ca := a.Certificate(); len(ca.SubjectKeyId) == 0 { // crypto/x509 sets AuthorityKeyId only if the CA has a SubjectKeyId
 		template.AuthorityKeyId, err = certid.SubjectKeyID(ca.PublicKey)
 	}
 	return err
 }
 
-// setValidity limits the lifetime to that of the CA chain. Its errors are temporary: a renewed CA resolves them.
+// setValidity sets the validity period, capped at the CA chain's expiry. Errors are temporary: renewing the CA fixes them.
 func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now time.Time) error {
 	if err := s.authority.valid(now); err != nil {
 		return err

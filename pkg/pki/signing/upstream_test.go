@@ -176,7 +176,7 @@ func outcomeOf(content []byte, err error) outcome {
 		return outcome{Message: err.Error()}
 	}
 	c := certificates[0]
-	// If the CA's expiry limits the lifetime, it depends on the time of signing, so it is rounded below.
+	// A lifetime that is limited by the CA's expiry depends on the time of signing, so it is rounded to minutes below.
 	life := c.NotAfter.Sub(c.NotBefore)
 	return outcome{
 		Subject: string(c.RawSubject), Issuer: string(c.RawIssuer), Extensions: c.Extensions, Signature: c.SignatureAlgorithm, PublicKey: string(c.RawSubjectPublicKeyInfo),

@@ -13,7 +13,8 @@ import (
 const (
 	signatureUsages = x509.KeyUsageDigitalSignature | x509.KeyUsageContentCommitment
 	caUsages        = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
-	// agreementModes restrict key agreement. They exclude each other, and mean nothing without it (RFC 5480, section 3).
+	// agreementModes are the usages that restrict keyAgreement. They are mutually exclusive, and have no meaning without
+	// keyAgreement (RFC 5480, section 3).
 	agreementModes = x509.KeyUsageEncipherOnly | x509.KeyUsageDecipherOnly
 	allKeyUsages   = ^x509.KeyUsage(0)
 )
@@ -26,8 +27,8 @@ func (s *Signer) grantExtendedUsages(requested usages) ([]x509.ExtKeyUsage, erro
 	if len(requested.extended) > 0 || len(s.usages.extended) == 0 || s.usages.extended[x509.ExtKeyUsageAny] {
 		return requested.sorted(), nil
 	}
-	// CA requests rarely list extended key usages. Inherit the signer's, or the new CA could issue for more purposes than
-	// the signer itself.
+	// Requests for CA certificates rarely list extended key usages. Use the signer's list, because otherwise the new CA could
+	// issue certificates for more purposes than the signer itself.
 	inherited := slices.DeleteFunc(s.usages.sorted(), func(usage x509.ExtKeyUsage) bool { return s.authority.checkPurpose(usage) != nil })
 	if len(inherited) == 0 {
 		return nil, refuse("usages: CA %q allows none of this signer's extended key usages", s.authority.name)
@@ -35,11 +36,12 @@ func (s *Signer) grantExtendedUsages(requested usages) ([]x509.ExtKeyUsage, erro
 	return inherited, nil
 }
 
-// grantKeyUsages returns the key usages of a custom signer's certificate, or a *Refusal. Usages that do not apply to the key or to the
-// purposes are omitted, because many clients request "key encipherment" for every key. The result is never empty, which would allow all.
+// grantKeyUsages returns the key usages of a custom signer's certificate, or a *Refusal. It omits usages that do not apply to the
+// key type or the extended key usages, because many clients request "key encipherment" for every key. The result is never empty,
+// because a certificate without key usages is valid for all of them.
 func (s *Signer) grantKeyUsages(requested usages, algorithm signers.KeyAlgorithm) (x509.KeyUsage, error) {
 	if requested.isCA() {
-		if len(s.usages.extended) == 0 { // a signature usage would make it an end-entity certificate for any purpose
+		if len(s.usages.extended) == 0 { // a signature usage would make the CA certificate also valid as a leaf for any purpose
 			return requested.key & caUsages, nil
 		}
 		return requested.key & (signatureUsages | caUsages), nil
@@ -69,7 +71,7 @@ func (s *Signer) grantKeyUsages(requested usages, algorithm signers.KeyAlgorithm
 	return granted, nil
 }
 
-// keyUsagesForAlgorithm follows RFC 3279, RFC 8813 and RFC 8410 for end-entity certificates.
+// keyUsagesForAlgorithm returns the key usages that RFC 3279, 8813 and 8410 allow in an end-entity certificate for a key type.
 func keyUsagesForAlgorithm(algorithm signers.KeyAlgorithm) x509.KeyUsage {
 	switch algorithm {
 	case signers.RSA:
@@ -81,7 +83,7 @@ func keyUsagesForAlgorithm(algorithm signers.KeyAlgorithm) x509.KeyUsage {
 	}
 }
 
-// keyUsagesForPurpose follows RFC 5280, 4.2.1.12.
+// keyUsagesForPurpose returns the key usages that are consistent with an extended key usage (RFC 5280, 4.2.1.12).
 func keyUsagesForPurpose(purpose x509.ExtKeyUsage) x509.KeyUsage {
 	switch purpose {
 	case x509.ExtKeyUsageServerAuth:

@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
-// variableTypes declares the variables of an activation, so that a typo in an expression is found when it is compiled.
+// variableTypes returns the types of the CEL variables, so that a misspelled field is detected when an expression is compiled.
 func variableTypes() (csr, spec, request *apiservercel.DeclType) {
 	text, number, texts := apiservercel.StringType, apiservercel.IntType, apiservercel.NewListType(apiservercel.StringType, -1)
 	textsByName := apiservercel.NewMapType(text, texts, -1)
@@ -49,7 +49,7 @@ func newCSRCompiler() (compiler, error) {
 	return newCompiler(map[string]*apiservercel.DeclType{"csr": csr, "spec": spec, "request": request})
 }
 
-// activation is the input of expressions for one CSR.
+// activation holds the values of the CEL variables for one CSR.
 type activation struct {
 	variables map[string]any
 	spec      map[string]any // variables["spec"]
@@ -85,7 +85,7 @@ func (s *Signer) usageVariables(csr *parsedCSR) (spec, certificate []string) {
 	}
 	requested, _ := newUsages(csr.spec.Usages)
 	granted := usages{key: requested.key, extended: maps.Clone(requested.extended)}
-	if !s.names.kubernetes { // Issue reports the refusals
+	if !s.names.kubernetes { // the errors below are ignored because Issue reports them
 		granted.key, _ = s.grantKeyUsages(requested, algorithmOf(certgen.KeyTypeOf(csr.request.PublicKey)))
 		purposes, _ := s.grantExtendedUsages(requested)
 		for _, purpose := range purposes {
@@ -113,7 +113,7 @@ func (s *Signer) csrVariable(csr *parsedCSR, usages []string) map[string]any {
 	subject, sans, key := csr.identity.subject.Values(), s.names.sanValues(csr.request, csr.identity), certgen.KeyTypeOf(csr.request.PublicKey)
 	extraSANs := maps.Clone(sans)
 	maps.DeleteFunc(extraSANs, func(sanType string, _ []string) bool { return !s.names.extraSANTypes.Has(sanType) })
-	isCA, _ := requestsCA(csr.request) // malformed constraints never yield a CA certificate
+	isCA, _ := requestsCA(csr.request) // ignore the error: a request with malformed constraints never gets a CA certificate
 	return map[string]any{
 		"subject": map[string]any{
 			"commonName": last(subject[x509name.CommonName]), "serialNumber": last(subject[x509name.SerialNumber]), "organizations": subject["O"],
@@ -133,10 +133,10 @@ func last(values []string) string {
 	return values[len(values)-1]
 }
 
-// satisfies evaluates a rule or an approval.
+// satisfies reports whether the CSR satisfies the expression of a rule or an approval.
 //
-// An omitted spec.expirationSeconds reads as 0 but gets the longest lifetime, so it must not pass an upper bound such as
-// "spec.expirationSeconds <= 3600". Unless the expression tests for the omission, it must also accept the actual lifetime.
+// If spec.expirationSeconds is omitted, expressions see 0 but the certificate gets the longest lifetime. Such a CSR must not pass
+// "spec.expirationSeconds <= 3600", so the expression must also be true for the actual lifetime, unless it tests for 0.
 func (a activation) satisfies(program *compiled) (bool, error) {
 	satisfied, err := evaluate[bool](program, a.variables)
 	if !satisfied || a.defaultSeconds == 0 || program.testsOmittedExpiration {

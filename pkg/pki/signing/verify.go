@@ -34,13 +34,14 @@ func (a *authority) verify(certificate *x509.Certificate, now time.Time) error {
 	if len(usages) == 0 {
 		usages = []x509.ExtKeyUsage{x509.ExtKeyUsageAny}
 	}
-	for _, usage := range usages { // given several, Verify accepts any one
+	for _, usage := range usages { // check each usage separately, because Verify succeeds if any listed usage is allowed
 		options := x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage}}
 		if _, err := certificate.Verify(options); err != nil {
 			return err
 		}
 	}
-	// Verify ignores the policy constraints of its anchor, which is an intermediate for clients if the file omits the root.
+	// Verify treats the top certificate as a root and ignores its policy constraints. If the file omits the real root, clients
+	// see that certificate as an intermediate and enforce them.
 	top := a.Chain[last]
 	requiresPolicy := top.RequireExplicitPolicyZero || 0 < top.RequireExplicitPolicy && top.RequireExplicitPolicy <= len(a.Chain)
 	if requiresPolicy && len(certificate.Policies) == 0 && !isRoot(top) {
@@ -63,7 +64,7 @@ func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 	if slices.ContainsFunc(a.names, subject.Equal) {
 		return errors.New("the subject is that of a CA in the chain")
 	}
-	// Loading checked the signatures of all other CAs.
+	// Only the top certificate needs this check. The signatures of the other CAs were verified when the chain was loaded.
 	switch top := a.Root(); top.SignatureAlgorithm {
 	case x509.UnknownSignatureAlgorithm, x509.MD5WithRSA, x509.SHA1WithRSA, x509.ECDSAWithSHA1, x509.DSAWithSHA1, x509.DSAWithSHA256:
 		if !bytes.Equal(top.RawSubject, top.RawIssuer) {
@@ -84,8 +85,8 @@ func (a *authority) verifyStrictly(leaf *x509.Certificate) error {
 	return nil
 }
 
-// identifiesIssuer reports whether every part of child's authority key identifier matches ca (RFC 5280, 4.2.1.1). A reissued CA keeps its
-// key, but not its serial number.
+// identifiesIssuer reports whether every part of child's authority key identifier matches ca (RFC 5280, 4.2.1.1). Comparing keys
+// is not enough, because a reissued CA has the same key but a new serial number.
 func identifiesIssuer(child, ca *x509.Certificate) bool {
 	extension := findExtension(child.Extensions, oidAuthorityKeyID)
 	if extension == nil {
@@ -130,7 +131,8 @@ func checkNameConstraints(ca *x509.Certificate, below []*x509.Certificate) error
 	return nil
 }
 
-// checkPurpose returns an error if a CA in the chain has extended key usages that omit purpose. OpenSSL does not accept "any" in its place.
+// checkPurpose returns an error if a CA in the chain has extended key usages that do not include purpose. The usage "any" does
+// not count, because OpenSSL does not accept it.
 func (a *authority) checkPurpose(purpose x509.ExtKeyUsage) error {
 	for _, ca := range a.Chain {
 		if findExtension(ca.Extensions, oidExtendedKeyUsage) != nil && !slices.Contains(ca.ExtKeyUsage, purpose) {

@@ -26,7 +26,7 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	upstreamapps "k8s.io/kubernetes/pkg/apis/apps"
 	appsfuzzer "k8s.io/kubernetes/pkg/apis/apps/fuzzer"
-	_ "k8s.io/kubernetes/pkg/apis/apps/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/apps/install" // registers upstream's types for the comparison
 	"k8s.io/kubernetes/pkg/printers"
 	"k8s.io/kubernetes/pkg/printers/internalversion"
 	upstream "k8s.io/kubernetes/pkg/registry/apps/controllerrevision"
@@ -97,7 +97,7 @@ type response struct {
 	Cells       []any
 }
 
-// handle creates the object in body or, if old is not nil, updates old to it.
+// handle runs a create request with body or, if old is not nil, an update from old to body.
 func (s server) handle(t *testing.T, body, old []byte) response {
 	t.Helper()
 	ctx := klog.NewContext(t.Context(), klog.Logger{}) // discard logs about mismatches between declarative and hand-written validation
@@ -241,8 +241,8 @@ func TestLikeUpstream(t *testing.T) {
 			internal := &upstreamapps.ControllerRevision{}
 			filler.Fill(internal)
 			revision.ObjectMeta = internal.ObjectMeta
-			// Upstream reports map errors in random order, and its errors for a terminating object depend on the
-			// clock.
+			// Clear these fields because upstream's errors for them are not deterministic: map errors come in random order, and
+			// errors for a terminating object depend on the clock.
 			revision.Labels, revision.Annotations, revision.DeletionTimestamp, revision.DeletionGracePeriodSeconds = nil, nil, nil, nil
 		}
 		revision.Name, revision.Namespace, revision.ResourceVersion = []string{"r", "R", "r.s-1"}[random.Intn(3)], "t", "1"

@@ -13,9 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// These benchmarks compare Pinnace with upstream on a two-container DaemonSet. They cover decoding, defaulting, the
-// strategy and conversion back to v1. They omit encoding, admission and storage, which both take from
-// k8s.io/apiserver.
+// These benchmarks compare Pinnace with upstream on a two-container DaemonSet. They cover decoding, defaulting, the strategy and
+// conversion back to v1. They omit encoding, admission and storage, for which both servers use k8s.io/apiserver.
 
 func twoContainers() *appsv1.DaemonSet {
 	ds := minimal()
@@ -87,7 +86,7 @@ func BenchmarkCreate(b *testing.B) {
 	}
 }
 
-// BenchmarkUpdate changes a container image.
+// BenchmarkUpdate measures an update that changes a container image.
 func BenchmarkUpdate(b *testing.B) {
 	benchmarkUpdate(b, "", func(ds *appsv1.DaemonSet) {
 		ds.Spec.Template.Spec.Containers[1].Image = "registry.example.com/sidecar:v1.2.4"

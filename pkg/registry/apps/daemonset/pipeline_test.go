@@ -22,7 +22,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	upstreamapps "k8s.io/kubernetes/pkg/apis/apps"
-	_ "k8s.io/kubernetes/pkg/apis/apps/install" // the oracle's scheme
+	_ "k8s.io/kubernetes/pkg/apis/apps/install" // registers upstream's types for the comparison
 	_ "k8s.io/kubernetes/pkg/apis/core/install"
 	"k8s.io/kubernetes/pkg/printers"
 	"k8s.io/kubernetes/pkg/printers/internalversion"
@@ -143,7 +143,7 @@ type response struct {
 	Cells       []any
 }
 
-// request is a create or, if old is set, an update of the object that old decodes to.
+// request is a create request or, if old is set, an update request. old is the encoded existing object.
 type request struct {
 	body, old   []byte
 	subresource string
@@ -151,7 +151,6 @@ type request struct {
 	oldIsCreated bool
 }
 
-// handle returns a server's response to a request.
 func handle(ctx context.Context, t testing.TB, s server, r request) response {
 	t.Helper()
 	obj, err := s.decode(r.body)

@@ -22,16 +22,16 @@ import (
 
 // step is one request of a scenario. Exactly one of the first four fields is set.
 type step struct {
-	post, merge, strategic string // JSON; merge and strategic patch the stored object
+	post, merge, strategic string // JSON: a create body, a merge patch or a strategic merge patch
 	statusMerge            string // a merge patch through /status
 
-	errs     []string // messages of a 422, in order
+	errs     []string // the expected messages of a 422 response, in order
 	decode   string   // the expected decoding error
 	warnings []string
 	want     map[string]string // expected JSON by path; "" means absent
 }
 
-// base is the DaemonSet that each post is merged into.
+// base is the default DaemonSet. A step's post field is merged into it to form the create request.
 const base = `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"d","namespace":"t","resourceVersion":"1"},"spec":{` +
 	`"selector":{"matchLabels":{"app":"x"}},"template":{"metadata":{"labels":{"app":"x"}},"spec":{"containers":[{"name":"c","image":"img:1"}]}}}}`
 

@@ -79,7 +79,7 @@ func specChangedBesidesTemplate(spec, old *appsv1.DaemonSetSpec) bool {
 		!apiequality.Semantic.DeepEqual(spec.Selector, old.Selector)
 }
 
-// rollingUpdateChanged treats an unset value as 0, as upstream's internal type does.
+// rollingUpdateChanged compares two rolling update settings. It treats an unset value as 0, as upstream's internal type does.
 func rollingUpdateChanged(rolling, old *appsv1.RollingUpdateDaemonSet) bool {
 	if rolling == nil || old == nil {
 		return rolling != old

@@ -142,7 +142,7 @@ func TestPrepareForUpdate(t *testing.T) {
 	}
 }
 
-// specChangedBesidesTemplate lists the spec's fields. When upstream adds a field, add it there and here.
+// specChangedBesidesTemplate compares the spec field by field. When upstream adds a field, add it to that function and this test.
 func TestSpecHasNoOtherFields(t *testing.T) {
 	t.Parallel()
 	for of, want := range map[reflect.Type][]string{
@@ -178,8 +178,8 @@ func TestStatusPrepareForUpdate(t *testing.T) {
 	}
 }
 
-// k8s.io/apiserver validates the total size of annotations. If they are near the limit, the template generation
-// annotation must be absent from PrepareFor* until Canonicalize.
+// k8s.io/apiserver limits the total size of annotations. Near that limit, PrepareForCreate and PrepareForUpdate must remove the
+// template generation annotation, and Canonicalize must restore it after validation.
 func TestCanonicalize(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(*appsv1.DaemonSet){

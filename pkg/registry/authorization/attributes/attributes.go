@@ -33,8 +33,8 @@ func Subject(spec *authorizationv1.SubjectAccessReviewSpec) user.Info {
 	return subject
 }
 
-// Authorize checks whether subject may make the request that resource describes or, if resource is nil, that path
-// describes.
+// Authorize checks whether subject may make the request described by resource or, if resource is nil, the non-resource request
+// described by path.
 func Authorize(ctx context.Context, a authorizer.Authorizer, subject user.Info, resource *authorizationv1.ResourceAttributes, path *authorizationv1.NonResourceAttributes) authorizationv1.SubjectAccessReviewStatus {
 	record := authorizer.AttributesRecord{User: subject}
 	if resource != nil {

@@ -34,8 +34,8 @@ func (Strategy) Validate(_ context.Context, review *authorizationv1.LocalSubject
 	return authorization.ValidateLocalSubjectAccessReview(review)
 }
 
-// Check rejects a review of a namespace other than the one in the URL, which is the only one that the request was
-// authorized for.
+// Check rejects a review whose namespace differs from the one in the URL, because the request was authorized only for the URL's
+// namespace.
 func (Strategy) Check(ctx context.Context, review *authorizationv1.LocalSubjectAccessReview) error {
 	if namespace := request.NamespaceValue(ctx); namespace != review.Namespace {
 		return apierrors.NewBadRequest(fmt.Sprintf("spec.resourceAttributes.namespace must match namespace: %v", namespace))

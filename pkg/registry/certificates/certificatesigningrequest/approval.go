@@ -18,7 +18,7 @@ type ApprovalStrategy struct {
 	clock clock.PassiveClock
 }
 
-// NewApprovalStrategy returns the strategy for /approval. now provides missing condition timestamps.
+// NewApprovalStrategy returns the strategy for /approval. The clock is used to fill in missing condition timestamps.
 func NewApprovalStrategy(main Strategy, now clock.PassiveClock) ApprovalStrategy {
 	return ApprovalStrategy{Strategy: main, clock: now}
 }

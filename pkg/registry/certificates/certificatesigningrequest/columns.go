@@ -38,8 +38,8 @@ func NewColumns(now clock.PassiveClock) Columns {
 	return Columns{clock: now}
 }
 
-// Definitions implements table.Columns. The descriptions match kube-apiserver, which takes them from v1beta1 and
-// describes Requestor with the text of spec.request.
+// Definitions implements table.Columns. The column descriptions match kube-apiserver's, which come from v1beta1 and use the
+// documentation of spec.request for the Requestor column.
 func (Columns) Definitions() []metav1.TableColumnDefinition {
 	meta := metav1.ObjectMeta{}.SwaggerDoc()
 	spec := certificatesv1beta1.CertificateSigningRequestSpec{}.SwaggerDoc()
@@ -77,7 +77,7 @@ func (c Columns) Cells(csr *certificatesv1.CertificateSigningRequest) []any {
 func requestedNames(request []byte) (subject, names string) {
 	parsed, err := certificates.ParseRequest(request)
 	if err != nil {
-		return none, none // the object was stored without this validation
+		return none, none // possible only if the CSR was stored without validation of spec.request
 	}
 	subject, names = invalid, invalid
 	if dn, err := x509name.ParseDN(parsed.RawSubject); err == nil {

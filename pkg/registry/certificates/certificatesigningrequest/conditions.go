@@ -10,8 +10,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// keepConditions replaces the conditions of one type in newConditions with the stored ones, in order. It does nothing
-// if their number changed.
+// keepConditions replaces the conditions of one type in newConditions with the stored ones, in order. It does nothing if the
+// update changes the number of conditions of that type.
 func keepConditions(newConditions, oldConditions []certificatesv1.CertificateSigningRequestCondition, conditionType certificatesv1.RequestConditionType) {
 	places, stored := indices(newConditions, conditionType), indices(oldConditions, conditionType)
 	if len(places) != len(stored) {

@@ -20,7 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	upstream "k8s.io/kubernetes/pkg/apis/certificates"
-	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // registers conversions and declared rules
+	_ "k8s.io/kubernetes/pkg/apis/certificates/install" // registers conversions and declarative validation
 	upstreamregistry "k8s.io/kubernetes/pkg/registry/certificates/certificates"
 
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
@@ -28,10 +28,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
 )
 
-// rounds is the number of random updates per endpoint. Creation is faster and uses twice as many objects.
+// rounds is the number of random updates per endpoint. The create test is faster, so it uses twice as many objects.
 const rounds = 600
 
-// Upstream calls time.Now, which synctest fixes at now().
+// This test uses synctest so that upstream's calls to time.Now return the same time as the fake clock, now().
 func TestCreateMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -119,7 +119,7 @@ func (i issuedMetrics) count(ctx context.Context, obj, old runtime.Object) {
 	}
 }
 
-// signerLabel limits the label's cardinality, because clients can choose any signer name.
+// signerLabel returns the metric label for a signer name. It limits cardinality, because clients can choose any signer name.
 func signerLabel(name string) string {
 	if strings.HasPrefix(name, "kubernetes.io/") {
 		return name
